@@ -1,14 +1,14 @@
-//! The evml standard library, as text.
+//! The evml standard library, as source text.
 //!
-//! It is a crate so that the text travels with every program that uses the compiler. There is no
-//! logic here: the compiler reads these texts as it reads any other.
+//! It is a crate so that the source is embedded in every program that uses the compiler. There is
+//! no logic here: the compiler reads these files like any other.
 //!
-//! A `constant` declaration in these texts is a primitive: a name with a type, whose meaning every
-//! engine knows by that name. Everything else is written in evml over the primitives, without
+//! A `constant` declaration in these files is a primitive: a name with a type, which every engine
+//! implements under that name. Everything else is written in evml on top of the primitives, without
 //! recursion, so that long lists need no deep stack.
 
-/// The files of the library: the name under which findings and faults cite it, and its text. A
-/// file may use what the files before it define.
+/// The files of the library, each as its name in diagnostics and run-time errors, and its source. A
+/// file may use what earlier files define.
 pub const LIBRARY: &[(&str, &str)] = &[
     ("int.evml", include_str!("../evml/int.evml")),
     ("fault.evml", include_str!("../evml/fault.evml")),
@@ -30,10 +30,10 @@ pub const LIBRARY: &[(&str, &str)] = &[
     ("broadcast.evml", include_str!("../evml/broadcast.evml")),
 ];
 
-/// The building blocks of `include std/NAME`: the name of each, and its text.
+/// The building blocks of `include std/NAME`, each as its name and its source.
 ///
-/// An update of evc must not change a protocol unasked. So the processes and messages of a released
-/// block never change, and a better block gets a new name.
+/// An update of evc must not silently change a protocol. So the processes and messages of a
+/// released block never change, and an improved block gets a new name.
 pub const BLOCKS: &[(&str, &str)] = &[
     ("detector", include_str!("../std/detector.evml")),
     ("link", include_str!("../std/link.evml")),

@@ -27,7 +27,9 @@ pub fn answers<S: Schema, P: Process<Msg = S::Msg>>(schema: &S, process: Option<
         }
         let is_back = |send: &Send<S::Msg>| schema.header(&send.msg).to_string().ends_with(" back");
         let (back, sent): (Vec<_>, Vec<_>) = fx.drain().partition(is_back);
-        back.into_iter().rev().for_each(|send| inbox.push_front(send.msg));
+        for send in back.into_iter().rev() {
+            inbox.push_front(send.msg);
+        }
         let sent: Vec<_> = sent.iter().map(|send| shown(schema, send)).collect();
         lines.push(format!("{event}: {}", sent.join(" ")).trim_end().to_owned());
     }

@@ -52,7 +52,9 @@ pub fn damaged(text: &str, rng: &mut Rng) -> String {
             3 => words.insert(start, any(ODD, rng)),
             _ => {
                 let word = if rng.below(2) == 0 { any(ODD, rng) } else { any(&own, rng) };
-                words.get_mut(start).into_iter().for_each(|place| *place = word);
+                if let Some(place) = words.get_mut(start) {
+                    *place = word;
+                }
             }
         }
     }

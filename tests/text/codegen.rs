@@ -26,7 +26,7 @@ fn system(name: &str, text: &str) -> (SourceMap, System) {
 fn emitted(name: &str, text: &str) -> String {
     let (analysis, system) = lowered(name, text);
     let rust = evc_codegen::generate(&system, &analysis.sources).expect("it becomes Rust");
-    rust.in_place(|usual| evc_driver::as_written(&analysis, usual)).module()
+    rust.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).module()
 }
 
 /// The module of a system that `generate` accepts.
@@ -247,13 +247,14 @@ fn a_function_tests_its_signer_unless_all_calls_pass_the_own_location() {
 fn copy_notes(analysis: &Analysis) -> String {
     let system = evc_driver::lower(analysis).unwrap_or_else(|found| panic!("{found:#?}"));
     let rust = evc_codegen::generate(&system, &analysis.sources).expect("it becomes Rust");
-    let module = rust.in_place(|usual| evc_driver::as_written(analysis, usual)).noted_module();
+    let module =
+        rust.in_place(|usual| evc_driver::lower_keeping_functions(analysis, usual)).noted_module();
     render(&analysis.sources, &module.copies, Format::Human, false)
 }
 
 #[test]
 fn the_explanation_of_a_copy_shows_a_text_with_the_note_and_one_without() {
-    let page = evc_driver::explain::page("EV0323").expect("the code exists");
+    let page = evc_driver::explain::explanation_page("EV0323").expect("the code exists");
     let texts = page.split("```").skip(1).step_by(2);
     let texts = texts.map(|block| block.split_once('\n').expect("a fence ends its line").1);
     let notes: Vec<_> = texts.map(|text| copy_notes(&lowered("journal.evml", text).0)).collect();
@@ -320,7 +321,8 @@ fn aneris_spells_out_its_message_once() {
     let analysis = analysis.expect("the file is there");
     let system = evc_driver::lower(&analysis).expect("it compiles");
     let rust = evc_codegen::generate(&system, &analysis.sources).expect("it becomes Rust");
-    let rust = rust.in_place(|usual| evc_driver::as_written(&analysis, usual)).module();
+    let rust =
+        rust.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).module();
     for (spelled, name) in [
         ("(Id, Sum<Tok, Op>)", "pub type Message<Op = Value> = "),
         ("1000000000", "const RESERVED: i64 = "),

@@ -19,7 +19,7 @@ fn made_in(folder: &str) -> Vec<(&'static str, String)> {
     let rust = evc_codegen::generate(&spec.system, &spec.analysis.sources);
     let rust = rust
         .expect("the example becomes Rust")
-        .in_place(|usual| evc_driver::as_written(&spec.analysis, usual));
+        .in_place(|usual| evc_driver::lower_keeping_functions(&spec.analysis, usual));
     let made = vec![
         ("types", evc_driver::dump::types(&spec.analysis)),
         ("message automata", evc_driver::dump::ir(&spec.system)),

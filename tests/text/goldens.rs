@@ -15,7 +15,7 @@ fn leader_ring_as_rust() {
     let rust = evc_codegen::generate(&spec.system, &spec.analysis.sources);
     let module = rust
         .expect("the example becomes Rust")
-        .in_place(|usual| evc_driver::as_written(&spec.analysis, usual))
+        .in_place(|usual| evc_driver::lower_keeping_functions(&spec.analysis, usual))
         .module();
     expect_file!["../codegen/leader-ring.rs"].assert_eq(&module);
 }

@@ -138,7 +138,7 @@ fn no_accepted_program_has_an_error_and_every_rejected_one_has_a_finding() {
             for case in cases_of(&evc_tests::read(&path)) {
                 let analysis = analyse(&case);
                 let found = !analysis.diagnostics.is_empty();
-                let fits = if wanted { found } else { analysis.is_sound() };
+                let fits = if wanted { found } else { analysis.has_no_errors() };
                 assert!(fits, "{}: {}", path.display(), case.name);
             }
         }

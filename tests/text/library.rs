@@ -171,7 +171,7 @@ const OLDER: [(&str, &str); 9] = [
 fn the_page_of_the_manual_is_made_from_the_library() {
     let mut page = PAGE.to_owned();
     let mut older = "\n## Older names\n\nThese keep working.\n\n".to_owned();
-    for file in evc_driver::doc::library().iter().filter(|file| !file.entries.is_empty()) {
+    for file in evc_driver::doc::document_library().iter().filter(|file| !file.entries.is_empty()) {
         let _ = write!(page, "\n## {}\n\n", file.name.trim_end_matches(".evml"));
         let line = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
         let is_internal = |doc: &str| line(doc).contains("For this library only");

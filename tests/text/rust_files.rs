@@ -30,7 +30,7 @@ impl Package<'_> {
         let path = self.folder.join(file).display().to_string();
         let analysis = evc_driver::analyse(self, &path).expect("the text is there");
         let found = render(&analysis.sources, &analysis.diagnostics, Format::Human, false);
-        assert!(analysis.is_sound(), "{found}");
+        assert!(analysis.has_no_errors(), "{found}");
         analysis
     }
 

@@ -156,7 +156,10 @@ fn specifications_become_rust() {
         });
         let rust = evc_codegen::generate(&system, &analysis.sources);
         let module = rust
-            .map(|rust| rust.in_place(|usual| evc_driver::as_written(&analysis, usual)).module())
+            .map(|rust| {
+                rust.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual))
+                    .module()
+            })
             .unwrap_or_else(|found| {
                 panic!("{name} is refused:\n{}", render(&analysis.sources, &found))
             });

@@ -30,7 +30,7 @@ fn deployment(declarations: &str, lines: &str) -> Deployment {
     let mut texts = Memory::default();
     texts.insert("s.evml", format!("{DECLARATIONS}{declarations}\nmain Null"));
     let analysis = evc_driver::analyse(&texts, "s.evml").expect("the text is there");
-    assert!(analysis.is_sound(), "{declarations}: {:#?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{declarations}: {:#?}", analysis.diagnostics);
     let mut sources = analysis.sources.clone();
     let text = format!("{CONFIGURATION}{lines}");
     let (configuration, found) = config::read(&mut sources, &analysis.hir, "s.toml", &text);
@@ -89,7 +89,7 @@ fn a_printed_value_is_the_same_value_in_a_configuration() {
             (spellings.body(&Header::new(["put"]), &message.body).to_string(), message.body)
         });
         let printed: Vec<_> = printed.collect();
-        let texts: Vec<_> = printed.iter().map(|(text, _)| config::string(text)).collect();
+        let texts: Vec<_> = printed.iter().map(|(text, _)| config::toml_string(text)).collect();
         assert_eq!(read(&ty, &texts), printed, "seed {seed}: {ty}");
     }
 }

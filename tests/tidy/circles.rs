@@ -2,6 +2,9 @@
 //!
 //! A file may use what the files above it in its folders define, so a type and the parts of its
 //! implementation are one place to read. Everything else has a direction.
+//!
+//! The same holds for the folders at the top of a crate, so they are layers. A folder is a module
+//! with all its submodules.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,7 +42,11 @@ impl Paths {
             UseTree::Name(name) => self.0.push(with(&name.ident)),
             UseTree::Rename(rename) => self.0.push(with(&rename.ident)),
             UseTree::Glob(_) => self.0.push(start.to_vec()),
-            UseTree::Group(group) => group.items.iter().for_each(|tree| self.import(start, tree)),
+            UseTree::Group(group) => {
+                for tree in &group.items {
+                    self.import(start, tree);
+                }
+            }
         }
     }
 
@@ -162,6 +169,18 @@ fn uses(files: &[(Module, syn::File)]) -> Uses {
     uses
 }
 
+/// Merges each module into its folder at the top of the crate: if `a::x` uses `b::y`, `a` uses `b`.
+fn folder_uses(uses: &Uses) -> Uses {
+    let folder = |module: &Module| -> Module { module.iter().take(1).cloned().collect() };
+    let mut folders = Uses::new();
+    for (module, used) in uses {
+        let own = folder(module);
+        let others = used.iter().map(folder).filter(|other| *other != own);
+        folders.entry(own.clone()).or_default().extend(others);
+    }
+    folders
+}
+
 /// The modules that can be reached from one.
 fn reached<'u>(uses: &'u Uses, from: &Module) -> BTreeSet<&'u Module> {
     let mut reached = BTreeSet::new();
@@ -175,10 +194,9 @@ fn reached<'u>(uses: &'u Uses, from: &Module) -> BTreeSet<&'u Module> {
 }
 
 /// The sets of modules that use each other, each as one line.
-fn circles(files: &[(Module, syn::File)]) -> BTreeSet<String> {
-    let uses = uses(files);
+fn circles(uses: &Uses) -> BTreeSet<String> {
     let all: BTreeMap<&Module, BTreeSet<&Module>> =
-        uses.keys().map(|module| (module, reached(&uses, module))).collect();
+        uses.keys().map(|module| (module, reached(uses, module))).collect();
     let reaches = |from: &Module, to: &Module| all.get(from).is_some_and(|all| all.contains(to));
     let mut found = BTreeSet::new();
     for module in uses.keys().filter(|module| reaches(module, module)) {
@@ -202,24 +220,51 @@ fn files_do_not_use_each_other_in_circles() {
     let mut found = Vec::new();
     for package in packages() {
         let folder = package.folder;
-        let circles = circles(&sources(&folder, &files));
+        let circles = circles(&uses(&sources(&folder, &files)));
         found.extend(circles.into_iter().map(|circle| format!("{folder}: {circle}")));
     }
     assert!(found.is_empty(), "these files use each other in circles:\n{}", found.join("\n"));
 }
 
 #[test]
+fn folders_do_not_use_each_other_in_circles() {
+    let files = rust_files();
+    let mut found = Vec::new();
+    for package in packages() {
+        let folder = package.folder;
+        let circles = circles(&folder_uses(&uses(&sources(&folder, &files))));
+        found.extend(circles.into_iter().map(|circle| format!("{folder}: {circle}")));
+    }
+    assert!(found.is_empty(), "these folders use each other in circles:\n{}", found.join("\n"));
+}
+
+/// Parses `text` as the file at `path` in `src`.
+fn file(path: &str, text: &str) -> (Module, syn::File) {
+    (module(path).expect("it is no test"), syn::parse_file(text).expect("it is Rust"))
+}
+
+#[test]
+fn a_circle_of_folders_is_found_where_the_files_have_none() {
+    let uses = uses(&[
+        file("lib.rs", "mod a;\nmod b;"),
+        file("a.rs", "mod high;\nmod low;"),
+        file("a/high.rs", "use super::low::Low;\nuse crate::b::B;"),
+        file("a/low.rs", "struct Low;"),
+        file("b.rs", "use crate::a::low::Low;"),
+    ]);
+    assert_eq!(circles(&uses), BTreeSet::new());
+    assert_eq!(circles(&folder_uses(&uses)), BTreeSet::from(["a, b".to_owned()]));
+}
+
+#[test]
 fn a_circle_is_found() {
-    let file = |path: &str, text: &str| {
-        (module(path).expect("it is no test"), syn::parse_file(text).expect("it is Rust"))
-    };
     let crate_of = |one: &str, two: &str| {
-        [
+        uses(&[
             file("lib.rs", "mod a;\nmod b;\npub use a::A;"),
             file("a.rs", one),
             file("b.rs", two),
             file("b/part.rs", "use super::B;\nuse crate::A;"),
-        ]
+        ])
     };
     let circle = BTreeSet::from(["a, b".to_owned()]);
     assert_eq!(circles(&crate_of("use crate::b::{self, B};", "use crate::a::A;")), circle);

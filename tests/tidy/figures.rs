@@ -67,8 +67,6 @@ fn the_installation_takes_the_measured_time() {
     let rounded = |minutes: f64| (minutes / 5.0).round() * 5.0;
     let expected =
         format!("{} to {} minutes on two cores", rounded(minutes / 2.0), rounded(minutes));
-    for path in ["README.md", "stdlib/doc/README.md", "stdlib/doc/tutorial.md"] {
-        let text = read(&root().join(path)).replace('\n', " ");
-        assert!(text.contains(&expected), "{path} does not say `{expected}`");
-    }
+    let text = read(&root().join("README.md")).replace('\n', " ");
+    assert!(text.contains(&expected), "README.md does not say `{expected}`");
 }

@@ -1,8 +1,9 @@
-//! Traces that runs take as advice: reading them, and the report on their steps.
+//! Reads the traces that `--follow` uses to guide a run, and reports how many of their steps the
+//! run took.
 
 use std::path::PathBuf;
 
-use evc_base::counted;
+use evc_base::count_with_noun;
 use evc_deployment::advice::{Advice, Followed};
 use evc_sim::Recorded;
 use serde::Serialize;
@@ -11,42 +12,51 @@ use crate::deployment::Deployment;
 use crate::error::{Error, Result};
 use crate::host::Host;
 
-/// The fix for a file that cannot be advice.
+/// The help for a file that `--follow` cannot use.
 const RIGHT_USE: &str = "`--follow` takes a run of this specification, or of an earlier version of \
                          it, on the same nodes: record one with `--trace FILE`, as in `evc verify \
                          SPECIFICATION --config CONFIG --trace FILE`";
 
-/// Reads a trace. A run of real nodes has one file for each program.
-pub(crate) fn read(paths: &[PathBuf], deployment: &Deployment, host: &dyn Host) -> Result<Advice> {
+/// Reads the trace in `paths` as advice that guides a run. A trace of real nodes consists of one
+/// file per program.
+pub(crate) fn read_advice(
+    paths: &[PathBuf],
+    deployment: &Deployment,
+    host: &dyn Host,
+) -> Result<Advice> {
     let mut texts = Vec::new();
     for path in paths {
         texts.push((path.display().to_string(), deployment.files.text(path)?));
     }
     let refusal = |error| Error::from(error).help(RIGHT_USE);
-    let recorded = Recorded::of_texts(texts, &deployment.config).map_err(refusal)?;
-    recorded.notes.lines().for_each(|note| host.note(note));
-    Advice::read(recorded.name(), &recorded.whole().map_err(refusal)?, deployment)
+    let recorded = Recorded::from_texts(texts, &deployment.config).map_err(refusal)?;
+    for note in recorded.notes.lines() {
+        host.note(note);
+    }
+    Advice::from_trace(recorded.name(), &recorded.parse_all_steps().map_err(refusal)?, deployment)
         .map_err(|reason| Error::input(reason).help(RIGHT_USE))
 }
 
-/// The line that counts the steps of a trace that a run has taken and skipped, without its end.
-pub(crate) fn line(followed: &Followed) -> String {
+/// Returns the report line, without a newline, that says how many steps of the followed trace a run
+/// took and skipped.
+pub(crate) fn followed_line(followed: &Followed) -> String {
     let Followed { name, steps, taken, skipped, added_requests, .. } = followed;
-    let steps = counted(*steps as u64, "step");
+    let steps = count_with_noun(*steps as u64, "step");
     let skipped = match &skipped[..] {
-        [] => "none is skipped".to_owned(),
-        [only] => format!("1 is skipped: step {only}"),
-        [first, ..] => format!("{} are skipped, the first being step {first}", skipped.len()),
+        [] => "no step was skipped".to_owned(),
+        [only] => format!("step {only} was skipped"),
+        [first, ..] => format!("{} steps were skipped, starting with step {first}", skipped.len()),
     };
     let mut line = format!("followed: {taken} of {steps} of `{name}`; {skipped}");
     if *added_requests > 0 {
-        let requests = counted(*added_requests as u64, "request");
+        let requests = count_with_noun(*added_requests as u64, "request");
         line.push_str(&format!("; the trace adds {requests} to those of `[[clients]]`"));
     }
     line
 }
 
-/// The same counts as a member of a report.
+/// The numbers of steps that a run took and skipped in a followed trace, as a field of a JSON
+/// report.
 #[derive(Serialize)]
 pub(crate) struct Member {
     steps: usize,
@@ -56,7 +66,7 @@ pub(crate) struct Member {
 }
 
 impl Member {
-    pub(crate) fn of(followed: &Followed) -> Self {
+    pub(crate) fn from_followed(followed: &Followed) -> Self {
         let &Followed { steps, taken, added_requests, .. } = followed;
         Self { steps, taken, skipped: followed.skipped.clone(), added_requests }
     }

@@ -1,24 +1,25 @@
-//! The one way from a verdict to an exit status.
+//! Maps the verdicts of all checks to exit statuses.
 
 use anstyle::Style;
 use evc_chart::Palette;
 use serde::Serialize;
 
-/// The answer of a check to its question, from the best to the worst. The answer to several
-/// questions is the worst one.
+/// The overall result of a check. The variants are ordered from best to worst, and the combined
+/// result of several checks is the worst of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Answer {
-    /// Everything that was asked is shown: verified, reached, proved or explained.
+    /// Everything that was checked is verified, reached, proved or explained.
     Yes,
-    /// A part is open: a limit was hit, a claim was not evaluated, or a verdict is vacuous.
+    /// The result is inconclusive: a limit was hit, a claim was not evaluated, or a verdict is
+    /// vacuous.
     Unknown,
-    /// The opposite is shown.
+    /// The check has refuted something, for example a claim.
     No,
 }
 
 impl Answer {
-    /// The exit status of the command: 0, 3 or 1.
+    /// Returns the command's exit status: 0 for `Yes`, 3 for `Unknown` and 1 for `No`.
     pub fn exit_status(self) -> u8 {
         match self {
             Self::Yes => 0,
@@ -27,7 +28,7 @@ impl Answer {
         }
     }
 
-    /// The style of the word that gives this answer.
+    /// Returns the terminal style in which a verdict with this answer is printed.
     pub(crate) fn style(self, palette: &Palette) -> Style {
         match self {
             Self::Yes => palette.good,

@@ -7,10 +7,10 @@ use evc_chart::sequence::{self, Chart};
 
 use crate::error::{Error, Result};
 
-/// The default limit for the events of an SVG picture.
+/// The default maximum number of events in an SVG picture.
 const DRAWN_EVENTS_MAX: u64 = 300;
 
-/// The greatest width of a chart in a text file.
+/// The maximum width of a chart in a text file.
 const WRITTEN_COLUMNS_MAX: usize = 300;
 
 /// The format of a chart file.
@@ -25,7 +25,7 @@ pub enum ChartFormat {
 }
 
 impl ChartFormat {
-    /// The format of a file, by the extension of its name.
+    /// Returns the format that the extension of `path` selects: `.html`, `.svg` or `.txt`.
     ///
     /// # Errors
     /// For any other extension.
@@ -43,7 +43,8 @@ impl ChartFormat {
         }
     }
 
-    /// The default limit for the events of a chart in this format, if there is one.
+    /// Returns the default maximum number of events in a chart of this format, or `None` if there
+    /// is no limit.
     pub(crate) fn events_max(self) -> Option<u64> {
         (self == Self::Svg).then_some(DRAWN_EVENTS_MAX)
     }
@@ -51,9 +52,9 @@ impl ChartFormat {
     /// Renders a chart in this format.
     pub fn draw(self, chart: &Chart) -> String {
         match self {
-            Self::Html => sequence::html(chart),
-            Self::Svg => sequence::svg(chart),
-            Self::Text => sequence::text(chart, Some(WRITTEN_COLUMNS_MAX)),
+            Self::Html => sequence::render_html(chart),
+            Self::Svg => sequence::render_svg(chart),
+            Self::Text => sequence::render_text(chart, Some(WRITTEN_COLUMNS_MAX)),
         }
     }
 }

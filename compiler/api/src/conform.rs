@@ -1,9 +1,10 @@
-//! The runs of another program.
+//! Checks that the runs of another program conform to a specification.
 //!
-//! [`conform`] searches for a run of the specification that explains a log, and judges the claims
-//! on that run. [`follow`] does the same for lines that the caller reads as they are written.
-//! [`drive`] questions a program in the place of a node. All compare the program with a
-//! [`Subject`]. [`propose`] writes a first mapping for a log.
+//! [`conform`] searches for a run of the specification that explains a log, and evaluates the
+//! claims on that run. [`follow`] does the same for lines that the caller reads as they are
+//! written. [`drive`] tests a program that replaces one node, by sending it events and checking its
+//! answers. All three compare the program with a [`Subject`]. [`propose`] drafts a mapping for a
+//! log.
 
 mod claims;
 pub mod drive;
@@ -15,7 +16,7 @@ mod report;
 mod subject;
 mod text;
 
-pub use claims::answer as claim_answer;
+pub use claims::answer_for_verdict as claim_answer;
 pub use examination::{Ending, Settings, conform, follow};
 pub use log::Log;
 pub use proposal::propose;

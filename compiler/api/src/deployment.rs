@@ -10,7 +10,7 @@ use evc_driver::{Analysis, Files};
 
 use crate::error::{Diagnostics, Result};
 
-/// A specification with a configuration, and the files around them.
+/// A specification with its configuration, and the file system from which they were loaded.
 #[derive(Clone)]
 pub struct Deployment {
     pub(crate) files: Arc<dyn Files>,
@@ -19,7 +19,8 @@ pub struct Deployment {
 }
 
 impl Deployment {
-    /// The deployment of a configuration, unless the reading has errors.
+    /// Creates a deployment from a configuration that has been read. Fails if `reading` contains
+    /// errors.
     pub(crate) fn new(files: Arc<dyn Files>, reading: Reading) -> Result<Self> {
         let Reading { sources, findings, deployment } = reading;
         let warnings = Diagnostics { sources, all: findings }.into_warnings()?;
@@ -31,20 +32,20 @@ impl Deployment {
         &self.warnings
     }
 
-    /// The deployment as the engines take it, without the files.
+    /// Returns the deployment in the form that the engines use, without the files.
     pub fn into_inner(self) -> evc_deployment::Deployment {
         self.configured
     }
 
-    /// The same deployment, whose configuration names no bound on states.
+    /// Returns a copy of the deployment without the configuration's bound on states.
     pub(crate) fn without_bound(&self) -> Self {
         let mut unbounded = self.clone();
         unbounded.configured.configuration.suite.bound = None;
         unbounded
     }
 
-    /// A copy that a check may change.
-    pub(crate) fn copy(&self) -> evc_deployment::Deployment {
+    /// Returns a copy of the inner deployment, which a check may modify.
+    pub(crate) fn clone_inner(&self) -> evc_deployment::Deployment {
         self.configured.clone()
     }
 }
@@ -57,17 +58,23 @@ impl Deref for Deployment {
     }
 }
 
-/// Loads the configuration of a deployment again, for another text.
-pub(crate) fn read_again(
+/// Loads the configuration of `deployment` again, with the same overrides, for the specification
+/// `analysis`.
+pub(crate) fn reload_configuration(
     files: &dyn Files,
     analysis: Analysis,
     deployment: &evc_deployment::Deployment,
 ) -> Result<Reading> {
-    read(files, analysis, Path::new(&deployment.config.file), &deployment.configuration.overrides)
+    load_configuration(
+        files,
+        analysis,
+        Path::new(&deployment.config.file),
+        &deployment.configuration.overrides,
+    )
 }
 
 /// Loads a configuration, and checks it against a specification.
-pub(crate) fn read(
+pub(crate) fn load_configuration(
     files: &dyn Files,
     analysis: Analysis,
     path: &Path,

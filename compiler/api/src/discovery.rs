@@ -1,7 +1,7 @@
-//! Finds the configurations beside a specification, and the specifications in a folder.
+//! Finds the configurations beside a specification, and the specifications in a directory.
 //!
-//! For a specification inside a Rust file, the configurations are beside that file or in the folder
-//! of its package.
+//! For a specification inside a Rust file, the configurations are beside that file or in the
+//! directory of its package.
 
 mod role;
 
@@ -12,10 +12,10 @@ use evc_base::FileId;
 use evc_driver::Files;
 use evc_driver::rust::{self, Address, Located};
 
-use crate::error::{Error, Result, not_located};
+use crate::error::{Error, Result, not_located_error};
 pub(crate) use role::Role;
 
-/// The folders of a package in which cargo looks for Rust files.
+/// The directories of a package in which cargo looks for Rust files.
 const SOURCE_FOLDERS: [&str; 4] = ["src", "tests", "examples", "benches"];
 
 /// A specification with one of its configurations.
@@ -32,18 +32,20 @@ impl Pair {
     }
 }
 
-/// The configurations that `evc verify` checks for a specification or a folder: the configuration
-/// that is named, or else all with a section `[verify]`, or else [the usual one](usual).
+/// Returns the configurations that `evc verify` checks for the specification or directory `path`,
+/// each with its specification. The result is `named` if given, or else all configurations with a
+/// `[verify]` section, or else [the default configuration](usual).
 ///
-/// A configuration with a syntax error or an unknown table counts as one with `[verify]`, so that
-/// the caller reports its error. [`skipped_files`](crate::verify::skipped_files) names the rest.
+/// A configuration with a syntax error or an unknown table is treated as having `[verify]`, so that
+/// the caller reports its error. [`skipped_files`](crate::verify::skipped_files) lists the files
+/// that are not checked.
 pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Vec<Pair>> {
-    let is_rust = Address::of(&path.to_string_lossy()).is_some();
+    let is_rust = Address::parse(&path.to_string_lossy()).is_some();
     let path = &if is_rust { specification(files, path)? } else { path.to_owned() };
     if named.is_none()
-        && let Some(surroundings) = Surroundings::of_embedded(files, path)?
+        && let Some(surroundings) = Surroundings::for_embedded(files, path)?
     {
-        let configurations = surroundings.with_role(files, Role::may_be_verified)?;
+        let configurations = surroundings.configs_with_role(files, Role::may_be_verified)?;
         if configurations.is_empty() {
             return Ok(vec![usual(files, path, None)?]);
         }
@@ -51,15 +53,15 @@ pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result
     }
     let configurations = match named {
         Some(_) => Vec::new(),
-        None => with_role(files, folder(files, path), Role::may_be_verified)?,
+        None => toml_files_with_role(files, directory_of(files, path), Role::may_be_verified)?,
     };
     if configurations.is_empty() {
         return Ok(vec![usual(files, path, named)?]);
     }
-    let specifications = with_ending(files, folder(files, path), "evml")?;
+    let specifications = files_with_extension(files, directory_of(files, path), "evml")?;
     if files.is_folder(path) && specifications.len() > 1 {
-        let main = named_like(files, path, &specifications);
-        let pair = |config: PathBuf| match owner(&config, &specifications).or(main) {
+        let main = named_after_directory(files, path, &specifications);
+        let pair = |config: PathBuf| match owning_specification(&config, &specifications).or(main) {
             Some(file) => Ok(Pair::new(file, config)),
             None => Err(Error::environment(format!(
                 "`{}` belongs to none of the specifications beside it: begin its name with the \
@@ -72,14 +74,15 @@ pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result
     let file = specification(files, path)?;
     let mut belonging = configurations;
     belonging.retain(|config| may_belong(config, &file, &specifications));
-    // As for the whole folder, configurations without an owner belong to the specification that is
-    // named after the folder.
-    let has_owner = |config: &PathBuf| owner(config, &specifications).is_some();
+    // A configuration without an owner belongs to the specification named after the directory, just
+    // as when the whole directory is verified.
+    let has_owner = |config: &PathBuf| owning_specification(config, &specifications).is_some();
     if has_other_main(files, &file, &specifications) && belonging.iter().any(has_owner) {
         belonging.retain(has_owner);
     }
-    if belonging.is_empty() && namesake(files, &file, "").is_none() {
-        belonging = with_role(files, folder(files, path), |role| role == Role::Verified)?;
+    if belonging.is_empty() && find_config_by_name(files, &file, "").is_none() {
+        belonging =
+            toml_files_with_role(files, directory_of(files, path), |role| role == Role::Verified)?;
     }
     if belonging.is_empty() {
         return Ok(vec![usual(files, &file, None)?]);
@@ -87,29 +90,29 @@ pub fn to_verify(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result
     Ok(belonging.into_iter().map(|config| Pair::new(&file, config)).collect())
 }
 
-/// The specification at `path`, which may be its folder, with the configuration `named`. The
-/// default is the configuration with the specification's name, or else the only configuration
+/// Pairs the specification at `path`, which may be its directory, with the configuration `named`.
+/// The default is the configuration with the specification's name, or else the only configuration
 /// beside the specification.
 pub fn usual(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Pair> {
     let file = specification(files, path)?;
     if let Some(named) = named {
         return Ok(Pair::new(&file, named.to_owned()));
     }
-    if let Some(config) = namesake(files, &file, "") {
+    if let Some(config) = find_config_by_name(files, &file, "") {
         return Ok(Pair::new(&file, config));
     }
     if file == Path::new("-") {
         let message = "a specification on standard input has no configuration beside it";
         return Err(Error::environment(message).help("name one with `--config`"));
     }
-    // If the specification is missing, that is the error.
+    // Report a missing specification rather than a missing configuration.
     files.load(Address::file_of(&file.to_string_lossy()))?;
-    let surroundings = Surroundings::of(files, &file)?;
-    match &surroundings.with_role(files, Role::is_configuration)?[..] {
+    let surroundings = Surroundings::for_specification(files, &file)?;
+    match &surroundings.configs_with_role(files, Role::is_configuration)?[..] {
         [only] => Ok(Pair::new(&file, only.clone())),
         [] => {
             let message = format!("there is no configuration beside `{}`", file.display());
-            let proposed = surroundings.namesakes("").next().unwrap_or_default();
+            let proposed = surroundings.config_paths_with_suffix("").next().unwrap_or_default();
             Err(Error::environment(message)
                 .help(format!("write `{}`, or name one with `--config`", proposed.display())))
         }
@@ -119,30 +122,31 @@ pub fn usual(files: &dyn Files, path: &Path, named: Option<&Path>) -> Result<Pai
                 "there are several configurations beside `{}`",
                 file.display()
             ))
-            .help(format!("name one of {} with `--config`", evc_base::listed(&names))))
+            .help(format!("name one of {} with `--config`", evc_base::quoted_list(&names))))
         }
     }
 }
 
-/// The [usual] configuration of a specification. Of several, it is the first with a section
-/// `[verify]`, or else the first.
+/// Returns the [usual] configuration of the specification `file`. If there are several candidates,
+/// returns the first with a `[verify]` section, or else the first of all.
 pub fn first(files: &dyn Files, file: &Path) -> Option<PathBuf> {
-    let surroundings = Surroundings::of(files, file).ok()?;
+    let surroundings = Surroundings::for_specification(files, file).ok()?;
     let with = |is_wanted: fn(Role) -> bool| {
-        surroundings.with_role(files, is_wanted).ok()?.into_iter().next()
+        surroundings.configs_with_role(files, is_wanted).ok()?.into_iter().next()
     };
     let usual = usual(files, file, None).ok().map(|pair| pair.configuration);
     usual.or_else(|| with(|role| role == Role::Verified)).or_else(|| with(Role::is_configuration))
 }
 
-/// The TOML files beside a specification that may be its configurations, the one with its name
-/// first. There are none if the folder cannot be listed.
+/// Lists the TOML files beside the specification `file` that may be its configurations. The file
+/// with the specification's name comes first. The list is empty if the directory cannot be read.
 pub fn beside(files: &dyn Files, file: &Path) -> Vec<PathBuf> {
     if !files.is_file(Path::new(Address::file_of(&file.to_string_lossy()))) {
         return Vec::new();
     }
-    let Ok(surroundings) = Surroundings::of(files, file) else { return Vec::new() };
-    let all = surroundings.configurations(files, |folder| with_ending(files, folder, "toml"));
+    let Ok(surroundings) = Surroundings::for_specification(files, file) else { return Vec::new() };
+    let all =
+        surroundings.candidate_files(files, |folder| files_with_extension(files, folder, "toml"));
     let mut found = all.unwrap_or_default();
     found.sort_by_key(|config| !surroundings.is_own_name(config));
     found
@@ -150,44 +154,50 @@ pub fn beside(files: &dyn Files, file: &Path) -> Vec<PathBuf> {
 
 /// Lists the files of any kind beside a specification, except those whose names say that they
 /// belong to another specification.
-pub(crate) fn neighbours(files: &dyn Files, file: &Path) -> Result<Vec<PathBuf>> {
-    let surroundings = Surroundings::of(files, file)?;
-    let list = |folder: &Path| entries(files, folder);
-    // A text without `main` is never verified, so nobody else would name its configurations.
+pub(crate) fn neighbouring_files(files: &dyn Files, file: &Path) -> Result<Vec<PathBuf>> {
+    let surroundings = Surroundings::for_specification(files, file)?;
+    let list = |folder: &Path| sorted_entries(files, folder);
+    // A file without `main` is never verified, so no other report would mention its configurations.
     let mut found = surroundings.owned_files(files, list, |owner| has_main(files, owner))?;
-    let specifications = with_ending(files, folder(files, file), "evml")?;
-    if has_ending(file, "evml") && has_other_main(files, file, &specifications) {
-        found.retain(|path| owner(path, &specifications).is_some());
+    let specifications = files_with_extension(files, directory_of(files, file), "evml")?;
+    if has_extension(file, "evml") && has_other_main(files, file, &specifications) {
+        found.retain(|path| owning_specification(path, &specifications).is_some());
     }
     Ok(found)
 }
 
-/// Finds the configuration whose name is that of a specification and a suffix, such as
+/// Finds the configuration named after the specification `file` plus `suffix`, such as
 /// `ring-trial.toml` for `ring.evml` and `-trial`.
-pub(crate) fn namesake(files: &dyn Files, file: &Path, suffix: &str) -> Option<PathBuf> {
-    Surroundings::of(files, file).ok()?.namesakes(suffix).find(|config| files.is_file(config))
+pub(crate) fn find_config_by_name(files: &dyn Files, file: &Path, suffix: &str) -> Option<PathBuf> {
+    Surroundings::for_specification(files, file)
+        .ok()?
+        .config_paths_with_suffix(suffix)
+        .find(|config| files.is_file(config))
 }
 
-/// Tells where the configurations of a specification are, and how they are named.
+/// Determines where the configurations of a specification are, and how they are named.
 struct Surroundings {
-    /// The configurations are looked for and named as if the specification were in these files.
+    /// The paths at which the specification is taken to be when its configurations are located and
+    /// named.
     own: Vec<PathBuf>,
-    /// These files stand for the specifications in the Rust files beside an embedded one, and in
-    /// the rest of its package.
+    /// For an embedded specification, paths that represent the specifications in the neighbouring
+    /// Rust files and in the rest of its package.
     embedded: Vec<PathBuf>,
 }
 
 impl Surroundings {
-    fn of(files: &dyn Files, file: &Path) -> Result<Self> {
+    /// Determines where to look for the configurations of the specification `file`.
+    fn for_specification(files: &dyn Files, file: &Path) -> Result<Self> {
         let of_evml = || Self { own: vec![file.to_owned()], embedded: Vec::new() };
-        Ok(Self::of_embedded(files, file)?.unwrap_or_else(of_evml))
+        Ok(Self::for_embedded(files, file)?.unwrap_or_else(of_evml))
     }
 
-    /// Returns the surroundings of a specification inside a Rust file, and `None` for any other.
-    fn of_embedded(files: &dyn Files, path: &Path) -> Result<Option<Self>> {
+    /// Determines where to look for the configurations of a specification inside a Rust file.
+    /// Returns `None` for any other specification.
+    fn for_embedded(files: &dyn Files, path: &Path) -> Result<Option<Self>> {
         let path = path.to_string_lossy();
-        let Some(address) = Address::of(&path) else { return Ok(None) };
-        let located = rust::locate(files, address).map_err(not_located)?;
+        let Some(address) = Address::parse(&path) else { return Ok(None) };
+        let located = rust::locate(files, address).map_err(not_located_error)?;
         let Located::Embedded { path, name, package } = located else { return Ok(None) };
         let host = Path::new(address.file);
         let as_file = |name: &str| format!("{name}.evml");
@@ -195,7 +205,7 @@ impl Surroundings {
         let mut own: Vec<_> = in_package.into_iter().collect();
         own.push(host.with_file_name(as_file(&name)));
         let mut embedded = Vec::new();
-        for file in with_ending(files, folder(files, host), "rs")? {
+        for file in files_with_extension(files, directory_of(files, host), "rs")? {
             let names = rust::specification_names(files, &file.to_string_lossy());
             embedded.extend(names.iter().map(|name| PathBuf::from(as_file(name))));
             // `main.toml` belongs to `main.rs`, unless that file has several specifications.
@@ -217,8 +227,9 @@ impl Surroundings {
         Ok(Some(Self { own, embedded }))
     }
 
-    /// Lists the paths of the configurations with the specification's name and a suffix.
-    fn namesakes(&self, suffix: &str) -> impl Iterator<Item = PathBuf> {
+    /// Lists the possible paths of a configuration named after the specification plus `suffix`. The
+    /// files need not exist.
+    fn config_paths_with_suffix(&self, suffix: &str) -> impl Iterator<Item = PathBuf> {
         self.own.iter().filter_map(move |file| {
             let mut name = file.file_stem()?.to_owned();
             name.push(format!("{suffix}.toml"));
@@ -231,13 +242,18 @@ impl Surroundings {
         self.own.iter().any(|own| own.file_stem() == file.file_stem())
     }
 
-    /// Lists the TOML files that have a wanted role.
-    fn with_role(&self, files: &dyn Files, is_wanted: fn(Role) -> bool) -> Result<Vec<PathBuf>> {
-        self.configurations(files, |folder| with_role(files, folder, is_wanted))
+    /// Lists the specification's TOML files whose role satisfies `is_wanted`.
+    fn configs_with_role(
+        &self,
+        files: &dyn Files,
+        is_wanted: fn(Role) -> bool,
+    ) -> Result<Vec<PathBuf>> {
+        self.candidate_files(files, |folder| toml_files_with_role(files, folder, is_wanted))
     }
 
-    /// Lists the files of each folder with `list`, and leaves out those of other specifications.
-    fn configurations(
+    /// Lists the files of the specification's directories with `list`, and drops the files that
+    /// belong to other specifications.
+    fn candidate_files(
         &self,
         files: &dyn Files,
         list: impl Fn(&Path) -> Result<Vec<PathBuf>>,
@@ -245,7 +261,8 @@ impl Surroundings {
         self.owned_files(files, list, |_| true)
     }
 
-    /// Like [`Self::configurations`], if only the evml files that `can_own` are specifications.
+    /// Lists files like [`Self::candidate_files`], but counts an evml file as a specification only
+    /// if `can_own` accepts it.
     fn owned_files(
         &self,
         files: &dyn Files,
@@ -253,12 +270,12 @@ impl Surroundings {
         can_own: impl Fn(&Path) -> bool,
     ) -> Result<Vec<PathBuf>> {
         let mut found = Vec::new();
-        for folder in self.own.iter().map(|file| folder(files, file)) {
-            let mut specifications = with_ending(files, folder, "evml")?;
+        for folder in self.own.iter().map(|file| directory_of(files, file)) {
+            let mut specifications = files_with_extension(files, folder, "evml")?;
             specifications.retain(|file| can_own(file));
             specifications.extend(self.embedded.iter().cloned());
             for config in list(folder)? {
-                let owner = owner(&config, &specifications);
+                let owner = owning_specification(&config, &specifications);
                 if owner.is_none_or(|owner| self.is_own_name(owner)) && !found.contains(&config) {
                     found.push(config);
                 }
@@ -268,16 +285,17 @@ impl Surroundings {
     }
 }
 
-/// Lists the Rust files in the usual source folders of a package, and in their subfolders.
+/// Lists the Rust files in the standard source directories of `package`, recursively.
 fn rust_files_of_package(files: &dyn Files, package: &Path) -> Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     let mut open = SOURCE_FOLDERS.map(|name| package.join(name)).to_vec();
     let mut visited = BTreeSet::new();
     while let Some(folder) = open.pop() {
-        // A link may lead back to a folder above.
+        // A symbolic link may lead back to a parent directory.
         if files.is_folder(&folder) && files.canonical(&folder).is_ok_and(|it| visited.insert(it)) {
-            let (sources, others): (Vec<_>, Vec<_>) =
-                entries(files, &folder)?.into_iter().partition(|path| has_ending(path, "rs"));
+            let (sources, others): (Vec<_>, Vec<_>) = sorted_entries(files, &folder)?
+                .into_iter()
+                .partition(|path| has_extension(path, "rs"));
             found.extend(sources);
             open.extend(others);
         }
@@ -287,23 +305,23 @@ fn rust_files_of_package(files: &dyn Files, package: &Path) -> Result<Vec<PathBu
 
 /// Whether an evml file may have a `main`. Without one, it can only be included.
 pub(crate) fn has_main(files: &dyn Files, file: &Path) -> bool {
-    !files.text(file).is_ok_and(|text| !tokens(&text).contains(&"main"))
+    !files.text(file).is_ok_and(|text| !token_texts(&text).contains(&"main"))
 }
 
-/// Splits an evml text into its tokens, without the comments.
-pub(crate) fn tokens(text: &str) -> Vec<&str> {
-    let (tokens, _) = evc_syntax::tokens(FileId(0), text);
+/// Splits the evml source `text` into its tokens, without the comments.
+pub(crate) fn token_texts(text: &str) -> Vec<&str> {
+    let (tokens, _) = evc_syntax::classify_tokens(FileId(0), text);
     tokens.iter().filter_map(|(span, _)| text.get(span.start as usize..span.end as usize)).collect()
 }
 
-/// The path itself if it is a folder, otherwise the folder that contains the file.
-fn folder<'p>(files: &dyn Files, path: &'p Path) -> &'p Path {
+/// Returns `path` if it is a directory, and otherwise the directory that contains it.
+fn directory_of<'p>(files: &dyn Files, path: &'p Path) -> &'p Path {
     let parent = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     if files.is_folder(path) { path } else { parent.unwrap_or(Path::new(".")) }
 }
 
-/// Lists the files and subfolders of a folder, sorted.
-pub(crate) fn entries(files: &dyn Files, folder: &Path) -> Result<Vec<PathBuf>> {
+/// Lists the files and subdirectories of `folder`, sorted.
+pub(crate) fn sorted_entries(files: &dyn Files, folder: &Path) -> Result<Vec<PathBuf>> {
     let failed = |error| Error::environment(format!("cannot read `{}`: {error}", folder.display()));
     let mut found = files.entries(folder).map_err(failed)?;
     found.sort();
@@ -311,58 +329,63 @@ pub(crate) fn entries(files: &dyn Files, folder: &Path) -> Result<Vec<PathBuf>> 
     Ok(found.into_iter().map(shown).collect())
 }
 
-/// Whether a path has an extension, in upper or lower case.
-pub(crate) fn has_ending(path: &Path, ending: &str) -> bool {
+/// Returns whether `path` has the extension `ending`, ignoring case.
+pub(crate) fn has_extension(path: &Path, ending: &str) -> bool {
     path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case(ending))
 }
 
-/// The files of a folder with the given extension, sorted.
-fn with_ending(files: &dyn Files, folder: &Path, ending: &str) -> Result<Vec<PathBuf>> {
-    let mut found = entries(files, folder)?;
-    found.retain(|path| has_ending(path, ending));
+/// Lists the files in `folder` that have the extension `ending`, sorted.
+fn files_with_extension(files: &dyn Files, folder: &Path, ending: &str) -> Result<Vec<PathBuf>> {
+    let mut found = sorted_entries(files, folder)?;
+    found.retain(|path| has_extension(path, ending));
     Ok(found)
 }
 
-/// Lists the TOML files of a folder that have a wanted role.
-pub(crate) fn with_role(
+/// Lists the TOML files in `folder` whose role satisfies `is_wanted`.
+pub(crate) fn toml_files_with_role(
     files: &dyn Files,
     folder: &Path,
     is_wanted: fn(Role) -> bool,
 ) -> Result<Vec<PathBuf>> {
     let mut found = Vec::new();
-    for path in with_ending(files, folder, "toml")? {
-        if is_wanted(Role::of(&files.text(&path)?)) {
+    for path in files_with_extension(files, folder, "toml")? {
+        if is_wanted(Role::classify(&files.text(&path)?)) {
             found.push(path);
         }
     }
     Ok(found)
 }
 
-/// Whether another specification than `file` has the name of their folder.
+/// Returns whether a specification other than `file` is named after the directory that contains
+/// both.
 fn has_other_main(files: &dyn Files, file: &Path, specifications: &[PathBuf]) -> bool {
-    let main = named_like(files, folder(files, file), specifications);
+    let main = named_after_directory(files, directory_of(files, file), specifications);
     main.is_some_and(|main| main.file_name() != file.file_name())
 }
 
-/// Whether a configuration belongs to a specification, or to none of the others.
+/// Returns whether `config` belongs to the specification `file`, or has no owner among
+/// `specifications`.
 fn may_belong(config: &Path, file: &Path, specifications: &[PathBuf]) -> bool {
-    owner(config, specifications).is_none_or(|owner| owner.file_name() == file.file_name())
+    owning_specification(config, specifications)
+        .is_none_or(|owner| owner.file_name() == file.file_name())
 }
 
-/// The specification to which a configuration belongs, if there are several: the one whose name is
-/// a prefix of the configuration's name, such as `ring.evml` for `ring-lossy.toml`.
-fn owner<'f>(config: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf> {
+/// Returns the specification whose name is the longest prefix of the name of `config`, such as
+/// `ring.evml` for `ring-lossy.toml`. Returns `None` unless there are several `specifications`.
+fn owning_specification<'f>(config: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf> {
+    if specifications.len() < 2 {
+        return None;
+    }
     let config = config.file_stem()?.to_string_lossy();
     let begins = |file: &&PathBuf| {
         let rest = file.file_stem().and_then(|stem| config.strip_prefix(&*stem.to_string_lossy()));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
     };
-    let several = specifications.iter().filter(|_| specifications.len() > 1);
-    several.filter(begins).max_by_key(|file| file.as_os_str().len())
+    specifications.iter().filter(begins).max_by_key(|file| file.as_os_str().len())
 }
 
-/// The specification that has the name of its folder.
-fn named_like<'f>(
+/// Finds the specification that has the same name as `folder`.
+fn named_after_directory<'f>(
     files: &dyn Files,
     folder: &Path,
     specifications: &'f [PathBuf],
@@ -371,17 +394,18 @@ fn named_like<'f>(
     specifications.iter().find(|file| file.file_stem() == folder.file_name())
 }
 
-/// The path itself if it is a file. For a folder, its only specification, or the one that is named
-/// after the folder. For a Rust file whose `event_class!` names a file, that file.
+/// Resolves `path` to a specification. A file resolves to itself. A directory resolves to its only
+/// specification, or to the one named after the directory. If the `event_class!` of a Rust file
+/// names a file, the Rust file resolves to that file.
 pub fn specification(files: &dyn Files, path: &Path) -> Result<PathBuf> {
     if !files.is_folder(path) {
         let text = path.to_string_lossy();
-        let Some(address) = Address::of(&text) else { return Ok(path.to_owned()) };
+        let Some(address) = Address::parse(&text) else { return Ok(path.to_owned()) };
         let (Located::File(path) | Located::Embedded { path, .. }) =
-            rust::locate(files, address).map_err(not_located)?;
+            rust::locate(files, address).map_err(not_located_error)?;
         return Ok(path.into());
     }
-    match &with_ending(files, path, "evml")?[..] {
+    match &files_with_extension(files, path, "evml")?[..] {
         [only] => Ok(only.clone()),
         [] => {
             let error =
@@ -391,7 +415,7 @@ pub fn specification(files: &dyn Files, path: &Path) -> Result<PathBuf> {
             }
             Err(error)
         }
-        several if let Some(main) = named_like(files, path, several) => Ok(main.clone()),
+        several if let Some(main) = named_after_directory(files, path, several) => Ok(main.clone()),
         _ => Err(Error::environment(format!(
             "there are several specifications in `{}`: name one of them",
             path.display()

@@ -1,4 +1,4 @@
-//! The sequence chart of a run of a deployment.
+//! Draws a run of a deployment as a sequence chart.
 
 use evc_chart::sequence::{Chart, Scene, Violated};
 use evc_deployment::Deployment;
@@ -10,13 +10,13 @@ use evc_runtime::trace::Trace;
 pub struct Drawing<'a> {
     /// The deployment of the run.
     pub deployment: &'a Deployment,
-    /// The steps.
+    /// The trace of the run.
     pub trace: &'a Trace,
     /// The states of the processes, if they were recorded.
     pub journal: Option<&'a Journal>,
     /// The failures and other incidents, in the order of their steps.
     pub incidents: Vec<Incident>,
-    /// The word for what has determined the steps.
+    /// The name of the schedule that chose the steps, such as `recorded`.
     pub schedule: &'a str,
     /// The seed, if the steps depend on it.
     pub seed: Option<u64>,
@@ -25,24 +25,24 @@ pub struct Drawing<'a> {
 }
 
 impl<'a> Drawing<'a> {
-    /// A run with the incidents of its trace, and without states, seed or marks.
+    /// Creates a drawing of `trace` with its incidents, but without states, seed or marked events.
     pub fn new(deployment: &'a Deployment, trace: &'a Trace, schedule: &'a str) -> Self {
         let incidents = deployment.incidents(trace);
         Self { deployment, trace, journal: None, incidents, schedule, seed: None, violated: None }
     }
 
-    /// The chart with all messages.
+    /// Draws the chart with all messages.
     pub fn chart(&self) -> Chart {
-        self.draw(false)
+        self.build_chart(false)
     }
 
-    /// The chart without the messages that are in flight at the end, unless they matter for the
-    /// violation.
+    /// Draws the chart without the messages that are still in flight at the end, unless they matter
+    /// for the violation.
     pub fn brief_chart(&self) -> Chart {
-        self.draw(true)
+        self.build_chart(true)
     }
 
-    fn draw(&self, is_brief: bool) -> Chart {
+    fn build_chart(&self, is_brief: bool) -> Chart {
         let deployment = self.deployment;
         let nodes: Vec<Loc> = deployment.config.internal().collect();
         let external: Vec<Loc> = deployment.config.external().collect();

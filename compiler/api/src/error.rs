@@ -1,8 +1,8 @@
-//! The reasons why a question cannot be asked, with their hints.
+//! The errors that prevent a check from running, with their hints.
 
 use std::fmt::{self, Display};
 
-use evc_base::{Diagnostic, SourceMap, similar};
+use evc_base::{Diagnostic, SourceMap, closest_name};
 use evc_deployment::DeploymentError;
 use evc_driver::LoadError;
 use evc_driver::render::{Format, render};
@@ -14,17 +14,18 @@ use evc_verify::VerifyError;
 /// The result of a function of the library.
 pub type Result<T = (), E = Error> = std::result::Result<T, E>;
 
-/// Why a question cannot be asked. `Debug` prints the same as `Display`, for tests that fail.
+/// An error that prevents a check from running. `Debug` prints the same as `Display`, so that a
+/// failing test shows a readable message.
 pub enum Error {
-    /// A text has errors at these places.
+    /// A source file has errors at known locations.
     Diagnostics(Box<Diagnostics>),
-    /// The user's input is wrong, and no place in a text shows the mistake.
+    /// The user's input is wrong, and the error has no source location.
     Input(Reason),
     /// A file, a tool or a setting is wrong.
     Environment(Reason),
 }
 
-/// A mistake without a place.
+/// An error message without a source location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reason {
     /// What is wrong.
@@ -33,31 +34,31 @@ pub struct Reason {
     pub help: Option<String>,
 }
 
-/// Errors and warnings, with the texts to which they refer.
+/// Errors and warnings, with the source files to which they refer.
 #[derive(Clone, Default)]
 pub struct Diagnostics {
-    /// The texts.
+    /// The source files.
     pub sources: SourceMap,
     /// The errors and warnings.
     pub all: Vec<Diagnostic>,
 }
 
 impl Diagnostics {
-    /// Diagnostics about some texts.
+    /// Bundles the diagnostics `all` with a copy of their `sources`.
     pub fn new(sources: &SourceMap, all: Vec<Diagnostic>) -> Self {
         Self { sources: sources.clone(), all }
     }
 
-    /// The same diagnostics, if all are warnings.
+    /// Returns the diagnostics unchanged if they are all warnings.
     ///
     /// # Errors
-    /// With all diagnostics, if one of them is an error.
+    /// If any diagnostic is an error. The error then contains all diagnostics.
     pub fn into_warnings(self) -> Result<Self> {
         if self.all.iter().any(Diagnostic::is_error) { Err(self.into()) } else { Ok(self) }
     }
 }
 
-/// The diagnostics with the source text around them, without colours.
+/// Prints the diagnostics with the source text around them, without colours.
 impl Display for Diagnostics {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&render(&self.sources, &self.all, Format::Human, false))
@@ -65,17 +66,18 @@ impl Display for Diagnostics {
 }
 
 impl Error {
-    /// The error for a mistake in the user's input.
+    /// Creates an error about invalid input from the user.
     pub fn input(message: impl Display) -> Self {
         Self::Input(Reason { message: message.to_string(), help: None })
     }
 
-    /// The error for a file, a tool or a setting.
+    /// Creates an error about a file, a tool or a setting.
     pub fn environment(message: impl Display) -> Self {
         Self::Environment(Reason { message: message.to_string(), help: None })
     }
 
-    /// Adds a fix to a mistake without a place.
+    /// Attaches a suggested fix to the error. It has no effect on an error that consists of
+    /// diagnostics.
     #[must_use]
     pub fn help(mut self, help: impl Display) -> Self {
         if let Self::Input(reason) | Self::Environment(reason) = &mut self {
@@ -126,8 +128,8 @@ impl From<LoadError> for Error {
     }
 }
 
-/// Converts the reason why a Rust file yields no specification.
-pub(crate) fn not_located(reason: NotLocated) -> Error {
+/// Converts a failure to find a specification in a Rust file into an [`Error`].
+pub(crate) fn not_located_error(reason: NotLocated) -> Error {
     match reason {
         NotLocated::Load(error) => error.into(),
         NotLocated::Refused(sources, all) => Diagnostics { sources, all }.into(),
@@ -174,9 +176,9 @@ impl From<SimError> for Error {
             | SimError::Posted(_)
             | SimError::Invalid(_) => input,
             SimError::Diverged(_) => input.help(
-                "the specification, the configuration, `--with` or evc has changed since the trace \
-                 was recorded; `--follow` instead of `--replay` takes the steps that are still \
-                 possible",
+                "the specification, the configuration, `--with` or evc has changed since the \
+                 trace was recorded; use `--follow` instead of `--replay` to take the steps that \
+                 are still possible",
             ),
             SimError::Disagreement { .. } => {
                 input.help("this is a bug in evc: report it with the specification and this seed")
@@ -194,18 +196,19 @@ impl From<SimError> for Error {
     }
 }
 
-/// The fix for a name that is not that of a claim.
+/// Returns the help text for a name that does not denote a claim.
 pub(crate) fn claim_help(error: &NoClaim) -> String {
     let usual = "name a property, or a definition of type `Prop`";
     match error {
-        NoClaim::Unknown { name, known } => suggestion(name, known, usual),
+        NoClaim::Unknown { name, known } => unknown_name_help(name, known, usual),
         NoClaim::NoProposition { .. } => usual.to_owned(),
     }
 }
 
-/// The fix for an unknown name: a similar one that is known, or else the usual advice.
-pub(crate) fn suggestion(name: &str, known: &[impl AsRef<str>], usual: &str) -> String {
-    match similar(name, known.iter().map(AsRef::as_ref)) {
+/// Returns the help text for the unknown `name`: "did you mean …?" if `known` has a similar name,
+/// or else `usual`.
+pub(crate) fn unknown_name_help(name: &str, known: &[impl AsRef<str>], usual: &str) -> String {
+    match closest_name(name, known.iter().map(AsRef::as_ref)) {
         Some(similar) => format!("did you mean `{similar}`?"),
         None => usual.to_owned(),
     }

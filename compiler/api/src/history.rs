@@ -1,9 +1,9 @@
-//! Histories as Jepsen records them: whether they are linearizable.
+//! Checks whether histories in Jepsen's formats are linearizable.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use evc_base::counted;
+use evc_base::count_with_noun;
 use evc_chart::intervals::{self, Interval};
 use evc_driver::Files;
 use evc_history::{Call, History, Process, Text, Verdict, Witness};
@@ -17,27 +17,28 @@ use crate::{json, source};
 
 pub use evc_history::Object;
 
-/// The greatest length of a history.
+/// The maximum size of a history in bytes.
 const BYTES_MAX: usize = 128 << 20;
 
-/// The greatest number of uncertain calls that a violation shows: the latest ones.
+/// The maximum number of calls with an unknown outcome that a violation shows. The latest calls are
+/// shown.
 const OTHERS_MAX: usize = 6;
 
-/// The note for a history of a register that fails only for its reads of `nil`.
+/// The note for a register history that is linearizable except for its reads of `nil`.
 const KNOSSOS: &str = "Without its reads of nil, the history is linearizable. Knossos allows such \
                        a read at any time; for evc, the register has to hold nil.";
 
-/// What a user says about a history. The default leaves it to evc, whose report says what it took.
+/// Settings for reading a history. By default evc chooses them, and its report states the choices.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Settings {
     /// Whether values have the form `[KEY VALUE]`.
     pub has_keys_in_values: Option<bool>,
-    /// The first value of each key in EDN, if that is not `nil` or the empty string.
+    /// The initial value of each key in EDN, if it is not `nil` or the empty string.
     pub initial: Option<String>,
 }
 
-/// The result for a history.
+/// The result of checking a history for linearizability.
 pub struct Report {
     file: String,
     object: Object,
@@ -48,30 +49,33 @@ pub struct Report {
     fails_only_for_nil: bool,
 }
 
-/// Decides whether the history in a file is one of an object, or of one for each key.
+/// Checks whether the history in the file `path` is linearizable for `object`. If the calls have
+/// keys, each key is a separate object.
 ///
 /// # Errors
-/// If the file cannot be read, has no call, or has one that the object does not have.
+/// If the file cannot be read, contains no call, or contains a call that the object does not
+/// support.
 pub fn check(files: &dyn Files, object: Object, path: &Path) -> Result<Report> {
     check_with(files, object, path, &Settings::default())
 }
 
-/// The same as [`check`], with settings.
+/// Checks a history for linearizability like [`check`], with explicit `settings`.
 ///
 /// # Errors
-/// Those of [`check`], and if the first value is not one of the object.
+/// As for [`check`], and if the initial value is not valid for the object.
 pub fn check_with(
     files: &dyn Files,
     object: Object,
     path: &Path,
     settings: &Settings,
 ) -> Result<Report> {
-    let first = settings.initial.as_ref().map(|text| evc_history::first_value(object, text));
+    let first =
+        settings.initial.as_ref().map(|text| evc_history::parse_initial_value(object, text));
     let first =
         first.transpose().map_err(|why| Error::environment(format!("`--initial`: {why}")))?;
     let file = path.display().to_string();
     let mut text = String::new();
-    source::lines(files, path, |_, line| {
+    source::for_each_line(files, path, |_, line| {
         if text.len() + line.len() > BYTES_MAX {
             let error = Error::input(format!("`{file}` has more than {} MiB", BYTES_MAX >> 20));
             return Err(error.help("split it by keys"));
@@ -85,9 +89,8 @@ pub fn check_with(
     })?;
     if history.calls.is_empty() && history.failed == 0 {
         let forms = "`0 :invoke :read nil`, or `{:process 0, :type :invoke, :f :read}`";
-        return Err(
-            Error::input(format!("`{file}` has no call")).help(format!("a line is like {forms}"))
-        );
+        return Err(Error::input(format!("`{file}` has no call"))
+            .help(format!("evc expects lines like {forms}")));
     }
     let verdict = evc_history::check(object, first.clone(), &history.calls);
     let fails_only_for_nil = match &verdict {
@@ -101,7 +104,7 @@ pub fn check_with(
 }
 
 impl Report {
-    /// [`Answer::Yes`] if the history is linearizable, and some call of it has succeeded.
+    /// Returns [`Answer::Yes`] if the history is linearizable and at least one call succeeded.
     pub fn answer(&self) -> Answer {
         match self.verdict {
             Verdict::Linearizable | Verdict::Undecided(_) => self.left_out().answer(),
@@ -114,31 +117,33 @@ impl Report {
         let mut left_out = LeftOut::default();
         let calls = |which, reason| Omission::described(OmissionKind::Call, which, reason);
         match &self.verdict {
-            Verdict::Undecided(_) => left_out.add(calls("some calls", "too many are open at once")),
-            Verdict::Linearizable if self.certain() == 0 => {
+            Verdict::Undecided(_) => {
+                left_out.add(calls("some calls", "too many calls overlap in time"))
+            }
+            Verdict::Linearizable if self.successful_call_count() == 0 => {
                 left_out.add(calls("all calls", "none has succeeded"));
             }
             Verdict::Linearizable | Verdict::Violated(_) => {}
         }
         if self.history.skipped > 0 {
-            let lines = counted(self.history.skipped as u64, "line");
+            let lines = count_with_noun(self.history.skipped as u64, "line");
             let reason = "evc has found no call there";
             left_out.add(Omission::described(OmissionKind::Line, lines, reason).accepted());
         }
         left_out
     }
 
-    fn certain(&self) -> usize {
+    fn successful_call_count(&self) -> usize {
         self.history.calls.iter().filter(|call| call.ended.is_some()).count()
     }
 
-    /// The number of keys of the calls that have not failed.
-    fn keys(&self) -> usize {
+    /// Returns the number of distinct keys among the calls that did not fail.
+    fn key_count(&self) -> usize {
         BTreeSet::from_iter(self.history.calls.iter().filter_map(|call| call.key.as_ref())).len()
     }
 
-    /// The first value of each key in EDN. A queue has none.
-    fn initial(&self) -> Option<String> {
+    /// Returns the initial value of each key in EDN, or `None` for a queue.
+    fn initial_value(&self) -> Option<String> {
         match self.object {
             Object::Register => Some(self.first.as_deref().unwrap_or("nil").to_owned()),
             Object::Store => Some(format!("{:?}", self.first.as_deref().unwrap_or(""))),
@@ -146,25 +151,27 @@ impl Report {
         }
     }
 
-    /// The numbers of calls, and what a verdict on all of them rests on.
-    fn coverage(&self) -> String {
+    /// Describes what the verdict is based on: the counts of calls by outcome, the number of keys,
+    /// the initial value and the skipped lines.
+    fn describe_coverage(&self) -> String {
         let History { calls, failed, skipped, .. } = &self.history;
-        let certain = self.certain();
+        let certain = self.successful_call_count();
         let unknown = calls.len() - certain;
-        let calls = counted(certain as u64, "call");
+        let calls = count_with_noun(certain as u64, "call");
         let mut parts = vec![format!("{calls} succeeded, {failed} failed, {unknown} unknown")];
-        if self.keys() > 0 {
-            parts.push(counted(self.keys() as u64, "key"));
+        if self.key_count() > 0 {
+            parts.push(count_with_noun(self.key_count() as u64, "key"));
         }
-        parts.extend(self.initial().map(|value| format!("first value {value}")));
+        parts.extend(self.initial_value().map(|value| format!("initial value {value}")));
         if *skipped > 0 {
-            parts.push(format!("{} without a call", counted(*skipped as u64, "line")));
+            parts.push(format!("{} without a call", count_with_noun(*skipped as u64, "line")));
         }
         parts.join("; ")
     }
 
-    /// The sentence that says how evc has read pairs, if it had to guess.
-    fn guess(&self) -> Option<&'static str> {
+    /// Returns the sentence that says whether pairs were read as `[KEY VALUE]`, if evc had to
+    /// guess.
+    fn note_on_guessed_keys(&self) -> Option<&'static str> {
         match (self.settings.has_keys_in_values, self.history.has_keys_in_values?) {
             (Some(_), _) => None,
             (None, true) => {
@@ -176,13 +183,14 @@ impl Report {
         }
     }
 
-    /// The sentences that say how another reading of the history would differ.
-    fn remarks(&self) -> impl Iterator<Item = &'static str> {
-        self.fails_only_for_nil.then_some(KNOSSOS).into_iter().chain(self.guess())
+    /// Returns the notes that say how else the history could be interpreted.
+    fn interpretation_notes(&self) -> impl Iterator<Item = &'static str> {
+        self.fails_only_for_nil.then_some(KNOSSOS).into_iter().chain(self.note_on_guessed_keys())
     }
 
-    /// The place of the verdict, the verdict, and its reason.
-    fn headline(&self) -> (String, &'static str, String) {
+    /// Returns the three parts of the report's first line: the position in the file, the verdict
+    /// and its reason.
+    fn headline_parts(&self) -> (String, &'static str, String) {
         let of_key = |call: &Call| {
             call.key.as_ref().map(|key| format!(" of the key {key}")).unwrap_or_default()
         };
@@ -190,11 +198,12 @@ impl Report {
             |call: &Call| format!("{}:{}", self.file, call.ended.unwrap_or(call.began).line);
         match &self.verdict {
             Verdict::Linearizable => {
-                let verdict = if self.certain() > 0 { "linearizable" } else { "vacuous" };
-                (self.file.clone(), verdict, self.coverage())
+                let verdict =
+                    if self.successful_call_count() > 0 { "linearizable" } else { "vacuous" };
+                (self.file.clone(), verdict, self.describe_coverage())
             }
             Verdict::Undecided(call) => {
-                (place(call), "undecided", format!("too many calls{} are open here", of_key(call)))
+                (place(call), "undecided", format!("too many calls{} overlap here", of_key(call)))
             }
             Verdict::Violated(Witness { calls, .. }) => {
                 let last =
@@ -212,8 +221,9 @@ impl Report {
         }
     }
 
-    /// The calls of a witness that are shown, and sentences about all others.
-    fn shown(
+    /// Returns the calls to draw for a violation as intervals, and notes on the initial state and
+    /// on the calls with an unknown outcome.
+    fn intervals_and_notes(
         &self,
         Witness { calls, others, is_from_any_state }: &Witness,
     ) -> (Vec<Interval>, Vec<String>) {
@@ -222,7 +232,7 @@ impl Report {
         shown.sort_by_key(|call| call.began);
         let interval = |call: &Call| Interval {
             actor: format!("process {}", call.process),
-            label: call.operation.shown(self.object),
+            label: call.operation.describe(self.object),
             place: match call.ended {
                 Some(ended) => format!("lines {}-{}", call.began.line, ended.line),
                 None => format!("line {}", call.began.line),
@@ -230,41 +240,48 @@ impl Report {
             from: call.began.index,
             to: call.ended.map(|ended| ended.index),
         };
-        let state = match self.initial() {
+        let state = match self.initial_value() {
             None => "The queue begins empty. Calls with other elements do not matter.".to_owned(),
-            Some(_) if *is_from_any_state => "No value before them helps.".to_owned(),
-            Some(value) => format!("The first value is {value}; `--initial` gives another one."),
+            Some(_) if *is_from_any_state => {
+                "No initial value would explain these calls.".to_owned()
+            }
+            Some(value) => format!("The initial value is {value}; `--initial` sets another one."),
         };
-        let more = if hidden > 0 { format!(", or of {hidden} more,") } else { String::new() };
-        let choice = (!others.is_empty())
-            .then(|| format!("It does not help if any of the dashed calls{more} take effect."));
+        let more = if hidden > 0 { format!("; {hidden} more not shown") } else { String::new() };
+        let choice = (!others.is_empty()).then(|| {
+            format!(
+                "The violation remains even if any of the other calls \
+                 (drawn dashed{more}) take effect."
+            )
+        });
         (shown.into_iter().map(interval).collect(), [state].into_iter().chain(choice).collect())
     }
 
-    /// The verdict, with the calls of a violation.
+    /// Renders the verdict as text, with the calls involved in a violation.
     pub fn text(&self, style: &Style) -> String {
-        let (place, verdict, reason) = self.headline();
+        let (place, verdict, reason) = self.headline_parts();
         let colour = self.answer().style(&style.palette);
         let mut text = format!("{place}: {colour}{verdict}{colour:#}: {reason}\n");
         if let Verdict::Violated(witness) = &self.verdict {
-            let (calls, notes) = self.shown(witness);
-            text += &format!("{}  {}\n", intervals::text(&calls), notes.join(" "));
+            let (calls, notes) = self.intervals_and_notes(witness);
+            text += &format!("{}  {}\n", intervals::render_text(&calls), notes.join(" "));
         }
-        text.extend(self.remarks().map(|remark| format!("  {remark}\n")));
+        text.extend(self.interpretation_notes().map(|remark| format!("  {remark}\n")));
         text + &self.left_out().text(style)
     }
 
-    /// The calls of a violation as an SVG picture.
+    /// Draws the calls involved in a violation as an SVG picture. Returns `None` without a
+    /// violation.
     pub fn picture(&self) -> Option<String> {
         let Verdict::Violated(witness) = &self.verdict else { return None };
-        let (place, verdict, reason) = self.headline();
+        let (place, verdict, reason) = self.headline_parts();
         let name = place.rsplit(['/', '\\']).next().expect("a text has a last part");
-        let (calls, mut notes) = self.shown(witness);
-        notes.extend(self.remarks().map(str::to_owned));
-        Some(intervals::svg(&format!("{name}: {verdict}: {reason}"), &calls, &notes))
+        let (calls, mut notes) = self.intervals_and_notes(witness);
+        notes.extend(self.interpretation_notes().map(str::to_owned));
+        Some(intervals::render_svg(&format!("{name}: {verdict}: {reason}"), &calls, &notes))
     }
 
-    /// The report as one line of JSON. The manual describes the members.
+    /// Returns the report as one line of JSON. The manual describes the fields.
     pub fn json(&self) -> String {
         #[derive(Serialize)]
         struct Details<'a> {
@@ -287,7 +304,7 @@ impl Report {
             invoked: usize,
             completed: Option<usize>,
         }
-        let (place, verdict, reason) = self.headline();
+        let (place, verdict, reason) = self.headline_parts();
         let calls =
             if let Verdict::Violated(witness) = &self.verdict { &witness.calls[..] } else { &[] };
         let calls = calls.iter().map(|call| Shown {
@@ -296,7 +313,7 @@ impl Report {
                 Process::Name(name) => name.to_string().into(),
             },
             key: call.key.as_deref(),
-            call: call.operation.shown(self.object),
+            call: call.operation.describe(self.object),
             invoked: call.began.line,
             completed: call.ended.map(|ended| ended.line),
         });
@@ -306,12 +323,12 @@ impl Report {
             verdict,
             summary,
             calls: calls.collect(),
-            keys: self.keys(),
+            keys: self.key_count(),
             keys_in_values: self.history.has_keys_in_values == Some(true),
-            initial: self.initial(),
+            initial: self.initial_value(),
             skipped: self.history.skipped,
             only_reads_of_nil: self.fails_only_for_nil,
         };
-        json::line("history", self.answer(), &self.left_out(), &details)
+        json::report_line("history", self.answer(), &self.left_out(), &details)
     }
 }

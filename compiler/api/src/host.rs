@@ -14,29 +14,33 @@ use evc_verify::{Bounds, Meter, Round, Supervisor};
 
 use crate::error::{Diagnostics, Error, Result};
 
-/// The memory of a search, unless the settings or the host say otherwise.
+/// The default memory limit of a search, in bytes. The settings or the host may override it.
 const MEMORY_BYTES: u64 = 1 << 30;
 
-/// The surrounding program. The defaults of all methods are those of [`Plain`].
+/// The services that the embedding program provides to the library. The default methods behave like
+/// [`Plain`].
 pub trait Host: Sync {
-    /// The number of threads for searches and for many runs. It does not change a result.
+    /// Returns the number of threads for searches and for series of runs. Results do not depend on
+    /// it.
     fn threads(&self) -> usize {
         1
     }
 
-    /// The bytes of memory that a search gets, if it asks for some number or for none.
+    /// Returns the memory limit of a search in bytes. `asked` is the limit that the settings
+    /// request, if any.
     fn memory(&self, asked: Option<u64>) -> u64 {
         asked.unwrap_or(MEMORY_BYTES)
     }
 
-    /// Temporary files, for states and traces that do not fit into memory.
+    /// Returns the storage for temporary files, which hold states and traces that do not fit into
+    /// memory.
     fn disk(&self) -> Option<Arc<dyn Disk>> {
         None
     }
 
-    /// The supervisor of a verification. It receives the progress, and ends the searches at their
-    /// time limit or when the user asks for that. The default has no clock, so a search goes on
-    /// until it has a verdict or reaches another limit.
+    /// Returns the supervisor of a verification, which receives progress reports and stops the
+    /// searches at their time limit or at the user's request. The default supervisor has no clock,
+    /// so a search continues until it has a verdict or reaches another limit.
     fn supervisor(&self, _bounds: &Bounds) -> Box<dyn Supervisor + '_> {
         Box::new(Plain)
     }
@@ -44,12 +48,13 @@ pub trait Host: Sync {
     /// Starts an SMT solver, such as [`Solver::on_path`].
     ///
     /// # Errors
-    /// If there is none, or it does not answer.
+    /// If no solver is available, or the solver does not respond.
     fn solver(&self) -> io::Result<Solver> {
         Err(io::Error::new(io::ErrorKind::Unsupported, "this program has no SMT solver"))
     }
 
-    /// The seconds after which the host ends its solver, for the report of a proof that gives up.
+    /// Returns the number of seconds after which the host kills its solver. It is only used in the
+    /// report of a proof that gives up.
     fn solver_seconds(&self) -> Option<u64> {
         None
     }
@@ -69,19 +74,22 @@ pub trait Host: Sync {
             .help("use the interpreter, or the command `evc` with a Rust toolchain"))
     }
 
-    /// Receives warnings about a text that a check has read.
+    /// Receives warnings about a file that a check has read.
     fn warn(&self, _warnings: &Diagnostics) {}
 
     /// Receives a note that is not part of the report.
     fn note(&self, _note: &str) {}
 
-    /// Receives the number of runs of a series that have been started, and the number of all runs.
+    /// Receives the progress of a series of runs: how many runs have started, and how many there
+    /// are in total.
     fn runs_started(&self, _started: u64, _runs: u64) {}
 
-    /// Receives what the prover is working on, in a few words; `None` before it reports.
+    /// Receives a short description of what the prover is working on, or `None` before the prover
+    /// reports results.
     fn proving(&self, _work: Option<&str>) {}
 
-    /// Receives a line with a result of the prover that still rests on other lemmas.
+    /// Receives a line with a provisional result of the prover, which still depends on other
+    /// lemmas.
     fn proving_result(&self, _line: &str) {}
 }
 
@@ -132,16 +140,17 @@ impl Meter for Plain {
     fn grows(&mut self, _: &str) {}
 }
 
-/// Passes warnings to a host. Fails if one of the diagnostics is an error.
-pub(crate) fn diagnose(host: &dyn Host, sources: &SourceMap, found: Vec<Diagnostic>) -> Result {
+/// Passes the diagnostics `found` to `host` as warnings. Fails if any of them is an error.
+pub(crate) fn warn_or_fail(host: &dyn Host, sources: &SourceMap, found: Vec<Diagnostic>) -> Result {
     if !found.is_empty() {
         host.warn(&Diagnostics::new(sources, found).into_warnings()?);
     }
     Ok(())
 }
 
-/// Returns the result of a function that steps the generated program of a deployment.
-pub(crate) fn with_generated<T>(
+/// Has `host` build and start the generated program of `deployment`, calls `step` with it, and
+/// returns the result of `step`.
+pub(crate) fn with_generated_program<T>(
     host: &dyn Host,
     deployment: &Deployment,
     system: &System,

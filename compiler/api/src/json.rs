@@ -7,10 +7,11 @@ use serde_json::value::RawValue;
 use crate::answer::Answer;
 use crate::left_out::LeftOut;
 
-/// JSON that is copied as it is. Values of evml nest too deeply for the trees of `serde_json`.
+/// JSON text that is embedded verbatim. It is needed because evml values nest too deeply for the
+/// trees of `serde_json`.
 pub type Raw = Box<RawValue>;
 
-/// A report with the members that all commands have.
+/// A JSON report: the fields that all commands share, plus the command's own `details`.
 #[derive(Serialize)]
 struct Line<'a, T> {
     command: &'a str,
@@ -22,18 +23,23 @@ struct Line<'a, T> {
     left_out: &'a LeftOut,
 }
 
-/// The report of a command, as one line.
-pub fn line(command: &str, answer: Answer, left_out: &LeftOut, details: &impl Serialize) -> String {
+/// Serialises the report of `command` as one line of JSON, with a trailing newline.
+pub fn report_line(
+    command: &str,
+    answer: Answer,
+    left_out: &LeftOut,
+    details: &impl Serialize,
+) -> String {
     let line = Line { command, answer, status: answer.exit_status(), details, left_out };
     serde_json::to_string(&line).expect("a report has only texts as keys") + "\n"
 }
 
-/// A line of JSON that evc has written.
-pub fn raw(text: impl Into<String>) -> Raw {
+/// Wraps `text`, which must be valid JSON, so that it is embedded verbatim in a report.
+pub fn raw_json(text: impl Into<String>) -> Raw {
     RawValue::from_string(text.into()).expect("evc writes valid JSON")
 }
 
-/// Adds the member `left_out` to an object that evc has written, unless the list is empty.
+/// Adds the field `left_out` to the serialised JSON `object`, unless the list is empty.
 pub fn with_left_out(object: &str, left_out: &LeftOut) -> String {
     if left_out.is_empty() {
         return object.to_owned();
@@ -43,12 +49,12 @@ pub fn with_left_out(object: &str, left_out: &LeftOut) -> String {
     format!("{members},\"left_out\":{list}}}")
 }
 
-/// The lines of a trace.
-pub fn trace(trace: &Trace) -> Vec<Raw> {
-    trace.to_json_lines().lines().map(raw).collect()
+/// Serialises `trace` as one JSON value per line of its trace file.
+pub fn trace_lines(trace: &Trace) -> Vec<Raw> {
+    trace.to_json_lines().lines().map(raw_json).collect()
 }
 
-/// The verdict of a report: the last line of its text.
+/// The verdict fields of a JSON report, which are taken from the last line of the text report.
 #[derive(Serialize)]
 pub struct Verdict {
     /// The words with which the line begins, such as `verified`.
@@ -58,14 +64,15 @@ pub struct Verdict {
 }
 
 impl Verdict {
-    /// The verdict in the last line of a text without colours.
-    pub fn of(text: &str) -> Self {
+    /// Extracts the verdict from the last line of the uncoloured report `text`.
+    pub fn from_report_text(text: &str) -> Self {
         let line = text.lines().last().expect("a report has a last line");
-        Self { verdict: lead(line).to_owned(), summary: line.to_owned() }
+        Self { verdict: leading_words(line).to_owned(), summary: line.to_owned() }
     }
 }
 
-/// The words of a verdict before its details. A terminal shows these in colour.
-pub fn lead(verdict: &str) -> &str {
+/// Returns the words of `verdict` before the first colon, comma or newline, such as `not proved`. A
+/// terminal shows these words in colour.
+pub fn leading_words(verdict: &str) -> &str {
     verdict.split([':', ',', '\n']).next().expect("a text has a first part")
 }

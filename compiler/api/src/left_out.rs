@@ -1,45 +1,46 @@
-//! The list of what a command has left out. All commands word it alike, and unless they have found
-//! a violation, it decides their answer.
+//! The list of what a command has left unchecked. All commands word the list in the same way, and
+//! it determines their answer unless they have found a violation.
 //!
 //! To report something new, [add](LeftOut::add) an [`Omission`] to the list of the report. The
 //! text, the JSON and the exit status then follow.
 
-use evc_base::joined;
+use evc_base::join_with_and;
 use evc_chart::Palette;
 use serde::Serialize;
 
 use crate::answer::Answer;
 use crate::style::Style;
 
-/// The things that a command has not checked.
+/// The list of everything that a command has not checked.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct LeftOut(Vec<Omission>);
 
-/// Things of one kind that were left out for one reason.
+/// A group of items of one kind, such as claims or log lines, that were left unchecked for the same
+/// reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Omission {
     kind: OmissionKind,
     extent: Extent,
-    /// The clause after `because`. It has to fit one thing as well as several.
+    /// The clause after `because`. It must read correctly for one item and for several.
     reason: String,
     is_accepted: bool,
 }
 
-/// Says which things of a kind were left out.
+/// Identifies the items that were left out, by name or by description.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Extent {
     Named(Vec<String>),
-    /// The things have no names, and words such as `3 lines` describe them.
+    /// A description of items that have no names, such as `3 lines`.
     Described(String),
 }
 
-/// The kind of the things that were left out.
+/// The kind of item that an omission refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum OmissionKind {
     /// A file that could not be used.
     File,
-    /// A subfolder with configurations.
+    /// A subdirectory with configurations.
     Folder,
     /// A specification.
     Specification,
@@ -55,7 +56,7 @@ pub enum OmissionKind {
     Run,
     /// Run-time errors of steps.
     Fault,
-    /// A part of a search on several machines.
+    /// One part of a search that is split across several machines.
     Part,
     /// Lines of a log or a history.
     Line,
@@ -68,7 +69,7 @@ pub enum OmissionKind {
 }
 
 impl OmissionKind {
-    /// Returns the noun that stands for this kind in text and in JSON.
+    /// Returns the noun that names this kind in text and in JSON.
     pub fn noun(self) -> &'static str {
         match self {
             Self::File => "file",
@@ -90,7 +91,8 @@ impl OmissionKind {
 }
 
 impl Omission {
-    /// Leaves out the things with these names. The `reason` is the clause after `because`.
+    /// Creates an omission for the items with the given `names`. `reason` is the clause after
+    /// `because`.
     pub fn named(
         kind: OmissionKind,
         names: impl IntoIterator<Item = impl Into<String>>,
@@ -100,7 +102,7 @@ impl Omission {
         Self { kind, extent, reason: reason.into(), is_accepted: false }
     }
 
-    /// Leaves out things without names, which words such as `3 lines` describe.
+    /// Creates an omission for unnamed items, with a `description` such as `3 lines`.
     pub fn described(
         kind: OmissionKind,
         description: impl Into<String>,
@@ -110,24 +112,24 @@ impl Omission {
         Self { kind, extent, reason: reason.into(), is_accepted: false }
     }
 
-    /// Lets the command succeed in spite of this omission, which is made on purpose.
+    /// Marks the omission as intentional, so that the command can still succeed.
     #[must_use]
     pub fn accepted(self) -> Self {
         self.accepted_if(true)
     }
 
-    /// Like [`Self::accepted`], if a condition holds.
+    /// Marks the omission as intentional, like [`Self::accepted`], if `is_accepted` is true.
     #[must_use]
     pub fn accepted_if(self, is_accepted: bool) -> Self {
         Self { is_accepted, ..self }
     }
 
-    /// Returns the kind of the things.
+    /// Returns the kind of the omitted items.
     pub fn kind(&self) -> OmissionKind {
         self.kind
     }
 
-    /// Returns the names of the things, if they have names.
+    /// Returns the names of the omitted items, or an empty slice if they only have a description.
     pub fn names(&self) -> &[String] {
         match &self.extent {
             Extent::Named(names) => names,
@@ -145,14 +147,14 @@ impl Omission {
         if self.is_accepted { Answer::Yes } else { Answer::Unknown }
     }
 
-    /// Describes the things, as in ``the claims `a` and `b` ``.
+    /// Describes the omitted items, as in ``the claims `a` and `b` ``.
     fn description(&self) -> String {
         match &self.extent {
             Extent::Described(description) => description.clone(),
             Extent::Named(names) => {
                 let plural = if names.len() == 1 { "" } else { "s" };
                 let quoted: Vec<String> = names.iter().map(|name| format!("`{name}`")).collect();
-                format!("the {}{plural} {}", self.kind.noun(), joined(&quoted))
+                format!("the {}{plural} {}", self.kind.noun(), join_with_and(&quoted))
             }
         }
     }
@@ -180,8 +182,8 @@ impl Serialize for Omission {
 }
 
 impl LeftOut {
-    /// Adds an omission, unless it names nothing or the list has it. Names with the same kind,
-    /// reason and answer share one item.
+    /// Adds `omission`, unless its list of names is empty or it is a duplicate. Named omissions
+    /// with the same kind, reason and answer are merged into one item.
     pub fn add(&mut self, omission: Omission) {
         let Extent::Named(names) = &omission.extent else {
             if !self.0.contains(&omission) {
@@ -231,7 +233,7 @@ impl LeftOut {
         self.0.iter().map(Omission::answer).fold(Answer::Yes, Answer::max)
     }
 
-    /// Returns a line for each omission.
+    /// Renders each omission as a line `left out: …, because …`.
     pub fn text(&self, style: &Style) -> String {
         let mut text = String::new();
         for omission in &self.0 {
@@ -242,7 +244,8 @@ impl LeftOut {
         text
     }
 
-    /// Inserts the [lines](Self::text) above the last line of a report, which has the verdict.
+    /// Inserts the [lines](Self::text) of this list above the last line of `report`, which contains
+    /// the verdict.
     pub fn above_last_line(&self, report: &str, style: &Style) -> String {
         let start = report.trim_end_matches('\n').rfind('\n').map_or(0, |end| end + 1);
         let (earlier, last) = report.split_at(start);

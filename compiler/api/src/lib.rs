@@ -1,5 +1,5 @@
-//! evc as a library. The command is one of its users; a Rust test or a page in a browser is
-//! another.
+//! evc as a library. The `evc` command is built on it, and a Rust test or a web page can use it
+//! too.
 //!
 //! ```
 //! use evc_api::{Answer, Memory, Plain, Specification, verify};
@@ -31,18 +31,18 @@
 //! | Does some run explain the log of another program? | [`conform()`] | [`mod@conform`] |
 //!
 //! Each function takes `Settings`, which are plain data with defaults, and returns a `Report`. A
-//! report has its [`Answer`], the text of the command, JSON, and the trace and chart of its run. It
-//! also lists what was [left out](LeftOut). A violated claim is a report; an [`Error`] means that
-//! the question could not be asked.
+//! report contains its [`Answer`], the text that the command prints, JSON, and the trace and chart
+//! of its run. It also lists what was [left out](LeftOut). A violated claim is returned as a
+//! report; an [`Error`] means that the check could not be run.
 //!
 //! The library has no files, clock or output of its own. A [`Specification`] reads the [`Files`]
 //! from which it was loaded, and a [`Host`] supplies the rest. The library starts threads only if
 //! the host offers several, or to get a large stack; on WebAssembly it starts none.
 //!
-//! A program that compiles with one release of this crate compiles with the later ones. This covers
-//! the types of other crates of evc that it re-exports or has in its signatures, with one limit: of
-//! the compiler's representations, such as `Hir` and `System`, only the names stay. Pass such a
-//! value on, and do not look into it.
+//! A program that compiles with one release of this crate compiles with all later releases. This
+//! guarantee includes the types of other evc crates that this crate re-exports or uses in its
+//! signatures. There is one limit: for the compiler's representations, such as `Hir` and `System`,
+//! only the names are stable. Pass such a value on without inspecting it.
 
 mod advice;
 mod answer;

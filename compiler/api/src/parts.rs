@@ -1,6 +1,6 @@
 //! Searches that run in parts on several machines.
 //!
-//! Each [`Part`] prints a line with its results, and [`sum`] adds up these lines.
+//! Each [`Part`] prints a line with its results, and [`sum`] combines these lines.
 
 mod arguments;
 mod join;

@@ -1,4 +1,4 @@
-//! Proof files, and the runs that a proof is about.
+//! Loads proof files, and determines which runs a proof covers.
 
 use std::collections::BTreeSet;
 
@@ -13,11 +13,17 @@ use evc_reference::judge::Supposition;
 use evc_reference::{Claim, Run, Vacuity, Verdict};
 use evc_runtime::trace::{Record, Trace};
 
-use crate::deployment::read_again;
+use crate::deployment::reload_configuration;
 use crate::error::{Diagnostics, Result};
 
-/// The specification in a `file`, with the `text` of its proof at a `path`.
-pub fn with_proof(files: &dyn Files, file: &str, path: &str, text: &str) -> Result<Analysis> {
+/// Analyses the specification in `file` together with its proof, whose source is `text` and whose
+/// file name is `path`. Fails if either has errors.
+pub fn analyse_proof_file(
+    files: &dyn Files,
+    file: &str,
+    path: &str,
+    text: &str,
+) -> Result<Analysis> {
     let analysis = evc_driver::analyse_with_proof(files, file, path, text)?;
     let errors = analysis.diagnostics.iter().filter(|diagnostic| diagnostic.is_error());
     Diagnostics::new(&analysis.sources, errors.cloned().collect()).into_warnings()?;
@@ -26,19 +32,19 @@ pub fn with_proof(files: &dyn Files, file: &str, path: &str, text: &str) -> Resu
     Ok(analysis)
 }
 
-/// The error for the first word of a proof file that stands where the prover cannot use it.
+/// Returns the error for the first proof keyword that appears where the prover cannot use it.
 #[doc(hidden)]
 pub fn misplaced_word(analysis: &Analysis) -> Option<Diagnostic> {
     let Analysis { hir, sources, .. } = analysis;
-    if !analysis.is_sound() || !evc_deduce::applies(hir, sources) {
+    if !analysis.has_no_errors() || !evc_deduce::applies(hir, sources) {
         return None;
     }
     evc_deduce::check(hir, sources).err().map(|error| *error)
 }
 
-/// The truth of a proposition on a run. It has none if it needs a parameter or a word that only
-/// proofs have, or values that do not occur.
-pub fn truth(
+/// Evaluates `proposition` on `run`. Returns `None` if that needs a parameter or a keyword that
+/// exists only in proofs, or values that do not occur in the run.
+pub fn evaluate_on_run(
     proposition: &Expr,
     with_proof: &Analysis,
     files: &dyn Files,
@@ -56,14 +62,19 @@ pub fn truth(
         doc: None,
         span: proposition.span,
     });
-    let reference =
-        read_again(files, analysis, deployment).ok()?.deployment.ok()?.reference().ok()?;
+    let reference = reload_configuration(files, analysis, deployment)
+        .ok()?
+        .deployment
+        .ok()?
+        .reference()
+        .ok()?;
     match reference.judge(run, &[claim]).pop()? {
         Verdict::Held(samples) | Verdict::Vacuous(Vacuity::Nothing(samples)) => {
             samples.is_empty().then_some(true)
         }
         Verdict::Violated(_) => Some(false),
-        // The judge looks at the constraint of each parameter of a proposition first.
+        // The reference interpreter checks the constraints of a proposition's parameters first. If
+        // `proposition` is such a constraint, its failure shows up as a vacuous verdict.
         Verdict::Vacuous(Vacuity::Supposition(Supposition::Constraint(name), _)) => {
             let parameter =
                 with_proof.hir.params.iter().find(|parameter| parameter.name == name)?;
@@ -74,15 +85,16 @@ pub fn truth(
 }
 
 /// Whether a node may restart without its state, which no proof covers.
-pub fn restarts_fresh(deployment: &Deployment) -> bool {
+pub fn may_restart_without_state(deployment: &Deployment) -> bool {
     let environment = &deployment.environment;
     let mut crashing =
         deployment.config.internal().filter(|node| environment.crashes.includes(*node));
     environment.crashes.count > 0 && crashing.any(|node| !environment.kept.contains(&node))
 }
 
-/// Removes the messages from outside that are no inputs, and returns their names.
-pub fn keep_inputs(configuration: &mut Configuration) -> Vec<String> {
+/// Removes from `configuration` the external messages that are not declared as inputs, and returns
+/// their names.
+pub fn remove_non_inputs(configuration: &mut Configuration) -> Vec<String> {
     let Configuration { hir, messages, clients, .. } = configuration;
     let mut removed = Vec::new();
     for list in clients.iter_mut().map(|client| &mut client.requests).chain([messages]) {
@@ -101,8 +113,8 @@ pub fn keep_inputs(configuration: &mut Configuration) -> Vec<String> {
     removed
 }
 
-/// The index of the first event that sends an internal message to a client. A proof may assume
-/// that there is none.
+/// Returns the index of the first event that sends an internal message to a client. A proof may
+/// assume that no event does.
 pub fn first_internal_output(deployment: &Deployment, trace: &Trace) -> Option<usize> {
     let messages = deployment.analysis.hir.messages.iter().zip(deployment.headers());
     let internal = messages.filter(|(message, _)| message.direction == Direction::Internal);

@@ -1,9 +1,9 @@
-//! All runs, for any number of processes.
+//! Proves claims for all runs and any number of processes.
 //!
 //! [`prove`] compares the `compiled` automata with their classes, proves the claims by induction,
 //! and learns lemmas if the specification has no proof. A short search, the `trial`, then looks for
-//! a run that violates a proved claim, and another one for a run that violates a claim without a
-//! proof. [`prove_draft`] first checks the lemmas on simulated `runs`, and can try a part of a
+//! a run that violates a proved claim. A second search looks for a run that violates an unproved
+//! claim. [`prove_draft`] first checks the lemmas on simulated `runs`, and can try a part of a
 //! proof.
 
 mod breach;

@@ -1,8 +1,8 @@
-//! Chosen runs: by a seed, a trace, an attacker or a person.
+//! Simulates runs whose steps are chosen by a seed, a trace, an attacker or a person.
 //!
-//! [`simulate`] makes one run and judges the claims on it. [`survey`] does so for many seeds,
-//! [`mixed_runs`] looks for deep mistakes, [`attack()`] orders the deliveries so that a claim stays
-//! open, [`follow`] takes a trace as advice, and [`play()`] leaves each step to the caller.
+//! [`simulate`] makes one run and evaluates the claims on it. [`survey`] does so for many seeds,
+//! [`mixed_runs`] looks for deep bugs, [`attack()`] orders the deliveries so that a claim stays
+//! open, [`follow`] lets a trace guide the run, and [`play()`] leaves each step to the caller.
 
 mod attack;
 mod mixed;
@@ -36,7 +36,7 @@ use crate::host::Host;
 use crate::left_out::LeftOut;
 use crate::style::Style;
 
-/// Simulates a run, or replays a trace, and judges the claims on it.
+/// Simulates a run, or replays a trace, and evaluates the claims on it.
 ///
 /// # Errors
 /// If a setting or a file that it names is wrong, or the run deviates from its trace.
@@ -44,13 +44,13 @@ pub fn simulate(deployment: &Deployment, settings: &Settings, host: &dyn Host) -
     stack::ample_once(|| Prepared::new(deployment, settings, host)?.simulate(settings.run.seed))
 }
 
-/// Takes those steps of a trace that are still possible, goes on by the schedule of the settings,
-/// and judges the claims on the run. A run of real nodes has one file for each program. The liars
-/// and the requests are those of the trace.
+/// Simulates a run that takes the steps of `trace` that are still possible and then continues with
+/// the schedule in `settings`, and evaluates the claims on it. A trace of real nodes has one file
+/// per program. The Byzantine nodes and the client requests are taken from the trace.
 ///
 /// # Errors
-/// If a setting or a file is wrong, the settings name a trace to replay or liars, or the trace is
-/// that of another specification.
+/// If a setting or a file is wrong, the settings name a trace to replay or Byzantine nodes, or the
+/// trace belongs to another specification.
 pub fn follow(
     deployment: &Deployment,
     settings: &Settings,
@@ -58,7 +58,7 @@ pub fn follow(
     host: &dyn Host,
 ) -> Result<Report> {
     stack::ample_once(|| {
-        Prepared::following(deployment, settings, trace, host)?.simulate(settings.run.seed)
+        Prepared::for_followed_trace(deployment, settings, trace, host)?.simulate(settings.run.seed)
     })
 }
 
@@ -72,7 +72,8 @@ pub struct SurveyReport {
     pub network: Option<String>,
 }
 
-/// Simulates a run for each of some numbers, with the seed of the settings plus that number.
+/// Simulates one run for each number in `runs`, using the seed of `settings` plus that number, and
+/// counts the verdicts.
 ///
 /// # Errors
 /// As [`simulate`], and for any engine but the interpreter.
@@ -84,12 +85,11 @@ pub fn survey(
 ) -> Result<SurveyReport> {
     stack::ample_once(|| {
         let prepared = Prepared::new(deployment, settings, host)?;
-        let Some(system) = prepared.system.as_ref().filter(|_| settings.engine == Engine::Interp)
-        else {
+        let (Engine::Interp, Some(system)) = (&settings.engine, prepared.system.as_ref()) else {
             return Err(Error::environment("`--runs` uses the interpreter: leave out `--engine`"));
         };
-        let simulation = prepared.simulation();
-        let claims = || Claims::of(simulation.deployment, &settings.check, settings.no_claims);
+        let simulation = prepared.base_simulation();
+        let claims = || Claims::select(simulation.deployment, &settings.check, settings.no_claims);
         let mut survey = evc_sim::survey(&simulation, system, &claims, settings.no_claims, runs)?;
         survey.skips_claims = omissions::skips_claims(deployment, settings.no_claims);
         let worst = survey.worst.as_ref().map(|worst| prepared.simulate(worst.seed)).transpose()?;
@@ -99,18 +99,18 @@ pub fn survey(
 }
 
 impl SurveyReport {
-    /// [`Answer::No`] if a run violates a claim. Otherwise the list of what was
-    /// [left out](Self::left_out) decides.
+    /// Returns [`Answer::No`] if a run violates a claim. Otherwise the list of what was [left
+    /// out](Self::left_out) determines the answer.
     pub fn answer(&self) -> Answer {
         self.worst.as_ref().map_or_else(|| self.left_out().answer(), Report::answer)
     }
 
     /// Returns what the runs have not checked.
     pub fn left_out(&self) -> LeftOut {
-        omissions::of_survey(&self.survey)
+        omissions::survey_omissions(&self.survey)
     }
 
-    /// The numbers of verdicts, what was left out, and the shortest run with a violation.
+    /// Renders the counts of verdicts, what was left out, and the shortest run with a violation.
     pub fn text(&self, style: &Style) -> String {
         let mut text = self.survey.text() + &self.left_out().text(style);
         text.extend(self.worst.iter().map(|worst| worst.text(style)));

@@ -1,5 +1,5 @@
-//! The lines of a file that another program has written. It may be compressed, and larger than
-//! memory.
+//! Reads the lines of a file that another program has written. The file may be compressed, and
+//! larger than memory.
 
 use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;
@@ -10,13 +10,13 @@ use flate2::bufread::MultiGzDecoder;
 
 use crate::error::{Error, Result};
 
-/// The greatest lengths of a compressed file, and of its text.
+/// The maximum sizes of a compressed file and of its decompressed contents.
 const COMPRESSED_BYTES_MAX: u64 = 128 << 20;
 const EXPANDED_BYTES_MAX: u64 = 512 << 20;
 
 const GZIP: &[u8] = b"\x1f\x8b";
 
-/// The first bytes of compressed files, each with the program that makes them.
+/// The magic bytes at the start of compressed files, each with the name of the compression program.
 const COMPRESSIONS: [(&[u8], &str); 6] = [
     (GZIP, "gzip"),
     (b"\x28\xb5\x2f\xfd", "zstd"),
@@ -31,7 +31,7 @@ pub fn unreadable(path: &Path, error: &io::Error) -> Error {
     Error::environment(format!("cannot read `{}`: {error}", path.display()))
 }
 
-/// Fails if a file that begins with some bytes is compressed.
+/// Fails if `start`, the first bytes of the file `path`, shows that the file is compressed.
 pub fn check_plain(path: &Path, start: &[u8]) -> Result {
     match COMPRESSIONS.iter().find(|(magic, _)| start.starts_with(magic)) {
         Some((_, program)) => {
@@ -42,25 +42,28 @@ pub fn check_plain(path: &Path, start: &[u8]) -> Result {
     }
 }
 
-/// Reads a line with its end into a buffer that may have its beginning.
+/// Reads up to and including the next newline, and appends the bytes to `line`, which may already
+/// hold the start of the line.
 ///
 /// # Errors
-/// Those of the input, and if the line is too long.
+/// If reading fails, or the line is too long.
 pub fn read_line(input: &mut impl BufRead, line: &mut Vec<u8>) -> io::Result<()> {
     let room = (LINE_BYTES_MAX + 1).saturating_sub(line.len());
     input.take(room as u64).read_until(b'\n', line)?;
-    match line.len() > LINE_BYTES_MAX {
-        true => Err(io::Error::new(
+    if line.len() > LINE_BYTES_MAX {
+        Err(io::Error::new(
             io::ErrorKind::FileTooLarge,
             format!("a line has more than {} MiB", LINE_BYTES_MAX >> 20),
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 
-/// Calls `each` with the number and the text of each line, including its end. Bytes that are not
-/// UTF-8 are replaced: logs may quote any input.
-pub fn lines(
+/// Calls `each` with the number and the text of each line of the file `path`, including the
+/// newline. A gzip file is decompressed. Invalid UTF-8 is replaced, because logs may quote
+/// arbitrary input.
+pub fn for_each_line(
     files: &dyn Files,
     path: &Path,
     mut each: impl FnMut(usize, &str) -> Result,
@@ -72,7 +75,7 @@ pub fn lines(
     if start.starts_with(&[0xff, 0xfe]) && path != Path::new("-") {
         input = Box::new(io::Cursor::new(files.text(path)?));
     } else if start.starts_with(GZIP) {
-        input = expanded(path, input)?;
+        input = decompress_gzip(path, input)?;
     }
     check_plain(path, input.fill_buf().map_err(failed)?)?;
     let mut line = Vec::new();
@@ -93,9 +96,9 @@ pub fn lines(
     Ok(())
 }
 
-/// The text of a file in gzip's format. It is first expanded without being kept, so that a file
-/// that is damaged or too large is refused at once.
-fn expanded(path: &Path, input: Box<dyn BufRead>) -> Result<Box<dyn BufRead>> {
+/// Returns a reader that decompresses the gzip file `input`. A first pass decompresses it and
+/// discards the output, so that a damaged or oversized file is rejected at once.
+fn decompress_gzip(path: &Path, input: Box<dyn BufRead>) -> Result<Box<dyn BufRead>> {
     let name = path.display();
     let too_large = |what: &str, bytes: u64| {
         let error = Error::input(format!("`{name}` {what} more than {} MiB", bytes >> 20));

@@ -1,9 +1,9 @@
-//! A specification whose text has no errors.
+//! A specification that has been loaded and checked without errors.
 
 use std::path::Path;
 use std::sync::Arc;
 
-use evc_base::alternatives;
+use evc_base::unknown_name_hint;
 use evc_deployment::Reading;
 use evc_driver::config::Override;
 use evc_driver::{Analysis, Files};
@@ -13,12 +13,12 @@ use evc_runtime::stack;
 use crate::deployment::{self, Deployment};
 use crate::error::{Diagnostics, Error, Result};
 
-/// A specification whose text has no errors, with the files around it.
+/// A specification that has no errors, with the file system from which it was loaded.
 #[derive(Clone)]
 pub struct Specification {
     pub(crate) files: Arc<dyn Files>,
     pub(crate) analysis: Analysis,
-    /// The values that replace those in its configurations.
+    /// The parameter values that override those in the specification's configurations.
     pub(crate) overrides: Vec<Override>,
     warnings: Diagnostics,
 }
@@ -29,7 +29,7 @@ impl Specification {
     /// `src/main.rs` and `src/main.rs:lock` do.
     ///
     /// # Errors
-    /// If the text cannot be read, or has errors.
+    /// If the source cannot be read, or has errors.
     pub fn load(files: impl Files + 'static, path: &str) -> Result<Self> {
         if [".toml", ".emlc"].iter().any(|ending| path.ends_with(ending)) {
             return Err(Error::input(format!(
@@ -44,21 +44,21 @@ impl Specification {
         })
     }
 
-    /// A specification that the caller has analysed, and whose diagnostics it has reported.
+    /// Wraps an existing `analysis`, whose diagnostics the caller has already reported.
     pub fn analysed(files: impl Files + 'static, analysis: Analysis) -> Self {
         let files = Arc::new(files);
         Self { files, analysis, overrides: Vec::new(), warnings: Diagnostics::default() }
     }
 
-    /// The same specification, whose configurations give a parameter this value instead of their
-    /// own. The value is evml text, and is checked together with each configuration.
+    /// Overrides the parameter `name` with `value` in all configurations of this specification.
+    /// `value` is evml source, and is checked together with each configuration.
     ///
     /// # Errors
     /// If the specification has no parameter with this name.
     pub fn with(mut self, name: &str, value: &str) -> Result<Self> {
         let names = self.analysis.hir.parameter_names();
         if !names.contains(&name) {
-            let help = alternatives(name, "parameter", "parameters", &names);
+            let help = unknown_name_hint(name, "parameter", "parameters", &names);
             let error = Error::input(format!("the specification has no parameter `{name}`"));
             return Err(error.help(help));
         }
@@ -66,17 +66,17 @@ impl Specification {
         Ok(self)
     }
 
-    /// The warnings about the text.
+    /// Returns the warnings about the specification.
     pub fn warnings(&self) -> &Diagnostics {
         &self.warnings
     }
 
-    /// The texts and the typed tree.
+    /// Returns the source files and the typed tree.
     pub fn analysis(&self) -> &Analysis {
         &self.analysis
     }
 
-    /// The texts and the typed tree, without the files.
+    /// Returns the source files and the typed tree, and drops the file system.
     pub fn into_analysis(self) -> Analysis {
         self.analysis
     }
@@ -94,24 +94,25 @@ impl Specification {
         let path = path.as_ref();
         let configure = || Deployment::new(self.files.clone(), self.read_configuration(path)?);
         stack::ample_once(configure).map_err(|error| match &error {
-            // The error of a value that cannot be computed names only the file.
+            // If a value cannot be computed, the error names only the file, although an override
+            // may be the cause.
             Error::Input(_) if !self.overrides.is_empty() => {
-                error.help("the cause may be a value of `--with`")
+                error.help("check the values given with `--with`, which may cause this error")
             }
             _ => error,
         })
     }
 
-    /// Like [`Self::configure`], but returns the errors of the configuration as data.
+    /// Loads a configuration like [`Self::configure`], but returns its errors as data.
     ///
     /// # Errors
     /// If the configuration cannot be read.
     pub fn read_configuration(&self, path: &Path) -> Result<Reading> {
-        deployment::read(&*self.files, self.analysis.clone(), path, &self.overrides)
+        deployment::load_configuration(&*self.files, self.analysis.clone(), path, &self.overrides)
     }
 }
 
-/// A specification as message automata.
-pub(crate) fn lower(analysis: &Analysis) -> Result<System> {
+/// Lowers a specification to message automata.
+pub(crate) fn lower_to_automata(analysis: &Analysis) -> Result<System> {
     evc_driver::lower(analysis).map_err(|found| Diagnostics::new(&analysis.sources, found).into())
 }

@@ -3,7 +3,7 @@
 use evc_chart::Palette;
 use evc_chart::sequence::{self, Chart};
 
-/// The width of a chart in a report for a pipe or a file, which a wide terminal can still show.
+/// The chart width for output to a pipe or a file. A wide terminal can still show it.
 const USUAL_CHART_COLUMNS: usize = 120;
 
 /// The colours and the width of the text of a report.
@@ -16,11 +16,15 @@ pub struct Style {
 }
 
 impl Style {
-    /// Without colours and without a known width, as for a file.
+    /// The style without colours and without a known width, as used for a file.
     pub const PLAIN: Self = Self { palette: Palette::PLAIN, columns: None };
 
-    /// A chart as text. It becomes a list if its lanes do not fit.
-    pub(crate) fn draw(&self, chart: &Chart) -> String {
-        sequence::painted(chart, Some(self.columns.unwrap_or(USUAL_CHART_COLUMNS)), &self.palette)
+    /// Renders `chart` as text. The chart becomes a list if its lanes do not fit the width.
+    pub(crate) fn render_chart(&self, chart: &Chart) -> String {
+        sequence::render_coloured_text(
+            chart,
+            Some(self.columns.unwrap_or(USUAL_CHART_COLUMNS)),
+            &self.palette,
+        )
     }
 }

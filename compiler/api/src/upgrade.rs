@@ -1,4 +1,4 @@
-//! Older versions of a specification, and what nodes take over from them.
+//! Loads older versions of a specification, and determines what upgraded nodes take over from them.
 
 mod comparison;
 mod old_version;

@@ -1,4 +1,4 @@
-//! The verdicts on one run, as text, as JSON and as marks in a chart.
+//! Renders the verdicts on one run as text, as JSON and as marks in a chart.
 
 use evc_chart::Palette;
 use evc_chart::sequence::Violated;
@@ -7,10 +7,10 @@ use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
 use evc_reference::{Claim, Reference, Vacuity, Verdict};
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
 use evc_runtime::trace::Trace;
-use evc_sim::{Verdicts, assuming};
+use evc_sim::{Verdicts, assumptions_suffix};
 
-/// A line for each verdict.
-pub fn text(verdicts: &Verdicts, palette: &Palette) -> String {
+/// Renders a line for each verdict, such as `invariant small: held at each node separately`.
+pub fn render_lines(verdicts: &Verdicts, palette: &Palette) -> String {
     let reference = verdicts.reference();
     let line = |(claim, verdict): (Claim, &Verdict)| {
         let style = match verdict {
@@ -20,28 +20,33 @@ pub fn text(verdicts: &Verdicts, palette: &Palette) -> String {
         };
         let words = match verdict {
             Verdict::Held(_) => {
-                format!("{verdict}{}{}", locality(reference, claim), assuming(reference, claim))
+                format!(
+                    "{verdict}{}{}",
+                    locality_suffix(reference, claim),
+                    assumptions_suffix(reference, claim)
+                )
             }
-            _ => verdict.spelled(reference.hir()),
+            _ => verdict.to_typed_text(reference.hir()),
         };
-        let kind = reference.kind(claim);
+        let kind = reference.kind_in_words(claim);
         format!("{kind} {}: {}\n", reference.name(claim), Palette::led(style, &words))
     };
     verdicts.iter().map(line).collect()
 }
 
-/// The words after `held` for a claim that compares no two nodes. Without them, a reader may take a
-/// `consistency` about leaders for the claim that there is only one.
-pub fn locality(reference: &Reference, claim: Claim) -> &'static str {
+/// Returns the qualifier ` at each node separately` for a claim that never compares two nodes, and
+/// an empty string otherwise. Without it, a reader may mistake a `consistency` about leaders for
+/// the claim that there is only one leader.
+pub fn locality_suffix(reference: &Reference, claim: Claim) -> &'static str {
     match reference.kind(claim) {
         _ if reference.is_global_invariant(claim) => "",
-        "invariant" | "ordering" | "consistency" => " at each node by itself",
+        "invariant" | "ordering" | "consistency" => " at each node separately",
         _ => "",
     }
 }
 
-/// A JSON object for each verdict.
-pub fn json(verdicts: &Verdicts) -> impl Iterator<Item = String> {
+/// Serialises each verdict as a JSON object.
+pub fn json_objects(verdicts: &Verdicts) -> impl Iterator<Item = String> {
     let reference = verdicts.reference();
     verdicts.iter().map(|(claim, verdict)| {
         let mut out = "{\"claim\":".to_owned();
@@ -58,18 +63,20 @@ pub fn json(verdicts: &Verdicts) -> impl Iterator<Item = String> {
     })
 }
 
-/// The first violated claim, and the events that show the violation.
-pub fn violated(verdicts: &Verdicts) -> Option<Violated> {
+/// Returns the chart marks for the first violated claim: a title, and the events that show the
+/// violation.
+pub fn first_violation_marks(verdicts: &Verdicts) -> Option<Violated> {
     let reference = verdicts.reference();
     verdicts.iter().find_map(|(claim, verdict)| {
         let Verdict::Violated(violation) = verdict else { return None };
-        let title = format!("violates {} {}", reference.kind(claim), reference.name(claim));
-        Some(marked(title, violation))
+        let title =
+            format!("violates {} {}", reference.kind_in_words(claim), reference.name(claim));
+        Some(violation_marks(title, violation))
     })
 }
 
-/// The events that a chart marks for a violation.
-pub fn marked(title: String, violation: &Violation) -> Violated {
+/// Returns the events that a chart highlights for `violation`, under `title`.
+pub fn violation_marks(title: String, violation: &Violation) -> Violated {
     let seen = violation.sightings.iter().map(|seen| (seen.event.event, seen.name.clone()));
     let variables = violation.variables.iter().filter_map(|(name, value)| match value {
         Shown::Event(place) => Some((place.event, name.clone())),
@@ -78,26 +85,29 @@ pub fn marked(title: String, violation: &Violation) -> Violated {
     Violated { title, events: seen.chain(variables).collect() }
 }
 
-/// The mark for a lemma that is false at the last event of a run.
-pub fn marked_lemma(name: &str, trace: &Trace) -> Violated {
+/// Returns the chart mark for the lemma `name`, which is false at the last event of `trace`.
+pub fn false_lemma_marks(name: &str, trace: &Trace) -> Violated {
     let last = trace.records().last().map(|record| (record.event, name.to_owned()));
     Violated { title: format!("violates lemma {name}"), events: last.into_iter().collect() }
 }
 
-/// The events that show a violation, and the values of its variables.
-pub fn facts(violation: &Violation, hir: &Hir) -> Vec<String> {
-    let fact = |name: &str, value: &Shown| format!("`{name}` is {}", value.spelled(name, hir));
+/// Returns a phrase such as `` `x` is 3 `` for each event that shows `violation`, and for each of
+/// its variables.
+pub fn violation_facts(violation: &Violation, hir: &Hir) -> Vec<String> {
+    let fact =
+        |name: &str, value: &Shown| format!("`{name}` is {}", value.to_typed_text(name, hir));
     let seen = violation.sightings.iter();
     let seen = seen.map(|seen| format!("{} in {}", fact(&seen.name, &seen.value), seen.event));
     seen.chain(violation.variables.iter().map(|(name, value)| fact(name, value))).collect()
 }
 
+/// Appends the JSON field `verdict` to `out`, followed by the fields that explain the verdict.
 fn write_verdict(verdict: &Verdict, out: &mut String) {
     out.push_str(",\"verdict\":");
     match verdict {
         Verdict::Held(samples) => {
             out.push_str("\"held\"");
-            write_tried(samples, out);
+            write_tried_samples(samples, out);
         }
         Verdict::Violated(violation) => {
             out.push_str("\"violated\"");
@@ -107,7 +117,7 @@ fn write_verdict(verdict: &Verdict, out: &mut String) {
             out.push_str("\"vacuous\",\"reason\":");
             write_str(&vacuity.to_string(), out);
             match vacuity {
-                Vacuity::Nothing(samples) => write_tried(samples, out),
+                Vacuity::Nothing(samples) => write_tried_samples(samples, out),
                 Vacuity::Supposition(_, violation) => write_violation(violation, out),
             }
         }
@@ -118,7 +128,9 @@ fn write_verdict(verdict: &Verdict, out: &mut String) {
     }
 }
 
-fn write_tried(samples: &[Sample], out: &mut String) {
+/// Appends the JSON field `tried`, which says how many values of each type were tried, unless
+/// `samples` is empty.
+fn write_tried_samples(samples: &[Sample], out: &mut String) {
     if !samples.is_empty() {
         out.push_str(",\"tried\":");
         write_array(samples, out, write_sample);
@@ -133,19 +145,20 @@ fn write_sample(sample: &Sample, out: &mut String) {
     out.push('}');
 }
 
+/// Appends the JSON fields `events`, `variables` and, if present, `part` of `violation`.
 fn write_violation(violation: &Violation, out: &mut String) {
     out.push_str(",\"events\":");
     write_array(&violation.sightings, out, |sighting, out| {
         let Sighting { event, name, value } = sighting;
         out.push('{');
-        write_place(*event, out);
+        write_event_position(*event, out);
         out.push_str(",\"name\":");
         write_str(name, out);
-        write_shown(value, out);
+        write_value_fields(value, out);
         out.push('}');
     });
     out.push_str(",\"variables\":");
-    write_named(&violation.variables, out);
+    write_named_values(&violation.variables, out);
     if let Some(part) = &violation.part {
         out.push_str(",\"part\":{\"text\":");
         write_str(&part.text, out);
@@ -154,22 +167,24 @@ fn write_violation(violation: &Violation, out: &mut String) {
             write_str(name, out);
         }
         out.push_str(",\"values\":");
-        write_named(&part.values, out);
+        write_named_values(&part.values, out);
         out.push('}');
     }
 }
 
-fn write_named(values: &[(String, Shown)], out: &mut String) {
+/// Appends a JSON array with an object for each name and value.
+fn write_named_values(values: &[(String, Shown)], out: &mut String) {
     write_array(values, out, |variable, out| {
         let (name, value) = variable;
         out.push_str("{\"name\":");
         write_str(name, out);
-        write_shown(value, out);
+        write_value_fields(value, out);
         out.push('}');
     });
 }
 
-fn write_place(place: Place, out: &mut String) {
+/// Appends the JSON fields that locate an event: `event`, `step`, `loc` and, for a send, `output`.
+fn write_event_position(place: Place, out: &mut String) {
     out.push_str("\"event\":");
     write_number(place.event, out);
     out.push_str(",\"step\":");
@@ -182,7 +197,9 @@ fn write_place(place: Place, out: &mut String) {
     }
 }
 
-fn write_shown(value: &Shown, out: &mut String) {
+/// Appends the JSON fields for `value`: the value itself, the position of an event, or nothing if
+/// it is opaque.
+fn write_value_fields(value: &Shown, out: &mut String) {
     match value {
         Shown::Value(value) => {
             out.push_str(",\"value\":");
@@ -190,7 +207,7 @@ fn write_shown(value: &Shown, out: &mut String) {
         }
         Shown::Event(place) => {
             out.push(',');
-            write_place(*place, out);
+            write_event_position(*place, out);
         }
         Shown::Opaque => {}
     }

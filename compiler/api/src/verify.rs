@@ -1,15 +1,16 @@
-//! All runs of one configuration.
+//! Model checking: searches all runs of one configuration.
 //!
 //! [`verify`] searches the reachable states for a run that violates a claim, or that reaches a
-//! goal. Its [`Report`] has a [`Case`] for each set of liars; without liars, it has one.
-//! [`follow`] makes mixed runs that take a trace as advice.
-//! [`agree`] compares generated Rust with the interpreter in the same states.
+//! goal. Its [`Report`] has a [`Case`] for each set of Byzantine nodes, or a single case if there
+//! are none. [`follow`] makes mixed runs that are guided by a trace. [`agree`] compares generated
+//! Rust with the interpreter in the same states.
 //!
-//! Reading order: `settings` and `selection` resolve what is asked, `search` takes one case after
-//! the other, and `case` has the findings. `omissions` lists what the searches have left out, and
-//! derives the answer; `skipped_files` does so for the files of a folder. `text`, `explanation` and
-//! `covered` word a case, and `json` has the same facts for programs. `comparison` checks the
-//! verdicts that a configuration expects. `steps` lists the steps of some nodes for `evc drive`.
+//! Reading order: `settings` and `selection` resolve what to check, `search` runs the cases one
+//! after the other, and `case` holds the results. `omissions` lists what the searches have left
+//! out, and derives the answer; `skipped_files` does so for the files of a directory. `text`,
+//! `explanation` and `covered` render a case as text, and `json` renders the same facts for
+//! programs. `comparison` checks the verdicts that a configuration expects. `steps` lists the steps
+//! of selected nodes for `evc drive`.
 
 mod agreement;
 mod bound;
@@ -47,13 +48,13 @@ pub use evc_search::{Delays, Keeping, Strategy};
 pub use evc_verify::{Findings, Mixing, ReductionKind, Settings as SearchSettings, Share, Status};
 pub use explorer::{Explored, Explorer, NoRun};
 pub(crate) use json::Search as SearchJson;
-pub(crate) use mixed::coverage as mixed_coverage;
+pub(crate) use mixed::describe_coverage as mixed_coverage;
 pub use report::{Abandoned, Report};
 pub(crate) use search::verify_all_claims;
 pub use search::{find, follow, verify, verify_each, verify_selected};
 pub use selection::Selection;
 pub use settings::{Engine, Question, Settings, Task};
 pub use skipped_files::skipped_files;
-pub(crate) use steps::{NodeSteps, searched_steps};
+pub(crate) use steps::{NodeSteps, collect_node_steps};
 pub use tally::Tally;
 pub use upgrade::Upgrade;

@@ -1,4 +1,4 @@
-//! Why a specification does not become a module.
+//! The errors that can occur when a specification is compiled to a module.
 
 use std::fmt::Display;
 use std::path::PathBuf;
@@ -7,23 +7,22 @@ use evc_driver::LoadError;
 use evc_driver::report::Finding;
 use miette::Diagnostic;
 
-/// Why a specification does not become a module. As a [`Diagnostic`], it has each mistake with its
-/// place and its fix.
+/// An error in compiling a specification to a module. As a [`Diagnostic`], it reports each error in
+/// the specification with its location and a suggested fix.
 #[derive(Debug, thiserror::Error)]
 pub enum BuildError {
-    /// Its path does not name a file, or is not UTF-8 text.
+    /// The specification's path does not name a file, or is not UTF-8.
     #[error("`{}` cannot name a specification: expected the UTF-8 path of a file", .0.display())]
     Path(PathBuf),
-    /// Its text cannot be loaded.
+    /// The specification's source cannot be loaded.
     #[error("{0}")]
     Load(#[from] LoadError),
-    /// It is wrong.
+    /// The specification has errors.
     #[error("{rendered}")]
     Specification {
-        /// Everything that the compiler found, errors and warnings, each with the source text
-        /// around it.
+        /// All errors and warnings of the compiler, rendered with the source text around them.
         rendered: String,
-        /// The same as data.
+        /// The same diagnostics as structured data.
         findings: Vec<Finding>,
     },
     /// The module cannot be written.
@@ -34,7 +33,7 @@ pub enum BuildError {
         /// The operating system's error.
         source: std::io::Error,
     },
-    /// The program is no build script.
+    /// `OUT_DIR` is not set, so the program is not a build script.
     #[error("OUT_DIR is not set: `evc_build::compile` works only in build scripts")]
     NoOutDir,
     /// The instructions for cargo cannot be written.

@@ -1,4 +1,4 @@
-//! From a specification's path to the module's text, and to its file.
+//! Compiles a specification to the source of a Rust module, and writes it to a file.
 
 use std::path::{Path, PathBuf};
 
@@ -9,26 +9,26 @@ use evc_driver::report::Finding;
 
 use crate::BuildError;
 
-/// A module that is to be included.
+/// A generated Rust module, ready to be written to a file and included.
 #[derive(Debug)]
 pub struct Generated {
     /// The specification's file name without its extension.
     stem: String,
-    /// The module.
+    /// The source of the module.
     text: String,
     /// The warnings about the specification, one on each line.
     pub warnings: String,
 }
 
-/// Compiles the specification at a path. Calls `reads` with each included file, even if
-/// compilation fails.
-pub fn generate(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Generated, BuildError> {
+/// Compiles the specification at `path` to the source of a Rust module. Calls `reads` with each
+/// included file, even if compilation fails.
+pub fn generate_module(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Generated, BuildError> {
     let named = path.to_str().zip(path.file_stem().and_then(|stem| stem.to_str()));
     let (name, stem) = named.ok_or_else(|| BuildError::Path(path.to_owned()))?;
-    // A file of that name, not standard input.
+    // `-` means a file of that name here, not standard input.
     let name = if name == "-" { "./-" } else { name };
     let analysis = evc_driver::analyse(&Disk, name)?;
-    analysis.files().skip(1).for_each(reads);
+    analysis.file_paths().skip(1).for_each(reads);
     let report = |found: &[Diagnostic], format| render(&analysis.sources, found, format, false);
     let refused = |found: Vec<Diagnostic>| {
         let rendered = report(&found, Format::Human);
@@ -43,13 +43,14 @@ pub fn generate(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Generated, B
     }
     Ok(Generated {
         stem: stem.to_owned(),
-        text: rust.in_place(|usual| evc_driver::as_written(&analysis, usual)).items(),
+        text: rust.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).items(),
         warnings,
     })
 }
 
 impl Generated {
-    /// Writes the module into a folder, which is made if need be.
+    /// Writes the module into the directory `folder`, which is created if necessary, and returns
+    /// the file's path. An up-to-date file is not rewritten.
     pub fn write(&self, folder: &Path) -> Result<PathBuf, BuildError> {
         let path = folder.join(format!("{}.rs", self.stem));
         if std::fs::read_to_string(&path).is_ok_and(|old| old == self.text) {

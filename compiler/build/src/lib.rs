@@ -1,4 +1,5 @@
-//! evml from build.rs: a specification becomes a Rust module while cargo builds the package.
+//! Compiles evml from build.rs: a specification becomes a Rust module while cargo builds the
+//! package.
 //!
 //! The build script compiles it in its `main`:
 //!
@@ -14,10 +15,10 @@
 //! }
 //! ```
 //!
-//! The text is made to be included: it opens with ordinary comments, because Rust takes no inner
-//! documentation from an included file. The package needs `evc-runtime` among its dependencies, and
-//! `evc-net` if it runs nodes. The lints that the package turns on apply to the module too. The
-//! module may define items that a program does not use: if need be, write
+//! The generated file is designed to be included: it opens with ordinary comments, because Rust
+//! accepts no inner documentation in an included file. The package needs `evc-runtime` among its
+//! dependencies, and `evc-net` if it runs nodes. The lints that the package turns on apply to the
+//! module too. The module may define items that a program does not use; if necessary, write
 //! `#[allow(dead_code, reason = "…")]` where it is included.
 
 mod error;
@@ -49,9 +50,9 @@ use generate::Generated;
 /// For build scripts: warnings about the specification become warnings of cargo; errors are
 /// printed to standard error and end the script with status 1. Elsewhere, see [`try_compile`].
 pub fn compile(path: impl AsRef<Path>) {
-    if let Err(error) = script(path.as_ref()) {
+    if let Err(error) = run_build_script(path.as_ref()) {
         let text = match &error {
-            // The rendered findings already state their severity.
+            // The rendered diagnostics already state their severity.
             BuildError::Specification { rendered, .. } => rendered.trim_end().to_owned(),
             other => format!("error: {other}"),
         };
@@ -61,26 +62,28 @@ pub fn compile(path: impl AsRef<Path>) {
     }
 }
 
-/// Like [`compile`], for programs that handle errors: compiles a specification to `out_dir/STEM.rs`
-/// and gives that path. Prints nothing; warnings about the specification are dropped, and `evc
-/// check` shows them.
+/// Compiles a specification to `out_dir/STEM.rs` and returns that path. Unlike [`compile`], it
+/// returns errors to the caller and prints nothing. Warnings about the specification are dropped;
+/// `evc check` shows them.
 ///
-/// The file is left alone if it is right already, so that what depends on it is not built again.
+/// The file is not rewritten if it is up to date, so that its dependants are not rebuilt.
 ///
 /// # Errors
-/// If the specification cannot be read, is wrong, or the file cannot be written.
+/// If the specification cannot be read or has errors, or the file cannot be written.
 pub fn try_compile(
     path: impl AsRef<Path>,
     out_dir: impl AsRef<Path>,
 ) -> Result<PathBuf, BuildError> {
-    generate::generate(path.as_ref(), &mut |_| {})?.write(out_dir.as_ref())
+    generate::generate_module(path.as_ref(), &mut |_| {})?.write(out_dir.as_ref())
 }
 
-fn script(path: &Path) -> Result<(), BuildError> {
+/// Compiles the specification at `path` into `OUT_DIR`, and prints cargo's rerun instructions and
+/// warnings.
+fn run_build_script(path: &Path) -> Result<(), BuildError> {
     // Printed even after an error, so that a corrected specification triggers a new build.
     let mut orders = vec![format!("cargo:rerun-if-changed={}", path.display())];
     let mut reads = |file: &str| orders.push(format!("cargo:rerun-if-changed={file}"));
-    let generated = generate::generate(path, &mut reads);
+    let generated = generate::generate_module(path, &mut reads);
     let warnings = generated.as_ref().map_or("", |generated: &Generated| &generated.warnings);
     orders.extend(warnings.lines().map(|line| format!("cargo:warning={line}")));
     writeln!(std::io::stdout(), "{}", orders.join("\n")).map_err(BuildError::Cargo)?;

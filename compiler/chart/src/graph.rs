@@ -1,8 +1,8 @@
 //! Specifications as graphs of boxes and labelled arrows: the roles, the machines, or the flow of
 //! messages.
 //!
-//! `roles` and `read` derive graphs from the message automata, `text` writes them for other drawing
-//! programs, `layout` places their parts, and `svg` draws them.
+//! `roles` and `read` derive graphs from the message automata, `text` exports them for other
+//! drawing programs, `layout` positions their parts, and `svg` draws them.
 
 mod layers;
 mod layout;
@@ -19,10 +19,10 @@ mod svg;
 mod tests;
 mod text;
 
-pub use read::{flow, machines};
-pub use roles::roles;
-pub use svg::svg;
-pub use text::{dot, mermaid};
+pub use read::{machines_graph, message_flow_graph};
+pub use roles::roles_graph;
+pub use svg::render_svg;
+pub use text::{render_dot, render_mermaid};
 
 /// A graph of boxes and arrows.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -49,11 +49,11 @@ pub struct Block {
 /// An arrow.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Arrow {
-    /// The box at its start.
+    /// The index of the box at which the arrow starts.
     pub from: usize,
-    /// The box at its end.
+    /// The index of the box at which the arrow ends.
     pub to: usize,
-    /// Its labels, one per line; empty if its ends say enough.
+    /// The arrow's labels, one per line; empty if the boxes at its ends explain it.
     pub labels: Vec<String>,
 }
 
@@ -63,8 +63,8 @@ impl Block {
         Self { title: title.to_owned(), lines: Vec::new(), outside: false }
     }
 
-    /// Adds the name of a machine, unless it is already there.
-    fn handled_by(&mut self, machine: &str) {
+    /// Adds the name `machine` as a line of this box, unless it is already there.
+    fn add_handler(&mut self, machine: &str) {
         if !self.lines.iter().any(|line| line == machine) {
             self.lines.push(machine.to_owned());
         }
@@ -72,8 +72,9 @@ impl Block {
 }
 
 impl Graph {
-    /// The box with the given title. Creates it if necessary.
-    fn found(&mut self, title: &str, make: impl FnOnce() -> Block) -> usize {
+    /// Returns the index of the box with `title`. If there is none, adds the box that `make`
+    /// returns.
+    fn find_or_add_box(&mut self, title: &str, make: impl FnOnce() -> Block) -> usize {
         let known = self.boxes.iter().position(|block| block.title == title);
         known.unwrap_or_else(|| {
             self.boxes.push(make());
@@ -82,14 +83,14 @@ impl Graph {
     }
 
     /// Adds an arrow between two boxes, unless there is one.
-    fn join(&mut self, from: usize, to: usize) {
+    fn add_arrow(&mut self, from: usize, to: usize) {
         if !self.arrows.iter().any(|arrow| (arrow.from, arrow.to) == (from, to)) {
             self.arrows.push(Arrow { from, to, labels: Vec::new() });
         }
     }
 
     /// Adds a label to the arrow between two boxes. Creates the arrow if necessary.
-    fn connect(&mut self, from: usize, to: usize, label: impl Into<String>) {
+    fn add_labelled_arrow(&mut self, from: usize, to: usize, label: impl Into<String>) {
         let label = label.into();
         let known = self.arrows.iter_mut().find(|arrow| (arrow.from, arrow.to) == (from, to));
         match known {

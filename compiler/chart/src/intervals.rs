@@ -1,17 +1,18 @@
-//! Calls as intervals, one below the other. Time goes to the right, and only its order counts.
+//! Draws calls as intervals, one below the other. Time runs to the right, and shows only the order
+//! of events, not their distances.
 
 use std::collections::BTreeSet;
 
 use evc_deployment::columns::{columns, printable};
-use evc_deployment::contrast::{Widths, contrasted, shortened};
+use evc_deployment::contrast::{Widths, shorten_together, shortened};
 
-/// The widths of a label.
+/// The width limits for shortening labels.
 const LABEL_WIDTHS: Widths = Widths { shared: 60, differing: 60, distinct: 100 };
 
-/// The greatest width of an actor, and of a place.
+/// The maximum width of the actor column and of the position column.
 const NAME_COLUMNS_MAX: usize = 60;
 
-/// The sizes of a picture: of a character, of a row, of a step in time, and of the margin.
+/// The dimensions of the SVG picture in pixels: a character, a row, a time step, and the margin.
 const CHARACTER: usize = 8;
 const ROW: usize = 26;
 const STEP: usize = 36;
@@ -26,14 +27,14 @@ fill:#1f2328;white-space:pre}
 .rule{stroke:#30363d}.call{fill:#1f6feb}.wrong{fill:#da3633}}
 ";
 
-/// A call.
+/// A call, drawn as the interval from its start to its end.
 #[derive(Clone, Debug)]
 pub struct Interval {
     /// The client.
     pub actor: String,
-    /// What it does.
+    /// A description of the operation.
     pub label: String,
-    /// Where it is recorded.
+    /// The position in the file at which the call is recorded.
     pub place: String,
     /// The time of its start.
     pub from: usize,
@@ -41,28 +42,30 @@ pub struct Interval {
     pub to: Option<usize>,
 }
 
-/// The actor, the label and the place of each interval. Long labels show how they differ.
-fn cells(intervals: &[Interval]) -> Vec<[String; 3]> {
+/// Returns the actor, label and position of each interval as table cells. Long labels are shortened
+/// so that their differences stay visible.
+fn table_cells(intervals: &[Interval]) -> Vec<[String; 3]> {
     let labels: Vec<String> = intervals.iter().map(|it| printable(&it.label)).collect();
     let name = |text: &str| shortened(&printable(text), NAME_COLUMNS_MAX);
-    let labelled = intervals.iter().zip(contrasted(&labels, LABEL_WIDTHS));
+    let labelled = intervals.iter().zip(shorten_together(&labels, LABEL_WIDTHS));
     labelled
         .map(|(interval, label)| [name(&interval.actor), label, name(&interval.place)])
         .collect()
 }
 
-/// The cells of each row, padded to columns, with the steps of its start and its end.
+/// The rows of an interval chart. Each row has its padded cells, and the time steps of its start
+/// and its end.
 struct Layout {
     rows: Vec<(String, usize, Option<usize>)>,
     steps: usize,
 }
 
 impl Layout {
-    fn of(intervals: &[Interval]) -> Self {
+    fn from_intervals(intervals: &[Interval]) -> Self {
         let times: BTreeSet<usize> =
             intervals.iter().flat_map(|it| it.to.into_iter().chain([it.from])).collect();
         let step = |time: usize| times.range(..time).count();
-        let cells = cells(intervals);
+        let cells = table_cells(intervals);
         let column = |at: usize| cells.iter().filter_map(move |row| row.get(at));
         let width = |at| column(at).map(|cell| columns(cell)).max().unwrap_or(0);
         let widths = [0, 1, 2].map(width);
@@ -77,9 +80,9 @@ impl Layout {
     }
 }
 
-/// The intervals as indented lines of text.
-pub fn text(intervals: &[Interval]) -> String {
-    let Layout { rows, steps } = Layout::of(intervals);
+/// Renders `intervals` as indented lines of text, each with a bar such as `├───┤`.
+pub fn render_text(intervals: &[Interval]) -> String {
+    let Layout { rows, steps } = Layout::from_intervals(intervals);
     let line = |(cells, from, to): (String, usize, Option<usize>)| {
         let bar = match to {
             Some(to) => format!("├{}┤", "─".repeat(2 * (to - from) - 1)),
@@ -90,10 +93,10 @@ pub fn text(intervals: &[Interval]) -> String {
     rows.into_iter().map(line).collect()
 }
 
-/// The intervals as an SVG file, below a title and above lines with notes. The one that ends last
-/// is marked.
-pub fn svg(title: &str, intervals: &[Interval], notes: &[String]) -> String {
-    let Layout { rows, steps } = Layout::of(intervals);
+/// Renders `intervals` as an SVG file, with `title` above them and `notes` below. The interval that
+/// ends last is highlighted.
+pub fn render_svg(title: &str, intervals: &[Interval], notes: &[String]) -> String {
+    let Layout { rows, steps } = Layout::from_intervals(intervals);
     let escaped = |text: &str| {
         printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
     };

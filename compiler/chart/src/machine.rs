@@ -1,10 +1,10 @@
-//! Processes of a specification as finite-state machines, for people.
+//! Presents the processes of a specification as human-readable finite-state machines.
 //!
 //! [`evc_runtime::machine`] explores a process and merges equivalent states. This module determines
-//! which messages the process can get (`alphabet`), names its states (`states`), finds the growing
-//! variable if there are infinitely many states (`growth`), and prints the machine.
+//! which messages the process can receive (`alphabet`), names its states (`states`), finds the
+//! growing variable if there are infinitely many states (`growth`), and prints the machine.
 //!
-//! [`StateMachine::of`] computes a machine; the other functions turn it into text.
+//! [`StateMachine::compute`] computes a machine; the other functions turn it into text.
 
 mod alphabet;
 mod automaton;
@@ -21,12 +21,12 @@ mod states;
 mod text;
 
 pub use automaton::{Bound, Letter, Options, STATES_MAX, Sent, StateMachine, Transition};
-pub use diagram::diagram;
-pub use html::html;
-pub use json::json;
-pub use picture::picture;
+pub use diagram::state_diagram;
+pub use html::render_html;
+pub use json::render_json;
+pub use picture::render_svg;
 pub use reasons::Reason;
 pub use refusal::Refusal;
-pub use rust::rust;
+pub use rust::render_rust;
 pub use states::Variable;
-pub use text::text;
+pub use text::render_text;

@@ -2,7 +2,7 @@
 
 use anstyle::{AnsiColor, Style};
 
-/// A style for each meaning of a text.
+/// The terminal style for each kind of text, such as success or failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Palette {
     /// Important text.
@@ -20,7 +20,7 @@ pub struct Palette {
 }
 
 impl Palette {
-    /// Without any styles.
+    /// The palette without any styles.
     pub const PLAIN: Self = Self {
         strong: Style::new(),
         faint: Style::new(),
@@ -30,7 +30,7 @@ impl Palette {
         is_coloured: false,
     };
 
-    /// With styles, in colours that the user's terminal defines.
+    /// The palette with styles, in colours that the user's terminal defines.
     pub const COLOURED: Self = Self {
         strong: Style::new().bold(),
         faint: Style::new().dimmed(),

@@ -1,8 +1,9 @@
 //! Sequence charts of runs: which location sent which message to which, in order.
 //!
 //! A [`Chart`] is pure data: lanes for locations, and rows for what happened, independent of any
-//! output format. [`svg()`] draws it for documents, [`html()`] as an interactive page, [`text()`]
-//! for terminals. [`steps()`] lists the effects of each event. Equal traces give identical charts.
+//! output format. [`render_svg`] draws it for documents, [`render_html`] as an interactive page,
+//! [`render_text`] for terminals. [`render_steps`] lists the effects of each event. Equal traces
+//! give identical charts.
 
 use evc_runtime::text::Spellings;
 use evc_runtime::trace::Trace;
@@ -22,11 +23,11 @@ pub(crate) mod tests;
 mod text;
 mod window;
 
-pub use html::html;
+pub use html::render_html;
 pub use label::Label;
-pub use steps::steps;
-pub use svg::svg;
-pub use text::{painted, text};
+pub use steps::render_steps;
+pub use svg::render_svg;
+pub use text::{render_coloured_text, render_text};
 
 /// Information for a chart that the trace does not contain.
 #[derive(Clone, Copy, Debug)]
@@ -57,7 +58,8 @@ pub struct Scene<'a> {
 pub struct Violated {
     /// The result, such as `violates invariant in_stock`.
     pub title: String,
-    /// The events that violate the claim, each with the claim's name for it or the observed value.
+    /// The events that violate the claim. Each has a label: the claim's name for the event, or the
+    /// observed value.
     pub events: Vec<(u64, String)>,
 }
 
@@ -168,7 +170,7 @@ pub struct Arrow {
     pub from: Option<Point>,
     /// The lane of its destination; `None` if that is not a location of the system.
     pub to: Option<usize>,
-    /// Its fate.
+    /// What happened to the message.
     pub end: End,
     /// Its text.
     pub label: Label,
@@ -187,7 +189,7 @@ pub struct Point {
     pub event: u64,
 }
 
-/// The fate of a message.
+/// What finally happened to a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum End {
     /// It was received by an event.
@@ -196,7 +198,7 @@ pub enum End {
         number: u64,
         /// Whether the destination no longer had a process.
         halted: bool,
-        /// The fault, if the event had one.
+        /// The run-time error, if the event had one.
         fault: Option<String>,
         /// Whether it is an action, which has no sender.
         is_action: bool,
@@ -217,15 +219,17 @@ impl Chart {
     /// Locations in the trace that `scene` does not list get additional lanes. Locations with
     /// events are placed after the nodes, and destinations of outputs after the external locations.
     pub fn new(trace: &Trace, scene: &Scene<'_>) -> Self {
-        build::chart(trace, scene, None, false)
+        build::build_chart(trace, scene, None, false)
     }
 
-    /// Like [`Chart::new`], without the messages that are in flight at the end.
+    /// Creates the chart of a run like [`Chart::new`], but omits the messages that are still in
+    /// flight at the end.
     pub fn brief(trace: &Trace, scene: &Scene<'_>) -> Self {
-        build::chart(trace, scene, None, true)
+        build::build_chart(trace, scene, None, true)
     }
 
-    /// Like [`Chart::new`] or [`Chart::brief`], with the bodies of messages in their spellings.
+    /// Creates a chart like [`Chart::new`] or, if `is_brief` is set, [`Chart::brief`]. Message
+    /// bodies are written in the syntax that `spellings` gives.
     #[doc(hidden)]
     pub fn spelled(
         trace: &Trace,
@@ -233,30 +237,30 @@ impl Chart {
         spellings: &Spellings,
         is_brief: bool,
     ) -> Self {
-        build::chart(trace, scene, Some(spellings), is_brief)
+        build::build_chart(trace, scene, Some(spellings), is_brief)
     }
 }
 
 impl Arrow {
-    /// Whether it was received at the location that sent it.
+    /// Returns whether the message was received at the location that sent it.
     pub fn returns(&self) -> bool {
         let loops = self.from.map(|point| point.lane) == self.to;
         loops && self.from.is_some() && self.arrives()
     }
 
-    /// Whether it is an action that a process took by itself.
+    /// Returns whether the arrow is an action that a process took by itself.
     pub fn is_action(&self) -> bool {
         matches!(self.end, End::Event { is_action: true, .. })
     }
 
-    /// Whether it arrived.
+    /// Returns whether the message reached a node or a client.
     pub fn arrives(&self) -> bool {
         matches!(self.end, End::Event { .. } | End::Output)
     }
 }
 
-/// The names of the lanes, with groups separated as in `n1 n2 | n3`.
-fn groups(chart: &Chart, groups: &[Vec<usize>]) -> String {
+/// Formats `groups` of lanes by their names, as in `n1 n2 | n3`.
+fn format_lane_groups(chart: &Chart, groups: &[Vec<usize>]) -> String {
     let name = |lane: &usize| chart.lanes.get(*lane).map_or("", |lane| lane.name.as_str());
     let group = |group: &Vec<usize>| group.iter().map(name).collect::<Vec<_>>().join(" ");
     groups.iter().map(group).collect::<Vec<_>>().join(" | ")
@@ -271,13 +275,13 @@ impl Change {
         }
     }
 
-    /// Describes the action.
+    /// Describes the change, as in `crashed` or `partition: n1 n2 | n3`.
     pub fn words(&self, chart: &Chart) -> String {
         match self {
             Self::Crash(_) => "crashed".to_owned(),
             Self::Recovery(_) => "recovered".to_owned(),
-            Self::Partition(parts) => format!("partition: {}", groups(chart, parts)),
-            Self::Heal(parts) => format!("healed: {}", groups(chart, parts)),
+            Self::Partition(parts) => format!("partition: {}", format_lane_groups(chart, parts)),
+            Self::Heal(parts) => format!("healed: {}", format_lane_groups(chart, parts)),
             Self::Repeat => "the rest repeats forever".to_owned(),
         }
     }
@@ -289,7 +293,8 @@ impl Chart {
         self.events.get(usize::try_from(event).ok()?)?.moment.time_ms
     }
 
-    /// The violated claim's name for an event; `None` if the claim does not concern it.
+    /// Returns the label with which the violated claim marks `event`, or `None` if the claim does
+    /// not involve that event.
     pub fn mark(&self, event: u64) -> Option<String> {
         let seen = self.violated.iter().flat_map(|violated| &violated.events);
         let mut names: Vec<&str> =

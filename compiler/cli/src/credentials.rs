@@ -7,25 +7,28 @@ use std::path::{Path, PathBuf};
 
 use evc_net::printable;
 
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 
 /// The first line of a `.gitignore` that evc has written.
 const HEAD: &str = "# Written by evc: private keys do not belong in a repository.\n";
 
-/// Writes a public file; `replace` allows it to overwrite an existing one.
+/// Writes `text` to a world-readable file at `path`. An existing file is overwritten only if
+/// `replace` is set.
 pub fn save(path: &Path, text: &str, replace: bool) -> Outcome {
-    write(path, text, false, replace)
+    create_file(path, text, false, replace)
 }
 
 /// Writes a private key. Returns the advice of [`keep_from_git`] for the user.
 pub fn save_private(path: &Path, text: &str, replace: bool) -> Outcome<Option<String>> {
     let advice = keep_from_git(path);
-    write(path, text, true, replace)?;
+    create_file(path, text, true, replace)?;
     Ok(advice)
 }
 
-fn write(path: &Path, text: &str, private: bool, replace: bool) -> Outcome {
-    let failed = |error| environment(format!("cannot write `{}`: {error}", path.display()));
+/// Creates the file `path` with `text`, readable only by its owner if `private` is set. Fails if
+/// the file exists, unless `replace` is set.
+fn create_file(path: &Path, text: &str, private: bool, replace: bool) -> Outcome {
+    let failed = |error| environment_error(format!("cannot write `{}`: {error}", path.display()));
     if let Some(folder) = path.parent() {
         fs::create_dir_all(folder).map_err(failed)?;
     }
@@ -47,11 +50,13 @@ fn write(path: &Path, text: &str, private: bool, replace: bool) -> Outcome {
 pub fn keep_from_git(key: &Path) -> Option<String> {
     let folder = key.parent().unwrap_or(Path::new(""));
     let path = folder.join(".gitignore");
-    let line = pattern(key);
+    let line = gitignore_pattern(key);
     let written = match fs::read(&path) {
         Ok(bytes) => {
             let ignored = String::from_utf8_lossy(&bytes);
-            if has_line(&ignored, &line) || above(folder).iter().any(|text| has_line(text, &line)) {
+            if has_line(&ignored, &line)
+                || ancestor_gitignores(folder).iter().any(|text| has_line(text, &line))
+            {
                 return None;
             } else if !ignored.starts_with(HEAD) {
                 let shown = path.display();
@@ -73,21 +78,22 @@ pub fn keep_from_git(key: &Path) -> Option<String> {
     ))
 }
 
-/// Appends advice to a text, unless it already contains it.
-pub fn advise(told: &mut String, advice: Option<String>) {
+/// Appends `advice` to `told`, unless `told` already contains it.
+pub fn append_advice(told: &mut String, advice: Option<String>) {
     if let Some(advice) = advice.filter(|advice| !told.contains(advice)) {
         *told += &advice;
     }
 }
 
-/// Notes for the user as comments, so that the output of a command can be appended to a
-/// configuration.
-pub fn comments(notes: &str) -> String {
+/// Turns each line of `notes` into a TOML comment, so that the output of a command can be appended
+/// to a configuration.
+pub fn as_toml_comments(notes: &str) -> String {
     notes.lines().map(|note| format!("# {}\n", printable(note))).collect()
 }
 
-/// The pattern for `.gitignore`: all files with the usual extension of keys, or only this file.
-fn pattern(key: &Path) -> String {
+/// Returns the `.gitignore` pattern for `key`: `*.key` if it has that extension, and otherwise only
+/// this file, as in `/n1.pem`.
+fn gitignore_pattern(key: &Path) -> String {
     if key.extension().is_some_and(|ending| ending == "key") {
         return "*.key".to_owned();
     }
@@ -100,8 +106,9 @@ fn has_line(text: &str, line: &str) -> bool {
     text.lines().any(|other| other.trim_end() == line)
 }
 
-/// The `.gitignore` texts of the parent folders in the same repository.
-fn above(folder: &Path) -> Vec<String> {
+/// Returns the contents of the `.gitignore` files in the ancestors of `folder`, up to the root of
+/// its repository.
+fn ancestor_gitignores(folder: &Path) -> Vec<String> {
     let Ok(folder) = std::path::absolute(folder) else { return Vec::new() };
     let folders: Vec<PathBuf> = folder.ancestors().map(Path::to_path_buf).collect();
     let root = folders.iter().position(|folder| folder.join(".git").exists());

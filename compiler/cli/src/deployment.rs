@@ -14,12 +14,12 @@ use evc_options::Overrides;
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Header, Schema, Value};
 
-use crate::failure::{Outcome, environment, input, write};
+use crate::failure::{Outcome, environment_error, input_error, write};
 use crate::output::Output;
 
 /// Loads a specification that is to be run, and prints its diagnostics.
 pub fn load(path: &str, output: &Output) -> Outcome<Specification> {
-    let specification = output.reported(Specification::load(Disk, path))?;
+    let specification = output.print_diagnostics_of(Specification::load(Disk, path))?;
     output.show(&specification.warnings().sources, &specification.warnings().all);
     Ok(specification)
 }
@@ -31,13 +31,15 @@ pub fn configure(
     overrides: &Overrides,
     output: &Output,
 ) -> Outcome<evc_api::Deployment> {
-    let deployment = output.reported(overrides.apply(specification)?.configure(config))?;
+    let deployment =
+        output.print_diagnostics_of(overrides.apply(specification)?.configure(config))?;
     output.show(&deployment.warnings().sources, &deployment.warnings().all);
     Ok(deployment)
 }
 
-/// Like [`load`], for a command that works with the typed tree.
-pub fn analyse(path: &str, output: &Output) -> Outcome<Analysis> {
+/// Loads a specification like [`load`], and returns its analysis, for a command that works with the
+/// typed tree.
+pub fn load_analysis(path: &str, output: &Output) -> Outcome<Analysis> {
     load(path, output).map(Specification::into_analysis)
 }
 
@@ -45,12 +47,13 @@ pub fn analyse(path: &str, output: &Output) -> Outcome<Analysis> {
 pub fn lower(analysis: &Analysis, output: &Output) -> Outcome<System> {
     evc_driver::lower(analysis).or_else(|found| {
         output.report(&analysis.sources, &found)?;
-        Err(input("the specification cannot be compiled"))
+        Err(input_error("the specification cannot be compiled"))
     })
 }
 
-/// Like [`configure`], for a command that works with the typed tree.
-pub fn deploy(
+/// Loads and checks a configuration like [`configure`], for a command that has only the `analysis`
+/// of the specification.
+pub fn configure_analysis(
     analysis: Analysis,
     config: &Path,
     overrides: &Overrides,
@@ -64,28 +67,29 @@ pub fn read(analysis: Analysis, config: &Path) -> Outcome<Reading> {
     Ok(Specification::analysed(Disk, analysis).read_configuration(config)?)
 }
 
-/// A configuration that a node program can read: the file at `path`, or a translation in `folder`
-/// if only the compiler can read that format, if the configuration came from standard input, or if
-/// it has overrides.
-pub fn for_program(deployment: &Deployment, path: &Path, folder: &Path) -> Outcome<PathBuf> {
+/// Returns the path of a configuration that a node program can read. That is `path` itself, or a
+/// TOML translation that is written to `folder` if only the compiler can read the format, if the
+/// configuration came from standard input, or if it has overrides.
+pub fn config_for_program(deployment: &Deployment, path: &Path, folder: &Path) -> Outcome<PathBuf> {
     let is_whole = path != Path::new("-") && deployment.configuration.overrides.is_empty();
-    match Format::of(&path.to_string_lossy()) {
+    match Format::from_file_name(&path.to_string_lossy()) {
         Format::Toml if is_whole => Ok(path.to_path_buf()),
         Format::Toml | Format::Emlc => {
             let mut configuration = deployment.configuration.clone();
-            // Relative paths start at the original configuration's folder, not at that of the
-            // translation.
+            // Make the paths absolute, because they are relative to the original configuration and
+            // not to the translation.
             if let Some(Tls { authority, certificate, key }) = &deployment.config.tls {
                 configuration.tls = Some(evc_config::Tls {
-                    authority: absolute(authority)?,
-                    certificate: absolute(certificate)?,
-                    key: absolute(key)?,
+                    authority: absolute_path_string(authority)?,
+                    certificate: absolute_path_string(certificate)?,
+                    key: absolute_path_string(key)?,
                 });
             }
             if !configuration.places.signers.is_empty() {
-                configuration.keys = Some(absolute(&deployment.config.keys)?);
+                configuration.keys = Some(absolute_path_string(&deployment.config.keys)?);
             }
-            // Commands with other values may use the same folder at the same time.
+            // The name contains a digest, because commands with other values may use the same
+            // directory at the same time.
             let text = configuration.to_toml();
             let digest = evc_base::digest([&*text]);
             let translated = folder.join(format!("configuration-{digest:032x}.toml"));
@@ -97,9 +101,9 @@ pub fn for_program(deployment: &Deployment, path: &Path, folder: &Path) -> Outco
     }
 }
 
-/// A path as text, from the root of the file system.
-fn absolute(path: &Path) -> Outcome<String> {
-    let path = std::path::absolute(path).map_err(environment)?;
+/// Returns `path` as an absolute path in a string.
+fn absolute_path_string(path: &Path) -> Outcome<String> {
+    let path = std::path::absolute(path).map_err(environment_error)?;
     Ok(path.to_string_lossy().into())
 }
 
@@ -119,17 +123,18 @@ impl Session {
         overrides: &Overrides,
         output: &Output,
     ) -> Outcome<Self> {
-        let analysis = analyse(path, output)?;
+        let analysis = load_analysis(path, output)?;
         let system = lower(&analysis, output)?;
-        let deployment = deploy(analysis, config, overrides, output)?;
+        let deployment = configure_analysis(analysis, config, overrides, output)?;
         let warning = deployment.forgotten_clients(&system);
         output.show(&deployment.analysis.sources, warning.as_slice());
         Ok(Self { deployment, system })
     }
 
-    /// The header of a message that nodes can send to an external location: an output, or an
-    /// internal message. Another header is an error, because the run would never stop.
-    pub fn output_header(&self, text: &str) -> Outcome<Header> {
+    /// Parses `text` as the header of a message that nodes can send to an external location: an
+    /// output or an internal message. Any other header is an error, because a run that waits for it
+    /// would never stop.
+    pub fn parse_output_header(&self, text: &str) -> Outcome<Header> {
         let header = Header::new(text.split_whitespace());
         // Parameters may determine headers.
         let schema = self.program()?.schema();
@@ -148,11 +153,11 @@ impl Session {
             return Ok(header);
         }
         let known: Vec<_> = outputs.iter().map(Header::to_string).collect();
-        let help = evc_base::alternatives(text, "output", "outputs", &known);
-        Err(input(format!("no output has the header `{text}`: {help}")))
+        let help = evc_base::unknown_name_hint(text, "output", "outputs", &known);
+        Err(input_error(format!("no output has the header `{text}`: {help}")))
     }
 
-    /// The program for the interpreter.
+    /// Builds the interpreter's program for the deployment.
     pub fn program(&self) -> Outcome<Program> {
         Ok(self.deployment.program(&self.system)?)
     }

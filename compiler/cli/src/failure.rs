@@ -13,8 +13,8 @@ use crate::terminal;
 pub enum Failure {
     /// The diagnostics or the violation have already been printed: status 1.
     Reported,
-    /// No error of the user was found, but a search was incomplete or a program is not compiled as
-    /// defined, which has already been printed: status 3.
+    /// No user error was found, but a search was incomplete or a program is miscompiled. This has
+    /// already been printed: status 3.
     Incomplete,
     /// An error that has not been printed yet.
     Error(Error),
@@ -22,7 +22,7 @@ pub enum Failure {
 
 impl Failure {
     /// The exit status.
-    pub fn status(&self) -> u8 {
+    pub fn exit_status(&self) -> u8 {
         match self {
             Self::Reported => Answer::No.exit_status(),
             Self::Incomplete => Answer::Unknown.exit_status(),
@@ -30,7 +30,7 @@ impl Failure {
         }
     }
 
-    /// Adds a hint.
+    /// Adds the hint `help` to an error that has not been printed yet.
     pub fn help(self, help: impl Display) -> Self {
         match self {
             Self::Error(error) => Self::Error(error.help(help)),
@@ -38,10 +38,10 @@ impl Failure {
         }
     }
 
-    /// The error of a function that the library has called.
+    /// Converts the failure to an `Error`, for a callback that returns to the library.
     ///
     /// # Panics
-    /// If the function has printed a verdict or diagnostics.
+    /// If the failure is `Reported` or `Incomplete`, which have already been printed.
     pub fn into_error(self) -> Error {
         let Self::Error(error) = self else { panic!("a host returns its errors to the library") };
         error
@@ -57,8 +57,9 @@ impl<E: Into<Error>> From<E> for Failure {
     }
 }
 
-/// The end of a command that has printed an answer.
-pub fn answered(answer: Answer) -> Outcome {
+/// Converts an `answer` that has already been printed to the command's outcome, which determines
+/// the exit status.
+pub fn outcome_of_answer(answer: Answer) -> Outcome {
     match answer {
         Answer::Yes => Ok(()),
         Answer::Unknown => Err(Failure::Incomplete),
@@ -66,22 +67,23 @@ pub fn answered(answer: Answer) -> Outcome {
     }
 }
 
-/// The failure for an error of the environment.
-pub fn environment(error: impl Display) -> Failure {
+/// Returns the failure for an error of the environment, such as a file or a tool (exit status 2).
+pub fn environment_error(error: impl Display) -> Failure {
     Error::environment(error).into()
 }
 
-/// The failure for an error in the user's input.
-pub fn input(error: impl Display) -> Failure {
+/// Returns the failure for an error in the user's input (exit status 1).
+pub fn input_error(error: impl Display) -> Failure {
     Error::input(error).into()
 }
 
-/// The failure for an error of the runtime, whose exit status says whether the input caused it.
-pub fn status(error: impl Display, exit_code: u8) -> Failure {
-    if exit_code == 1 { input(error) } else { environment(error) }
+/// Converts an error of the runtime to an input error if `exit_code` is 1, and otherwise to an
+/// environment error.
+pub fn error_with_exit_code(error: impl Display, exit_code: u8) -> Failure {
+    if exit_code == 1 { input_error(error) } else { environment_error(error) }
 }
 
-/// Writes a file, and creates its folder if necessary.
+/// Writes `text` to the file `path`, and creates its directory if necessary.
 pub fn write(path: &std::path::Path, text: &(impl AsRef<[u8]> + ?Sized)) -> Outcome {
     write_with(path, |out| out.write_all(text.as_ref()))
 }
@@ -91,7 +93,7 @@ pub fn write_with(
     path: &std::path::Path,
     write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>,
 ) -> Outcome {
-    let failed = |error| environment(format!("cannot write `{}`: {error}", path.display()));
+    let failed = |error| environment_error(format!("cannot write `{}`: {error}", path.display()));
     if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         std::fs::create_dir_all(folder).map_err(failed)?;
     }
@@ -99,7 +101,7 @@ pub fn write_with(
 }
 
 /// Prints a failure to standard error, with its hint.
-pub fn tell(reason: &Reason) {
+pub fn print_error(reason: &Reason) {
     let Palette { bad, strong, .. } = terminal::errors_palette();
     let help = reason.help.as_deref().map(printable_lines);
     let help = help.map(|help| format!("\n  {strong}help{strong:#}: {help}")).unwrap_or_default();

@@ -24,7 +24,7 @@ impl Frontend for Local {
     }
 
     fn style(&self) -> Style {
-        terminal::style()
+        terminal::report_style()
     }
 
     fn print(&self, text: &str) -> Result {
@@ -35,7 +35,7 @@ impl Frontend for Local {
         write(path, text).map_err(Failure::into_error)
     }
 
-    fn program(&self) -> Option<&dyn Program> {
+    fn installed_program(&self) -> Option<&dyn Program> {
         Some(self)
     }
 }
@@ -53,8 +53,8 @@ impl Program for Local {
         write_with(path, contents).map_err(Failure::into_error)
     }
 
-    fn protect(&self, inputs: &[PathBuf], outputs: &[&PathBuf]) -> Result {
-        Inputs::default().and(inputs).protect(outputs).map_err(Failure::into_error)
+    fn check_outputs(&self, inputs: &[PathBuf], outputs: &[&PathBuf]) -> Result {
+        Inputs::default().with_files(inputs).check_outputs(outputs).map_err(Failure::into_error)
     }
 
     fn clear_progress(&self) {
@@ -74,21 +74,26 @@ impl Program for Local {
         Ok(Box::new(Self { deadline, tells_progress, ..Self::new(&self.output) }))
     }
 
-    fn play(
+    fn simulate_interactively(
         &self,
         deployment: &Deployment,
         settings: &sim::Settings,
         inputs: &[PathBuf],
     ) -> Result<sim::Report> {
-        sim::play(deployment, settings, self, &Person { inputs: Inputs::default().and(inputs) })
+        sim::play(
+            deployment,
+            settings,
+            self,
+            &Person { inputs: Inputs::default().with_files(inputs) },
+        )
     }
 
-    fn explore(&self, case: &verify::Case, port: u16) -> Result {
+    fn serve_explorer(&self, case: &verify::Case, port: u16) -> Result {
         interruption::end_on_signal();
         explore::explore(case, port).map_err(Failure::into_error)
     }
 
-    fn follow(
+    fn follow_log(
         &self,
         deployment: &Deployment,
         settings: &conform::Settings,

@@ -32,18 +32,19 @@ use crate::failure::Failure;
 use crate::output::{Output, print};
 use crate::{generated, terminal};
 
-/// The services of this machine, as the options of a command limit them.
+/// The threads, memory, disk and terminal of this machine, limited by the options of a command.
 pub struct Local {
     /// Prints warnings.
     pub output: Output,
     /// The number of threads; `None` for one on each core.
     pub threads: Option<NonZeroUsize>,
-    /// Where states and long traces go.
+    /// The storage for visited states and long traces.
     pub disk: Option<Arc<dyn Disk>>,
     /// Whether to print the progress of searches and proofs even if standard error is not a
     /// terminal.
     pub tells_progress: bool,
-    /// What the program prints if it has to end a search by force. Without it, the program waits.
+    /// The context for the report that is printed if a search has to be ended by force. If this is
+    /// `None`, the program waits for the search.
     pub rest: Option<Rest>,
     /// The time limit of a proof.
     pub deadline: Option<Deadline>,
@@ -52,7 +53,7 @@ pub struct Local {
 }
 
 impl Local {
-    /// The host with all cores, and without a disk or a deadline.
+    /// Creates a host that uses all cores, and has no disk and no deadline.
     pub fn new(output: &Output) -> Self {
         Self {
             output: *output,
@@ -69,11 +70,11 @@ impl Local {
 impl Host for Local {
     fn threads(&self) -> usize {
         let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
-        memory::System::local().threads(self.threads.unwrap_or_else(cores).get())
+        memory::System::local().affordable_threads(self.threads.unwrap_or_else(cores).get())
     }
 
     fn memory(&self, asked: Option<u64>) -> u64 {
-        memory::System::local().granted(asked, self.threads())
+        memory::System::local().search_memory_limit(asked, self.threads())
     }
 
     fn disk(&self) -> Option<Arc<dyn Disk>> {
@@ -85,7 +86,7 @@ impl Host for Local {
         if let Some(Rest { unsearched, worst, is_json }) = self.rest.clone() {
             let network = bounds.network;
             let status = worst.max(Answer::Unknown).exit_status();
-            watch.limits.enforce(
+            watch.limits.start_watchdog(
                 status,
                 move |Forced { limit, states: (states, unexplored), suspect }| {
                     let report =
@@ -117,7 +118,8 @@ impl Host for Local {
         system: &System,
         step: &mut dyn FnMut(&Remote) -> Result,
     ) -> Result {
-        generated::with(deployment, system, |remote| Ok(step(remote)?)).map_err(Failure::into_error)
+        generated::with_built_program(deployment, system, |remote| Ok(step(remote)?))
+            .map_err(Failure::into_error)
     }
 
     fn warn(&self, warnings: &Diagnostics) {
@@ -143,7 +145,7 @@ impl Host for Local {
     }
 
     fn proving_result(&self, line: &str) {
-        if self.tells_progress || terminal::rewrites_lines() {
+        if self.tells_progress || terminal::can_rewrite_lines() {
             self.status.clear();
             // If standard error is closed, progress is not shown, but the work continues.
             let _ = writeln!(io::stderr(), "so far: {line}");

@@ -1,10 +1,10 @@
 //! The `evc` command, as a library: cargo can start to compile a library, but not a program, before
 //! its dependencies are finished.
 //!
-//! Each module of `cmd` is one command: its arguments, one call, and its output. The commands that
-//! check something call [`evc_api`], whose `host` is this machine. Those that the module for
-//! browsers or the tests also run are in [`evc_options`], which prints and writes through
-//! `frontend`.
+//! Each module of `cmd` is one command: its arguments, one call, and its output. The checking
+//! commands call [`evc_api`], with `host` as its interface to this machine. The commands that the
+//! WebAssembly module or the tests also run are in [`evc_options`], which prints and writes files
+//! through `frontend`.
 //!
 //! Diagnostics about a specification are printed to standard error in the format of
 //! `--message-format`, with exit status 1. Errors of files, ports and tools have status 2, an
@@ -40,16 +40,16 @@ use line::Command;
 pub use line::Line;
 use output::Output;
 
-/// Reports a failure to allocate a stack like other errors of the environment, unless a search has
-/// taken the memory.
-fn tell_lack_of_room() {
+/// Installs a panic hook that reports a failed stack allocation as an environment error with exit
+/// status 2. If a search has used up the memory, that is reported instead.
+fn install_stack_failure_hook() {
     let usual = std::panic::take_hook();
     std::panic::set_hook(Box::new(move |panic| {
         let reasons = [evc_base::stack::NO_ROOM, evc_runtime::stack::NO_ROOM];
         match panic.payload_as_str().filter(|reason| reasons.contains(reason)) {
             Some(reason) => {
                 host::end_for_lack_of_memory();
-                failure::tell(&Reason { message: reason.to_owned(), help: None });
+                failure::print_error(&Reason { message: reason.to_owned(), help: None });
                 std::process::exit(2);
             }
             None => {
@@ -61,20 +61,24 @@ fn tell_lack_of_room() {
     }));
 }
 
-/// Runs the command of the program's arguments, and returns its exit status. `version` is the
-/// text for `--version`.
+/// Runs the command that the command line names, and returns its exit status. `version` is the text
+/// for `--version`.
 pub fn main(version: &'static str) -> ExitCode {
     #[cfg(target_os = "linux")]
-    evc_allocator::handle_aborts();
-    tell_lack_of_room();
+    evc_allocator::install_abort_handler();
+    install_stack_failure_hook();
     // Values may be nested deeply.
-    interpreted::main().unwrap_or_else(|| evc_runtime::stack::ample(|| run(version)))
+    interpreted::main().unwrap_or_else(|| evc_runtime::stack::ample(|| run_command(version)))
 }
 
-fn run(version: &'static str) -> ExitCode {
-    // Help and usage errors are printed before the arguments have been parsed.
-    terminal::asked(std::env::args_os()).into_iter().for_each(terminal::choose);
-    let line = Line::read(version);
+/// Parses the command line, runs the command, prints any error, and returns the exit status.
+fn run_command(version: &'static str) -> ExitCode {
+    // Choose the colours first, because help and usage errors are printed before parsing has
+    // finished.
+    terminal::find_colour_option(std::env::args_os())
+        .into_iter()
+        .for_each(terminal::set_colour_mode);
+    let line = Line::parse_or_exit(version);
     let output = Output::new(&line.output);
     let result = match line.command {
         Command::New(arguments) => cmd::new::run(&arguments),
@@ -106,8 +110,10 @@ fn run(version: &'static str) -> ExitCode {
     let Err(failure) = result else { return ExitCode::SUCCESS };
     match &failure {
         Failure::Error(Error::Diagnostics(found)) => output.show(&found.sources, &found.all),
-        Failure::Error(Error::Input(reason) | Error::Environment(reason)) => failure::tell(reason),
+        Failure::Error(Error::Input(reason) | Error::Environment(reason)) => {
+            failure::print_error(reason)
+        }
         Failure::Reported | Failure::Incomplete => {}
     }
-    ExitCode::from(failure.status())
+    ExitCode::from(failure.exit_status())
 }

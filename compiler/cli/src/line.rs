@@ -20,15 +20,15 @@ pub struct Line {
 }
 
 impl Line {
-    /// Reads the arguments of the program. Ends the program after the help, the `version`, or an
-    /// error of usage.
-    pub(crate) fn read(version: &'static str) -> Self {
+    /// Parses the program's arguments. Exits after printing the help, the `version`, or a usage
+    /// error.
+    pub(crate) fn parse_or_exit(version: &'static str) -> Self {
         let mut command = Self::command().version(version);
         let matches = command.try_get_matches_from_mut(std::env::args_os());
         let matches = matches.unwrap_or_else(|error| match error.kind() {
-            // Only the help needs the time that it takes to arrange it.
+            // Arranging the help takes time, so do it only when the help is shown.
             ErrorKind::DisplayHelp | ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand => {
-                help::arranged(Self::command().version(version)).get_matches()
+                help::arrange_help(Self::command().version(version)).get_matches()
             }
             _ => error.exit(),
         });

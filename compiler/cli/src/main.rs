@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-/// The commit of the sources in brackets, if git knows it.
+/// The commit of the sources in parentheses, if git knows it.
 #[cfg(in_clone)]
 const COMMIT: &str = git_version::git_version!(
     args = ["--always", "--abbrev=12", "--exclude=*"],
@@ -14,6 +14,6 @@ const COMMIT: &str = git_version::git_version!(
 const COMMIT: &str = "";
 
 fn main() -> ExitCode {
-    // The library does not have the commit, so that a new one does not compile it again.
+    // The commit is kept out of the library, so that a new commit does not recompile it.
     evc::main(format!("{}{COMMIT}", env!("CARGO_PKG_VERSION")).leak())
 }

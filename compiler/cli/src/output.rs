@@ -6,7 +6,7 @@ use evc_api::Error;
 use evc_base::{Diagnostic, SourceMap};
 use evc_options::output::{MessageFormat, Options};
 
-use crate::failure::{Failure, Outcome, environment};
+use crate::failure::{Failure, Outcome, environment_error};
 use crate::terminal;
 
 /// Prints diagnostics.
@@ -17,10 +17,11 @@ pub struct Output {
 }
 
 impl Output {
-    /// Applies the options.
+    /// Creates the printer for diagnostics from the global options, and sets the program's colour
+    /// mode.
     pub fn new(arguments: &Options) -> Self {
-        terminal::choose(arguments.color);
-        Self { color: terminal::colours_errors(), format: arguments.message_format }
+        terminal::set_colour_mode(arguments.color);
+        Self { color: terminal::is_stderr_coloured(), format: arguments.message_format }
     }
 
     /// Prints diagnostics to standard error.
@@ -36,8 +37,9 @@ impl Output {
         if diagnostics.iter().any(Diagnostic::is_error) { Err(Failure::Reported) } else { Ok(()) }
     }
 
-    /// Prints the diagnostics of an error at once, for a command that goes on after them.
-    pub fn reported<T>(&self, result: evc_api::Result<T>) -> Outcome<T> {
+    /// If `result` is an error with diagnostics, prints them at once and returns
+    /// `Failure::Reported`. This is for a command that goes on after an error.
+    pub fn print_diagnostics_of<T>(&self, result: evc_api::Result<T>) -> Outcome<T> {
         result.map_err(|error| match error {
             Error::Diagnostics(found) => {
                 self.show(&found.sources, &found.all);
@@ -58,7 +60,7 @@ pub fn print_with(write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>) -> 
     let mut out = std::io::stdout().lock();
     match write(&mut out).and_then(|()| out.flush()) {
         Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
-            Err(environment(format!("cannot write to standard output: {error}")))
+            Err(environment_error(format!("cannot write to standard output: {error}")))
         }
         _ => Ok(()),
     }

@@ -17,8 +17,8 @@ pub use compile::{compile, has_cargo};
 pub use files::Files;
 pub use lock::lock;
 pub use origin::with_origin;
-pub use project::fit;
-pub use runtime::runtime;
+pub use project::adapt_to_project_runtime;
+pub use runtime::runtime_files;
 pub use watch::cargo_instructions;
 
 /// Names that cargo reserves for folders beside its programs.
@@ -27,19 +27,19 @@ const KEPT_NAMES: &[&str] = &["build", "deps", "examples", "incremental"];
 /// The packages of the runtime, which every generated package contains.
 const RUNTIME: &[&str] = &["evc-base", "evc-config", "evc-net", "evc-runtime", "evc-store"];
 
-/// A valid package name, derived from the specification's file name. A specification inside a Rust
-/// file gives its own name, because most such files are called `main.rs`.
+/// Derives a valid package name from the specification's `file` name. A specification inside a Rust
+/// file uses its own name, `specification`, because most such files are called `main.rs`.
 pub fn name(file: &str, specification: &str) -> String {
     let stem = Path::new(file).file_stem().map(|stem| stem.to_string_lossy().into_owned());
-    let stem = stem.filter(|stem| stem != "-" && Address::of(file).is_none());
+    let stem = stem.filter(|stem| stem != "-" && Address::parse(file).is_none());
     let stem = stem.unwrap_or_else(|| specification.to_owned());
     let legal = |c: char| if c.is_ascii_alphanumeric() || c == '-' || c == '_' { c } else { '-' };
     let name: String = stem.chars().map(legal).collect();
-    if is_name(&name) { name } else { format!("spec-{name}") }
+    if is_valid_name(&name) { name } else { format!("spec-{name}") }
 }
 
 /// Whether a package with this name can be built and can depend on the runtime.
-pub fn is_name(name: &str) -> bool {
+pub fn is_valid_name(name: &str) -> bool {
     let small = name.to_ascii_lowercase();
     name.starts_with(|c: char| c.is_ascii_alphabetic())
         && name.chars().all(|c| c.is_ascii_alphanumeric() || "-_".contains(c))
@@ -47,8 +47,8 @@ pub fn is_name(name: &str) -> bool {
         && !RUNTIME.contains(&small.replace('_', "-").as_str())
 }
 
-/// The manifest of a package, with some of its features enabled. All packages have the same
-/// features, so that one lock file fits all.
+/// Generates the `Cargo.toml` of the package `name`, with `features` enabled by default. All
+/// packages declare the same features, so that one lock file fits all.
 pub fn manifest(name: &str, features: &[&str]) -> String {
     let features: Vec<_> = features.iter().map(|feature| format!("{feature:?}")).collect();
     format!(
@@ -66,7 +66,8 @@ pub fn manifest(name: &str, features: &[&str]) -> String {
     )
 }
 
-/// The dependencies that only read the configuration, log, or serve pages.
+/// The dependencies that are not on the path of messages: they only read the configuration, log, or
+/// serve HTTP.
 const COLD: [&str; 15] = [
     "evc-base",
     "evc-config",
@@ -85,8 +86,9 @@ const COLD: [&str; 15] = [
     "winnow",
 ];
 
-/// The end of the manifest of a package that rustc optimises.
-pub fn optimised(name: &str) -> String {
+/// Returns the profile section at the end of the manifest of an optimised package. It turns
+/// optimisation off for the `COLD` dependencies.
+pub fn optimised_profile(name: &str) -> String {
     let levels =
         COLD.iter().filter(|cold| **cold != name).map(|it| format!("{it}.opt-level = 0\n"));
     format!(
@@ -96,20 +98,21 @@ pub fn optimised(name: &str) -> String {
     )
 }
 
-/// The lines after [`optimised`] for a package that is not for deployment. The key has no version,
-/// because cargo would refuse it beside the same name in the user's settings. So a package that is
-/// named like a dependency gets no lines: cargo would compile that dependency again.
-pub fn quick(name: &str) -> String {
+/// Returns the lines to append to [`optimised_profile`] for faster rebuilds of a package that is
+/// not for deployment. The key has no version, because cargo would reject that alongside the same
+/// name in the user's settings. So a package with the name of a dependency gets no lines, because
+/// cargo would recompile that dependency.
+pub fn quick_build_profile(name: &str) -> String {
     if lock::has_dependency(name) {
         return String::new();
     }
     format!("# A build after an edit is shorter this way.\n{name}.opt-level = \"s\"\n")
 }
 
-/// The end of the manifest of a package that rustc does not optimise. Cargo reports the
-/// optimisation level of the profile. The levels of the packages apply even if the user's
-/// environment overrides the profile.
-pub fn unoptimised(name: &str) -> String {
+/// Returns the profile sections at the end of the manifest of an unoptimised package. The profile's
+/// level is set because cargo reports it. The packages' levels are set because they apply even if
+/// the user's environment overrides the profile.
+pub fn unoptimised_profile(name: &str) -> String {
     format!(
         "\n[profile.release]\nopt-level = 0\n\n\
          [profile.release.package.{name}]\nopt-level = 0\n\n\
@@ -119,9 +122,9 @@ pub fn unoptimised(name: &str) -> String {
     )
 }
 
-/// The main program of a package whose module `spec` contains the specification. `head` is its
-/// documentation. `configuration` is the default if the command line names none.
-pub fn program(specification: &str, head: &str, configuration: Option<&str>) -> String {
+/// Generates the `main.rs` of a package whose module `spec` contains the specification. `head` is
+/// its doc comment. `configuration` is the default if the command line names none.
+pub fn main_source(specification: &str, head: &str, configuration: Option<&str>) -> String {
     let (known, main) = match configuration {
         None => (String::new(), "node_main::<Specification>()"),
         Some(path) => (
@@ -144,9 +147,9 @@ pub fn program(specification: &str, head: &str, configuration: Option<&str>) -> 
     )
 }
 
-/// The main program of a package that takes over from the version in its module `old`, which is
-/// generated from the file `origin`.
-pub fn successor(specification: &str, head: &str, origin: &str) -> String {
+/// Generates the `main.rs` of a package that takes over from the version in its module `old`, which
+/// is generated from the file `origin`.
+pub fn takeover_main_source(specification: &str, head: &str, origin: &str) -> String {
     format!(
         "{head}\n#[rustfmt::skip]\nmod old;\n#[rustfmt::skip]\nmod spec;\n\n\
          use std::process::ExitCode;\n\n\

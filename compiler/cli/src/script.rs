@@ -22,7 +22,8 @@ impl<R: BufRead> Script<R> {
         Self { input, decoded: None, has_begun: false }
     }
 
-    fn begin(&mut self) -> Result<()> {
+    /// Skips a UTF-8 byte order mark, or decodes the whole input if it begins with a UTF-16 mark.
+    fn handle_byte_order_mark(&mut self) -> Result<()> {
         self.has_begun = true;
         let start = self.input.fill_buf()?;
         if start.starts_with(&[0xef, 0xbb, 0xbf]) {
@@ -48,7 +49,7 @@ impl<R: BufRead> Read for Script<R> {
 impl<R: BufRead> BufRead for Script<R> {
     fn fill_buf(&mut self) -> Result<&[u8]> {
         if !self.has_begun {
-            self.begin()?;
+            self.handle_byte_order_mark()?;
         }
         match &mut self.decoded {
             Some(decoded) => decoded.fill_buf(),

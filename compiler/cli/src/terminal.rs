@@ -16,7 +16,7 @@ use evc_options::output::Color;
 mod tests;
 
 /// Sets the colour mode of the whole program, including help and usage errors.
-pub fn choose(color: Color) {
+pub fn set_colour_mode(color: Color) {
     let choice = match color {
         Color::Auto => ColorChoice::Auto,
         Color::Always => ColorChoice::Always,
@@ -25,8 +25,8 @@ pub fn choose(color: Color) {
     choice.write_global();
 }
 
-/// The value of `--color` for another program, unless that program would choose the same by itself.
-pub fn chosen() -> Option<&'static str> {
+/// Returns the value of `--color` to pass to another program, or `None` if the mode is automatic.
+pub fn forced_colour_option() -> Option<&'static str> {
     match ColorChoice::global() {
         ColorChoice::Auto => None,
         ColorChoice::Always | ColorChoice::AlwaysAnsi => Some("always"),
@@ -34,8 +34,8 @@ pub fn chosen() -> Option<&'static str> {
     }
 }
 
-/// The value of `--color` on a command line that has not been parsed yet and may be invalid.
-pub fn asked(arguments: impl IntoIterator<Item = OsString>) -> Option<Color> {
+/// Finds the value of `--color` in `arguments`, which have not been parsed yet and may be invalid.
+pub fn find_colour_option(arguments: impl IntoIterator<Item = OsString>) -> Option<Color> {
     let mut arguments = arguments.into_iter().take_while(|argument| argument != "--");
     let mut asked = None;
     while let Some(argument) = arguments.next() {
@@ -50,23 +50,23 @@ pub fn asked(arguments: impl IntoIterator<Item = OsString>) -> Option<Color> {
     asked
 }
 
-/// The words of the command line after `evc`.
+/// Returns the command-line arguments after `evc`.
 pub fn arguments() -> Vec<String> {
     std::env::args_os().skip(1).map(|argument| argument.to_string_lossy().into_owned()).collect()
 }
 
 /// Whether standard output is coloured.
-pub fn colours_output() -> bool {
+pub fn is_stdout_coloured() -> bool {
     AutoStream::<Stdout>::choice(&std::io::stdout()) != ColorChoice::Never
 }
 
 /// Whether standard error is coloured.
-pub fn colours_errors() -> bool {
+pub fn is_stderr_coloured() -> bool {
     AutoStream::<Stderr>::choice(&std::io::stderr()) != ColorChoice::Never
 }
 
 /// Whether standard error is a terminal on which a line can be overwritten.
-pub fn rewrites_lines() -> bool {
+pub fn can_rewrite_lines() -> bool {
     std::io::stderr().is_terminal() && std::env::var_os("TERM").is_none_or(|term| term != "dumb")
 }
 
@@ -85,15 +85,15 @@ pub fn width() -> Option<usize> {
 
 /// The text styles for standard output.
 pub fn output_palette() -> Palette {
-    Palette::new(colours_output())
+    Palette::new(is_stdout_coloured())
 }
 
-/// The appearance of reports on standard output.
-pub fn style() -> Style {
+/// Returns the colours and the width for reports on standard output.
+pub fn report_style() -> Style {
     Style { palette: output_palette(), columns: width() }
 }
 
 /// The text styles for standard error.
 pub fn errors_palette() -> Palette {
-    Palette::new(colours_errors())
+    Palette::new(is_stderr_coloured())
 }

@@ -1,5 +1,4 @@
-//! The variants of a node program, which differ in the code between a specification and a
-//! processor.
+//! The variants of a node program, which differ in how a specification is translated and optimised.
 
 use std::fmt;
 
@@ -19,8 +18,9 @@ pub enum Variant {
 }
 
 impl Variant {
-    /// The name of its program, given that of the default one. All fit into one folder.
-    pub fn program(self, default: &str) -> String {
+    /// Returns the name of this variant's program, given the name `default` of the default variant,
+    /// as in `paxos-interpreted`. The names differ, so all variants fit into one directory.
+    pub fn program_name(self, default: &str) -> String {
         match self {
             Self::Default => default.to_owned(),
             other => format!("{default}-{other}"),

@@ -1,5 +1,5 @@
-//! Handles requests about texts: reads the parameters, calls the module that computes the answer,
-//! and converts the answer to the protocol.
+//! Handles requests about documents: reads the parameters, calls the module that computes the
+//! answer, and converts the answer to the protocol.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use crate::address::{Address, is_uri};
 use crate::client::Client;
 use crate::complete::{Completion, Kind, Proposal};
-use crate::convert::{ParamsError, Places, place, range, read};
+use crate::convert::{ParamsError, Places, from_lsp_position, range, read};
 use crate::documents::{Checked, Documents};
 use crate::layout::Change;
 use crate::lines::{Lines, Place};
@@ -29,7 +29,7 @@ use crate::{
 
 /// The state of the session with an editor.
 pub struct Session {
-    /// The open texts.
+    /// The open documents.
     pub documents: Documents,
     /// The URIs of the open folders.
     pub folders: Vec<String>,
@@ -46,124 +46,134 @@ pub enum NoAnswer {
     /// The parameters are invalid.
     #[error(transparent)]
     Params(#[from] ParamsError),
-    /// The text cannot be loaded.
+    /// The document cannot be loaded.
     #[error(transparent)]
     Load(#[from] LoadError),
-    /// The name cannot be changed.
+    /// The name cannot be renamed.
     #[error(transparent)]
     Refused(#[from] Refused),
 }
 
 type Answer = Result<Value, NoAnswer>;
 
-/// A text and a place in it: the parameters of most requests.
+/// A document and a byte offset in it: the parameters of most requests.
 struct At {
     checked: Arc<Checked>,
     offset: u32,
 }
 
 impl Session {
-    /// Handles a request.
+    /// Dispatches the request `method` with `params` to its handler, and returns the result as
+    /// JSON.
     ///
     /// # Errors
     /// If the method is unknown or the request cannot be fulfilled.
-    pub fn answer(&mut self, method: &str, params: Value) -> Answer {
+    pub fn handle_request(&mut self, method: &str, params: Value) -> Answer {
         match method {
-            "textDocument/hover" => self.hover(params),
-            "textDocument/definition" => self.definition(params),
-            "textDocument/references" => self.references(params),
-            "textDocument/documentHighlight" => self.highlights(params),
-            "textDocument/prepareRename" => self.prepare_rename(params),
-            "textDocument/rename" => self.rename(params),
-            "textDocument/completion" => self.completion(params),
-            "textDocument/signatureHelp" => self.signature(params),
-            "textDocument/documentSymbol" => self.symbols(params),
-            "workspace/symbol" => self.workspace_symbols(params),
+            "textDocument/hover" => self.handle_hover(params),
+            "textDocument/definition" => self.handle_goto_definition(params),
+            "textDocument/references" => self.handle_references(params),
+            "textDocument/documentHighlight" => self.handle_document_highlight(params),
+            "textDocument/prepareRename" => self.handle_prepare_rename(params),
+            "textDocument/rename" => self.handle_rename(params),
+            "textDocument/completion" => self.handle_completion(params),
+            "textDocument/signatureHelp" => self.handle_signature_help(params),
+            "textDocument/documentSymbol" => self.handle_document_symbols(params),
+            "workspace/symbol" => self.handle_workspace_symbols(params),
             "textDocument/semanticTokens/full" => {
                 let params: lsp::SemanticTokensParams = read(params)?;
-                self.colours(&params.text_document.uri, None)
+                self.handle_semantic_tokens(&params.text_document.uri, None)
             }
             "textDocument/semanticTokens/range" => {
                 let params: lsp::SemanticTokensRangeParams = read(params)?;
-                self.colours(&params.text_document.uri, Some(params.range))
+                self.handle_semantic_tokens(&params.text_document.uri, Some(params.range))
             }
-            "textDocument/inlayHint" => self.hints(params),
-            "textDocument/foldingRange" => self.folds(params),
-            "textDocument/selectionRange" => self.selections(params),
+            "textDocument/inlayHint" => self.handle_inlay_hints(params),
+            "textDocument/foldingRange" => self.handle_folding_ranges(params),
+            "textDocument/selectionRange" => self.handle_selection_ranges(params),
             "textDocument/formatting" => {
                 let params: lsp::DocumentFormattingParams = read(params)?;
-                self.layout(&params.text_document.uri, |text, included, _| {
-                    layout::format(text, included)
+                self.format_document_with(&params.text_document.uri, |text, included, _| {
+                    layout::format_document(text, included)
                 })
             }
-            "textDocument/rangeFormatting" => self.format_range(params),
-            "textDocument/onTypeFormatting" => self.format_ended(params),
-            "textDocument/codeAction" => self.fixes(params),
-            "textDocument/codeLens" => self.lenses(params),
+            "textDocument/rangeFormatting" => self.handle_range_formatting(params),
+            "textDocument/onTypeFormatting" => self.handle_on_type_formatting(params),
+            "textDocument/codeAction" => self.handle_code_actions(params),
+            "textDocument/codeLens" => self.handle_code_lenses(params),
             _ => Err(NoAnswer::Unknown),
         }
     }
 
-    fn checked(&mut self, uri: &Uri) -> Result<Arc<Checked>, NoAnswer> {
-        Ok(self.documents.checked(&Address::of(uri.as_str()))?)
+    /// Returns the analysis of the document at `uri`.
+    fn analysis_for_uri(&mut self, uri: &Uri) -> Result<Arc<Checked>, NoAnswer> {
+        Ok(self.documents.get_or_analyse(&Address::from_uri(uri.as_str()))?)
     }
 
-    /// The URI of a text as the editor writes it, if known.
-    fn uri(&self, address: &Address) -> String {
-        let open = self.documents.uri(address).map(str::to_owned);
-        let inside = || self.folders.iter().find_map(|folder| address.within(folder));
+    /// Returns the URI of the document `address` as the editor writes it, or the normalised URI if
+    /// that is unknown.
+    fn editor_uri(&self, address: &Address) -> String {
+        let open = self.documents.editor_uri(address).map(str::to_owned);
+        let inside = || self.folders.iter().find_map(|folder| address.uri_within_folder(folder));
         open.or_else(inside).unwrap_or_else(|| address.as_str().to_owned())
     }
 
-    fn at(&mut self, params: lsp::TextDocumentPositionParams) -> Result<At, NoAnswer> {
-        let checked = self.checked(&params.text_document.uri)?;
-        let offset =
-            Lines::new(checked.text()).offset(place(params.position), self.client.encoding);
+    /// Converts a document and a position of the protocol to the document's analysis and a byte
+    /// offset.
+    fn resolve_position(
+        &mut self,
+        params: lsp::TextDocumentPositionParams,
+    ) -> Result<At, NoAnswer> {
+        let checked = self.analysis_for_uri(&params.text_document.uri)?;
+        let offset = Lines::new(checked.text())
+            .offset_of(from_lsp_position(params.position), self.client.encoding);
         Ok(At { checked, offset })
     }
 
-    fn hover(&mut self, params: Value) -> Answer {
+    fn handle_hover(&mut self, params: Value) -> Answer {
         let params: lsp::HoverParams = read(params)?;
-        let at = self.at(params.text_document_position_params)?;
-        let Some(found) = hover::hover(&at.checked, at.offset) else { return Ok(Value::Null) };
+        let at = self.resolve_position(params.text_document_position_params)?;
+        let Some(found) = hover::hover_at(&at.checked, at.offset) else { return Ok(Value::Null) };
         let markup = self.client.hover;
-        let contents = json!({ "kind": markup.name(), "value": markup.write(&found.markdown) });
-        Ok(json!({ "contents": contents, "range": self.range(&at.checked, found.span) }))
+        let contents = json!({ "kind": markup.name(), "value": markup.render(&found.markdown) });
+        Ok(json!({ "contents": contents, "range": self.span_to_range(&at.checked, found.span) }))
     }
 
-    fn range(&self, checked: &Checked, span: Span) -> lsp::Range {
+    fn span_to_range(&self, checked: &Checked, span: Span) -> lsp::Range {
         let lines = Lines::new(&checked.analysis.sources.source(span.file).text);
         range(&lines, span.start..span.end, self.client.encoding)
     }
 
-    fn definition(&mut self, params: Value) -> Answer {
+    fn handle_goto_definition(&mut self, params: Value) -> Answer {
         let params: lsp::GotoDefinitionParams = read(params)?;
-        let At { checked, offset } = self.at(params.text_document_position_params)?;
-        let found = checked.names().at(checked.file(), offset);
+        let At { checked, offset } = self.resolve_position(params.text_document_position_params)?;
+        let found = checked.names().name_at(checked.file(), offset);
         let Some(place) = found.and_then(|found| match found.referent {
-            Referent::Include => included(&checked, found.span),
+            Referent::Include => included_file_start(&checked, found.span),
             _ => found.place,
         }) else {
             return Ok(Value::Null);
         };
         let name = &checked.analysis.sources.source(place.file).name;
         let text = if is_uri(name) {
-            Some(Address::of(name))
+            Some(Address::from_uri(name))
         } else {
-            storage::library(&*self.documents.storage, name)
+            storage::cached_library_file(&*self.documents.storage, name)
         };
-        let range = self.range(&checked, place);
-        Ok(text.map_or(Value::Null, |text| json!({ "uri": self.uri(&text), "range": range })))
+        let range = self.span_to_range(&checked, place);
+        Ok(text
+            .map_or(Value::Null, |text| json!({ "uri": self.editor_uri(&text), "range": range })))
     }
 
-    fn find(&mut self, at: &At) -> References {
-        rename::references(&mut self.documents, &self.folders, &at.checked, at.offset)
+    /// Returns all references to the name at `at`, in the open documents and folders.
+    fn find_references(&mut self, at: &At) -> References {
+        rename::find_all_references(&mut self.documents, &self.folders, &at.checked, at.offset)
     }
 
-    fn references(&mut self, params: Value) -> Answer {
+    fn handle_references(&mut self, params: Value) -> Answer {
         let params: lsp::ReferenceParams = read(params)?;
-        let at = self.at(params.text_document_position)?;
-        let mut found = self.find(&at);
+        let at = self.resolve_position(params.text_document_position)?;
+        let mut found = self.find_references(&at);
         found.retain(|_, (is_declared, _)| params.context.include_declaration || !*is_declared);
         let mut texts = BTreeMap::new();
         let locations = found.into_keys().map(|place| {
@@ -171,43 +181,49 @@ impl Session {
                 .entry(place.text.clone())
                 .or_insert_with(|| self.documents.text(&place.text).unwrap_or_default());
             let range = range(&Lines::new(text), place.start..place.end, self.client.encoding);
-            json!({ "uri": self.uri(&place.text), "range": range })
+            json!({ "uri": self.editor_uri(&place.text), "range": range })
         });
         Ok(locations.collect())
     }
 
-    fn highlights(&mut self, params: Value) -> Answer {
+    fn handle_document_highlight(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentHighlightParams = read(params)?;
-        let at = self.at(params.text_document_position_params)?;
+        let at = self.resolve_position(params.text_document_position_params)?;
         let names = at.checked.names();
         let file = at.checked.file();
-        let wanted = names.at(file, at.offset).and_then(crate::names::symbol);
+        let wanted = names.name_at(file, at.offset).and_then(crate::names::referenced_symbol);
         let Some(wanted) = wanted else { return Ok(Value::Null) };
-        let spans = names.of(wanted).map(|found| found.span).filter(|span| span.file == file);
-        Ok(spans.map(|span| json!({ "range": self.range(&at.checked, span) })).collect())
+        let spans = names.uses_of(wanted).map(|found| found.span).filter(|span| span.file == file);
+        Ok(spans.map(|span| json!({ "range": self.span_to_range(&at.checked, span) })).collect())
     }
 
-    fn prepare_rename(&mut self, params: Value) -> Answer {
-        let at = self.at(read(params)?)?;
-        let (span, name) = rename::renamed(&at.checked, at.offset)?;
-        Ok(json!({ "range": self.range(&at.checked, span), "placeholder": name }))
+    fn handle_prepare_rename(&mut self, params: Value) -> Answer {
+        let at = self.resolve_position(read(params)?)?;
+        let (span, name) = rename::renamable_part(&at.checked, at.offset)?;
+        Ok(json!({ "range": self.span_to_range(&at.checked, span), "placeholder": name }))
     }
 
-    fn rename(&mut self, params: Value) -> Answer {
+    fn handle_rename(&mut self, params: Value) -> Answer {
         let params: lsp::RenameParams = read(params)?;
-        let at = self.at(params.text_document_position)?;
+        let at = self.resolve_position(params.text_document_position)?;
         let name = params.new_name;
-        let changes =
-            rename::rename(&mut self.documents, &self.folders, &at.checked, at.offset, &name)?;
+        let changes = rename::rename_symbol(
+            &mut self.documents,
+            &self.folders,
+            &at.checked,
+            at.offset,
+            &name,
+        )?;
         let mut edits = serde_json::Map::new();
         for (address, changes) in changes {
             let text = self.documents.text(&address).unwrap_or_default();
-            edits.insert(self.uri(&address), self.edits(&text, changes));
+            edits.insert(self.editor_uri(&address), self.to_text_edits(&text, changes));
         }
         Ok(json!({ "changes": edits }))
     }
 
-    fn edits(&self, text: &str, changes: Vec<Change>) -> Value {
+    /// Converts `changes` of `text` to a JSON array of the protocol's text edits.
+    fn to_text_edits(&self, text: &str, changes: Vec<Change>) -> Value {
         let lines = Lines::new(text);
         let edit = |Change { place, text }: Change| {
             let range = range(&lines, place.start as u32..place.end as u32, self.client.encoding);
@@ -216,16 +232,18 @@ impl Session {
         changes.into_iter().map(edit).collect()
     }
 
-    fn completion(&mut self, params: Value) -> Answer {
+    fn handle_completion(&mut self, params: Value) -> Answer {
         let params: lsp::CompletionParams = read(params)?;
         let typed = params.context.and_then(|context| context.trigger_character);
-        let At { checked, offset } = self.at(params.text_document_position)?;
+        let At { checked, offset } = self.resolve_position(params.text_document_position)?;
         let text = checked.text();
         // A single colon precedes a type, and no name has been started, so nothing is proposed.
-        if typed.as_deref() == Some(":") && !text.get(..offset as usize).is_some_and(is_open) {
+        if typed.as_deref() == Some(":")
+            && !text.get(..offset as usize).is_some_and(expects_message_component)
+        {
             return Ok(json!([]));
         }
-        let Completion { start, mut proposals } = complete::complete(&checked, offset);
+        let Completion { start, mut proposals } = complete::completions_at(&checked, offset);
         // Other dots begin the body of a function, or the rest of a list.
         proposals.retain(|proposal| typed.as_deref() != Some(".") || proposal.kind == Kind::Field);
         let replaced = range(&Lines::new(text), start..offset, self.client.encoding);
@@ -233,7 +251,7 @@ impl Session {
         let item = |(at, proposal): (usize, Proposal)| {
             let mut item = json!({
                 "label": proposal.label,
-                "kind": self.client.proposal(completion_kind(proposal.kind)),
+                "kind": self.client.supported_completion_kind(completion_kind(proposal.kind)),
                 "sortText": format!("{at:05}"),
                 "filterText": proposal.label,
                 "textEdit": { "range": replaced, "newText": proposal.label },
@@ -241,28 +259,31 @@ impl Session {
             let Some(fields) = item.as_object_mut() else { return item };
             fields.extend(proposal.detail.map(|text| ("detail".to_owned(), text.into())));
             fields.extend(proposal.doc.map(|text| {
-                let text = json!({ "kind": markup.name(), "value": markup.write(&text) });
+                let text = json!({ "kind": markup.name(), "value": markup.render(&text) });
                 ("documentation".to_owned(), text)
             }));
             fields.extend(proposal.import.map(|import| {
-                let change = fixes::declare(&checked.analysis.program, text, &import);
-                ("additionalTextEdits".to_owned(), self.edits(text, vec![change]))
+                let change = fixes::add_import(&checked.analysis.program, text, &import);
+                ("additionalTextEdits".to_owned(), self.to_text_edits(text, vec![change]))
             }));
             item
         };
         Ok(proposals.into_iter().enumerate().map(item).collect())
     }
 
-    fn signature(&mut self, params: Value) -> Answer {
+    fn handle_signature_help(&mut self, params: Value) -> Answer {
         let params: lsp::SignatureHelpParams = read(params)?;
-        let at = self.at(params.text_document_position_params)?;
-        let Some(found) = signature::signature(&at.checked, at.offset) else {
+        let at = self.resolve_position(params.text_document_position_params)?;
+        let Some(found) = signature::signature_at(&at.checked, at.offset) else {
             return Ok(Value::Null);
         };
         let units = |end: usize| found.label.get(..end).unwrap_or("").encode_utf16().count();
-        let parameter = |place: &Range<usize>| match self.client.marks_parameters {
-            true => json!({ "label": [units(place.start), units(place.end)] }),
-            false => json!({ "label": found.label.get(place.clone()) }),
+        let parameter = |place: &Range<usize>| {
+            if self.client.marks_parameters {
+                json!({ "label": [units(place.start), units(place.end)] })
+            } else {
+                json!({ "label": found.label.get(place.clone()) })
+            }
         };
         let parameters: Vec<_> = found.arguments.iter().map(parameter).collect();
         let signature = json!({ "label": found.label, "parameters": parameters });
@@ -273,20 +294,22 @@ impl Session {
         }))
     }
 
-    fn symbols(&mut self, params: Value) -> Answer {
+    fn handle_document_symbols(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentSymbolParams = read(params)?;
         let uri = params.text_document.uri;
-        let checked = self.checked(&uri)?;
+        let checked = self.analysis_for_uri(&uri)?;
         let lines = Lines::new(checked.text());
-        let entries = outline::outline(&checked.analysis.program);
-        Ok(match self.client.nests_symbols {
-            true => entries.iter().map(|entry| self.symbol(&lines, entry)).collect(),
-            false => self.flat(uri.as_str(), &lines, entries, &|_| true).into(),
+        let entries = outline::document_outline(&checked.analysis.program);
+        Ok(if self.client.nests_symbols {
+            entries.iter().map(|entry| self.nested_symbol(&lines, entry)).collect()
+        } else {
+            self.flat_symbols(uri.as_str(), &lines, entries, &|_| true).into()
         })
     }
 
-    /// The symbols of a text as a flat list, filtered by `wanted`.
-    fn flat(
+    /// Converts the outline `entries` to a flat list of the protocol's symbols, keeping the names
+    /// that `wanted` accepts.
+    fn flat_symbols(
         &self,
         uri: &str,
         lines: &Lines<'_>,
@@ -302,7 +325,7 @@ impl Session {
                 let range = range(lines, place, self.client.encoding);
                 found.push(json!({
                     "name": entry.name,
-                    "kind": self.client.symbol(symbol_kind(entry.sort)),
+                    "kind": self.client.supported_symbol_kind(symbol_kind(entry.sort)),
                     "location": { "uri": uri, "range": range },
                 }));
             }
@@ -311,50 +334,57 @@ impl Session {
         found
     }
 
-    fn symbol(&self, lines: &Lines<'_>, entry: &Entry) -> Value {
+    /// Converts the outline `entry` and its children to a nested document symbol of the protocol.
+    fn nested_symbol(&self, lines: &Lines<'_>, entry: &Entry) -> Value {
         let range = |span: Span| range(lines, span.start..span.end, self.client.encoding);
         json!({
             "name": entry.name,
             "detail": entry.detail,
-            "kind": self.client.symbol(symbol_kind(entry.sort)),
+            "kind": self.client.supported_symbol_kind(symbol_kind(entry.sort)),
             "range": range(entry.span),
             "selectionRange": range(entry.place),
-            "children": entry.inside.iter().map(|child| self.symbol(lines, child)).collect::<Value>(),
+            "children": entry.inside.iter()
+                .map(|child| self.nested_symbol(lines, child))
+                .collect::<Value>(),
         })
     }
 
-    fn workspace_symbols(&mut self, params: Value) -> Answer {
+    fn handle_workspace_symbols(&mut self, params: Value) -> Answer {
         let params: lsp::WorkspaceSymbolParams = read(params)?;
         let mut texts: BTreeSet<Address> =
-            storage::specifications(&*self.documents.storage, &self.folders).into_iter().collect();
+            storage::find_specifications(&*self.documents.storage, &self.folders)
+                .into_iter()
+                .collect();
         texts.extend(self.documents.addresses().cloned());
         let mut found = Vec::new();
         for address in texts {
             let Some(text) = self.documents.text(&address) else { continue };
             let (program, _) = evc_syntax::parse(evc_base::FileId(0), &text);
             let lines = Lines::new(&text);
-            let entries = outline::outline(&program);
-            let wanted = |name: &str| is_like(&params.query, name);
-            found.extend(self.flat(&self.uri(&address), &lines, entries, &wanted));
+            let entries = outline::document_outline(&program);
+            let wanted = |name: &str| matches_fuzzily(&params.query, name);
+            found.extend(self.flat_symbols(&self.editor_uri(&address), &lines, entries, &wanted));
         }
         Ok(found.into())
     }
 
-    /// Converts a range to byte offsets; without a range, it is the whole text.
-    fn bytes(&self, text: &str, range: Option<lsp::Range>) -> std::ops::Range<u32> {
+    /// Converts a protocol `range` in `text` to byte offsets. `None` means the whole text.
+    fn to_byte_range(&self, text: &str, range: Option<lsp::Range>) -> std::ops::Range<u32> {
         let lines = Lines::new(text);
-        let offset = |position| lines.offset(place(position), self.client.encoding);
+        let offset = |position| lines.offset_of(from_lsp_position(position), self.client.encoding);
         range.map_or(0..text.len() as u32, |range| offset(range.start)..offset(range.end))
     }
 
-    fn colours(&mut self, uri: &Uri, range: Option<lsp::Range>) -> Answer {
-        let checked = self.checked(uri)?;
+    /// Returns the semantic tokens of a document, or of `range` in it, in the protocol's delta
+    /// encoding.
+    fn handle_semantic_tokens(&mut self, uri: &Uri, range: Option<lsp::Range>) -> Answer {
+        let checked = self.analysis_for_uri(uri)?;
         let lines = Lines::new(checked.text());
         let mut last = Place { line: 0, column: 0 };
         let mut data: Vec<u32> = Vec::new();
-        for found in colours::colours(&checked, self.bytes(checked.text(), range)) {
-            let start = lines.place(found.span.start, self.client.encoding);
-            let end = lines.place(found.span.end, self.client.encoding);
+        for found in colours::semantic_tokens(&checked, self.to_byte_range(checked.text(), range)) {
+            let start = lines.position_of(found.span.start, self.client.encoding);
+            let end = lines.position_of(found.span.end, self.client.encoding);
             let from = if start.line == last.line { last.column } else { 0 };
             let down = start.line - last.line;
             let right = start.column - from;
@@ -365,11 +395,12 @@ impl Session {
         Ok(json!({ "data": data }))
     }
 
-    fn hints(&mut self, params: Value) -> Answer {
+    fn handle_inlay_hints(&mut self, params: Value) -> Answer {
         let params: lsp::InlayHintParams = read(params)?;
-        let checked = self.checked(&params.text_document.uri)?;
+        let checked = self.analysis_for_uri(&params.text_document.uri)?;
         let lines = Lines::new(checked.text());
-        let found = hints::hints(&checked, self.bytes(checked.text(), Some(params.range)));
+        let found =
+            hints::inlay_hints(&checked, self.to_byte_range(checked.text(), Some(params.range)));
         let hint = |hint: hints::Hint| {
             let position = range(&lines, hint.offset..hint.offset, self.client.encoding).start;
             // In the protocol, 1 is the kind of type hints.
@@ -378,13 +409,13 @@ impl Session {
         Ok(found.into_iter().map(hint).collect())
     }
 
-    fn folds(&mut self, params: Value) -> Answer {
+    fn handle_folding_ranges(&mut self, params: Value) -> Answer {
         let params: lsp::FoldingRangeParams = read(params)?;
-        let checked = self.checked(&params.text_document.uri)?;
+        let checked = self.analysis_for_uri(&params.text_document.uri)?;
         let lines = Lines::new(checked.text());
         let mut found: BTreeMap<u32, (u32, Fold)> = BTreeMap::new();
-        for (place, fold) in shape::folds(&checked.analysis.program, checked.text()) {
-            let line = |offset: usize| lines.place(offset as u32, self.client.encoding).line;
+        for (place, fold) in shape::folding_ranges(&checked.analysis.program, checked.text()) {
+            let line = |offset: usize| lines.position_of(offset as u32, self.client.encoding).line;
             let start = line(place.start);
             let end = line(place.end);
             // Of several ranges that begin on the same line, only the longest is kept.
@@ -400,17 +431,19 @@ impl Session {
         Ok(found.into_iter().map(fold).collect())
     }
 
-    fn selections(&mut self, params: Value) -> Answer {
+    fn handle_selection_ranges(&mut self, params: Value) -> Answer {
         let params: lsp::SelectionRangeParams = read(params)?;
-        let checked = self.checked(&params.text_document.uri)?;
+        let checked = self.analysis_for_uri(&params.text_document.uri)?;
         let lines = Lines::new(checked.text());
         let selection = |position: lsp::Position| {
-            let offset = lines.offset(place(position), self.client.encoding);
-            let around = shape::around(&checked.analysis.program, checked.text(), offset);
+            let offset = lines.offset_of(from_lsp_position(position), self.client.encoding);
+            let around = shape::selection_ranges(&checked.analysis.program, checked.text(), offset);
             around.into_iter().rev().fold(Value::Null, |parent, bytes| {
                 let bytes = bytes.start as u32..bytes.end as u32;
                 let mut selection = json!({ "range": range(&lines, bytes, self.client.encoding) });
-                if let Some(fields) = selection.as_object_mut().filter(|_| !parent.is_null()) {
+                if !parent.is_null()
+                    && let Some(fields) = selection.as_object_mut()
+                {
                     fields.insert("parent".to_owned(), parent);
                 }
                 selection
@@ -419,56 +452,61 @@ impl Session {
         Ok(params.positions.into_iter().map(selection).collect())
     }
 
-    fn layout(
+    /// Answers a formatting request with the edits that `change` computes for the document at
+    /// `uri`.
+    fn format_document_with(
         &mut self,
         uri: &Uri,
         change: impl FnOnce(&str, &Fields, &Lines<'_>) -> Vec<Change>,
     ) -> Answer {
-        let checked = self.checked(uri)?;
+        let checked = self.analysis_for_uri(uri)?;
         let text = checked.text();
-        Ok(self.edits(text, change(text, &checked.analysis.fields, &Lines::new(text))))
+        Ok(self.to_text_edits(text, change(text, &checked.analysis.fields, &Lines::new(text))))
     }
 
-    fn format_range(&mut self, params: Value) -> Answer {
+    fn handle_range_formatting(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentRangeFormattingParams = read(params)?;
         let encoding = self.client.encoding;
         let range = params.range;
-        self.layout(&params.text_document.uri, |text, included, lines| {
-            let offset = |position| lines.offset(place(position), encoding) as usize;
+        self.format_document_with(&params.text_document.uri, |text, included, lines| {
+            let offset = |position| lines.offset_of(from_lsp_position(position), encoding) as usize;
             layout::format_range(text, included, offset(range.start)..offset(range.end))
         })
     }
 
-    fn format_ended(&mut self, params: Value) -> Answer {
+    fn handle_on_type_formatting(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentOnTypeFormattingParams = read(params)?;
         let encoding = self.client.encoding;
         let at = params.text_document_position;
-        self.layout(&at.text_document.uri, |text, included, lines| {
-            layout::format_ended(
+        self.format_document_with(&at.text_document.uri, |text, included, lines| {
+            layout::format_ended_declaration(
                 text,
                 included,
-                lines.offset(place(at.position), encoding) as usize,
+                lines.offset_of(from_lsp_position(at.position), encoding) as usize,
             )
         })
     }
 
-    fn fixes(&mut self, params: Value) -> Answer {
+    fn handle_code_actions(&mut self, params: Value) -> Answer {
         let params: lsp::CodeActionParams = read(params)?;
         let uri = params.text_document.uri;
-        let checked = self.checked(&uri)?;
+        let checked = self.analysis_for_uri(&uri)?;
         let wanted = params.context.only.unwrap_or_else(|| vec![lsp::CodeActionKind::QUICKFIX]);
         // Kinds are hierarchical: `quickfix.evml` would be a kind of `quickfix`.
         if !wanted.iter().any(|kind| ["", "quickfix"].contains(&kind.as_str())) {
             return Ok(json!([]));
         }
         let places = Places::new(&uri, &checked, &self.client);
-        let found = fixes::fixes(&checked, self.bytes(checked.text(), Some(params.range)));
+        let found = fixes::quick_fixes_in_range(
+            &checked,
+            self.to_byte_range(checked.text(), Some(params.range)),
+        );
         let action = |fix: fixes::Fix<'_>| {
-            let edits = self.edits(checked.text(), fix.changes);
+            let edits = self.to_text_edits(checked.text(), fix.changes);
             json!({
                 "title": fix.title,
                 "kind": "quickfix",
-                "diagnostics": [places.diagnostic(fix.finding)],
+                "diagnostics": [places.to_lsp_diagnostic(fix.finding)],
                 "isPreferred": true,
                 "edit": { "changes": { uri.as_str(): edits } },
             })
@@ -476,18 +514,18 @@ impl Session {
         Ok(found.into_iter().map(action).collect())
     }
 
-    fn lenses(&mut self, params: Value) -> Answer {
+    fn handle_code_lenses(&mut self, params: Value) -> Answer {
         let params: lsp::CodeLensParams = read(params)?;
         let uri = params.text_document.uri;
-        let checked = self.checked(&uri)?;
-        // The commands run on a specification, and not on its lemmas.
+        let checked = self.analysis_for_uri(&uri)?;
+        // The commands run on a specification, and not on its proof file.
         if checked.specification().is_some() {
             return Ok(json!([]));
         }
         let lens = |lens: outline::Lens| {
             let arguments = [vec![uri.as_str().to_owned()], lens.claims].concat();
             json!({
-                "range": self.range(&checked, lens.span),
+                "range": self.span_to_range(&checked, lens.span),
                 "command": {
                     "title": lens.title,
                     "command": lens.command,
@@ -495,18 +533,19 @@ impl Session {
                 },
             })
         };
-        Ok(outline::lenses(&checked.analysis.program).into_iter().map(lens).collect())
+        Ok(outline::code_lenses(&checked.analysis.program).into_iter().map(lens).collect())
     }
 }
 
-/// Whether a text ends before the component of a message: `ask::`.
-fn is_open(before: &str) -> bool {
+/// Returns whether `before` ends with a name and `::`, as in `ask::`, where a component of a
+/// message follows.
+fn expects_message_component(before: &str) -> bool {
     let name = before.strip_suffix("::");
     name.is_some_and(|name| name.ends_with(|c: char| c.is_ascii_alphanumeric() || "_'".contains(c)))
 }
 
-/// The start of the text that the `include` at a place refers to.
-fn included(checked: &Checked, include: Span) -> Option<Span> {
+/// Returns the start of the source file that the name at the span `include` refers to.
+fn included_file_start(checked: &Checked, include: Span) -> Option<Span> {
     let sources = &checked.analysis.sources;
     let name = sources.text(include);
     let is_it = |uri: &str| {
@@ -517,13 +556,13 @@ fn included(checked: &Checked, include: Span) -> Option<Span> {
     all.find(|file| is_it(&sources.source(**file).name)).map(|file| Span::new(*file, 0, 0))
 }
 
-/// Whether the letters of a query occur in a name in the same order, ignoring case.
-fn is_like(query: &str, name: &str) -> bool {
+/// Returns whether the letters of `query` occur in `name` in the same order, ignoring case.
+fn matches_fuzzily(query: &str, name: &str) -> bool {
     let mut left = name.chars().flat_map(char::to_lowercase);
     query.chars().flat_map(char::to_lowercase).all(|wanted| left.any(|c| c == wanted))
 }
 
-/// The protocol's kind of a completion item.
+/// Converts `kind` to the protocol's kind of completion item.
 fn completion_kind(kind: Kind) -> lsp::CompletionItemKind {
     match kind {
         Kind::Value => lsp::CompletionItemKind::VARIABLE,
@@ -538,7 +577,7 @@ fn completion_kind(kind: Kind) -> lsp::CompletionItemKind {
     }
 }
 
-/// The protocol's kind of a symbol.
+/// Converts the `sort` of a declaration to the protocol's kind of symbol.
 fn symbol_kind(sort: Sort) -> lsp::SymbolKind {
     match sort {
         Sort::Specification => lsp::SymbolKind::MODULE,

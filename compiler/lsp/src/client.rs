@@ -15,8 +15,9 @@ pub enum Markup {
 }
 
 impl Markup {
-    /// The first supported format in the editor's list; plain text if it declares none.
-    fn of(choices: Option<Vec<MarkupKind>>) -> Self {
+    /// Returns the editor's preferred format, the first of `choices`, or plain text if it declares
+    /// none.
+    fn from_preferences(choices: Option<Vec<MarkupKind>>) -> Self {
         match choices.unwrap_or_default().first() {
             Some(MarkupKind::Markdown) => Self::Markdown,
             Some(MarkupKind::PlainText) | None => Self::Plain,
@@ -31,8 +32,8 @@ impl Markup {
         }
     }
 
-    /// Converts Markdown to this format.
-    pub fn write(self, markdown: &str) -> String {
+    /// Converts `markdown` to this format.
+    pub fn render(self, markdown: &str) -> String {
         match self {
             Self::Markdown => markdown.to_owned(),
             Self::Plain => {
@@ -46,33 +47,34 @@ impl Markup {
 /// The capabilities of an editor.
 #[derive(Clone, Debug)]
 pub struct Client {
-    /// The unit of columns in this session: the first supported one in the editor's list.
+    /// The unit of columns in this session: the first encoding in the editor's list that the server
+    /// supports.
     pub encoding: Encoding,
     /// The format of hover texts.
     pub hover: Markup,
     /// The format of the documentation of completion items.
     pub documentation: Markup,
-    /// Whether it shows places related to a diagnostic.
+    /// Whether the editor shows source locations that are related to a diagnostic.
     pub shows_related: bool,
-    /// Whether it supports nested symbols.
+    /// Whether the editor supports nested symbols.
     pub nests_symbols: bool,
     /// Whether a parameter may be given as a range in the label of its signature.
     pub marks_parameters: bool,
-    /// Whether it supports code actions that are edits, not only commands.
+    /// Whether the editor supports code actions that are edits, not only commands.
     pub takes_fixes: bool,
-    /// Whether it checks that a name can be changed before it asks for the new name.
+    /// Whether the editor checks that a name can be renamed before it asks for the new name.
     pub prepares_renames: bool,
-    /// Whether it can report changed files.
+    /// Whether the editor can report changed files.
     pub watches_files: bool,
     /// The supported kinds of symbols; `None` means those of the first version of the protocol.
     symbols: Option<Vec<SymbolKind>>,
-    /// The kinds of completion items that it supports.
+    /// The kinds of completion items that the editor supports.
     proposals: Option<Vec<CompletionItemKind>>,
 }
 
 impl Client {
     /// Reads the capabilities that an editor declares.
-    pub fn of(capabilities: lsp::ClientCapabilities) -> Self {
+    pub fn from_capabilities(capabilities: lsp::ClientCapabilities) -> Self {
         let text = capabilities.text_document.unwrap_or_default();
         let workspace = capabilities.workspace.unwrap_or_default();
         let offered = capabilities.general.and_then(|general| general.position_encodings);
@@ -89,8 +91,8 @@ impl Client {
         let watched = workspace.did_change_watched_files;
         Self {
             encoding: offered.iter().flatten().find_map(known).unwrap_or(Encoding::Utf16),
-            hover: Markup::of(text.hover.and_then(|hover| hover.content_format)),
-            documentation: Markup::of(item.documentation_format),
+            hover: Markup::from_preferences(text.hover.and_then(|hover| hover.content_format)),
+            documentation: Markup::from_preferences(item.documentation_format),
             shows_related: text.publish_diagnostics.and_then(|support| support.related_information)
                 == Some(true),
             nests_symbols: symbols.hierarchical_document_symbol_support == Some(true),
@@ -106,8 +108,8 @@ impl Client {
         }
     }
 
-    /// A kind of symbol, replaced by a similar one if the editor does not support it.
-    pub fn symbol(&self, kind: SymbolKind) -> SymbolKind {
+    /// Returns the symbol `kind`, or a similar kind if the editor does not support it.
+    pub fn supported_symbol_kind(&self, kind: SymbolKind) -> SymbolKind {
         if self.symbols.as_ref().is_some_and(|known| known.contains(&kind)) {
             return kind;
         }
@@ -119,8 +121,8 @@ impl Client {
         }
     }
 
-    /// A kind of completion item, replaced by a similar one if the editor does not support it.
-    pub fn proposal(&self, kind: CompletionItemKind) -> CompletionItemKind {
+    /// Returns the completion item `kind`, or a similar kind if the editor does not support it.
+    pub fn supported_completion_kind(&self, kind: CompletionItemKind) -> CompletionItemKind {
         if self.proposals.as_ref().is_some_and(|known| known.contains(&kind)) {
             return kind;
         }

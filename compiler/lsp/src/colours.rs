@@ -23,13 +23,13 @@ pub const KINDS: &[&str] = &[
     "namespace",
 ];
 
-/// The modifiers of names: bit `n` stands for the `n`th.
+/// The protocol's names for the modifiers. Bit `n` of a modifier set selects the `n`th name.
 pub const MODIFIERS: &[&str] = &["declaration", "defaultLibrary"];
 
 /// A name with its kind and modifiers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Coloured {
-    /// The place.
+    /// The source location of the name.
     pub span: Span,
     /// The index of its kind in [`KINDS`].
     pub kind: u32,
@@ -37,23 +37,25 @@ pub struct Coloured {
     pub modifiers: u32,
 }
 
-/// The names in a byte range of a text, in order.
-pub fn colours(checked: &Checked, Range { start, end }: Range<u32>) -> Vec<Coloured> {
+/// Returns the semantic tokens for the names that touch a byte range of the document, in order.
+pub fn semantic_tokens(checked: &Checked, Range { start, end }: Range<u32>) -> Vec<Coloured> {
     let names = checked.names().in_file(checked.file());
     let inside = names.filter(|found| found.span.end >= start && found.span.start <= end);
-    inside.filter_map(|found| coloured(checked, found)).collect()
+    inside.filter_map(|found| semantic_token_for(checked, found)).collect()
 }
 
-fn coloured(checked: &Checked, found: &Use) -> Option<Coloured> {
+/// Returns the semantic token for the name `found`, or `None` for an operator or a name of unknown
+/// kind.
+fn semantic_token_for(checked: &Checked, found: &Use) -> Option<Coloured> {
     let text = checked.analysis.sources.text(found.span);
     // The editor's grammar colours operators.
     if !text.starts_with(char::is_alphabetic) {
         return None;
     }
-    let name = kind(checked, found)?;
+    let name = token_kind(checked, found)?;
     let kind = KINDS.iter().position(|known| *known == name)? as u32;
     let is_declared = found.place == Some(found.span);
-    // Only texts of the library have names that are no URIs.
+    // Only the library's source files have names that are not URIs.
     let sources = &checked.analysis.sources;
     let is_library = found.place.is_some_and(|place| !is_uri(&sources.source(place.file).name));
     Some(Coloured {
@@ -63,14 +65,15 @@ fn coloured(checked: &Checked, found: &Use) -> Option<Coloured> {
     })
 }
 
-fn kind(checked: &Checked, found: &Use) -> Option<&'static str> {
+/// Returns the protocol's token type for the name `found`, such as `"function"`.
+fn token_kind(checked: &Checked, found: &Use) -> Option<&'static str> {
     let hir = &checked.analysis.hir;
     Some(match found.referent {
         Referent::Param(_) | Referent::Argument => "parameter",
-        Referent::Def(id) if is_class(checked, hir[id].scheme.ty) => "class",
+        Referent::Def(id) if is_class_type(checked, hir[id].scheme.ty) => "class",
         Referent::Def(id) => match hir[id].kind {
             DefKind::Argument => "parameter",
-            _ => by_type(checked, Some(hir[id].scheme.ty)),
+            _ => token_kind_from_type(checked, Some(hir[id].scheme.ty)),
         },
         Referent::Message(..) => "event",
         Referent::Constructor(_) => "enumMember",
@@ -78,14 +81,14 @@ fn kind(checked: &Checked, found: &Use) -> Option<&'static str> {
         Referent::Property | Referent::Field => "property",
         Referent::Include => "namespace",
         Referent::Local(_) | Referent::Constant(_) | Referent::Overloaded => {
-            by_type(checked, found.ty)
+            token_kind_from_type(checked, found.ty)
         }
         Referent::Operation | Referent::Builtin => "function",
         Referent::Unread => return None,
     })
 }
 
-fn by_type(checked: &Checked, ty: Option<TyId>) -> &'static str {
+fn token_kind_from_type(checked: &Checked, ty: Option<TyId>) -> &'static str {
     let types = &checked.analysis.hir.types;
     match ty.map(|ty| types.view(ty)) {
         Some(View::Con(Con::Arrow, _)) => "function",
@@ -94,8 +97,8 @@ fn by_type(checked: &Checked, ty: Option<TyId>) -> &'static str {
     }
 }
 
-/// Whether a type is that of a class, or of a function that returns one.
-fn is_class(checked: &Checked, mut ty: TyId) -> bool {
+/// Returns whether `ty` is the type of a class, or of a function that returns a class.
+fn is_class_type(checked: &Checked, mut ty: TyId) -> bool {
     let types = &checked.analysis.hir.types;
     while let View::Con(Con::Arrow, [_, to]) = types.view(ty) {
         ty = *to;

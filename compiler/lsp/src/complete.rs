@@ -1,4 +1,4 @@
-//! Completion: what can be written at a place.
+//! Code completion: proposes what can be written at the cursor.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -12,7 +12,7 @@ use evc_syntax::ast::{Direction, Item, ItemKind, Name};
 
 use crate::documents::Checked;
 use crate::fields;
-use crate::hover::{explanation, unindented};
+use crate::hover::{describe_component, unindent_doc};
 use crate::names::declared_types;
 use crate::source;
 
@@ -107,7 +107,7 @@ const TYPES: &[&str] = &[
 
 /// The types and comments of all names of the library, by name.
 static LIBRARY: LazyLock<BTreeMap<String, Entry>> = LazyLock::new(|| {
-    let entries = doc::library().into_iter().flat_map(|file| file.entries);
+    let entries = doc::document_library().into_iter().flat_map(|file| file.entries);
     entries.map(|entry| (entry.name.to_string(), entry)).collect()
 });
 
@@ -137,7 +137,7 @@ pub enum Kind {
 /// A completion item.
 #[derive(Clone, Debug)]
 pub struct Proposal {
-    /// The text.
+    /// The text to insert.
     pub label: String,
     /// Its kind.
     pub kind: Kind,
@@ -155,21 +155,21 @@ impl Proposal {
     }
 }
 
-/// The proposals for a place.
+/// The completion items for a cursor position.
 pub struct Completion {
-    /// The start of the word before the place, which a proposal replaces.
+    /// The start of the word before the cursor, which a proposal replaces.
     pub start: u32,
     /// The proposals, the best first.
     pub proposals: Vec<Proposal>,
 }
 
-/// The start of the name before a place.
+/// Returns the start of the name that ends at `offset` in `text`.
 fn word_start(text: &str, offset: usize) -> usize {
     let before = text.get(..offset).unwrap_or("");
     before.trim_end_matches(|c: char| c.is_ascii_alphanumeric() || "_'-".contains(c)).len()
 }
 
-/// The syntactic context of a place, as far as it determines the proposals.
+/// The syntactic context of the cursor, as far as it determines the proposals.
 enum Context {
     /// After `import` or `import type`.
     Import { types: bool },
@@ -183,7 +183,8 @@ enum Context {
     Code,
 }
 
-fn context(text: &str, start: usize) -> Context {
+/// Determines the syntactic context of the word at `start` from the tokens before it.
+fn completion_context(text: &str, start: usize) -> Context {
     let tokens = source::tokens(text);
     if tokens.iter().any(|(place, sort)| {
         place.start < start
@@ -209,7 +210,8 @@ fn context(text: &str, start: usize) -> Context {
     }
     let words: Vec<&str> =
         before.iter().map(|(place, _)| text.get(place.clone()).unwrap_or("")).collect();
-    if let Some((place, _)) = before.last().filter(|_| words.last() == Some(&"enable"))
+    if words.last() == Some(&"enable")
+        && let Some((place, _)) = before.last()
         && text.get(..place.start).is_some_and(|text| text.is_empty() || text.ends_with('\n'))
     {
         return Context::Action;
@@ -225,29 +227,30 @@ fn context(text: &str, start: usize) -> Context {
     Context::Code
 }
 
-/// The proposals for a place of a text.
-pub fn complete(checked: &Checked, offset: u32) -> Completion {
+/// Returns the completion items for the cursor at `offset` in the document.
+pub fn completions_at(checked: &Checked, offset: u32) -> Completion {
     let text = checked.text();
     let start = word_start(text, offset as usize);
-    let proposals = match context(text, start) {
+    let proposals = match completion_context(text, start) {
         Context::Text => Vec::new(),
-        Context::Import { types } => imports(types),
-        Context::Argument(file) => arguments(&checked.analysis, &file),
-        Context::Action => actions(&checked.analysis),
+        Context::Import { types } => propose_imports(types),
+        Context::Argument(file) => propose_include_parameters(&checked.analysis, &file),
+        Context::Action => propose_actions(&checked.analysis),
         Context::Code => {
-            if let Some(completion) = components(checked, start) {
+            if let Some(completion) = complete_message_components(checked, start) {
                 return completion;
             }
-            fields(checked, start).unwrap_or_else(|| in_scope(checked, start as u32))
+            propose_fields(checked, start)
+                .unwrap_or_else(|| propose_names_in_scope(checked, start as u32))
         }
     };
     Completion { start: start as u32, proposals }
 }
 
-/// The components of the message whose name precedes a `::`, which can be written instead of `'`.
-/// The proposals use the same spelling, because editors hide those that do not begin like the typed
-/// text.
-fn components(checked: &Checked, start: usize) -> Option<Completion> {
+/// If a message name and `::` precede `start`, returns the components of that message; `::` can be
+/// written instead of `'`. The proposals also use `::`, because editors hide proposals that do not
+/// begin like the typed text.
+fn complete_message_components(checked: &Checked, start: usize) -> Option<Completion> {
     let before = checked.text().get(..start)?.strip_suffix("::")?;
     let begin = word_start(before, before.len());
     let name = before.get(begin..).filter(|name| !name.is_empty())?;
@@ -257,51 +260,53 @@ fn components(checked: &Checked, start: usize) -> Option<Completion> {
         let is_whole = !suffix.starts_with('\'');
         is_whole.then(|| Proposal { label: format!("{name}::{suffix}"), ..proposal })
     };
-    let found: Vec<_> = in_scope(checked, begin as u32).into_iter().filter_map(component).collect();
+    let found: Vec<_> =
+        propose_names_in_scope(checked, begin as u32).into_iter().filter_map(component).collect();
     (!found.is_empty()).then_some(Completion { start: begin as u32, proposals: found })
 }
 
-/// The fields of the record before a dot.
-fn fields(checked: &Checked, start: usize) -> Option<Vec<Proposal>> {
+/// If a record and a dot precede `start`, proposes the fields of that record.
+fn propose_fields(checked: &Checked, start: usize) -> Option<Vec<Proposal>> {
     let proposal = |(name, ty)| Proposal::new(name, Kind::Field, Some(ty));
-    Some(fields::before(checked, start)?.into_iter().map(proposal).collect())
+    Some(fields::fields_after_dot(checked, start)?.into_iter().map(proposal).collect())
 }
 
 fn is_type(entry: &Entry) -> bool {
     !entry.text.starts_with(&format!("{} : ", entry.name))
 }
 
-fn imports(types: bool) -> Vec<Proposal> {
-    LIBRARY.values().filter(|entry| is_type(entry) == types).map(of_library).collect()
+/// Proposes the library's types if `types` is true, and otherwise its values.
+fn propose_imports(types: bool) -> Vec<Proposal> {
+    LIBRARY.values().filter(|entry| is_type(entry) == types).map(proposal_from_library).collect()
 }
 
-fn of_library(entry: &Entry) -> Proposal {
+fn proposal_from_library(entry: &Entry) -> Proposal {
     let is_function = entry.text.contains("->");
     let kind = match (is_type(entry), is_function) {
         (true, _) => Kind::Type,
         (false, true) => Kind::Function,
         (false, false) => Kind::Value,
     };
-    let doc = Some(unindented(&entry.doc)).filter(|doc| !doc.is_empty());
+    let doc = Some(unindent_doc(&entry.doc)).filter(|doc| !doc.is_empty());
     let ty = entry.text.split_once(" : ").map_or(entry.text.as_str(), |(_, ty)| ty);
     Proposal { doc, ..Proposal::new(entry.name.as_str(), kind, Some(ty.to_owned())) }
 }
 
-/// The actions of a specification.
-fn actions(analysis: &Analysis) -> Vec<Proposal> {
+/// Proposes the actions that the specification itself declares.
+fn propose_actions(analysis: &Analysis) -> Vec<Proposal> {
     let hir = &analysis.hir;
     let messages = hir.messages.iter().filter(|message| message.include.is_none());
     let actions = messages.filter(|message| message.direction == Direction::Action);
     let proposal = |message: &Message| {
-        let doc = message.doc.as_deref().map(unindented);
+        let doc = message.doc.as_deref().map(unindent_doc);
         let ty = hir.types.show(message.ty);
         Proposal { doc, ..Proposal::new(message.name.as_str(), Kind::Component, Some(ty)) }
     };
     actions.map(proposal).collect()
 }
 
-/// The parameters of an included specification.
-fn arguments(analysis: &Analysis, file: &str) -> Vec<Proposal> {
+/// Proposes the parameters of the included specification named `file`.
+fn propose_include_parameters(analysis: &Analysis, file: &str) -> Vec<Proposal> {
     let stem = |name: &str| {
         let name = name.rsplit(['/', '\\']).next().unwrap_or(name);
         name.split('.').next().unwrap_or(name).to_owned()
@@ -320,39 +325,41 @@ fn arguments(analysis: &Analysis, file: &str) -> Vec<Proposal> {
             ItemKind::MapParameter { name, .. } => (name, "map"),
             _ => continue,
         };
-        let doc = item.doc.as_deref().map(unindented);
+        let doc = item.doc.as_deref().map(unindent_doc);
         let proposal = Proposal::new(name.text.as_str(), Kind::Parameter, Some(ty.to_owned()));
         found.push(Proposal { doc, ..proposal });
     }
     found
 }
 
-/// The names in scope at a place, then the keywords, then the names of the library that could be
-/// imported.
-fn in_scope(checked: &Checked, offset: u32) -> Vec<Proposal> {
+/// Proposes the names in scope at `offset`, then the keywords, then the library's names that could
+/// be imported.
+fn propose_names_in_scope(checked: &Checked, offset: u32) -> Vec<Proposal> {
     let analysis = &checked.analysis;
     let scope = Scope { analysis, types: declared_types(analysis) };
     let mut found: Vec<Proposal> = Vec::new();
-    let locals = source::locals(&analysis.program, offset);
+    let locals = source::locals_in_scope(&analysis.program, offset);
     if locals.is_empty() {
-        found.extend(unread_names(checked, offset));
+        found.extend(propose_unparsed_names(checked, offset));
     }
-    found.extend(locals.into_iter().map(|name| scope.value(name, Kind::Value)));
+    found.extend(locals.into_iter().map(|name| scope.value_proposal(name, Kind::Value)));
     for item in analysis.program.items.iter().rev() {
         if item.span.end < offset {
-            scope.declared(item, &mut found);
+            scope.add_declared_names(item, &mut found);
         }
     }
-    for file in continued(checked) {
+    for file in files_implicit_in_proof(checked) {
         let text = &analysis.sources.source(file).text;
         let (program, _) = evc_syntax::parse_including(&analysis.fields, file, text);
-        program.items.iter().rev().for_each(|item| scope.declared(item, &mut found));
+        for item in program.items.iter().rev() {
+            scope.add_declared_names(item, &mut found);
+        }
     }
     found.extend(KEYWORDS.iter().map(|word| Proposal::new(*word, Kind::Keyword, None)));
     found.extend(TYPES.iter().map(|word| Proposal::new(*word, Kind::Type, None)));
     found.extend(LIBRARY.values().map(|entry| {
         let word = if is_type(entry) { "import type" } else { "import" };
-        Proposal { import: Some(format!("{word} {}", entry.name)), ..of_library(entry) }
+        Proposal { import: Some(format!("{word} {}", entry.name)), ..proposal_from_library(entry) }
     }));
     // A later declaration hides earlier ones of the same name.
     let mut seen = std::collections::BTreeSet::new();
@@ -360,8 +367,9 @@ fn in_scope(checked: &Checked, offset: u32) -> Vec<Proposal> {
     found
 }
 
-/// The texts whose names a proof has from the start: the words of proofs, and its specification.
-fn continued(checked: &Checked) -> Vec<FileId> {
+/// Returns the source files whose names are in scope from the start of a proof file: the library's
+/// `proof.evml`, and the proof's specification.
+fn files_implicit_in_proof(checked: &Checked) -> Vec<FileId> {
     let Analysis { hir, sources, .. } = &checked.analysis;
     let is_word =
         |span: &Span| sources.is_library(*span) && sources.source(span.file).name == "proof.evml";
@@ -369,9 +377,9 @@ fn continued(checked: &Checked) -> Vec<FileId> {
     word.map(|span| span.file).into_iter().chain(checked.specification()).collect()
 }
 
-/// The names that the enclosing declaration contains before a place. If the declaration cannot be
-/// parsed, its variables are unknown, and most of these names are variables.
-fn unread_names(checked: &Checked, offset: u32) -> Vec<Proposal> {
+/// If the declaration around `offset` has a syntax error, proposes the names that it contains
+/// before `offset`. Its variables are unknown then, and most of these names are variables.
+fn propose_unparsed_names(checked: &Checked, offset: u32) -> Vec<Proposal> {
     let items = checked.analysis.program.items.iter();
     let is_error = |item: &&Item| matches!(item.kind, ItemKind::Error(_));
     let around = |item: &&Item| item.span.start <= offset && offset <= item.span.end + 1;
@@ -392,12 +400,15 @@ struct Scope<'a> {
 }
 
 impl Scope<'_> {
-    fn ty(&self, place: Span) -> Option<String> {
+    /// Returns the type of the name that is declared at `place`, as text.
+    fn declared_type_text(&self, place: Span) -> Option<String> {
         self.types.get(&place).map(|ty| self.analysis.hir.types.show(*ty))
     }
 
-    fn value(&self, name: &Name, kind: Kind) -> Proposal {
-        let ty = self.ty(name.span);
+    /// Returns the proposal for `name` with its declared type. A value with a function type gets
+    /// the kind `Function`.
+    fn value_proposal(&self, name: &Name, kind: Kind) -> Proposal {
+        let ty = self.declared_type_text(name.span);
         let kind = match &ty {
             Some(ty) if kind == Kind::Value && ty.contains("->") => Kind::Function,
             _ => kind,
@@ -405,14 +416,16 @@ impl Scope<'_> {
         Proposal::new(name.text.as_str(), kind, ty)
     }
 
-    /// Adds the names that a declaration introduces.
-    fn declared(&self, item: &Item, found: &mut Vec<Proposal>) {
+    /// Adds to `found` a proposal for each name that the declaration `item` introduces.
+    fn add_declared_names(&self, item: &Item, found: &mut Vec<Proposal>) {
         let first = found.len();
         match &item.kind {
-            ItemKind::Parameter { name, .. } => found.push(self.value(name, Kind::Parameter)),
+            ItemKind::Parameter { name, .. } => {
+                found.push(self.value_proposal(name, Kind::Parameter))
+            }
             ItemKind::TypeParameter { name, decider, .. } => {
                 found.push(Proposal::new(name.text.as_str(), Kind::Type, None));
-                found.extend(decider.iter().map(|name| self.value(name, Kind::Parameter)));
+                found.extend(decider.iter().map(|name| self.value_proposal(name, Kind::Parameter)));
             }
             ItemKind::TypeAlias { name, .. } | ItemKind::TypeConstant { name, .. } => {
                 found.push(Proposal::new(name.text.as_str(), Kind::Type, None));
@@ -420,28 +433,36 @@ impl Scope<'_> {
             ItemKind::Constant { name, ty, .. } if ty.is_type() => {
                 found.push(Proposal::new(name.text.as_str(), Kind::Type, None));
             }
-            ItemKind::Constant { name, .. } => found.push(self.value(name, Kind::Value)),
-            ItemKind::SetParameter { name, .. } => operations(name, SET_OPERATIONS, found),
-            ItemKind::MapParameter { name, .. } => operations(name, MAP_OPERATIONS, found),
-            ItemKind::Data { name, constructors } => self.data(name, constructors, found),
-            ItemKind::Message { direction, name, .. } => self.message(*direction, name, found),
+            ItemKind::Constant { name, .. } => found.push(self.value_proposal(name, Kind::Value)),
+            ItemKind::SetParameter { name, .. } => {
+                add_parameter_operations(name, SET_OPERATIONS, found)
+            }
+            ItemKind::MapParameter { name, .. } => {
+                add_parameter_operations(name, MAP_OPERATIONS, found)
+            }
+            ItemKind::Data { name, constructors } => {
+                self.add_data_type_names(name, constructors, found)
+            }
+            ItemKind::Message { direction, name, .. } => {
+                self.add_message_components(*direction, name, found)
+            }
             ItemKind::Import(names) | ItemKind::ImportType(names) => {
                 let known = names.iter().filter_map(|name| LIBRARY.get(name.text.as_str()));
-                found.extend(known.map(of_library));
+                found.extend(known.map(proposal_from_library));
             }
             ItemKind::Let(binding) | ItemKind::LetRec(binding) => {
-                source::each_variable(&binding.target, &mut |name| {
-                    found.push(self.value(name, Kind::Value));
+                source::for_each_variable(&binding.target, &mut |name| {
+                    found.push(self.value_proposal(name, Kind::Value));
                 });
             }
             ItemKind::Class { binding, .. } | ItemKind::ClassRec(binding) => {
-                source::each_variable(&binding.target, &mut |name| {
-                    found.push(self.value(name, Kind::Class));
+                source::for_each_variable(&binding.target, &mut |name| {
+                    found.push(self.value_proposal(name, Kind::Class));
                 });
             }
             ItemKind::Process(process) => {
                 let state = |suffix| format!("{}'{suffix}", process.name.text);
-                found.push(self.value(&process.name, Kind::Class));
+                found.push(self.value_proposal(&process.name, Kind::Class));
                 found.extend(
                     ["state", "memory"].map(|it| Proposal::new(state(it), Kind::Class, None)),
                 );
@@ -449,22 +470,22 @@ impl Scope<'_> {
             ItemKind::AbsType { name, bindings, .. } => {
                 found.push(Proposal::new(name.text.as_str(), Kind::Type, None));
                 for binding in bindings {
-                    source::each_variable(&binding.target, &mut |name| {
-                        found.push(self.value(name, Kind::Value));
+                    source::for_each_variable(&binding.target, &mut |name| {
+                        found.push(self.value_proposal(name, Kind::Value));
                     });
                 }
             }
-            ItemKind::Include { file, .. } => self.included(file, found),
+            ItemKind::Include { file, .. } => self.add_included_main(file, found),
             _ => {}
         }
-        let doc = item.doc.as_deref().map(unindented);
+        let doc = item.doc.as_deref().map(unindent_doc);
         for proposal in found.get_mut(first..).unwrap_or_default() {
             proposal.doc = proposal.doc.take().or_else(|| doc.clone());
         }
     }
 
-    /// Adds the main class of an included specification.
-    fn included(&self, file: &Name, found: &mut Vec<Proposal>) {
+    /// Adds to `found` the main class of the included specification `file`.
+    fn add_included_main(&self, file: &Name, found: &mut Vec<Proposal>) {
         let hir = &self.analysis.hir;
         let include = hir.includes.iter().find(|include| include.span == file.span);
         if let Some(main) = include.and_then(|include| include.main) {
@@ -473,7 +494,9 @@ impl Scope<'_> {
         }
     }
 
-    fn data(
+    /// Adds to `found` the data type `name` and, for each constructor `C`, the names `C`, `is_C`
+    /// and `get_C`.
+    fn add_data_type_names(
         &self,
         name: &Name,
         constructors: &[(Name, Option<evc_syntax::ast::Type>)],
@@ -496,7 +519,9 @@ impl Scope<'_> {
         }
     }
 
-    fn message(&self, direction: Direction, name: &Name, found: &mut Vec<Proposal>) {
+    /// Adds to `found` the components of the message `name` that its direction allows, such as
+    /// `m'base` and `m'send`.
+    fn add_message_components(&self, direction: Direction, name: &Name, found: &mut Vec<Proposal>) {
         let hir = &self.analysis.hir;
         let use_ = self.analysis.hir.messages.iter().find(|message| message.name == name.text);
         let body = use_.map_or("T".to_owned(), |message| hir.types.show(message.ty));
@@ -528,7 +553,8 @@ impl Scope<'_> {
             };
             let label = format!("{}{}", name.text, component.suffix());
             let proposal = Proposal::new(label, Kind::Component, Some(ty));
-            found.push(Proposal { doc: Some(explanation(component).to_owned()), ..proposal });
+            found
+                .push(Proposal { doc: Some(describe_component(component).to_owned()), ..proposal });
         }
         if direction == Direction::Internal {
             let label = format!("{}'undelivered", name.text);
@@ -548,7 +574,8 @@ const SET_OPERATIONS: &[&str] =
 const MAP_OPERATIONS: &[&str] =
     &["eqKey", "find", "inDom", "empty", "isEmpty", "update", "add", "remove"];
 
-fn operations(name: &Name, operations: &[&str], found: &mut Vec<Proposal>) {
+/// Adds to `found` the `operations` of the set or map parameter `name`, such as `S'member`.
+fn add_parameter_operations(name: &Name, operations: &[&str], found: &mut Vec<Proposal>) {
     let label = |operation: &&str| format!("{}'{operation}", name.text);
     found.extend(operations.iter().map(|word| Proposal::new(label(word), Kind::Function, None)));
 }

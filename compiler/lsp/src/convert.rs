@@ -23,7 +23,7 @@ use crate::lines::{Encoding, Lines, Place};
 #[error("{0}")]
 pub struct ParamsError(#[from] serde_json::Error);
 
-/// A change that the editor made to a text.
+/// A change that the editor made to a document.
 pub struct Edited {
     /// The replaced range; the whole text if there is none.
     range: Option<(Place, Place)>,
@@ -39,35 +39,35 @@ impl Edited {
             return;
         };
         let lines = Lines::new(text);
-        let start = lines.offset(start, encoding) as usize;
-        let end = lines.offset(end, encoding) as usize;
+        let start = lines.offset_of(start, encoding) as usize;
+        let end = lines.offset_of(end, encoding) as usize;
         text.replace_range(start.min(end)..end.max(start), &self.text);
     }
 }
 
 /// A notification from the editor.
 pub enum News {
-    /// A text was opened.
+    /// A document was opened.
     Opened {
-        /// The text's URI.
+        /// The document's URI.
         uri: Uri,
-        /// The version of the text.
+        /// The version of the document.
         version: i32,
         /// The whole text.
         text: String,
     },
-    /// A text was changed.
+    /// A document was changed.
     Changed {
-        /// The text's URI.
+        /// The document's URI.
         uri: Uri,
-        /// The version of the text after the changes.
+        /// The version of the document after the changes.
         version: i32,
         /// The changes, in order.
         edits: Vec<Edited>,
     },
-    /// A text was closed.
+    /// A document was closed.
     Closed {
-        /// The text's URI.
+        /// The document's URI.
         uri: Uri,
     },
     /// Files were changed on disk.
@@ -89,11 +89,11 @@ pub enum News {
     Other,
 }
 
-/// Reads a notification.
+/// Parses a `notification` from the editor.
 ///
 /// # Errors
 /// If its parameters are invalid.
-pub fn news(notification: Notification) -> Result<News, ParamsError> {
+pub fn parse_notification(notification: Notification) -> Result<News, ParamsError> {
     let params = notification.params;
     Ok(match notification.method.as_str() {
         say::Exit::METHOD => News::Exit,
@@ -102,7 +102,7 @@ pub fn news(notification: Notification) -> Result<News, ParamsError> {
             let lsp::DidOpenTextDocumentParams { text_document: it } = read(params)?;
             News::Opened { uri: it.uri, version: it.version, text: it.text }
         }
-        say::DidChangeTextDocument::METHOD => changed(read(params)?),
+        say::DidChangeTextDocument::METHOD => from_did_change(read(params)?),
         say::DidCloseTextDocument::METHOD => {
             let params: lsp::DidCloseTextDocumentParams = read(params)?;
             News::Closed { uri: params.text_document.uri }
@@ -129,21 +129,23 @@ pub fn news(notification: Notification) -> Result<News, ParamsError> {
     })
 }
 
-fn changed(params: lsp::DidChangeTextDocumentParams) -> News {
+fn from_did_change(params: lsp::DidChangeTextDocumentParams) -> News {
     let edited = |change: lsp::TextDocumentContentChangeEvent| Edited {
-        range: change.range.map(|range| (place(range.start), place(range.end))),
+        range: change
+            .range
+            .map(|range| (from_lsp_position(range.start), from_lsp_position(range.end))),
         text: change.text,
     };
     let edits = params.content_changes.into_iter().map(edited).collect();
     News::Changed { uri: params.text_document.uri, version: params.text_document.version, edits }
 }
 
-/// Converts a position of the protocol.
-pub fn place(position: lsp::Position) -> Place {
+/// Converts a `position` of the protocol to a line and a column.
+pub fn from_lsp_position(position: lsp::Position) -> Place {
     Place { line: position.line, column: position.character }
 }
 
-/// The parameters of a message.
+/// Deserialises the parameters of a request or a notification.
 ///
 /// # Errors
 /// If they do not have the structure that the protocol prescribes.
@@ -156,7 +158,7 @@ pub fn read<T: DeserializeOwned>(params: Value) -> Result<T, ParamsError> {
 ///
 /// # Errors
 /// If they do not have the structure that the protocol prescribes.
-pub fn introduction(params: Value) -> Result<(Client, Vec<String>), ParamsError> {
+pub fn parse_initialize_params(params: Value) -> Result<(Client, Vec<String>), ParamsError> {
     let root = params.get("rootUri").and_then(Value::as_str).map(str::to_owned);
     let params: lsp::InitializeParams = read(params)?;
     let folders = params
@@ -164,29 +166,25 @@ pub fn introduction(params: Value) -> Result<(Client, Vec<String>), ParamsError>
         .map(|folders| folders.into_iter().map(|folder| folder.uri.as_str().to_owned()).collect());
     // Editors that support only one folder give it as `rootUri`.
     let folders = folders.unwrap_or_else(|| root.into_iter().collect());
-    Ok((Client::of(params.capabilities), folders))
+    Ok((Client::from_capabilities(params.capabilities), folders))
 }
 
-/// The answer to `initialize`: the server's capabilities.
-pub fn abilities(client: &Client) -> Value {
+/// Returns the response to `initialize`: the server's capabilities, adapted to `client`.
+pub fn server_capabilities(client: &Client) -> Value {
     let encoding = match client.encoding {
         Encoding::Utf8 => "utf-8",
         Encoding::Utf16 => "utf-16",
     };
     // Editors that do not support the options of these two methods expect `true`.
-    let rename = match client.prepares_renames {
-        true => json!({ "prepareProvider": true }),
-        false => json!(true),
-    };
-    let fixes = match client.takes_fixes {
-        true => json!({ "codeActionKinds": ["quickfix"] }),
-        false => json!(false),
-    };
+    let rename =
+        if client.prepares_renames { json!({ "prepareProvider": true }) } else { json!(true) };
+    let fixes =
+        if client.takes_fixes { json!({ "codeActionKinds": ["quickfix"] }) } else { json!(false) };
     let legend = json!({ "tokenTypes": colours::KINDS, "tokenModifiers": colours::MODIFIERS });
     json!({
         "capabilities": {
             "positionEncoding": encoding,
-            // The editor sends only the changes of open texts.
+            // The editor sends only the changed ranges of open documents.
             "textDocumentSync": { "openClose": true, "change": 2 },
             "hoverProvider": true,
             "definitionProvider": true,
@@ -214,25 +212,34 @@ pub fn abilities(client: &Client) -> Value {
     })
 }
 
-/// The notification that shows the diagnostics of a text.
-pub fn publish(uri: &Uri, version: i32, checked: &Checked, client: &Client) -> Notification {
+/// Builds the notification that shows the diagnostics of the document `uri`.
+pub fn publish_diagnostics(
+    uri: &Uri,
+    version: i32,
+    checked: &Checked,
+    client: &Client,
+) -> Notification {
     let places = Places::new(uri, checked, client);
-    let shown = checked.diagnostics().iter().map(|found| places.diagnostic(found)).collect();
-    publication(uri.clone(), shown, Some(version))
+    let shown = checked.diagnostics().iter().map(|found| places.to_lsp_diagnostic(found)).collect();
+    diagnostics_notification(uri.clone(), shown, Some(version))
 }
 
-/// The notification that removes the diagnostics of a text.
-pub fn withdraw(uri: Uri) -> Notification {
-    publication(uri, Vec::new(), None)
+/// Builds the notification that removes all diagnostics of the document `uri`.
+pub fn clear_diagnostics(uri: Uri) -> Notification {
+    diagnostics_notification(uri, Vec::new(), None)
 }
 
-fn publication(uri: Uri, diagnostics: Vec<lsp::Diagnostic>, version: Option<i32>) -> Notification {
+fn diagnostics_notification(
+    uri: Uri,
+    diagnostics: Vec<lsp::Diagnostic>,
+    version: Option<i32>,
+) -> Notification {
     let params = lsp::PublishDiagnosticsParams { uri, diagnostics, version };
     Notification::new(say::PublishDiagnostics::METHOD.to_owned(), params)
 }
 
-/// The request to report changes of specifications on disk.
-pub fn watch() -> Request {
+/// Builds the request that asks the editor to report changes to specification files on disk.
+pub fn watch_files_request() -> Request {
     let watcher = json!({ "globPattern": "**/*.{evml,esh,eml,proof,EVML,ESH,EML}" });
     let registration = json!({
         "id": "specifications",
@@ -243,13 +250,13 @@ pub fn watch() -> Request {
     Request::new("specifications".to_owned().into(), "client/registerCapability".to_owned(), params)
 }
 
-/// The notification that writes an error to the editor's log.
+/// Builds the notification that writes the error `message` to the editor's log.
 pub fn log_error(message: String) -> Notification {
     let params = lsp::LogMessageParams { typ: lsp::MessageType::ERROR, message };
     Notification::new(say::LogMessage::METHOD.to_owned(), params)
 }
 
-/// Converts places of a text, and of those it includes, to the protocol.
+/// Converts source locations in a document, and in the files that it includes, to the protocol.
 pub struct Places<'a> {
     uri: &'a Uri,
     file: FileId,
@@ -259,27 +266,31 @@ pub struct Places<'a> {
 }
 
 impl<'a> Places<'a> {
-    /// Converts the places of an analysed text.
+    /// Creates a converter for the analysed document `checked` with the URI `uri`.
     pub fn new(uri: &'a Uri, checked: &'a Checked, client: &'a Client) -> Self {
         let file = checked.file();
         let sources = &checked.analysis.sources;
         Self { uri, file, sources, lines: Lines::new(checked.text()), client }
     }
 
-    /// Converts a diagnostic.
-    pub fn diagnostic(&self, found: &Diagnostic) -> lsp::Diagnostic {
-        let related = found.labels.iter().filter_map(|label| self.related(label.span, &label.text));
+    /// Converts the compiler's diagnostic `found` to a diagnostic of the protocol.
+    pub fn to_lsp_diagnostic(&self, found: &Diagnostic) -> lsp::Diagnostic {
+        let related = found
+            .labels
+            .iter()
+            .filter_map(|label| self.related_information(label.span, &label.text));
         let mut related: Vec<_> = related.collect();
         let mut span = found.primary.span;
         if span.file != self.file {
-            // An error in an included text is shown at the `include`, with a link to its place.
-            let inside = self.related(span, &found.message);
+            // An error in an included file is shown at the `include`, with a link to its actual
+            // location.
+            let inside = self.related_information(span, &found.message);
             related = inside.into_iter().chain(related).collect();
             let here = found.labels.iter().find(|label| label.span.file == self.file);
             span = here.map_or(Span::new(self.file, 0, 0), |label| label.span);
         }
         lsp::Diagnostic {
-            range: self.range(span),
+            range: self.span_to_range(span),
             severity: Some(match found.severity {
                 Severity::Error => lsp::DiagnosticSeverity::ERROR,
                 Severity::Warning => lsp::DiagnosticSeverity::WARNING,
@@ -287,11 +298,12 @@ impl<'a> Places<'a> {
             }),
             code: Some(lsp::NumberOrString::String(found.code.to_string())),
             source: Some("evc".to_owned()),
-            message: match self.client.shows_related {
-                true => message(found),
-                false => {
-                    std::iter::once(message(found)).chain(related.iter().map(written)).collect()
-                }
+            message: if self.client.shows_related {
+                diagnostic_text(found)
+            } else {
+                std::iter::once(diagnostic_text(found))
+                    .chain(related.iter().map(related_as_text))
+                    .collect()
             },
             related_information: Some(related)
                 .filter(|related| self.client.shows_related && !related.is_empty()),
@@ -299,18 +311,26 @@ impl<'a> Places<'a> {
         }
     }
 
-    /// A place that is related to a diagnostic. Places in the library have no file in the editor.
-    fn related(&self, span: Span, text: &str) -> Option<lsp::DiagnosticRelatedInformation> {
+    /// Converts the label `text` at `span` to related information of a diagnostic. Returns `None`
+    /// for the library, which has no file in the editor.
+    fn related_information(
+        &self,
+        span: Span,
+        text: &str,
+    ) -> Option<lsp::DiagnosticRelatedInformation> {
         let name = &self.sources.source(span.file).name;
-        let uri = match span.file == self.file {
-            true => self.uri.clone(),
-            false => name.parse().ok().filter(|_| address::is_uri(name))?,
+        let uri = if span.file == self.file {
+            self.uri.clone()
+        } else if address::is_uri(name) {
+            name.parse().ok()?
+        } else {
+            return None;
         };
-        let location = lsp::Location { uri, range: self.range(span) };
+        let location = lsp::Location { uri, range: self.span_to_range(span) };
         Some(lsp::DiagnosticRelatedInformation { location, message: text.to_owned() })
     }
 
-    fn range(&self, span: Span) -> lsp::Range {
+    fn span_to_range(&self, span: Span) -> lsp::Range {
         if span.file == self.file {
             return range(&self.lines, span.start..span.end, self.client.encoding);
         }
@@ -319,26 +339,28 @@ impl<'a> Places<'a> {
     }
 }
 
-/// A related place as an additional line of the diagnostic's message.
-fn written(related: &lsp::DiagnosticRelatedInformation) -> String {
+/// Formats `related` as an additional line of a diagnostic's message: `file:line:column: message`.
+fn related_as_text(related: &lsp::DiagnosticRelatedInformation) -> String {
     let lsp::DiagnosticRelatedInformation { location, message } = related;
-    let file = address::path(location.uri.as_str()).unwrap_or_else(|| location.uri.to_string());
+    let file =
+        address::uri_to_path(location.uri.as_str()).unwrap_or_else(|| location.uri.to_string());
     let file = file.rsplit('/').next().unwrap_or(&file);
     let start = location.range.start;
     format!("\n{file}:{}:{}: {message}", start.line + 1, start.character + 1)
 }
 
-/// Converts a byte range.
+/// Converts the byte range `bytes` to a range of the protocol.
 pub fn range(lines: &Lines<'_>, bytes: Range<u32>, encoding: Encoding) -> lsp::Range {
     let position = |offset| {
-        let place = lines.place(offset, encoding);
+        let place = lines.position_of(offset, encoding);
         lsp::Position { line: place.line, character: place.column }
     };
     lsp::Range { start: position(bytes.start), end: position(bytes.end) }
 }
 
-/// The message of a diagnostic with its notes and hints, one per line.
-fn message(found: &Diagnostic) -> String {
+/// Returns the message of the diagnostic `found`, followed by its label, notes and help, one per
+/// line.
+fn diagnostic_text(found: &Diagnostic) -> String {
     let here = Some(&found.primary.text).filter(|text| !text.is_empty()).cloned();
     let help = found.help.as_ref().map(|help| format!("help: {help}"));
     let lines = std::iter::once(found.message.clone())

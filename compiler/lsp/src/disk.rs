@@ -1,4 +1,4 @@
-//! The file system of this machine as the storage of the server.
+//! Implements the server's storage with the local file system.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -33,7 +33,7 @@ impl Storage for Disk {
     }
 }
 
-/// The user's folder for files that programs can make again.
+/// Returns the user's cache directory: `XDG_CACHE_HOME`, `LOCALAPPDATA` or `~/.cache`.
 pub fn cache_folder() -> Option<PathBuf> {
     let folder =
         |name: &str| std::env::var_os(name).map(PathBuf::from).filter(|path| path.is_absolute());

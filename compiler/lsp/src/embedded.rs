@@ -1,4 +1,5 @@
-//! The server for a program without threads, which passes it each message and each pause.
+//! The language server for a host program without threads, which passes it each message and reports
+//! each pause in typing.
 
 use crate::server::{Server, Work};
 use crate::storage::Storage;
@@ -8,34 +9,38 @@ use crate::storage::Storage;
 pub struct Embedded(Server);
 
 impl Embedded {
-    /// A server that reads the files which are not open in the editor from `storage`.
+    /// Creates a server that reads from `storage` the files that are not open in the editor.
     pub fn new(storage: impl Storage + 'static) -> Self {
         Self(Server::new(Box::new(storage)))
     }
 
-    /// Handles a message of the editor, and returns the messages for it. The caller ends the
-    /// session at `exit`.
-    pub fn handle(&mut self, message: &str) -> Vec<String> {
+    /// Handles one `message` from the editor, and returns the messages to send back. The caller
+    /// ends the session at `exit`.
+    pub fn handle_message(&mut self, message: &str) -> Vec<String> {
         match serde_json::from_str(message) {
-            Ok(message) => self.0.receive(message),
+            Ok(message) => self.0.enqueue_message(message),
             Err(error) => {
-                self.0.log(format!("the editor sent no message of the protocol: {error}"))
+                self.0.log_error(format!("the editor sent no message of the protocol: {error}"))
             }
         }
-        self.work(false)
+        self.run_pending_work(false)
     }
 
     /// Does the slow work that waits for a pause in typing, and returns the messages for the
     /// editor.
-    pub fn pause(&mut self) -> Vec<String> {
-        self.0.pause();
-        self.work(true)
+    pub fn handle_pause(&mut self) -> Vec<String> {
+        self.0.handle_pause();
+        self.run_pending_work(true)
     }
 
-    fn work(&mut self, is_idle: bool) -> Vec<String> {
+    /// Does all pending work, including slow diagnostics if `is_idle`, and returns the messages for
+    /// the editor as JSON.
+    fn run_pending_work(&mut self, is_idle: bool) -> Vec<String> {
         loop {
-            match self.0.work(is_idle) {
-                Work::Lower(look) if look.1.complete() => self.0.show_all(&look),
+            match self.0.do_next_task(is_idle) {
+                Work::Lower(look) if look.1.add_lowering_diagnostics() => {
+                    self.0.publish_all_diagnostics(&look)
+                }
                 Work::Lower(_) | Work::Done => {}
                 Work::Waiting(_) | Work::Exit => break,
             }

@@ -19,17 +19,27 @@ pub struct Fix<'d> {
     pub changes: Vec<Change>,
 }
 
-/// The fixes for the diagnostics that touch a byte range.
-pub fn fixes<'d>(checked: &'d Checked, Range { start, end }: Range<u32>) -> Vec<Fix<'d>> {
+/// Returns the quick fixes for the diagnostics that touch a byte range of the document.
+pub fn quick_fixes_in_range<'d>(
+    checked: &'d Checked,
+    Range { start, end }: Range<u32>,
+) -> Vec<Fix<'d>> {
     let touches = |found: &&Diagnostic| {
         let place = found.primary.span;
         place.file == checked.file() && place.start <= end && start <= place.end
     };
-    checked.diagnostics().iter().filter(touches).filter_map(|found| fix(checked, found)).collect()
+    checked
+        .diagnostics()
+        .iter()
+        .filter(touches)
+        .filter_map(|found| quick_fix_for(checked, found))
+        .collect()
 }
 
-fn fix<'d>(checked: &'d Checked, finding: &'d Diagnostic) -> Option<Fix<'d>> {
-    let changes = finding.fix.iter().map(|edit| change(checked, edit));
+/// Returns the quick fix for the diagnostic `finding`, if it has edits and all of them apply to
+/// this document.
+fn quick_fix_for<'d>(checked: &'d Checked, finding: &'d Diagnostic) -> Option<Fix<'d>> {
+    let changes = finding.fix.iter().map(|edit| edit_to_change(checked, edit));
     let changes = changes.collect::<Option<Vec<_>>>().filter(|changes| !changes.is_empty())?;
     let title = match (&finding.fix[..], &finding.help) {
         ([Edit::Replace(place, text)], _) if place.start < place.end => {
@@ -40,32 +50,33 @@ fn fix<'d>(checked: &'d Checked, finding: &'d Diagnostic) -> Option<Fix<'d>> {
         ([Edit::Remove(place)], _) => {
             format!("Remove `{}`", checked.analysis.sources.text(*place))
         }
-        (_, Some(help)) => capital(help),
-        (_, None) => capital(&finding.message),
+        (_, Some(help)) => capitalise(help),
+        (_, None) => capitalise(&finding.message),
     };
     Some(Fix { title, finding, changes })
 }
 
-fn capital(text: &str) -> String {
+fn capitalise(text: &str) -> String {
     let mut chars = text.chars();
     chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
 }
 
-/// Converts an edit to a change; `None` if it concerns another text.
-fn change(checked: &Checked, edit: &Edit) -> Option<Change> {
+/// Converts the `edit` of a diagnostic to a text change. Returns `None` if it concerns another
+/// file.
+fn edit_to_change(checked: &Checked, edit: &Edit) -> Option<Change> {
     let is_here = |span: &Span| span.file == checked.file();
     match edit {
         Edit::Replace(span, text) => is_here(span)
             .then(|| Change { place: span.start as usize..span.end as usize, text: text.clone() }),
-        Edit::Declare(text) => Some(declare(&checked.analysis.program, checked.text(), text)),
-        Edit::Remove(span) => {
-            is_here(span).then(|| remove(&checked.analysis.program, checked.text(), *span))?
-        }
+        Edit::Declare(text) => Some(add_import(&checked.analysis.program, checked.text(), text)),
+        Edit::Remove(span) => is_here(span)
+            .then(|| remove_declaration(&checked.analysis.program, checked.text(), *span))?,
     }
 }
 
-/// Adds an import to the last list of its kind, or on a new line above the declarations.
-pub fn declare(program: &Program, text: &str, import: &str) -> Change {
+/// Returns the change that adds `import` to the last import list of the same kind, or on a new line
+/// above the declarations.
+pub fn add_import(program: &Program, text: &str, import: &str) -> Change {
     let insert = |at: u32, text: String| Change { place: at as usize..at as usize, text };
     let wants_type = import.starts_with("import type ");
     let same = |item: &&Item| match item.kind {
@@ -87,12 +98,12 @@ pub fn declare(program: &Program, text: &str, import: &str) -> Change {
     }
 }
 
-/// Removes the declaration of the name at a place with its comment, or only the name if it is one
-/// of several in a list.
-fn remove(program: &Program, text: &str, name: Span) -> Option<Change> {
+/// Returns the change that removes the declaration of `name` with its doc comment, or only the name
+/// if it is one of several in a list.
+fn remove_declaration(program: &Program, text: &str, name: Span) -> Option<Change> {
     let around = |item: &&Item| item.span.start <= name.start && name.end <= item.span.end;
     let item = program.items.iter().chain(&program.properties).find(around)?;
-    if let Some(place) = in_list(item, text, name) {
+    if let Some(place) = range_in_name_list(item, text, name) {
         return Some(Change { place, text: String::new() });
     }
     let tokens = source::tokens(text);
@@ -105,7 +116,8 @@ fn remove(program: &Program, text: &str, name: Span) -> Option<Change> {
     let rest = terminator.unwrap_or(rest);
     let blank = rest.len() - rest.trim_start_matches([' ', '\t']).len();
     let mut end = text.len() - rest.len() + blank;
-    // If this leaves an empty line, it is removed, and so is one of two adjacent empty lines.
+    // If the removal leaves an empty line, that line is removed too, and so is one of two adjacent
+    // empty lines.
     if text.get(..start)?.ends_with('\n') && text.get(end..)?.starts_with('\n') {
         end += 1;
         if text.get(..start)?.ends_with("\n\n") && text.get(end..)?.starts_with('\n') {
@@ -117,8 +129,9 @@ fn remove(program: &Program, text: &str, name: Span) -> Option<Change> {
     Some(Change { place: start..end, text: String::new() })
 }
 
-/// The byte range of a name in a list of several, including the blanks before it.
-fn in_list(item: &Item, text: &str, name: Span) -> Option<Range<usize>> {
+/// If `name` is one of several names that `item` lists, returns its byte range, including the
+/// whitespace before it.
+fn range_in_name_list(item: &Item, text: &str, name: Span) -> Option<Range<usize>> {
     let names: &[Name] = match &item.kind {
         ItemKind::Import(names)
         | ItemKind::ImportType(names)

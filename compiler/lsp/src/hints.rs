@@ -18,19 +18,21 @@ pub struct Hint {
     pub label: String,
 }
 
-/// The greatest length of a hint in characters. Longer ones would make the text hard to read.
+/// The maximum length of a hint in characters. Longer hints would make the source hard to read.
 const LABEL_MAX: usize = 60;
 
-/// The types of all definitions without annotations that touch a byte range.
-pub fn hints(checked: &Checked, Range { start, end }: Range<u32>) -> Vec<Hint> {
+/// Returns the type hints, within a byte range of the document, for definitions without a type
+/// annotation.
+pub fn inlay_hints(checked: &Checked, Range { start, end }: Range<u32>) -> Vec<Hint> {
     let types = declared_types(&checked.analysis);
     let hir = &checked.analysis.hir;
     let mut found = Vec::new();
     let mut hint = |binding: &Binding| {
         let PatternKind::Var(name) = &binding.target.kind else { return };
-        let Some(mut ty) = types.get(&name.span).copied().filter(|_| binding.ty.is_none()) else {
+        if binding.ty.is_some() {
             return;
-        };
+        }
+        let Some(mut ty) = types.get(&name.span).copied() else { return };
         for _ in &binding.args {
             let View::Con(Con::Arrow, [_, to]) = hir.types.view(ty) else { return };
             ty = *to;
@@ -42,16 +44,16 @@ pub fn hints(checked: &Checked, Range { start, end }: Range<u32>) -> Vec<Hint> {
         }
     };
     let parts = checked.analysis.program.parts();
-    parts
-        .filter(|part| part.span().start <= end && start <= part.span().end)
-        .for_each(|part| each_binding(part, &mut hint));
+    for part in parts.filter(|part| part.span().start <= end && start <= part.span().end) {
+        for_each_binding(part, &mut hint);
+    }
     found.retain(|hint| start <= hint.offset && hint.offset <= end);
     found
 }
 
-fn each_binding<'t>(part: Part<'t>, visit: &mut dyn FnMut(&'t Binding)) {
+fn for_each_binding<'t>(part: Part<'t>, visit: &mut dyn FnMut(&'t Binding)) {
     if let Part::Binding(binding) = part {
         visit(binding);
     }
-    part.each_child(&mut |child| each_binding(child, visit));
+    part.for_each_child(&mut |child| for_each_binding(child, visit));
 }

@@ -10,47 +10,50 @@ use crate::source;
 
 /// The description of a name.
 pub struct Hover {
-    /// The place of the name.
+    /// The source location of the name.
     pub span: Span,
     /// Its type, its kind, its documentation and further facts.
     pub markdown: String,
 }
 
-/// The description of the name at a place.
-pub fn hover(checked: &Checked, offset: u32) -> Option<Hover> {
-    let found = checked.names().at(checked.file(), offset)?;
+/// Returns the hover text for the name at `offset`, if there is one.
+pub fn hover_at(checked: &Checked, offset: u32) -> Option<Hover> {
+    let found = checked.names().name_at(checked.file(), offset)?;
     let analysis = &checked.analysis;
     let name = analysis.sources.text(found.span);
-    let mut parts = vec![code(&summary(analysis, found, name)?)];
+    let mut parts = vec![evml_code_block(&declaration_summary(analysis, found, name)?)];
     if let Referent::Message(id, component) = found.referent {
-        parts.extend(component.map(|component| explanation(component).to_owned()));
-        parts.push(header(analysis, id));
+        parts.extend(component.map(|component| describe_component(component).to_owned()));
+        parts.push(describe_message_header(analysis, id));
     }
     if let Some(place) = found.place {
-        let declared = source::declaration(&analysis.sources, place);
+        let declared = source::enclosing_declaration(&analysis.sources, place);
         let doc = declared.and_then(|declared| declared.item.doc);
-        parts.extend(doc.map(|doc| unindented(&doc)).filter(|doc| !doc.is_empty()));
+        parts.extend(doc.map(|doc| unindent_doc(&doc)).filter(|doc| !doc.is_empty()));
         let is_claim = matches!(found.referent, Referent::Property | Referent::Def(_));
-        if is_claim && analysis.is_sound() {
-            let statement = evc_hir::semantics::statement(&analysis.program, &analysis.hir, place);
-            parts.extend(statement.map(|text| format!("It states:\n\n{}", code(text.trim_end()))));
+        if is_claim && analysis.has_no_errors() {
+            let statement =
+                evc_hir::semantics::format_statement_at(&analysis.program, &analysis.hir, place);
+            parts.extend(
+                statement.map(|text| format!("It states:\n\n{}", evml_code_block(text.trim_end()))),
+            );
         }
     }
     Some(Hover { span: found.span, markdown: parts.join("\n\n") })
 }
 
-fn code(text: &str) -> String {
+fn evml_code_block(text: &str) -> String {
     format!("```evml\n{text}\n```")
 }
 
-/// A documentation comment without the indentation of its lines.
-pub fn unindented(doc: &str) -> String {
+/// Returns the doc comment `doc` with each line trimmed.
+pub fn unindent_doc(doc: &str) -> String {
     let lines: Vec<_> = doc.trim().lines().map(str::trim).collect();
     lines.join("\n")
 }
 
-/// A name with its type, in the syntax of its declaration.
-fn summary(analysis: &Analysis, found: &Use, name: &str) -> Option<String> {
+/// Returns `name` with its type in the syntax of its declaration, as in `parameter n : Int`.
+fn declaration_summary(analysis: &Analysis, found: &Use, name: &str) -> Option<String> {
     let hir = &analysis.hir;
     let show = |ty| hir.types.show(ty);
     let here = found.ty.map(show);
@@ -73,14 +76,14 @@ fn summary(analysis: &Analysis, found: &Use, name: &str) -> Option<String> {
         }),
         Referent::Message(id, None) => {
             let message = &hir[id];
-            Some(format!("{} {name} : {}", word(message.direction), show(message.ty)))
+            Some(format!("{} {name} : {}", direction_keyword(message.direction), show(message.ty)))
         }
         Referent::Message(_, Some(_)) | Referent::Constructor(_) | Referent::Operation => {
             let known = here.clone().map(|ty| format!("{name} : {ty}"));
-            known.or_else(|| written(analysis, found))
+            known.or_else(|| declaration_source(analysis, found))
         }
         Referent::Type | Referent::Property | Referent::Argument | Referent::Unread => {
-            written(analysis, found)
+            declaration_source(analysis, found)
         }
         Referent::Include
             if hir.refinements.iter().any(|refinement| refinement.span == found.span) =>
@@ -89,7 +92,7 @@ fn summary(analysis: &Analysis, found: &Use, name: &str) -> Option<String> {
         }
         Referent::Include => Some(format!("include {name}")),
     }?;
-    // A general function: shows its general type, and its type at this place.
+    // For a polymorphic function, shows both its general type and its type at this use.
     Some(match here {
         Some(here) if general.is_some_and(|general| general != here) => {
             format!("{text}\n(* here : {here} *)")
@@ -98,12 +101,13 @@ fn summary(analysis: &Analysis, found: &Use, name: &str) -> Option<String> {
     })
 }
 
-/// The declaration as written.
-fn written(analysis: &Analysis, found: &Use) -> Option<String> {
-    Some(source::declaration(&analysis.sources, found.place?)?.head)
+/// Returns the source text of the declaration that `found` refers to, without the body of a
+/// definition.
+fn declaration_source(analysis: &Analysis, found: &Use) -> Option<String> {
+    Some(source::enclosing_declaration(&analysis.sources, found.place?)?.head)
 }
 
-fn word(direction: Direction) -> &'static str {
+fn direction_keyword(direction: Direction) -> &'static str {
     match direction {
         Direction::Input => "input",
         Direction::Internal => "internal",
@@ -112,8 +116,8 @@ fn word(direction: Direction) -> &'static str {
     }
 }
 
-/// The direction of a message, and its header.
-fn header(analysis: &Analysis, id: MessageId) -> String {
+/// Returns a sentence that describes the header and the direction of the message `id`.
+fn describe_message_header(analysis: &Analysis, id: MessageId) -> String {
     let message = &analysis.hir[id];
     let way = match message.direction {
         Direction::Input => "received from the environment",
@@ -127,8 +131,8 @@ fn header(analysis: &Analysis, id: MessageId) -> String {
     }
 }
 
-/// A description of a component of a message.
-pub fn explanation(component: Component) -> &'static str {
+/// Returns a one-sentence description of a message `component`, such as `'send`.
+pub fn describe_component(component: Component) -> &'static str {
     match component {
         Component::Base => "The class of its bodies: produces the body at each receipt.",
         Component::Verify => "Like `'base`, but only for messages with a valid signature.",

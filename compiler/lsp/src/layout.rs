@@ -14,17 +14,17 @@ pub struct Change {
     pub text: String,
 }
 
-/// The edits that format a text. There are none if it has errors, because its structure is then
-/// uncertain.
-pub fn format(text: &str, included: &Fields) -> Vec<Change> {
+/// Returns the edits that format `text`. There are none if it has errors, because its structure is
+/// then uncertain.
+pub fn format_document(text: &str, included: &Fields) -> Vec<Change> {
     match evc_syntax::format_including(included, FileId(0), text) {
-        Ok(formatted) => changes(text, &formatted),
+        Ok(formatted) => diff_whitespace(text, &formatted),
         Err(_) => Vec::new(),
     }
 }
 
-/// The edits that format the declarations which a byte range touches. Lines between them are
-/// unchanged.
+/// Returns the edits that format the declarations that `range` touches. Lines between the
+/// declarations are unchanged.
 pub fn format_range(text: &str, included: &Fields, range: Range<usize>) -> Vec<Change> {
     let (program, _) = evc_syntax::parse_including(included, FileId(0), text);
     let touched = program.parts().map(|part| part.span());
@@ -32,7 +32,7 @@ pub fn format_range(text: &str, included: &Fields, range: Range<usize>) -> Vec<C
         .map(|span| span.start as usize..span.end as usize)
         .filter(|place| place.start <= range.end && range.start <= place.end);
     let touched: Vec<_> = touched.collect();
-    let mut found = format(text, included);
+    let mut found = format_document(text, included);
     found.retain(|change| {
         let inside = |place: &Range<usize>| {
             place.start <= change.place.start && change.place.end <= place.end
@@ -42,8 +42,8 @@ pub fn format_range(text: &str, included: &Fields, range: Range<usize>) -> Vec<C
     found
 }
 
-/// The edits that format the declaration ended by the `;;` before a place.
-pub fn format_ended(text: &str, included: &Fields, offset: usize) -> Vec<Change> {
+/// If `;;` directly precedes `offset`, returns the edits that format the declaration that it ends.
+pub fn format_ended_declaration(text: &str, included: &Fields, offset: usize) -> Vec<Change> {
     let before = text.get(..offset).unwrap_or("");
     match before.strip_suffix(";;") {
         Some(rest) => {
@@ -54,13 +54,13 @@ pub fn format_ended(text: &str, included: &Fields, offset: usize) -> Vec<Change>
     }
 }
 
-/// The edits that turn one text into another. If the texts differ only in white space, as they do
-/// after formatting, only white space is changed; otherwise everything between the first and the
+/// Returns the edits that turn `old` into `new`. If they differ only in white space, as they do
+/// after formatting, only white space is changed. Otherwise everything between the first and the
 /// last difference is replaced.
-fn changes(old: &str, new: &str) -> Vec<Change> {
+fn diff_whitespace(old: &str, new: &str) -> Vec<Change> {
     let mut found = Vec::new();
-    let mut olds = words(old);
-    let mut news = words(new);
+    let mut olds = visible_char_ranges(old);
+    let mut news = visible_char_ranges(new);
     let mut end_old = 0;
     let mut end_new = 0;
     loop {
@@ -77,18 +77,21 @@ fn changes(old: &str, new: &str) -> Vec<Change> {
                 (end_old, end_new) = (one.end, other.end);
             }
             (None, None) => return found,
-            _ => return vec![difference(old, new)],
+            _ => return vec![replace_differing_middle(old, new)],
         }
     }
 }
 
-/// The non-blank characters of a text, individually, because white space may occur between any two.
-fn words(text: &str) -> impl Iterator<Item = Range<usize>> {
+/// Returns the byte range of each non-whitespace character of `text`. Characters are compared
+/// individually, because white space may be inserted between any two.
+fn visible_char_ranges(text: &str) -> impl Iterator<Item = Range<usize>> {
     let visible = text.char_indices().filter(|(_, c)| !c.is_whitespace());
     visible.map(|(at, c)| at..at + c.len_utf8())
 }
 
-fn difference(old: &str, new: &str) -> Change {
+/// Returns the single edit that turns `old` into `new` by replacing everything between their common
+/// prefix and suffix.
+fn replace_differing_middle(old: &str, new: &str) -> Change {
     let same = old.char_indices().zip(new.chars()).find(|((_, one), other)| one != other);
     let start = same.map_or(old.len().min(new.len()), |((at, _), _)| at);
     let rest_old = old.get(start..).unwrap_or("");

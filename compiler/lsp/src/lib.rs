@@ -1,17 +1,16 @@
 //! Language server for evml.
 //!
-//! An editor sends the texts that it holds. The server answers with the same diagnostics as `evc
-//! check`, and with information about places: what a name refers to, where it is used, what can be
-//! written. All answers are derived from the compiler's trees.
+//! An editor sends its open documents. The server answers with the same diagnostics as `evc check`,
+//! and with information about positions: what a name refers to, where it is used, and what can be
+//! written there. All answers are derived from the compiler's trees.
 //!
-//! Reading order: `server` handles messages, for `serve` or `embedded`. `documents` stores texts
-//! and analyses, `closer` computes slow diagnostics, `answers` lists all requests. Each request
-//! calls one module: `hover`,
-//! `complete`, `signature`, `rename`, `outline`, `colours`, `hints`, `shape`, `layout` or `fixes`.
-//! These work on bytes and trees, and do not depend on the protocol; they use `names` and `source`
-//! to search trees. `storage` and `disk` access files, `address` identifies texts by URI, `lines`
-//! converts positions, `client` contains the editor's capabilities, `convert` converts diagnostics
-//! to the protocol.
+//! Reading order: `server` handles messages, for `serve` or `embedded`. `documents` stores
+//! documents and analyses, `closer` computes slow diagnostics, and `answers` lists all requests.
+//! Each request calls one module: `hover`, `complete`, `signature`, `rename`, `outline`, `colours`,
+//! `hints`, `shape`, `layout` or `fixes`. These work on bytes and trees, and do not depend on the
+//! protocol; they use `names` and `source` to search trees. `storage` and `disk` access files,
+//! `address` identifies documents by URI, `lines` converts positions, `client` contains the
+//! editor's capabilities, and `convert` converts diagnostics to the protocol.
 
 mod address;
 mod answers;
@@ -62,8 +61,8 @@ pub enum LspError {
 }
 
 impl LspError {
-    /// The exit status: 1 for an exit without shutdown, as the protocol prescribes, and 2 if the
-    /// connection fails.
+    /// Returns the exit status: 1 for `exit` without `shutdown`, as the protocol prescribes, and 2
+    /// if the connection fails.
     pub fn exit_code(&self) -> u8 {
         match self {
             Self::ExitWithoutShutdown => 1,

@@ -42,8 +42,9 @@ impl<'t> Lines<'t> {
         Self { text, starts }
     }
 
-    /// The position of a byte offset. Offsets after the end are treated as the end.
-    pub fn place(&self, offset: u32, encoding: Encoding) -> Place {
+    /// Converts the byte `offset` to a line and a column. Offsets after the end are treated as the
+    /// end.
+    pub fn position_of(&self, offset: u32, encoding: Encoding) -> Place {
         let offset = self.text.floor_char_boundary(offset as usize);
         let line = self.starts.partition_point(|start| *start <= offset).saturating_sub(1);
         let start = self.starts.get(line).copied().unwrap_or(0);
@@ -55,10 +56,10 @@ impl<'t> Lines<'t> {
         Place { line: line as u32, column: column as u32 }
     }
 
-    /// The byte offset of a position. As the protocol prescribes, a column after the end of its
-    /// line means that end. A line after the last one means the end of the text, and a position
-    /// inside a character its start.
-    pub fn offset(&self, place: Place, encoding: Encoding) -> u32 {
+    /// Converts the position `place` to a byte offset. As the protocol prescribes, a column past
+    /// the end of its line means the end of that line. A line past the last line means the end of
+    /// the text, and a position inside a character means the start of that character.
+    pub fn offset_of(&self, place: Place, encoding: Encoding) -> u32 {
         let line = place.line as usize;
         let Some(start) = self.starts.get(line).copied() else { return self.text.len() as u32 };
         let end = self.starts.get(line + 1).copied().unwrap_or(self.text.len());

@@ -1,4 +1,5 @@
-//! The names in a text and in all that it includes: what they refer to, and where they are used.
+//! Indexes the names in a document and in all files that it includes: what they refer to, and where
+//! they are used.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,24 +10,24 @@ use evc_hir::{DefId, DefKind, LocalId, MessageId, ParamId, Referent, TypeDefKind
 use evc_syntax::ast::{Expr, ExprKind, Pattern, PatternKind};
 use evc_syntax::parts::Part;
 
-/// All names, in the order of their places.
+/// All occurrences of names, in source order.
 pub struct Names {
     uses: Vec<Use>,
-    /// The fields in the short form. Their places are also those of variables.
+    /// The record fields in shorthand form, where the same name is also a variable.
     short: Vec<Use>,
 }
 
 /// The referent of a name. Several uses with the same symbol refer to the same thing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Symbol {
-    /// The declaration at a place.
+    /// The declaration at this source location.
     Declared(Span),
     /// A message, which may be declared in several specifications.
     Message(MessageId),
 }
 
-/// The referent of a use; `None` if the language defines it.
-pub fn symbol(found: &Use) -> Option<Symbol> {
+/// Returns the symbol that the name `found` refers to, or `None` if it is built into the language.
+pub fn referenced_symbol(found: &Use) -> Option<Symbol> {
     match found.referent {
         Referent::Message(id, _) => Some(Symbol::Message(id)),
         _ => found.place.map(Symbol::Declared),
@@ -34,16 +35,16 @@ pub fn symbol(found: &Use) -> Option<Symbol> {
 }
 
 impl Names {
-    /// Collects the names of an analysis.
-    pub fn read(analysis: &Analysis) -> Self {
+    /// Collects all declarations and uses of names in `analysis`.
+    pub fn from_analysis(analysis: &Analysis) -> Self {
         let mut known: BTreeMap<Span, Use> = BTreeMap::new();
-        let places = short_fields(analysis);
+        let places = shorthand_field_spans(analysis);
         let is_short =
             |found: &Use| found.referent == Referent::Field && places.contains(&found.span);
         let (short, noted): (Vec<_>, Vec<_>) =
             analysis.hir.uses.iter().copied().partition(is_short);
-        for found in declared(analysis).into_iter().chain(noted) {
-            // Some uses stand for generated code, and have the place of a whole expression.
+        for found in declared_names(analysis).into_iter().chain(noted) {
+            // Some uses come from generated code, and have the span of a whole expression.
             if !is_name(analysis.sources.text(found.span)) {
                 continue;
             }
@@ -55,8 +56,8 @@ impl Names {
         Self { uses: known.into_values().collect(), short }
     }
 
-    /// The name that contains or touches a place.
-    pub fn at(&self, file: FileId, offset: u32) -> Option<&Use> {
+    /// Returns the name that contains or touches `offset` in `file`.
+    pub fn name_at(&self, file: FileId, offset: u32) -> Option<&Use> {
         let first =
             self.uses.partition_point(|found| (found.span.file, found.span.end) < (file, offset));
         let here = self.uses.get(first..).unwrap_or_default().iter();
@@ -67,36 +68,40 @@ impl Names {
         Some(here.next().unwrap_or(one))
     }
 
-    /// The name with exactly this span.
-    pub fn exactly(&self, span: Span) -> Option<&Use> {
+    /// Returns the name that has exactly the given `span`.
+    pub fn name_with_span(&self, span: Span) -> Option<&Use> {
         let at = self.uses.binary_search_by_key(&span, |found| found.span).ok()?;
         self.uses.get(at)
     }
 
-    /// All names, in the order of their places.
+    /// Returns all names in source order.
     pub fn all(&self) -> impl Iterator<Item = &Use> {
         self.uses.iter()
     }
 
-    /// The names of one text, in order.
+    /// Returns the names in `file`, in source order.
     pub fn in_file(&self, file: FileId) -> impl Iterator<Item = &Use> {
         self.uses.iter().filter(move |found| found.span.file == file)
     }
 
-    /// All uses of a symbol, including its declarations.
-    pub fn of(&self, wanted: Symbol) -> impl Iterator<Item = &Use> {
-        self.uses.iter().chain(&self.short).filter(move |found| symbol(found) == Some(wanted))
+    /// Returns all uses of the symbol `wanted`, including its declarations.
+    pub fn uses_of(&self, wanted: Symbol) -> impl Iterator<Item = &Use> {
+        self.uses
+            .iter()
+            .chain(&self.short)
+            .filter(move |found| referenced_symbol(found) == Some(wanted))
     }
 }
 
-/// Whether a text is a single name.
+/// Returns whether `text` is a single name, without whitespace or punctuation.
 fn is_name(text: &str) -> bool {
     let is_outside = |c: char| c.is_whitespace() || "()[]{},;.\"`".contains(c);
     !text.is_empty() && !text.contains(is_outside)
 }
 
-/// The names in declarations.
-fn declared(analysis: &Analysis) -> Vec<Use> {
+/// Returns the declaring occurrences of locals, definitions, parameters, constructors, properties,
+/// includes and refinements.
+fn declared_names(analysis: &Analysis) -> Vec<Use> {
     let hir = &analysis.hir;
     let entry = |span: Span, referent, ty| Use { span, referent, place: Some(span), ty };
     let mut found = Vec::new();
@@ -132,7 +137,7 @@ fn declared(analysis: &Analysis) -> Vec<Use> {
     found
 }
 
-/// The general types of all declarations, by the places of their names.
+/// Returns the general type of each declaration, keyed by the span of its name.
 pub fn declared_types(analysis: &Analysis) -> BTreeMap<Span, TyId> {
     let hir = &analysis.hir;
     let general = |scheme: &Scheme| scheme.ty;
@@ -143,9 +148,10 @@ pub fn declared_types(analysis: &Analysis) -> BTreeMap<Span, TyId> {
     locals.chain(defs).chain(params).chain(constants).collect()
 }
 
-/// The places of the fields in the short form, where one name is the field and a variable.
-pub fn short_fields(analysis: &Analysis) -> BTreeSet<Span> {
-    fn collect(part: Part<'_>, found: &mut BTreeSet<Span>) {
+/// Returns the spans of the record fields in shorthand form, where one name is both the field and a
+/// variable.
+pub fn shorthand_field_spans(analysis: &Analysis) -> BTreeSet<Span> {
+    fn collect_shorthand_fields(part: Part<'_>, found: &mut BTreeSet<Span>) {
         match part {
             Part::Expr(Expr {
                 kind: ExprKind::Record(fields) | ExprKind::Update(_, fields),
@@ -160,9 +166,11 @@ pub fn short_fields(analysis: &Analysis) -> BTreeSet<Span> {
             }
             _ => {}
         }
-        part.each_child(&mut |child| collect(child, found));
+        part.for_each_child(&mut |child| collect_shorthand_fields(child, found));
     }
     let mut found = BTreeSet::new();
-    analysis.program.parts().for_each(|part| collect(part, &mut found));
+    for part in analysis.program.parts() {
+        collect_shorthand_fields(part, &mut found);
+    }
     found
 }

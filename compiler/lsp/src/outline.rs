@@ -1,4 +1,4 @@
-//! The declarations of a text as an outline, and its code lenses.
+//! Computes the outline of a document's declarations, and its code lenses.
 
 use std::slice::from_ref;
 
@@ -28,7 +28,7 @@ pub enum Sort {
     Class,
     /// A property.
     Property,
-    /// An included text.
+    /// An included specification.
     Include,
 }
 
@@ -49,30 +49,33 @@ pub struct Entry {
     pub inside: Vec<Entry>,
 }
 
-/// The declarations of a text, in order.
-pub fn outline(program: &Program) -> Vec<Entry> {
+/// Returns an outline entry for each declaration of `program`, in source order.
+pub fn document_outline(program: &Program) -> Vec<Entry> {
     let mut found = Vec::new();
     if let Some(name) = &program.name {
-        found.push(entry((name, name.span), "specification", Sort::Specification));
+        found.push(outline_entry((name, name.span), "specification", Sort::Specification));
     }
-    program.items.iter().chain(&program.properties).for_each(|item| declared(item, &mut found));
+    for item in program.items.iter().chain(&program.properties) {
+        add_item_entries(item, &mut found);
+    }
     if let Some(main) = &program.main {
         let place = Span { end: main.span.start, ..main.span };
         let name = Name { text: "main".into(), span: place };
-        found.push(entry((&name, main.span), "main", Sort::Class));
+        found.push(outline_entry((&name, main.span), "main", Sort::Class));
     }
     found.sort_by_key(|entry| entry.span);
     found
 }
 
-fn entry((name, span): (&Name, Span), detail: &'static str, sort: Sort) -> Entry {
+fn outline_entry((name, span): (&Name, Span), detail: &'static str, sort: Sort) -> Entry {
     let place = name.span;
     let name = name.text.to_string();
     Entry { name, detail, sort, span: span.to(place), place, inside: Vec::new() }
 }
 
-fn declared(item: &Item, found: &mut Vec<Entry>) {
-    let named = |name, detail, sort| entry((name, item.span), detail, sort);
+/// Adds the outline entries for the declaration `item` to `found`.
+fn add_item_entries(item: &Item, found: &mut Vec<Entry>) {
+    let named = |name, detail, sort| outline_entry((name, item.span), detail, sort);
     match &item.kind {
         ItemKind::Parameter { name, .. }
         | ItemKind::SetParameter { name, .. }
@@ -91,7 +94,7 @@ fn declared(item: &Item, found: &mut Vec<Entry>) {
         }
         ItemKind::Data { name, constructors } => {
             let inside = constructors.iter().map(|(name, ty)| {
-                entry(
+                outline_entry(
                     (name, ty.as_ref().map_or(name.span, |ty| ty.span)),
                     "constructor",
                     Sort::Constructor,
@@ -110,14 +113,16 @@ fn declared(item: &Item, found: &mut Vec<Entry>) {
         }
         ItemKind::Include { file, .. } => found.push(named(file, "include", Sort::Include)),
         ItemKind::Refines { file, .. } => found.push(named(file, "refines", Sort::Include)),
-        ItemKind::Let(binding) => bound(binding, item.span, "let", found),
-        ItemKind::LetRec(binding) => bound(binding, item.span, "letrec", found),
-        ItemKind::Class { binding, .. } => bound(binding, item.span, "class", found),
+        ItemKind::Let(binding) => add_binding_entries(binding, item.span, "let", found),
+        ItemKind::LetRec(binding) => add_binding_entries(binding, item.span, "letrec", found),
+        ItemKind::Class { binding, .. } => add_binding_entries(binding, item.span, "class", found),
         ItemKind::Process(process) => found.push(named(&process.name, "process", Sort::Class)),
-        ItemKind::ClassRec(binding) => bound(binding, item.span, "classrec", found),
+        ItemKind::ClassRec(binding) => add_binding_entries(binding, item.span, "classrec", found),
         ItemKind::AbsType { name, bindings, .. } => {
             let mut inside = Vec::new();
-            bindings.iter().for_each(|binding| bound(binding, binding.span, "let", &mut inside));
+            for binding in bindings {
+                add_binding_entries(binding, binding.span, "let", &mut inside);
+            }
             found.push(Entry { inside, ..named(name, "abstype", Sort::Type) });
         }
         ItemKind::Property(property) => {
@@ -127,36 +132,42 @@ fn declared(item: &Item, found: &mut Vec<Entry>) {
     }
 }
 
-fn bound(binding: &Binding, span: Span, detail: &'static str, found: &mut Vec<Entry>) {
+/// Adds an outline entry to `found` for each name that `binding` defines.
+fn add_binding_entries(
+    binding: &Binding,
+    span: Span,
+    detail: &'static str,
+    found: &mut Vec<Entry>,
+) {
     let sort = match detail {
         "class" | "classrec" => Sort::Class,
         _ if binding.args.is_empty() => Sort::Value,
         _ => Sort::Function,
     };
     if let PatternKind::Var(name) = &binding.target.kind {
-        return found.push(entry((name, span), detail, sort));
+        return found.push(outline_entry((name, span), detail, sort));
     }
-    crate::source::each_variable(&binding.target, &mut |name| {
-        found.push(entry((name, span), detail, sort));
+    crate::source::for_each_variable(&binding.target, &mut |name| {
+        found.push(outline_entry((name, span), detail, sort));
     });
 }
 
-/// A command that an editor offers above a part of a text. The editor runs the command, because
-/// only the editor knows the configurations and where to show a chart.
+/// A code lens: a command that the editor offers above a part of a document. The editor runs the
+/// command, because only the editor knows the configurations and where to show a chart.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lens {
     /// The part above which it is shown.
     pub span: Span,
     /// The label.
     pub title: &'static str,
-    /// The editor's command, which gets the text's URI as its first argument.
+    /// The editor's command, which receives the document's URI as its first argument.
     pub command: &'static str,
     /// The further arguments: the names of the claims that the command is about.
     pub claims: Vec<String>,
 }
 
-/// The lenses of a text: on `main`, and on every property and guarantee.
-pub fn lenses(program: &Program) -> Vec<Lens> {
+/// Returns the code lenses of `program`: on `main`, and on every property and guarantee.
+pub fn code_lenses(program: &Program) -> Vec<Lens> {
     let lens = |span, title, command| Lens { span, title, command, claims: Vec::new() };
     let simulate = |span| lens(span, "Simulate", "evml.simulate");
     let verify = |span| lens(span, "Verify", "evml.verify");

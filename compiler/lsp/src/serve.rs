@@ -31,9 +31,9 @@ pub fn serve(connection: &Connection) -> Result<(), LspError> {
     let untimely = loop {
         while let Ok(message) = connection.receiver.try_recv() {
             is_idle = false;
-            server.receive(message);
+            server.enqueue_message(message);
         }
-        let work = server.work(is_idle);
+        let work = server.do_next_task(is_idle);
         for message in server.outbox.drain(..) {
             connection.sender.send(message).map_err(|_| LspError::Closed)?;
         }
@@ -53,18 +53,18 @@ pub fn serve(connection: &Connection) -> Result<(), LspError> {
             recv(connection.receiver) -> message => {
                 let Ok(message) = message else { break LspError::Closed };
                 is_idle = false;
-                server.receive(message);
+                server.enqueue_message(message);
             },
             recv(closer.found) -> look => match look {
-                Ok(look) => server.show_all(&look),
+                Ok(look) => server.publish_all_diagnostics(&look),
                 Err(_) => {
                     closer = Closer::start();
-                    server.log("the compiler failed because of a bug in evc".to_owned());
+                    server.log_error("the compiler failed because of a bug in evc".to_owned());
                 }
             },
             recv(pause) -> _ => {
                 is_idle = true;
-                server.pause();
+                server.handle_pause();
             }
         }
     };

@@ -1,4 +1,4 @@
-//! Folding ranges, and selection ranges around a place.
+//! Computes folding ranges, and the selection ranges around a cursor position.
 
 use std::ops::Range;
 
@@ -17,8 +17,8 @@ pub enum Fold {
     Code,
 }
 
-/// The byte ranges that can be folded, including those on a single line.
-pub fn folds(program: &Program, text: &str) -> Vec<(Range<usize>, Fold)> {
+/// Returns the byte ranges of `text` that can be folded, including ranges on a single line.
+pub fn folding_ranges(program: &Program, text: &str) -> Vec<(Range<usize>, Fold)> {
     let mut found: Vec<(Range<usize>, Fold)> = Vec::new();
     for item in program.items.iter().chain(&program.properties) {
         let place = item.span.start as usize..item.span.end as usize;
@@ -34,7 +34,7 @@ pub fn folds(program: &Program, text: &str) -> Vec<(Range<usize>, Fold)> {
     let mut open = Vec::new();
     let mut end = 0;
     for (place, sort) in source::tokens(text) {
-        comments(text, end..place.start, &mut found);
+        add_comment_fold(text, end..place.start, &mut found);
         end = place.end;
         match text.get(place.clone()).unwrap_or("") {
             "(" | "[" | "{" => open.push(place.start),
@@ -43,20 +43,20 @@ pub fn folds(program: &Program, text: &str) -> Vec<(Range<usize>, Fold)> {
             _ => {}
         }
     }
-    comments(text, end..text.len(), &mut found);
+    add_comment_fold(text, end..text.len(), &mut found);
     found
 }
 
-/// Adds the comments between two tokens; adjacent ones form one range.
-fn comments(text: &str, gap: Range<usize>, found: &mut Vec<(Range<usize>, Fold)>) {
+/// Adds to `found` one range that covers all comments in `gap`, the text between two tokens.
+fn add_comment_fold(text: &str, gap: Range<usize>, found: &mut Vec<(Range<usize>, Fold)>) {
     let between = text.get(gap.clone()).unwrap_or("");
     if let (Some(first), Some(last)) = (between.find("(*"), between.rfind("*)")) {
         found.push((gap.start + first..gap.start + last + 2, Fold::Comment));
     }
 }
 
-/// The byte ranges around a place, from the innermost to the whole text.
-pub fn around(program: &Program, text: &str, offset: u32) -> Vec<Range<usize>> {
+/// Returns the nested byte ranges around `offset`, from the innermost to the whole text.
+pub fn selection_ranges(program: &Program, text: &str, offset: u32) -> Vec<Range<usize>> {
     let contains =
         |place: &Range<usize>| place.start <= offset as usize && offset as usize <= place.end;
     let whole = 0..text.len();
@@ -66,7 +66,7 @@ pub fn around(program: &Program, text: &str, offset: u32) -> Vec<Range<usize>> {
         contains(&(span.start as usize..span.end as usize))
     });
     if let Some(top) = top.last() {
-        let spans = top.path(offset).into_iter().map(|part| part.span());
+        let spans = top.path_to_offset(offset).into_iter().map(|part| part.span());
         found.extend(spans.map(|span| span.start as usize..span.end as usize));
     }
     found.extend(source::tokens(text).into_iter().map(|(place, _)| place).find(contains));

@@ -1,10 +1,10 @@
-//! Signature help: the arguments of the function that is applied at a place.
+//! Signature help: shows the argument types of the function that is applied at the cursor.
 
 use std::ops::Range;
 
 use evc_base::Span;
 
-use crate::complete::complete;
+use crate::complete::completions_at;
 use crate::documents::Checked;
 use crate::names::declared_types;
 use crate::source;
@@ -20,13 +20,13 @@ pub struct Signature {
     pub active: usize,
 }
 
-/// The signature of the function that has, or could have, an argument at a place.
-pub fn signature(checked: &Checked, offset: u32) -> Option<Signature> {
+/// Returns the signature of the function that has, or could have, an argument at `offset`.
+pub fn signature_at(checked: &Checked, offset: u32) -> Option<Signature> {
     let text = checked.text();
-    let mut row = row(text, offset as usize);
+    let mut row = application_operands(text, offset as usize);
     let function = if row.is_empty() { return None } else { row.remove(0) };
     let name = text.get(function.clone())?;
-    let (arguments, result) = arguments(checked, name, &function)?;
+    let (arguments, result) = argument_and_result_types(checked, name, &function)?;
     let mut label = format!("{name} : ");
     let mut places = Vec::new();
     for argument in arguments {
@@ -41,8 +41,9 @@ pub fn signature(checked: &Checked, offset: u32) -> Option<Signature> {
     (behind < places.len()).then_some(Signature { label, arguments: places, active })
 }
 
-/// The byte ranges of the operands before a place, as in `f x (y, z)`, the function first.
-fn row(text: &str, offset: usize) -> Vec<Range<usize>> {
+/// Returns the byte ranges of the function and the arguments of the application before `offset`, as
+/// in `f x (y, z)`.
+fn application_operands(text: &str, offset: usize) -> Vec<Range<usize>> {
     let tokens = source::tokens(text);
     let before: Vec<_> = tokens.into_iter().take_while(|(place, _)| place.start < offset).collect();
     let mut found: Vec<Range<usize>> = Vec::new();
@@ -79,26 +80,32 @@ fn is_operand(sort: &str, word: &str) -> bool {
     }
 }
 
-/// The types of a function's arguments and of its result.
-fn arguments(checked: &Checked, name: &str, place: &Range<usize>) -> Option<(Vec<String>, String)> {
+/// Returns the argument types and the result type, as text, of the function `name` that occurs at
+/// `place`.
+fn argument_and_result_types(
+    checked: &Checked,
+    name: &str,
+    place: &Range<usize>,
+) -> Option<(Vec<String>, String)> {
     let analysis = &checked.analysis;
     let span = Span::new(checked.file(), place.start as u32, place.end as u32);
-    let known = checked.names().exactly(span).and_then(|found| {
+    let known = checked.names().name_with_span(span).and_then(|found| {
         let general = found.place.and_then(|place| declared_types(analysis).remove(&place));
         general.or(found.ty).map(|ty| analysis.hir.types.show(ty))
     });
-    // If the text cannot be parsed yet, the names in scope at this place are used.
+    // If the document cannot be parsed yet, the names in scope at this position are used.
     let ty = known.or_else(|| {
-        let mut all = complete(checked, span.start).proposals.into_iter();
+        let mut all = completions_at(checked, span.start).proposals.into_iter();
         all.find(|proposal| proposal.label == name)?.detail
     })?;
-    let mut parts = parameters(&ty);
+    let mut parts = split_function_type(&ty);
     let result = parts.pop()?;
     Some((parts, result))
 }
 
-/// Splits a function type at its arrows, except for those in parentheses.
-fn parameters(ty: &str) -> Vec<String> {
+/// Splits the function type `ty` at the arrows outside parentheses. For example, `(a -> b) -> c`
+/// gives `(a -> b)` and `c`.
+fn split_function_type(ty: &str) -> Vec<String> {
     let mut parts = vec![String::new()];
     let mut depth = 0_usize;
     for word in ty.split(' ') {

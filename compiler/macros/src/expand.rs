@@ -1,4 +1,4 @@
-//! From the arguments to the items of the module, or to errors.
+//! Expands the macro's arguments to the items of the module, or to compile errors.
 
 use std::path::Path;
 
@@ -14,17 +14,17 @@ use crate::tokens::Tokens;
 /// Where the macro is used.
 #[derive(Clone, Copy)]
 pub struct Call<'c> {
-    /// The folder that paths are relative to, if the package is built by cargo.
+    /// The directory to which paths are relative, if the package is built by cargo.
     pub root: Option<&'c Path>,
     /// The name of the Rust file.
     pub file: &'c str,
-    /// Tells where a token is in it.
+    /// Returns the position of a token in the Rust file.
     pub place_of: fn(Span) -> Place,
 }
 
-/// The expansion of the macro.
+/// Expands the macro's arguments `stream` to the module's items, or to `compile_error!` calls.
 pub fn expand(stream: TokenStream, call: Call<'_>) -> TokenStream {
-    module(&Tokens::new(stream, call.place_of), call).unwrap_or_else(|errors| {
+    generate_module_items(&Tokens::new(stream, call.place_of), call).unwrap_or_else(|errors| {
         assert!(!errors.is_empty(), "the compiler says why it refuses a specification");
         errors.into_iter().map(syn::Error::into_compile_error).collect()
     })
@@ -35,7 +35,8 @@ pub fn analyse(tokens: &Tokens, call: Call<'_>) -> Result<Analysis, Vec<Mistake>
     evc_driver::analyse_call(&Files { root: call.root }, call.file, &tokens.arguments)
 }
 
-fn module(tokens: &Tokens, call: Call<'_>) -> Result<TokenStream, Vec<syn::Error>> {
+/// Compiles the specification in `tokens` to the items of its Rust module.
+fn generate_module_items(tokens: &Tokens, call: Call<'_>) -> Result<TokenStream, Vec<syn::Error>> {
     let untranslatable = |Mistake { code, place, message, help, .. }| {
         tokens.error_at(&place, format!("{message} [{code}]\n  help: {help}"))
     };
@@ -43,47 +44,48 @@ fn module(tokens: &Tokens, call: Call<'_>) -> Result<TokenStream, Vec<syn::Error
         .map_err(|mistakes| mistakes.into_iter().map(untranslatable).collect::<Vec<_>>())?;
     let refused = |found: Vec<Diagnostic>| -> Vec<syn::Error> {
         let errors = found.iter().filter(|found| found.is_error());
-        errors.map(|found| error(found, &analysis, tokens)).collect()
+        errors.map(|found| to_compile_error(found, &analysis, tokens)).collect()
     };
     let system = evc_driver::lower(&analysis).map_err(refused)?;
     let items = evc_codegen::generate(&system, &analysis.sources)
         .map_err(refused)?
-        .in_place(|usual| evc_driver::as_written(&analysis, usual))
+        .in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual))
         .tokens();
-    // The compiler only looks again at files that it has read itself.
+    // rustc tracks only the files that it reads itself, so each file is passed to `include_bytes!`
+    // to trigger a rebuild when it changes.
     let is_embedded = analysis.sources.source(analysis.file).embedding().is_some();
     let files = Files { root: call.root };
-    let read = analysis.files().skip(usize::from(is_embedded));
-    let read = read.map(|file| files.path(file).expect("the file was read from this path"));
+    let read = analysis.file_paths().skip(usize::from(is_embedded));
+    let read = read.map(|file| files.full_path(file).expect("the file was read from this path"));
     Ok(quote! {
         #(const _: &[u8] = ::core::include_bytes!(#read);)*
         #items
     })
 }
 
-/// Converts a finding to an error at its place. What is wrong with an included text is shown where
-/// it is included.
-fn error(found: &Diagnostic, analysis: &Analysis, tokens: &Tokens) -> syn::Error {
+/// Converts the diagnostic `found` to a compile error at its source location. An error in an
+/// included file is shown at the `include`.
+fn to_compile_error(found: &Diagnostic, analysis: &Analysis, tokens: &Tokens) -> syn::Error {
     let sources = &analysis.sources;
     let short = render(sources, std::slice::from_ref(found), Format::Short, false);
     let found = respelled(sources, found);
-    let with_position = message(short.trim_end(), &found, sources);
+    let with_position = format_diagnostic(short.trim_end(), &found, sources);
     if !sources.source(analysis.file).embedding().is_some_and(|it| it.is_respelled) {
         return tokens.error_at_literal(with_position);
     }
     if found.primary.span.file == analysis.file {
         let head = format!("{} [{}]", found.message, found.code);
-        let place = sources.place(found.primary.span);
-        return tokens.error_at(&place, message(&head, &found, sources));
+        let place = sources.position_range(found.primary.span);
+        return tokens.error_at(&place, format_diagnostic(&head, &found, sources));
     }
     match found.labels.iter().find(|label| label.span.file == analysis.file) {
-        Some(include) => tokens.error_at(&sources.place(include.span), with_position),
+        Some(include) => tokens.error_at(&sources.position_range(include.span), with_position),
         None => syn::Error::new(Span::call_site(), with_position),
     }
 }
 
-/// All that a finding says: `head`, then lines that explain it.
-fn message(head: &str, found: &Diagnostic, sources: &SourceMap) -> String {
+/// Formats the diagnostic `found` as `head`, followed by lines for its labels, notes and help.
+fn format_diagnostic(head: &str, found: &Diagnostic, sources: &SourceMap) -> String {
     let mut lines = vec![head.to_owned()];
     lines.extend(Some(&found.primary.text).filter(|text| !text.is_empty()).cloned());
     lines.extend(found.notes.iter().cloned());
@@ -96,14 +98,14 @@ fn message(head: &str, found: &Diagnostic, sources: &SourceMap) -> String {
     lines.join("\n  ")
 }
 
-/// The files under the package's folder, named relative to it.
+/// Loads files by paths that are relative to the package's directory.
 struct Files<'f> {
     root: Option<&'f Path>,
 }
 
 impl Files<'_> {
-    /// The whole path of a file.
-    fn path(&self, path: &str) -> Result<String, LoadError> {
+    /// Resolves `path` against the package's directory.
+    fn full_path(&self, path: &str) -> Result<String, LoadError> {
         let failed = |kind, why| {
             let source = std::io::Error::new(kind, why);
             LoadError::Io { path: path.to_owned(), source }
@@ -119,6 +121,6 @@ impl Files<'_> {
 
 impl Loader for Files<'_> {
     fn load(&self, path: &str) -> Result<String, LoadError> {
-        Disk.load(&self.path(path)?)
+        Disk.load(&self.full_path(path)?)
     }
 }

@@ -1,8 +1,8 @@
 //! event_class!: evml inside Rust.
 //!
-//! This file is only the entry point that a procedural macro needs. `tokens` gives the arguments to
-//! `evc_driver::rust`, which translates them as it does for the commands, and `expand` makes the
-//! module's items or errors.
+//! This file is only the entry point that a procedural macro needs. `tokens` passes the arguments
+//! to `evc_driver::rust`, which translates them as it does for the commands, and `expand` generates
+//! the module's items or errors.
 
 mod expand;
 mod tokens;
@@ -47,10 +47,10 @@ use expand::Call;
 /// # Ok::<(), evc_runtime::Fault>(())
 /// ```
 ///
-/// `event_class!(file = "ring.evml")` reads a file, whose path is relative to the package's folder;
-/// `event_class!("…")` compiles the text of a string literal, raw ones included. Files that a
-/// specification includes are looked for in the package's folder, or beside the file that includes
-/// them. The package is built again when one of them changes.
+/// `event_class!(file = "ring.evml")` reads a file, whose path is relative to the package's
+/// directory; `event_class!("…")` compiles the text of a string literal, which may be raw. Files
+/// that a specification includes are looked for in the package's directory, or beside the file that
+/// includes them. The package is rebuilt when one of them changes.
 ///
 /// # evml as tokens of Rust
 ///
@@ -69,15 +69,16 @@ use expand::Call;
 /// | `` `a` `` | `tok!("a")` |
 /// | `/\`, `\/`, ` ``a b`` `, `''a` | `evml!(r"/\")`, `evml!(r"\/")`, … |
 ///
-/// `evml!("…")` stands for any text of evml. Names have no quotes in them. The library's
+/// `evml!("…")` inserts arbitrary evml source. Names cannot contain quote characters. The library's
 /// functions for all collections, such as `set_map`, need an `import` here.
 ///
 /// # Errors
 ///
-/// All mistakes in a specification become errors at once; tokens that mean nothing in evml come
-/// first. Errors of the first form point at the tokens in the Rust file. Errors of the other forms
-/// name line and column: in the file that is read, or for a string in the Rust file. Warnings are
-/// not shown, because Rust lets no macro warn; `evc check src/main.rs` shows them.
+/// All errors in a specification are reported at once; tokens that mean nothing in evml are
+/// reported first. Errors of the first form point at the tokens in the Rust file. Errors of the
+/// other forms give a line and a column: in the file that is read or, for a string, in the Rust
+/// file. Warnings are not shown, because Rust does not let macros warn; `evc check src/main.rs`
+/// shows them.
 ///
 /// # Claims
 ///
@@ -88,12 +89,12 @@ pub fn event_class(input: TokenStream) -> TokenStream {
     let root = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let file = proc_macro::Span::call_site().file();
     let file = file.rsplit(['/', '\\']).next().unwrap_or(&file);
-    let call = Call { root: root.as_deref(), file, place_of };
+    let call = Call { root: root.as_deref(), file, place_of: source_range_of };
     expand::expand(input.into(), call).into()
 }
 
-/// Where a token is in its file.
-fn place_of(span: proc_macro2::Span) -> Place {
+/// Returns the start and end position of `span` in its source file.
+fn source_range_of(span: proc_macro2::Span) -> Place {
     let position = |span: proc_macro::Span| Position {
         line: span.line() as u32,
         column: span.column() as u32,

@@ -1,4 +1,4 @@
-//! Converts the tokens of the compiler to those of `evc_driver::rust`, and places back to spans.
+//! Converts rustc's tokens to those of `evc_driver::rust`, and source locations back to spans.
 
 use evc_driver::rust::{Arguments, Kind, Place, Token};
 use proc_macro2::{Delimiter, Spacing, Span, TokenStream, TokenTree};
@@ -12,7 +12,8 @@ pub struct Tokens {
 }
 
 impl Tokens {
-    /// Converts the arguments; `place_of` tells where a token is in the Rust file.
+    /// Converts the macro's arguments `stream`. `place_of` returns the position of a token in the
+    /// Rust file.
     pub fn new(stream: TokenStream, place_of: fn(Span) -> Place) -> Self {
         let arguments = Arguments { tokens: Vec::new(), place: place_of(Span::call_site()) };
         let mut tokens = Self { arguments, spans: Vec::new(), place_of };
@@ -20,6 +21,7 @@ impl Tokens {
         tokens
     }
 
+    /// Appends the tokens of `stream`, with each group flattened into its delimiters and contents.
     fn extend(&mut self, stream: TokenStream) {
         for tree in stream {
             match tree {
@@ -60,8 +62,8 @@ impl Tokens {
         self.spans.push(span);
     }
 
-    /// Finds the first and the last token of a place. An empty place means that something is
-    /// missing, which is reported at the token before it.
+    /// Returns the spans of the first and the last token in the source range `place`. An empty
+    /// range means that something is missing, which is reported at the preceding token.
     fn spans_at(&self, place: &Place) -> Option<(Span, Span)> {
         let find = |is_wanted: &dyn Fn(&Place) -> bool| {
             let mut tokens = self.arguments.tokens.iter().zip(&self.spans);
@@ -72,7 +74,8 @@ impl Tokens {
         if place.is_empty() { Some((last, last)) } else { Some((first.unwrap_or(last), last)) }
     }
 
-    /// Makes an error at the tokens of a place, or else at the whole call.
+    /// Creates an error at the tokens in the source range `place`, or at the whole macro call if
+    /// there are none.
     pub fn error_at(&self, place: &Place, message: String) -> syn::Error {
         let Some((first, last)) = self.spans_at(place) else {
             return syn::Error::new(Span::call_site(), message);
@@ -82,7 +85,8 @@ impl Tokens {
         syn::Error::new_spanned(quote!(#first #last), message)
     }
 
-    /// Makes an error at the string or the path of the call.
+    /// Creates an error at the string literal of the macro call, which holds the specification or
+    /// its path.
     pub fn error_at_literal(&self, message: String) -> syn::Error {
         let mut tokens = self.arguments.tokens.iter().zip(&self.spans);
         let (_, span) =

@@ -15,7 +15,6 @@ use blobs::Meta;
 use blobs::spec::{self, Request};
 use evc_net::{CallError, Calls, Config, EmbeddedClient, Limits, Program};
 use evc_runtime::{Bytes, Encoded, Loc, Sum};
-use tokio::net::TcpListener;
 
 evc_net::program!(Chain, "blob-front", spec<Bytes, Encoded<Meta>>);
 
@@ -131,7 +130,7 @@ async fn serve() -> Result<(), Box<dyn Error>> {
         .route("/{key}", get(download).put(upload).delete(delete))
         .route("/{key}/copy/{other}", post(copy))
         .with_state(front);
-    Ok(axum::serve(TcpListener::bind(address).await?, router).await?)
+    Ok(axum::serve(evc_net::bind_tcp(address).await?, router).await?)
 }
 
 #[tokio::main(flavor = "current_thread")]

@@ -73,6 +73,8 @@ spec:
         runAsUser: 1000
         runAsGroup: 1000
         fsGroup: 1000
+        # Otherwise each start of a pod would let the group read the data.
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       topologySpreadConstraints:
@@ -86,7 +88,7 @@ spec:
         - name: kv
           image: registry.example/kv:1
           command: [/usr/local/bin/kv]
-          # Once the cluster has answered, replace `--found` by `--join`.
+          # Once all founders are ready, replace `--found` by `--join`.
           args:
             - --config=/etc/kv/raft.toml
             - --node=$(NAME)
@@ -139,6 +141,7 @@ spec:
       volumes:
         - name: configuration
           projected:
+            defaultMode: 0440
             sources:
               - configMap:
                   name: kv

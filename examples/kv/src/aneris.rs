@@ -1,4 +1,4 @@
-//! The server on `aneris`: replicas of which some may crash.
+//! The Aneris back end, which tolerates the crash of some replicas.
 
 mod broadcasts;
 mod predecessor;
@@ -20,13 +20,13 @@ use crate::aneris::service::{Service, spec::Messages};
 use crate::backend::Backend;
 use crate::gate::Gate;
 use crate::limits::Limits;
-use crate::listener::{self, listen};
+use crate::listener::{self, bind_client_socket};
 use crate::options::{Request, Swap};
 use crate::script::Script;
 use crate::trouble::{ServiceError, Trouble};
 
-/// Runs the nodes that the command line asks for, until the program is stopped; or acts as the
-/// monitor.
+/// Runs the nodes that the command line selects until the program is stopped. With `--swap`, acts
+/// as the monitor instead.
 ///
 /// # Errors
 /// If the configuration is wrong, or the nodes cannot run.
@@ -37,10 +37,10 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
     };
     let service = Service::new(&config)?;
     if let Some(Swap { number, protocol }) = request.swap {
-        return Ok(service.swap(&config, number, protocol).await?);
+        return Ok(service.switch_protocol(&config, number, protocol).await?);
     }
-    let locs = request.locs(&config)?;
-    let nodes = locs.iter().map(|loc| Ok((*loc, service.at(*loc)?)));
+    let locs = request.selected_locs(&config)?;
+    let nodes = locs.iter().map(|loc| Ok((*loc, service.process_at(*loc)?)));
     let nodes = nodes.collect::<Result<Vec<_>, ServiceError>>()?;
     let Request { metrics, data, listen: address, timeout, history_bytes, access, export, .. } =
         request;
@@ -53,11 +53,15 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
         let usage = "`--export` needs one replica after `--node`, and its folder in `--data`";
         return Err(Trouble::usage(usage));
     }
+    if export.is_none() {
+        let replica_count = locs.iter().filter(|loc| service.replicas().contains(loc)).count();
+        listener::check_ports(&address, replica_count).await?;
+    }
     let mut cluster = Cluster::builder(&config, Messages::<Script>::new())
         .nodes(nodes)
         .metrics(metrics)
         .data(data)
-        .predecessor(own(&config).and(Some(predecessor::of(&config))))
+        .predecessor(self_as_predecessor(&config).and(Some(predecessor::of(&config))))
         .bind()
         .await?;
 
@@ -65,7 +69,7 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
     let mut tasks = JoinSet::new();
     for loc in locs.into_iter().filter(|loc| replicas.contains(loc)) {
         let wrong = || Trouble::Replicas { loc, most: REPLICAS_MAX };
-        let [at] = service.clients(loc)?[..] else { return Err(wrong()) };
+        let [at] = service.clients_of(loc)?[..] else { return Err(wrong()) };
         if replicas.len() > REPLICAS_MAX {
             return Err(wrong());
         }
@@ -74,16 +78,20 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
         let replica = Replica::new(at, loc, client, counters, replicas.clone(), history_bytes);
         let (mut replica, orders) = replica.map_err(|error| Trouble::Replica(error.into()))?;
         if let Some(path) = &export {
-            let store = replica.restore().await.map_err(|error| Trouble::Replica(error.into()))?;
+            let store = replica
+                .replay_deliveries()
+                .await
+                .map_err(|error| Trouble::Replica(error.into()))?;
             return write_backup(store, path);
         }
-        let socket = listen(&address, tasks.len()).await?;
+        let socket = bind_client_socket(&address, tasks.len()).await?;
         tokio::spawn(listener::serve(socket, Backend::Orders(orders), limits.clone()));
         tasks.spawn(replica.run());
     }
     let running = cluster.run_with_signals(&config, signals.expect("only the monitor has none"));
     let failed = async {
-        // A replica without an error ends with its node, which may have something to write still.
+        // A replica that ends without an error has ended because of its node, which may still have
+        // something to write.
         while let Some(ended) = tasks.join_next().await {
             ended?.map_err(|error| Trouble::Replica(error.into()))?;
         }
@@ -98,17 +106,20 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
 /// Writes the data of a replica as a backup, from which a cluster on Raft can begin.
 fn write_backup(store: &Store, path: &Path) -> Result<(), Trouble> {
     let mut table = Table::default();
-    store.entries().for_each(|(key, value)| table.put(key, value, None));
+    for (key, value) in store.entries() {
+        table.put(key, value, None);
+    }
     let keys = table.key_count();
     evc_log::write_backup(path, table).map_err(Trouble::Member)?;
     info!("`{}` has {keys} keys", path.display());
     Ok(())
 }
 
-/// This version, with which a killed node repeats its events if parameters have changed.
-fn own(config: &Config) -> Predecessor {
+/// Returns the current protocol as a predecessor, so that a killed node can replay its events with
+/// the old parameters if the parameters have changed.
+fn self_as_predecessor(config: &Config) -> Predecessor {
     let install = |config: &Config, at| {
-        let node = Service::new(config).and_then(|service| service.at(at));
+        let node = Service::new(config).and_then(|service| service.process_at(at));
         Ok((Messages::<Script>::new(), node.map_err(|error| error.to_string())?))
     };
     Predecessor::new("aneris.evml", config.clone(), install).own()

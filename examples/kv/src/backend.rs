@@ -1,4 +1,4 @@
-//! The part of a server that has the data, as a connection sees it.
+//! The interface through which a connection reaches the replicated data.
 
 use std::io;
 
@@ -12,7 +12,7 @@ use tokio::time::timeout;
 
 use crate::limits::Limits;
 
-/// The way to the data.
+/// The back end that executes a connection's data commands.
 #[derive(Clone)]
 pub enum Backend {
     /// A task that takes orders: a replica of Aneris, or a client of PBFT.
@@ -22,23 +22,23 @@ pub enum Backend {
 }
 
 impl Backend {
-    /// Whether a request is a command on the data.
+    /// Returns whether `request` is a command that reads or writes keys.
     ///
     /// # Errors
-    /// The mistake in its arguments.
-    pub fn is_on_data(&self, request: &[&[u8]]) -> Result<bool, String> {
+    /// The error message for the client, if the arguments are wrong.
+    pub fn is_data_command(&self, request: &[&[u8]]) -> Result<bool, String> {
         Ok(match self {
             Self::Orders(_) => Command::read(request)?.is_some(),
             Self::Log(_) => command::Command::read(request)?.is_some(),
         })
     }
 
-    /// Has requests performed within the time limit. There are no replies if a watched key has
-    /// changed; only a log has watches.
+    /// Executes `requests` on the back end within the time limit, and returns their replies. The
+    /// replies are `None` if a watched key has changed; only the Raft back end supports watches.
     ///
     /// # Errors
     /// If the replica has stopped.
-    pub async fn perform(
+    pub async fn execute_requests(
         &self,
         requests: Vec<u8>,
         watches: Vec<Watch>,
@@ -62,7 +62,8 @@ impl Backend {
         }
     }
 
-    /// Waits until the replica is gone. A log ends with the program.
+    /// Waits until the replica has stopped. Never returns for a Raft member, which ends with the
+    /// program.
     pub async fn closed(&self) {
         match self {
             Self::Orders(orders) => orders.closed().await,

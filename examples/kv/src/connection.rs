@@ -1,13 +1,14 @@
 //! Connections with Redis clients.
 //!
-//! The commands that a client sends together are handled together: commands on the data go to the
-//! replica in one order, and the replies go back in one piece. Everything else is answered here.
+//! Pipelined commands are handled together: the data commands go to the replica as one order, and
+//! the replies are written in one piece. All other commands are answered here.
 //!
-//! A web page can have its reader's browser send requests of HTTP to any address that the browser
-//! reaches, with a body of the page's choice. Their first lines would be mistakes and the body
-//! commands. So a connection ends, as with Redis, at `POST` and at the header `Host:`, which each
-//! of these requests has before its body.
+//! A web page can make a browser send HTTP requests, with a body of the page's choice, to any
+//! address that the browser reaches. The header lines would be rejected as unknown commands, but
+//! the body would be executed. So, as in Redis, a connection ends at `POST` or at the header
+//! `Host:`, which precedes the body of every such request.
 
+use std::pin::pin;
 use std::time::Duration;
 
 use evc_net::bulk::Stream;
@@ -19,11 +20,12 @@ use kv_core::store::wrong_number;
 use socket2::{SockRef, TcpKeepalive};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::backend::Backend;
 use crate::greeting;
 use crate::limits::Limits;
+use crate::pipeline::{Part, Refusal};
 use crate::transaction::Transaction;
 
 /// How many bytes are read at a time.
@@ -32,25 +34,28 @@ const READ_BYTES: usize = 16 << 10;
 /// How many bytes of replies are gathered before they are written.
 const OUTPUT_BYTES_MAX: usize = 16 << 10;
 
-/// The silence after which the system checks that the machine of a client is still there.
+/// The idle time after which TCP keepalive checks that the client's machine is still there.
 const KEEPALIVE: Duration = Duration::from_secs(300);
+
+/// The silence after which a server that stops no longer waits for a client to close its side.
+const SILENCE_AT_STOP: Duration = Duration::from_secs(1);
 
 /// The error for a request that does not fit the budget.
 const NO_MEMORY: &str = "OOM the requests of all clients take too much memory; try again later";
 
-/// The memory of watches.
+/// Returns the memory that `watches` take, in bytes.
 fn watched_bytes(watches: &[Watch]) -> usize {
     watches.iter().map(|watch| size_of::<Watch>() + watch.key.len()).sum()
 }
 
-/// Whether a connection goes on.
+/// What happens to a connection after a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Next {
     /// The client may send more.
     Read,
-    /// It ends after the replies.
+    /// The connection closes after the replies are written.
     Close,
-    /// It is none of a client: nothing more is said or done.
+    /// The peer is not a Redis client, so the connection closes at once, without replies.
     Abort,
 }
 
@@ -64,10 +69,10 @@ pub struct Session {
     version: Version,
     /// The bytes that have been read and not handled.
     input: Vec<u8>,
-    /// Commands that are to be ordered, and how many they are.
+    /// The encoded data commands for the next order, and their number.
     requests: Vec<u8>,
     count: usize,
-    /// Those between `MULTI` and `EXEC`.
+    /// The commands queued between `MULTI` and `EXEC`.
     transaction: Option<Transaction>,
     /// The keys that must not change before the next transaction.
     watches: Vec<Watch>,
@@ -75,7 +80,7 @@ pub struct Session {
     has_failed_watch: bool,
     /// The memory for the input, the transaction and the watches.
     share: Share,
-    /// Replies that are not written.
+    /// The replies that have not been written yet.
     output: Vec<u8>,
 }
 
@@ -91,10 +96,16 @@ impl Session {
     ) -> std::io::Result<Next> {
         stream.set_nodelay(true)?;
         SockRef::from(&stream).set_tcp_keepalive(&TcpKeepalive::new().with_time(KEEPALIVE))?;
+        let stream = tokio::select! {
+            secured = timeout(limits.timeout, limits.gate.accept_tls_if_enabled(stream)) => {
+                secured??
+            }
+            () = limits.shutdown.requested() => return Ok(Next::Close),
+        };
         let session = Self {
-            stream: timeout(limits.timeout, limits.gate.secure(stream)).await??,
+            stream,
             backend,
-            is_admitted: !limits.gate.is_locked(),
+            is_admitted: !limits.gate.requires_password(),
             share: limits.requests.share(),
             limits,
             version: Version::default(),
@@ -109,21 +120,31 @@ impl Session {
         session.run().await
     }
 
+    /// Reads and answers requests until the connection ends. Closes it if its buffers exceed the
+    /// memory budget.
     async fn run(mut self) -> std::io::Result<Next> {
+        let shutdown = self.limits.shutdown.clone();
+        let mut stop = pin!(shutdown.requested());
         loop {
             let queued = self.transaction.as_ref().map_or(0, |it| it.requests.capacity());
             if !self
                 .share
                 .resize(self.input.len() + READ_BYTES + queued + watched_bytes(&self.watches))
             {
-                self.reply(&Reply::Error(NO_MEMORY.to_owned()));
+                self.queue_reply(&Reply::Error(NO_MEMORY.to_owned()));
                 return self.close().await;
             }
             self.input.reserve_exact(READ_BYTES);
-            if self.stream.read_buf(&mut self.input).await? == 0 {
+            // A stop comes only between two reads, when each command so far has its reply.
+            let count = tokio::select! {
+                biased;
+                () = &mut stop => return self.close().await,
+                count = self.stream.read_buf(&mut self.input) => count?,
+            };
+            if count == 0 {
                 return Ok(Next::Close);
             }
-            match self.handle().await? {
+            match self.handle_input().await? {
                 Next::Read => self.flush().await?,
                 Next::Close => return self.close().await,
                 Next::Abort => return Ok(Next::Abort),
@@ -138,29 +159,48 @@ impl Session {
         let Self { mut stream, limits, input, transaction, share, .. } = self;
         drop((input, transaction, share));
         stream.shutdown().await?;
-        timeout(limits.timeout, tokio::io::copy(&mut stream, &mut tokio::io::sink())).await??;
+        let discard_input = async {
+            let mut bytes = vec![0; READ_BYTES];
+            loop {
+                // A client that still sends has not read all replies, and a reset would drop them.
+                let silence_at_stop = async {
+                    limits.shutdown.requested().await;
+                    sleep(SILENCE_AT_STOP).await;
+                };
+                let count = tokio::select! {
+                    biased;
+                    count = stream.read(&mut bytes) => count?,
+                    () = silence_at_stop => 0,
+                };
+                if count == 0 {
+                    return std::io::Result::Ok(());
+                }
+            }
+        };
+        timeout(limits.timeout, discard_input).await??;
         Ok(Next::Close)
     }
 
     /// Writes the replies that have been gathered.
     async fn flush(&mut self) -> std::io::Result<()> {
         let output = std::mem::take(&mut self.output);
-        self.write(&output).await
+        self.write_with_timeout(&output).await
     }
 
-    /// Writes bytes, unless the client reads none of them within the time limit.
-    async fn write(&mut self, mut bytes: &[u8]) -> std::io::Result<()> {
+    /// Writes `bytes` to the client. Fails if the client reads nothing for the length of the time
+    /// limit.
+    async fn write_with_timeout(&mut self, mut bytes: &[u8]) -> std::io::Result<()> {
         while !bytes.is_empty() {
             if timeout(self.limits.timeout, self.stream.write_buf(&mut bytes)).await?? == 0 {
                 return Err(std::io::ErrorKind::WriteZero.into());
             }
         }
-        // TLS keeps what the socket has not taken.
+        // TLS buffers the bytes that the socket has not accepted yet.
         timeout(self.limits.timeout, self.stream.flush()).await?
     }
 
-    /// Handles all requests that have come whole.
-    async fn handle(&mut self) -> std::io::Result<Next> {
+    /// Handles all complete requests in the input buffer, and keeps the incomplete rest.
+    async fn handle_input(&mut self) -> std::io::Result<Next> {
         let input = std::mem::take(&mut self.input);
         let mut rest = input.as_slice();
         let next = loop {
@@ -178,7 +218,7 @@ impl Session {
             };
             match read {
                 Ok(Some((request, length))) => {
-                    let next = self.request(&request).await?;
+                    let next = self.handle_request(&request).await?;
                     if next != Next::Read {
                         break next;
                     }
@@ -189,41 +229,43 @@ impl Session {
                 }
                 Ok(None) => break Next::Read,
                 Err(problem) => {
-                    self.order().await?;
-                    self.reply(&Reply::Error(format!("ERR Protocol error: {problem}")));
+                    self.submit_order().await?;
+                    self.queue_reply(&Reply::Error(format!("ERR Protocol error: {problem}")));
                     break Next::Close;
                 }
             }
         };
-        self.order().await?;
+        self.submit_order().await?;
         self.input.extend_from_slice(rest);
         Ok(next)
     }
 
-    async fn request(&mut self, request: &[&[u8]]) -> std::io::Result<Next> {
+    /// Handles one request: adds a data command to the next order or to the open transaction, and
+    /// answers any other command.
+    async fn handle_request(&mut self, request: &[&[u8]]) -> std::io::Result<Next> {
         let Some((name, arguments)) = request.split_first() else { return Ok(Next::Read) };
-        let is_on_data = self.backend.is_on_data(request);
+        let is_on_data = self.backend.is_data_command(request);
         if self.is_admitted && self.transaction.is_none() && is_on_data == Ok(true) {
-            self.gather(request).await?;
+            self.add_to_order(request).await?;
             return Ok(Next::Read);
         }
         // Earlier commands are answered first.
-        self.order().await?;
+        self.submit_order().await?;
         let name = name.to_ascii_lowercase();
         if self.is_admitted
             && self.transaction.is_none()
-            && let Some(reply) = self.ask_log(&name, arguments).await
+            && let Some(reply) = self.execute_raft_command(&name, arguments).await
         {
-            self.reply(&reply);
+            self.queue_reply(&reply);
             return Ok(Next::Read);
         }
         let gate = &self.limits.gate;
         let reply = match (&name[..], arguments, &mut self.transaction) {
             (b"post" | b"host:", ..) => return Ok(Next::Abort),
-            (b"auth", ..) => greeting::auth(arguments, gate, &mut self.is_admitted),
+            (b"auth", ..) => greeting::handle_auth(arguments, gate, &mut self.is_admitted),
             (b"hello", ..) => {
                 let (reply, version) =
-                    greeting::hello(arguments, self.version, gate, &mut self.is_admitted);
+                    greeting::handle_hello(arguments, self.version, gate, &mut self.is_admitted);
                 self.version = version;
                 reply
             }
@@ -231,12 +273,12 @@ impl Session {
                 Reply::Error(greeting::NO_PASSWORD.to_owned())
             }
             (b"exec", [], Some(_)) => {
-                self.execute().await?;
+                self.execute_transaction().await?;
                 return Ok(Next::Read);
             }
             (b"discard", [], Some(_)) => {
                 self.transaction = None;
-                self.unwatch();
+                self.clear_watches();
                 Reply::Done("OK")
             }
             (b"multi", [], None) => {
@@ -248,24 +290,29 @@ impl Session {
             (b"discard", [], None) => Reply::Error("ERR DISCARD without MULTI".to_owned()),
             (b"exec" | b"discard" | b"multi", ..) => Reply::Error(wrong_number(&name)),
             (_, _, Some(transaction)) if name != b"quit" => match is_on_data {
-                Ok(true) => transaction.add(request),
+                Ok(true) => transaction.queue_command(request),
                 Ok(false) => {
                     let problem = "ERR a transaction can only have commands on the data here";
-                    transaction.refuse(problem.to_owned())
+                    transaction.reject_command(problem.to_owned())
                 }
-                Err(problem) => transaction.refuse(problem),
+                Err(problem) => transaction.reject_command(problem),
             },
             _ => match is_on_data {
-                Ok(_) => greeting::answer(&name, arguments),
+                Ok(_) => greeting::answer_non_data_command(&name, arguments),
                 Err(problem) => Reply::Error(problem),
             },
         };
-        self.reply(&reply);
+        self.queue_reply(&reply);
         Ok(if name == b"quit" { Next::Close } else { Next::Read })
     }
 
-    /// The reply to a command that only a replicated log has, if this is one.
-    async fn ask_log(&mut self, name: &[u8], arguments: &[&[u8]]) -> Option<Reply<'static>> {
+    /// Executes a command that only the Raft back end supports, such as `WATCH` or `MEMBER`.
+    /// Returns `None` for any other command or back end.
+    async fn execute_raft_command(
+        &mut self,
+        name: &[u8],
+        arguments: &[&[u8]],
+    ) -> Option<Reply<'static>> {
         let Backend::Log(member) = &self.backend else { return None };
         let reply = match (name, arguments) {
             (b"watch", keys @ [_, ..]) => match member.watch(keys).await {
@@ -284,7 +331,7 @@ impl Session {
                 Err(failure) => Reply::Error(failure.to_string()),
             },
             (b"unwatch", []) => {
-                self.unwatch();
+                self.clear_watches();
                 Reply::Done("OK")
             }
             (b"watch" | b"unwatch", _) => Reply::Error(wrong_number(name)),
@@ -298,88 +345,131 @@ impl Session {
         Some(reply)
     }
 
-    fn unwatch(&mut self) {
+    fn clear_watches(&mut self) {
         self.watches.clear();
         self.has_failed_watch = false;
     }
 
-    fn reply(&mut self, reply: &Reply<'_>) {
+    fn queue_reply(&mut self, reply: &Reply<'_>) {
         reply.write(self.version, &mut self.output);
     }
 
-    /// Has a command wait for those that have come with it.
-    async fn gather(&mut self, request: &[&[u8]]) -> std::io::Result<()> {
+    /// Adds the data command `request` to the next order. If it does not fit, first submits the
+    /// commands collected so far.
+    async fn add_to_order(&mut self, request: &[&[u8]]) -> std::io::Result<()> {
         let before = self.requests.len();
         resp::put_request(request, &mut self.requests);
         if self.requests.len() > REQUEST_BYTES_MAX {
-            // It is the first of the next order.
+            // The new command becomes the first of the next order.
             let next = self.requests.split_off(before);
-            self.order().await?;
+            self.submit_order().await?;
             self.requests = next;
         }
         self.count += 1;
         Ok(())
     }
 
-    /// Has the transaction performed, unless one of its commands or watches has failed.
-    async fn execute(&mut self) -> std::io::Result<()> {
+    /// Executes the open transaction and queues its reply, unless one of its commands or watches
+    /// has failed.
+    async fn execute_transaction(&mut self) -> std::io::Result<()> {
         let Transaction { requests, count, spoiled } = self.transaction.take().unwrap_or_default();
         let watches = std::mem::take(&mut self.watches);
         let has_failed_watch = std::mem::take(&mut self.has_failed_watch);
         if spoiled {
             let problem = "EXECABORT Transaction discarded because of previous errors.";
-            self.reply(&Reply::Error(problem.to_owned()));
+            self.queue_reply(&Reply::Error(problem.to_owned()));
             return Ok(());
         }
         if has_failed_watch {
-            self.reply(&Reply::Aborted);
+            self.queue_reply(&Reply::Aborted);
             return Ok(());
         }
         if count == 0 && watches.is_empty() {
-            self.reply(&Reply::Array(Vec::new()));
+            self.queue_reply(&Reply::Array(Vec::new()));
             return Ok(());
         }
-        match self.backend.perform(requests, watches, self.version, &self.limits).await? {
+        match self.backend.execute_requests(requests, watches, self.version, &self.limits).await? {
             Ok(None) => {
-                self.reply(&Reply::Aborted);
+                self.queue_reply(&Reply::Aborted);
                 Ok(())
             }
             Ok(Some(replies)) => {
                 resp::put_array(count, &mut self.output);
-                self.pass_on(replies).await
+                self.forward_replies(replies).await
             }
-            Err(failure) => self.fail(failure, 1).await,
+            Err(failure) => self.reply_with_failure(failure, 1).await,
         }
     }
 
-    /// Has the commands performed that have been gathered.
-    async fn order(&mut self) -> std::io::Result<()> {
+    /// Sends the collected data commands to the back end as one order, and passes the replies to
+    /// the client.
+    async fn submit_order(&mut self) -> std::io::Result<()> {
         if self.requests.is_empty() {
             return Ok(());
         }
         let requests = std::mem::take(&mut self.requests);
         let count = std::mem::take(&mut self.count);
-        match self.backend.perform(requests, Vec::new(), self.version, &self.limits).await? {
-            Ok(replies) => self.pass_on(replies.expect("no key is watched")).await,
-            Err(failure) => self.fail(failure, count).await,
+        // A single command needs no second attempt, and so no copy.
+        let pipeline = (count > 1).then(|| requests.clone());
+        let result = self.perform_unwatched(requests).await?;
+        let Some((pipeline, refusal)) = pipeline.zip(Refusal::in_result(&result)) else {
+            return self.answer(result, count).await;
+        };
+        let parts = refusal.split(&pipeline);
+        if parts.len() == 1 {
+            return self.answer(result, count).await;
+        }
+        drop(result);
+        for Part { requests, count, is_refused } in parts {
+            let result = match refusal {
+                // Each further attempt would wait for the whole timeout.
+                Refusal::FirstLifetime if is_refused => Err(Failure::NotUpgraded),
+                // An earlier part may have made room below the quota.
+                Refusal::FirstLifetime | Refusal::Quota => self.perform_unwatched(requests).await?,
+            };
+            self.answer(result, count).await?;
+        }
+        Ok(())
+    }
+
+    async fn perform_unwatched(
+        &mut self,
+        requests: Vec<u8>,
+    ) -> std::io::Result<Result<Replies, Failure>> {
+        let result =
+            self.backend.execute_requests(requests, Vec::new(), self.version, &self.limits).await?;
+        Ok(result.map(|replies| replies.expect("no key is watched")))
+    }
+
+    /// Gives the client the result of `count` commands.
+    async fn answer(
+        &mut self,
+        result: Result<Replies, Failure>,
+        count: usize,
+    ) -> std::io::Result<()> {
+        match result {
+            Ok(replies) => self.forward_replies(replies).await,
+            Err(failure) => self.reply_with_failure(failure, count).await,
         }
     }
 
     /// Adds replies to the output, or writes them at once if they are long.
-    async fn pass_on(&mut self, replies: Replies) -> std::io::Result<()> {
+    async fn forward_replies(&mut self, replies: Replies) -> std::io::Result<()> {
         if replies.bytes.len() <= OUTPUT_BYTES_MAX {
             self.output.extend_from_slice(&replies.bytes);
             return Ok(());
         }
         self.flush().await?;
-        self.write(&replies.bytes).await
+        self.write_with_timeout(&replies.bytes).await
     }
 
-    /// Answers so many commands with an error. It is written at once, which notices a client that
-    /// has given up.
-    async fn fail(&mut self, failure: Failure, count: usize) -> std::io::Result<()> {
+    /// Answers `count` commands with the error `failure`. The errors are written at once, which
+    /// detects a client that has disconnected.
+    async fn reply_with_failure(&mut self, failure: Failure, count: usize) -> std::io::Result<()> {
         let reply = Reply::Error(failure.to_string());
-        (0..count).for_each(|_| self.reply(&reply));
+        for _ in 0..count {
+            self.queue_reply(&reply);
+        }
         self.flush().await
     }
 }

@@ -4,7 +4,9 @@ use std::io::Write;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use evc_net::bind_tcp;
 use tokio::net::{TcpListener, TcpStream};
+use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
 use tracing::{debug, warn};
 
@@ -13,7 +15,7 @@ use crate::connection::{Next, Session};
 use crate::limits::Limits;
 use crate::trouble::Trouble;
 
-/// The least time between two warnings of one kind, because clients can cause many.
+/// The minimum time between two warnings of one kind, because clients can cause many.
 const WARNING_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The pause after a failure to accept a connection.
@@ -22,37 +24,69 @@ const RETRY_AFTER: Duration = Duration::from_millis(50);
 /// The error of Redis, which client libraries recognise.
 const TOO_MANY: &[u8] = b"-ERR max number of clients reached\r\n";
 
-/// Listens for the clients of a replica, at so many ports behind that of `address`.
+/// Listens for the clients of a replica, at `number` ports after that of `address`, and prints the
+/// command that connects there.
 ///
 /// # Errors
-/// If the address is none, or not free.
-pub async fn listen(address: &str, number: usize) -> Result<TcpListener, Trouble> {
-    let failed = |source| Trouble::Listen { address: address.to_owned(), source };
-    let wrong =
-        || std::io::Error::other("expected HOST:PORT, such as 127.0.0.1:7381 or [::1]:7381");
-    let (host, port) = host_and_port(address, number).ok_or_else(|| failed(wrong()))?;
-    let socket = TcpListener::bind((host, port)).await.map_err(failed)?;
-    let port = socket.local_addr().map_err(failed)?.port();
+/// If the address is malformed, or not free.
+pub async fn bind_client_socket(address: &str, number: usize) -> Result<TcpListener, Trouble> {
+    let (host, socket) = bind(address, number).await?;
+    let port = socket.local_addr().map_err(|source| cannot_listen(address, source))?.port();
     // Standard output may be closed.
     drop(writeln!(std::io::stdout(), "redis-cli -h {host} -p {port}"));
     Ok(socket)
 }
 
-/// The host of an address, without the brackets of IPv6, and the port so many behind its own.
+/// Checks that `count` replicas can [`bind_client_socket`]. Each start adds a file to the data
+/// folder, and a service manager repeats a failed start every second, so this comes before the
+/// folder is opened. The ports do not stay open, because clients would then hang while the data are
+/// read.
+///
+/// # Errors
+/// As for [`bind_client_socket`].
+pub async fn check_ports(address: &str, count: usize) -> Result<(), Trouble> {
+    for number in 0..count {
+        bind(address, number).await?;
+    }
+    Ok(())
+}
+
+/// Binds the port at `number` after that of `address`, and returns the host with the socket.
+async fn bind(address: &str, number: usize) -> Result<(&str, TcpListener), Trouble> {
+    let Some((host, port)) = host_and_port(address, number) else {
+        let expected = "expected HOST:PORT, such as 127.0.0.1:7381 or [::1]:7381";
+        return Err(cannot_listen(address, std::io::Error::other(expected)));
+    };
+    let is_ipv6 = host.contains(':');
+    let own = if is_ipv6 { format!("[{host}]:{port}") } else { format!("{host}:{port}") };
+    Ok((host, bind_tcp(&own).await.map_err(|source| cannot_listen(address, source))?))
+}
+
+fn cannot_listen(address: &str, source: std::io::Error) -> Trouble {
+    Trouble::Listen { address: address.to_owned(), source }
+}
+
+/// Splits `address` into its host, without IPv6 brackets, and its port plus `number`. For example,
+/// `[::1]:7381` and 2 give `::1` and 7383.
 fn host_and_port(address: &str, number: usize) -> Option<(&str, u16)> {
     let (host, port) = address.rsplit_once(':')?;
     let host = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
     Some((host, port.parse::<u16>().ok()?.checked_add(u16::try_from(number).ok()?)?))
 }
 
-/// Answers clients until the replica is gone.
+/// Answers clients until the replica is gone, or until all connections have closed after a request
+/// to shut down.
 pub async fn serve(socket: TcpListener, backend: Backend, limits: Limits) {
     let browsers = Arc::new(Warning::default());
     let refusals = Warning::default();
     let failures = Warning::default();
+    let mut sessions = JoinSet::new();
     loop {
         let accepted = tokio::select! {
-            () = backend.closed() => return,
+            () = backend.closed() => break,
+            () = limits.shutdown.requested() => break,
+            // A session that has panicked has printed that, and harms no other.
+            Some(_) = sessions.join_next() => continue,
             accepted = socket.accept() => accepted,
         };
         let (stream, peer) = match accepted {
@@ -69,12 +103,12 @@ pub async fn serve(socket: TcpListener, backend: Backend, limits: Limits) {
             if refusals.is_due() {
                 warn!("connection from {peer} refused: too many clients are connected");
             }
-            refuse(stream).unwrap_or_else(|error| debug!("{peer}: {error}"));
+            reject_client(stream).unwrap_or_else(|error| debug!("{peer}: {error}"));
             continue;
         };
         let session = Session::serve(stream, backend.clone(), limits.clone());
         let browsers = Arc::clone(&browsers);
-        tokio::spawn(async move {
+        sessions.spawn(async move {
             match session.await {
                 Ok(Next::Abort) if browsers.is_due() => warn!(
                     "connection from {peer} closed: it sends requests of HTTP, by which a web page \
@@ -86,10 +120,12 @@ pub async fn serve(socket: TcpListener, backend: Backend, limits: Limits) {
             drop(permit);
         });
     }
+    drop(socket);
+    while sessions.join_next().await.is_some() {}
 }
 
-/// Tells a client that there are too many, and closes its connection without waiting.
-fn refuse(stream: TcpStream) -> std::io::Result<()> {
+/// Sends the error for too many clients, and closes the connection without waiting.
+fn reject_client(stream: TcpStream) -> std::io::Result<()> {
     stream.into_std()?.write_all(TOO_MANY)
 }
 
@@ -98,7 +134,8 @@ fn refuse(stream: TcpStream) -> std::io::Result<()> {
 struct Warning(Mutex<Option<Instant>>);
 
 impl Warning {
-    /// Whether it is time for another warning, which is given then.
+    /// Returns whether `WARNING_INTERVAL` has passed since the last warning. If so, restarts the
+    /// interval, because the caller then warns.
     fn is_due(&self) -> bool {
         let mut warned = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_due = warned.is_none_or(|last| last.elapsed() >= WARNING_INTERVAL);

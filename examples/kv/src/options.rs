@@ -10,7 +10,6 @@ use evc_net::{Config, ConfigError, LevelFilter, Log};
 use evc_runtime::Loc;
 use lexopt::prelude::{Long, Short, ValueExt};
 
-use crate::aneris::service::Protocol;
 use crate::gate::Access;
 use crate::trouble::Trouble;
 
@@ -70,7 +69,7 @@ Exit status: 0 after a clean stop, 3 if a member of `raft` must not be restarted
 failures. A member has 10 s to stop after SIGTERM or Ctrl-C, and ends at once after a second one.
 ";
 
-/// The commit of the sources in brackets, if git knows it.
+/// The commit of the sources in parentheses, if git knows it.
 #[cfg(in_clone)]
 const COMMIT: &str = git_version::git_version!(
     args = ["--always", "--abbrev=12", "--exclude=*"],
@@ -81,17 +80,17 @@ const COMMIT: &str = git_version::git_version!(
 #[cfg(not(in_clone))]
 const COMMIT: &str = "";
 
-/// The usual quota.
+/// The default quota.
 const QUOTA_BYTES: u64 = 2 << 30;
 
-/// How servers agree on what clients want.
+/// The protocol by which servers agree on the order of commands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
     /// The replicated log, which tolerates crashes and replaces members.
     Raft,
     /// Ordered broadcast, which tolerates crashes.
     Aneris,
-    /// Practical Byzantine fault tolerance, which tolerates lies, too.
+    /// Practical Byzantine fault tolerance, which also tolerates Byzantine replicas.
     Pbft,
 }
 
@@ -108,9 +107,30 @@ impl FromStr for Agreement {
     }
 }
 
-/// A request of the monitor of Aneris to change the protocol.
+/// The consensus protocol that Aneris uses.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Protocol {
+    /// 2/3-consensus, with which Aneris begins.
+    TwoThirds,
+    /// Paxos.
+    Paxos,
+}
+
+impl FromStr for Protocol {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        match text {
+            "2/3" => Ok(Self::TwoThirds),
+            "paxos" => Ok(Self::Paxos),
+            _ => Err("the protocols are `2/3` and `paxos`"),
+        }
+    }
+}
+
+/// A request from the Aneris monitor to switch the consensus protocol.
 pub struct Swap {
-    /// Its number among these requests, from 1.
+    /// The number of this switch, counted from 1.
     pub number: i64,
     /// The protocol that decides from then on.
     pub protocol: Protocol,
@@ -128,21 +148,21 @@ pub enum Task {
 
 /// The options of the command line.
 pub struct Request {
-    /// The built-in configuration if there is no file.
+    /// The configuration file, or `None` for the built-in configuration.
     pub config: Option<PathBuf>,
-    /// How servers agree, if the command line says it.
+    /// The protocol from `--protocol`, if that option is given.
     protocol: Option<Agreement>,
-    /// The names of the nodes to run; none for all.
+    /// The names of the nodes to run. An empty list means all nodes.
     pub nodes: Vec<String>,
     /// Where the clients of the first replica connect.
     pub listen: String,
     /// Where a member of Raft listens for its peers, if not at its configured address.
     pub listen_peers: Option<String>,
-    /// The request of the monitor.
+    /// The protocol switch from `--swap`.
     pub swap: Option<Swap>,
-    /// The names of the replicas that lie.
+    /// The names of the replicas that act as Byzantine nodes.
     pub liars: Vec<String>,
-    /// Where there are metrics.
+    /// The address at which metrics are served.
     pub metrics: Option<String>,
     /// Where the nodes keep their state.
     pub data: Option<PathBuf>,
@@ -150,26 +170,26 @@ pub struct Request {
     pub timeout: Duration,
     /// How many bytes of commands servers keep for each other.
     pub history_bytes: usize,
-    /// What a member of Raft does without data.
+    /// How a Raft member starts if it has no data folder.
     pub start: Option<Start>,
     /// The backup to write from the data of Aneris.
     pub export: Option<PathBuf>,
     /// The size of the data at which writes fail.
     pub quota_bytes: u64,
-    /// The least size of the commands between two snapshots.
+    /// The minimum size of the commands between two snapshots.
     pub snapshot_bytes: Option<u64>,
     /// The time between two heartbeats of Raft.
     pub heartbeat: Option<Duration>,
-    /// The least wait for a leader of Raft.
+    /// The minimum election timeout of Raft.
     pub election_timeout: Option<Duration>,
     /// The password and the certificate for clients.
     pub access: Access,
-    /// The settings of the log.
+    /// The logging settings.
     pub log: Log,
 }
 
 /// Reads the value of an option as a positive number of milliseconds.
-fn milliseconds(parser: &mut lexopt::Parser) -> Result<Duration, lexopt::Error> {
+fn parse_milliseconds(parser: &mut lexopt::Parser) -> Result<Duration, lexopt::Error> {
     let count: NonZero<u32> = parser.value()?.parse()?;
     Ok(Duration::from_millis(count.get().into()))
 }
@@ -178,7 +198,7 @@ impl Request {
     /// Reads the command line.
     ///
     /// # Errors
-    /// If it is wrong.
+    /// If the command line is invalid.
     pub fn parse() -> Result<Task, lexopt::Error> {
         let mut parser = lexopt::Parser::from_env();
         let mut demo = false;
@@ -220,10 +240,10 @@ impl Request {
                 }
                 Long("liar") => request.liars.push(parser.value()?.string()?),
                 Long("data") => request.data = Some(PathBuf::from(parser.value()?)),
-                Long("timeout") => request.timeout = milliseconds(&mut parser)?,
-                Long("heartbeat") => request.heartbeat = Some(milliseconds(&mut parser)?),
+                Long("timeout") => request.timeout = parse_milliseconds(&mut parser)?,
+                Long("heartbeat") => request.heartbeat = Some(parse_milliseconds(&mut parser)?),
                 Long("election-timeout") => {
-                    request.election_timeout = Some(milliseconds(&mut parser)?)
+                    request.election_timeout = Some(parse_milliseconds(&mut parser)?)
                 }
                 Long("history-mib") => {
                     let mib: NonZero<usize> = parser.value()?.parse()?;
@@ -275,12 +295,12 @@ impl Request {
         Ok(Task::Run(Box::new(request)))
     }
 
-    /// How the servers agree. Without `--protocol`, the configurations, folders and options of
-    /// Aneris still choose it.
+    /// Returns the protocol to run. Without `--protocol`, this is Aneris if the configuration, the
+    /// data folder or an option belongs to Aneris, and otherwise Raft.
     ///
     /// # Errors
     /// If the configuration cannot be read, or an option is for another protocol.
-    pub fn agreement(&self) -> Result<Agreement, Trouble> {
+    pub fn select_protocol(&self) -> Result<Agreement, Trouble> {
         let is_of_aneris = match &self.config {
             _ if self.protocol.is_some() => false,
             _ if self.swap.is_some() || self.export.is_some() => true,
@@ -324,10 +344,11 @@ impl Request {
     ///
     /// # Errors
     /// If the configuration has no location with one of the names.
-    pub fn locs(&self, config: &Config) -> Result<Vec<Loc>, ConfigError> {
-        match self.nodes.is_empty() {
-            true => Ok(config.internal().collect()),
-            false => self.nodes.iter().map(|name| Ok(config.named(name)?.loc)).collect(),
+    pub fn selected_locs(&self, config: &Config) -> Result<Vec<Loc>, ConfigError> {
+        if self.nodes.is_empty() {
+            Ok(config.internal().collect())
+        } else {
+            self.nodes.iter().map(|name| Ok(config.named(name)?.loc)).collect()
         }
     }
 }

@@ -1,5 +1,6 @@
-//! The server on `pbft`, which tolerates lying replicas: each program has a replica, and a proxy
-//! that asks for its clients, and accepts a reply of f + 1 replicas.
+//! The PBFT back end, which tolerates Byzantine replicas. Each process runs a replica and a proxy.
+//! The proxy sends requests on behalf of the Redis clients, and accepts a reply on which f + 1
+//! replicas agree.
 
 mod client;
 mod data;
@@ -19,7 +20,7 @@ use tokio::task::JoinSet;
 use crate::backend::Backend;
 use crate::gate::Gate;
 use crate::limits::Limits;
-use crate::listener::{self, listen};
+use crate::listener::{self, bind_client_socket};
 use crate::options::Request;
 use crate::pbft::client::Client;
 use crate::pbft::liar::Server;
@@ -33,33 +34,35 @@ use crate::trouble::Trouble;
 pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Trouble> {
     let config = match &request.config {
         Some(path) => Config::read(path)?,
-        None => demo(request.data.as_deref())?,
+        None => demo_config(request.data.as_deref())?,
     };
     let service = Service::new(&config)?;
-    let locs = request.locs(&config)?;
+    let locs = request.selected_locs(&config)?;
     let liars = request.liars.iter().map(|name| Ok(config.named(name)?.loc));
     let liars = liars.collect::<Result<Vec<Loc>, Trouble>>()?;
     if !liars.is_empty() {
-        stays_here(&config)?;
+        check_all_local(&config)?;
     }
     let mut nodes = Vec::new();
     for loc in &locs {
         let server = |node| Server::new(*loc, node, liars.contains(loc));
-        nodes.push((*loc, service.at(*loc)?.map(server)));
+        nodes.push((*loc, service.process_at(*loc)?.map(server)));
     }
     let limits = Limits::new(&config, locs.len(), request.timeout, Gate::new(&request.access)?);
+    let proxy_count = locs.iter().filter(|loc| service.has_proxy(**loc)).count();
+    listener::check_ports(&request.listen, proxy_count).await?;
     let mut cluster = Cluster::builder(&config, Messages::new())
         .nodes(nodes)
         .metrics(request.metrics.clone())
         .data(request.data.clone())
-        .predecessor(own(&config).and(Some(service::released(&config))))
+        .predecessor(self_as_predecessor(&config).and(Some(service::earlier_protocols(&config))))
         .bind()
         .await?;
 
     let mut clients = JoinSet::new();
     for proxy in locs.into_iter().filter(|loc| service.has_proxy(*loc)) {
-        let socket = listen(&request.listen, clients.len()).await?;
-        let node = cluster.companion(&config, service.client(proxy)?, proxy)?;
+        let socket = bind_client_socket(&request.listen, clients.len()).await?;
+        let node = cluster.companion(&config, service.client_of(proxy)?, proxy)?;
         let (client, orders) = Client::new(proxy, node);
         tokio::spawn(listener::serve(socket, Backend::Orders(orders), limits.clone()));
         clients.spawn(client.run());
@@ -70,35 +73,38 @@ pub async fn serve(request: Request, signals: Option<Signals>) -> Result<(), Tro
     }
     match signals {
         Some(signals) => Ok(cluster.run_with_signals(&config, signals).await?),
-        // No signal moves liars to other addresses.
+        // With Byzantine replicas, signals are not handled, so that a reload cannot move them to
+        // other addresses.
         None => Ok(cluster.run().await?),
     }
 }
 
-/// This version, with which a killed node repeats its events if parameters have changed.
-fn own(config: &Config) -> Predecessor {
+/// Returns the current protocol as a predecessor, so that a killed node can replay its events with
+/// the old parameters if the parameters have changed.
+fn self_as_predecessor(config: &Config) -> Predecessor {
     let install = |config: &Config, at| {
-        let node = Service::new(config).and_then(|service| service.at(at));
+        let node = Service::new(config).and_then(|service| service.process_at(at));
         Ok((Messages::new(), node.map_err(|error| error.to_string())?))
     };
     Predecessor::new("pbft.evml", config.clone(), install).own()
 }
 
-/// Checks that all locations have addresses of this machine.
-fn stays_here(config: &Config) -> Result<(), Trouble> {
+/// Checks that all locations in `config` have addresses on this machine.
+fn check_all_local(config: &Config) -> Result<(), Trouble> {
     match config.places.iter().find(|place| !is_of_this_machine(&place.address)) {
         Some(place) => Err(Trouble::Elsewhere { loc: place.loc, address: place.address.clone() }),
         None => Ok(()),
     }
 }
 
-/// The built-in configuration, with keys that are made for it: for one run, or kept with the data.
-fn demo(data: Option<&Path>) -> Result<Config, Trouble> {
+/// Returns the built-in configuration, with generated keys. The keys are kept in the folder `data`
+/// if there is one, and are otherwise temporary.
+fn demo_config(data: Option<&Path>) -> Result<Config, Trouble> {
     let mut config = Config::parse("pbft.toml", include_str!("../pbft.toml"))?;
     let folder = match data {
         Some(data) => data.join("keys"),
         None => std::env::temp_dir().join(format!("kv-keys-{:x}", MessageId::begin().run)),
     };
-    keys::make(&mut config, &folder)?;
+    keys::set_up_keys(&mut config, &folder)?;
     Ok(config)
 }

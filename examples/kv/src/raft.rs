@@ -1,23 +1,28 @@
-//! The server on Raft: a user of [`evc_log`], whose members can be replaced.
+//! The Raft back end. It is built on [`evc_log`], so its members can be replaced.
 
 pub mod backup;
 
 use std::path::Path;
+use std::time::Duration;
 
-use evc_log::{Config, Log, Settings, Start};
+use evc_log::{Config, Log, STOP_WAIT_MAX, Settings, Start};
 use evc_net::{Signal, Signals};
 use kv_core::member::Member;
 use kv_core::member::clock::Clock;
 use kv_core::member::machine::Machine;
 use tokio::task::JoinSet;
+use tokio::time::timeout;
 use tracing::{info, warn};
 
 use crate::backend::Backend;
 use crate::gate::Gate;
 use crate::limits::Limits;
-use crate::listener::{self, listen};
+use crate::listener::{self, bind_client_socket, check_ports};
 use crate::options::Request;
 use crate::trouble::Trouble;
+
+/// How long connections may take to write the errors of commands that a stop has ended.
+const LAST_REPLIES_TIME_MAX: Duration = Duration::from_millis(300);
 
 /// Runs the members that the command line asks for, until the program is stopped.
 ///
@@ -28,7 +33,7 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
         Some(path) => Config::read(path)?,
         None => Config::parse("raft.toml", include_str!("../raft.toml"))?,
     };
-    let locs = request.locs(&config)?;
+    let locs = request.selected_locs(&config)?;
     if locs.len() > 1 && request.metrics.is_some() {
         return Err(Trouble::usage(
             "with Raft, `--metrics` is for one server: name it with `--node`",
@@ -62,18 +67,21 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
             settings.memory_bytes.min(usize::try_from(bytes).unwrap_or(usize::MAX));
     }
 
+    check_ports(&request.listen, locs.len()).await?;
     let mut logs = Vec::new();
+    let mut clocks = JoinSet::new();
+    let mut listeners = JoinSet::new();
     let mut ends = JoinSet::new();
     for loc in locs {
         let clock = Clock::of_machine();
         let machine = Machine::new(limits.replies.clone(), clock.clone());
         let log = Log::open_with(&config, loc.name(), data, start.clone(), machine, &settings);
         let log = log.await.map_err(Trouble::Member)?;
-        let socket = listen(&request.listen, logs.len()).await?;
+        let socket = bind_client_socket(&request.listen, logs.len()).await?;
         let backup = data.join(format!("{}.backup", evc_net::config::file_name(loc)));
         let member = Member::new(log.clone(), clock, request.quota_bytes, backup);
-        tokio::spawn(member.clone().keep_time());
-        tokio::spawn(listener::serve(socket, Backend::Log(member), limits.clone()));
+        clocks.spawn(member.clone().keep_time());
+        listeners.spawn(listener::serve(socket, Backend::Log(member), limits.clone()));
         logs.push(log.clone());
         ends.spawn(async move { log.stopped().await });
     }
@@ -81,21 +89,37 @@ pub async fn serve(request: Request, mut signals: Signals) -> Result<(), Trouble
         tokio::select! {
             Some(ended) = ends.join_next() => return ended?.map_err(Trouble::Member),
             signal = signals.next() => match signal {
-                Signal::Reload => reload(request.config.as_deref(), &logs, &limits.gate),
+                Signal::Reload => reload_config(request.config.as_deref(), &logs, &limits.gate),
                 Signal::Stop(_) => break,
                 _ => {}
             },
         }
     }
     info!("stopping");
+    clocks.shutdown().await;
+    limits.shutdown.request();
+    // Without a quorum, open commands fail when their log stops.
+    let has_answered_all = timeout(STOP_WAIT_MAX, join_all(&mut listeners)).await.is_ok();
+    if !has_answered_all {
+        warn!("stops although some clients may not have all their replies");
+    }
     for log in logs {
         log.stop().await.map_err(Trouble::Member)?;
     }
+    // A client that reads nothing does not get its errors.
+    drop(timeout(LAST_REPLIES_TIME_MAX, join_all(&mut listeners)).await);
     Ok(())
 }
 
+/// Waits until all tasks have ended. Unlike [`JoinSet::join_all`], it can be cancelled and resumed.
+async fn join_all(tasks: &mut JoinSet<()>) {
+    while let Some(ended) = tasks.join_next().await {
+        ended.expect("a listener does not panic");
+    }
+}
+
 /// Reads the configuration and all certificates again.
-fn reload(path: Option<&Path>, logs: &[Log<Machine>], gate: &Gate) {
+fn reload_config(path: Option<&Path>, logs: &[Log<Machine>], gate: &Gate) {
     if let Err(error) = gate.reload() {
         warn!("the old password and certificate for clients stay in use: {error}");
     }

@@ -1,7 +1,7 @@
 //! The operations on which replicas agree: sequences of commands as clients have sent them.
 //!
-//! It is the type `Op` of the specification. The protocols only pass it on and compare it, so it is
-//! kept as the bytes that it is, which cost the same to copy however many there are.
+//! `Script` is the type `Op` of the specification. The protocols only forward and compare it, so it
+//! stays a shared byte string, which is copied in constant time.
 
 use std::sync::Arc;
 
@@ -10,8 +10,8 @@ use evc_runtime::{Datum, Parameter, Value};
 
 use crate::bytes;
 
-/// The version of the set of commands; increase it with each change. A replica that did not know a
-/// command would get other data than the rest, so nodes refuse peers with another version.
+/// The version of the command set; increase it with each change. A replica that did not know a
+/// command would diverge from the others, so nodes reject peers with another version.
 pub const COMMANDS_VERSION: u32 = 1;
 
 /// Requests in the form that [`kv_core::resp::put_request`] writes.
@@ -19,25 +19,25 @@ pub const COMMANDS_VERSION: u32 = 1;
 pub struct Script(Arc<[u8]>);
 
 impl Script {
-    /// Those requests.
+    /// Creates a script from the encoded `requests`.
     pub fn new(requests: &[u8]) -> Self {
         Self(requests.into())
     }
 
-    /// How many bytes they have.
+    /// Returns the length of the encoded requests in bytes.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Their bytes.
+    /// Returns the encoded requests.
     pub fn bytes(&self) -> &[u8] {
         &self.0
     }
 }
 
-/// Traces show a script as a string in which each character stands for one byte.
+/// Traces show a script as a string with one character for each byte.
 impl Datum for Script {
-    // The path by which earlier programs and their folders know the type.
+    // Earlier programs and their data folders identify the type by this name.
     const TYPE_NAME: Option<&'static str> = Some("kv::script::Script<2>");
     const TYPE_VERSION: u32 = COMMANDS_VERSION;
 

@@ -1,4 +1,4 @@
-//! Why the program ends.
+//! The errors that end the program.
 
 use evc_net::{ClientError, ConfigError, RunError};
 use evc_runtime::{Fault, Loc};
@@ -9,7 +9,7 @@ pub const FAILURE: u8 = 2;
 /// The exit status of a member that must not be restarted.
 const PERMANENT_FAILURE: u8 = 3;
 
-/// Why the program ends.
+/// An error that ends the program.
 #[derive(Debug, thiserror::Error)]
 pub enum Trouble {
     /// The command line is wrong.
@@ -27,23 +27,23 @@ pub enum Trouble {
     /// The clients of the nodes cannot run.
     #[error("{0}")]
     Client(#[from] ClientError),
-    /// A replica of Aneris has not one client, or there are too many replicas.
+    /// An Aneris replica does not have exactly one client, or there are too many replicas.
     #[error("the replica `{loc}` needs one client in `clients`, and there may be {most}")]
     Replicas {
         /// The replica.
         loc: Loc,
-        /// How many there may be.
+        /// The maximum number of replicas.
         most: usize,
     },
     /// Clients cannot connect.
     #[error("cannot listen for Redis clients at {address}: {source}")]
     Listen {
-        /// Where.
+        /// The address to listen at.
         address: String,
         /// The operating system's error.
         source: std::io::Error,
     },
-    /// Replicas may lie only where all nodes run on this machine.
+    /// Byzantine replicas are allowed only if all nodes run on this machine.
     #[error(
         "`{loc}` has the address {address}, which may belong to another machine: replicas lie \
          only in tests on one machine, where all addresses begin with `127.`, `[::1]`, \
@@ -52,44 +52,44 @@ pub enum Trouble {
     Elsewhere {
         /// The location.
         loc: Loc,
-        /// Its address.
+        /// The location's address.
         address: String,
     },
-    /// There are no keys for a demo.
+    /// The keys for the demo cannot be generated.
     #[error("cannot make keys in `{folder}`: {source}")]
     Keys {
-        /// Where they should be.
+        /// The folder for the keys.
         folder: String,
         /// The operating system's error.
         source: std::io::Error,
     },
-    /// A replica must not go on.
+    /// A replica has failed and must stop.
     #[error("{0}")]
     Replica(Box<dyn std::error::Error + Send + Sync>),
     /// A member of the log cannot start, or has stopped.
-    #[error("{0}{hint}", hint = hint(.0))]
+    #[error("{0}{hint}", hint = options_hint(.0))]
     Member(evc_log::Failure),
     /// The password or the certificate for clients cannot be used.
     #[error("cannot use `{path}`: {problem}")]
     Access {
         /// The file.
         path: String,
-        /// The mistake in it.
+        /// The problem with the file.
         problem: String,
     },
-    /// There is a mistake in this program.
+    /// A task has panicked, which is a bug in this program.
     #[error("a replica ended by a mistake in this program: {0}")]
     Panicked(#[from] tokio::task::JoinError),
 }
 
 impl Trouble {
-    /// A mistake in the command line.
+    /// Returns the error for an invalid command line.
     pub fn usage(problem: &'static str) -> Self {
         Self::Usage(problem.into())
     }
 
     /// The exit status of the program.
-    pub fn status(&self) -> u8 {
+    pub fn exit_status(&self) -> u8 {
         match self {
             Self::Member(failure) if failure.is_permanent() => PERMANENT_FAILURE,
             _ => FAILURE,
@@ -97,10 +97,13 @@ impl Trouble {
     }
 }
 
-/// The options that remedy a failure.
-fn hint(failure: &evc_log::Failure) -> &'static str {
+/// Returns a suffix for the error message that names the options which fix `failure`, or an empty
+/// string.
+fn options_hint(failure: &evc_log::Failure) -> &'static str {
     match failure {
         evc_log::Failure::NoFolder(_) => ": add `--found` or `--join`",
+        evc_log::Failure::CannotJoin { .. } => "; to keep that member, start without `--join`",
+        evc_log::Failure::CannotFound(_) => " with `--join`",
         _ => "",
     }
 }
@@ -111,7 +114,7 @@ pub enum ServiceError {
     /// The configuration is wrong.
     #[error("{0}")]
     Config(#[from] ConfigError),
-    /// The monitor cannot ask the replicas for something.
+    /// The monitor cannot send its request to the replicas.
     #[error("{0}")]
     Monitor(#[from] ClientError),
     /// A parameter has a value of a wrong type.
@@ -122,12 +125,12 @@ pub enum ServiceError {
         /// The description of the problem.
         problem: String,
     },
-    /// No process can be installed.
+    /// The process for a location cannot be created.
     #[error("cannot install a process at `{loc}`: {fault}")]
     Placement {
-        /// Where.
+        /// The location.
         loc: Loc,
-        /// Why.
+        /// The run-time error.
         fault: Fault,
     },
 }

@@ -9,9 +9,13 @@ use axum::Router;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::routing::get;
-use evc_log::{CallError, Config, Failure, Log, Signal, Signals, Start, StateMachine};
+use evc_log::{
+    CallError, Config, Failure, Log, STOP_WAIT_MAX, Signal, Signals, Start, StateMachine,
+};
 use serde::{Deserialize, Serialize};
 use tokio::net::TcpListener;
+use tokio::sync::oneshot;
+use tokio::time::timeout;
 
 #[derive(Default)]
 struct Counters(BTreeMap<String, u64>);
@@ -77,11 +81,19 @@ async fn serve() -> Result<(), Box<dyn Error>> {
     let socket = TcpListener::bind(address).await?;
     let log = Log::open(&config, name, data, start, Counters::default()).await?;
     let router = Router::new().route("/{name}", get(count).post(increment)).with_state(log.clone());
+    let (close, closing) = oneshot::channel::<()>();
+    let server = axum::serve(socket, router).with_graceful_shutdown(async { _ = closing.await });
+    let mut server = tokio::spawn(server.into_future());
     tokio::select! {
-        served = axum::serve(socket, router) => Ok(served?),
-        stopped = log.stopped() => Ok(stopped?),
-        () = stop => Ok(log.stop().await?),
+        served = &mut server => return Ok(served??),
+        stopped = log.stopped() => return Ok(stopped?),
+        () = stop => drop(close),
     }
+    // Open requests get their answers first. Without a majority, they may take too long for that.
+    if let Ok(served) = timeout(STOP_WAIT_MAX, server).await {
+        served??;
+    }
+    Ok(log.stop().await?)
 }
 
 #[tokio::main(flavor = "current_thread")]

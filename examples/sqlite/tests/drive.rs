@@ -63,7 +63,7 @@ macro_rules! mistakes_are_found {
             };
             for drive in [new_drive(), new_drive().state("Database", store::Store::to_json)] {
                 let error = drive.run(&Messages::new(), store::handle).unwrap_err().to_string();
-                assert!(error.contains("the program differs from its stand-in"), "{error}");
+                assert!(error.contains("the program differs from the specification"), "{error}");
             }
         }
     )+};

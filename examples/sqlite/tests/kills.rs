@@ -75,7 +75,7 @@ async fn no_acknowledged_row_is_lost() -> Fallible {
     // The folders have the whole run, on which evc judges the invariant.
     let specification = concat!(env!("CARGO_MANIFEST_DIR"), "/table.evml");
     let log = ["log", "data", specification, "--config", "table.toml", "--trace", "run.jsonl"];
-    assert!(output_of_evc(&log, folder.path())?.contains("the state after"));
+    assert!(output_of_evc(&log, folder.path())?.contains("a snapshot after"));
     let replay = ["sim", specification, "--config", "table.toml", "--replay", "run.jsonl"];
     let report = output_of_evc(&replay, folder.path())?;
     assert!(report.contains("invariant one_holder: held"), "{report}");

@@ -1,4 +1,4 @@
-//! The registry of stable codes. A code is never reused and never changes its meaning.
+//! The registry of diagnostic codes. A code is never reused and never changes its meaning.
 
 /// A stable diagnostic code, printed as `EV0101`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,22 +1,21 @@
-//! Findings about a source text, as data; renderers for terminals, editors and machines live at
-//! the edges.
+//! Diagnostics as plain data. Other crates render them for terminals, editors and tools.
 
 use crate::codes::Code;
 use crate::span::Span;
 
-/// How grave a finding is. Only errors stop a compilation.
+/// The severity of a diagnostic. Only errors stop a compilation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Severity {
-    /// The text asks for this, and nothing is wrong.
+    /// Information that the specification has requested. Nothing is wrong.
     Note,
-    /// The text means something, but probably not what its author wanted.
+    /// The source is valid, but probably does not mean what its author intended.
     Warning,
-    /// The text has no meaning.
+    /// The source is invalid.
     Error,
 }
 
 impl Severity {
-    /// The lower-case word used in every rendering.
+    /// Returns the severity as it is printed: "note", "warning" or "error".
     pub fn name(self) -> &'static str {
         match self {
             Self::Note => "note",
@@ -26,53 +25,54 @@ impl Severity {
     }
 }
 
-/// A place with a few words about it; the words may be empty.
+/// A source location with a short explanation, which may be empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Label {
-    /// The place.
+    /// The source location that the label points to.
     pub span: Span,
     /// The text of the label.
     pub text: String,
 }
 
-/// A change of the text that does what a hint says.
+/// An edit of the source that applies the hint of a diagnostic.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Edit {
     /// Replaces the text of a span, which may be empty.
     Replace(Span, String),
-    /// Adds a declaration, without its `;;`, above those that may use it.
+    /// Adds a declaration above the declarations that may use it. The string omits the final `;;`.
     Declare(String),
-    /// Removes the declaration of the name at a place. If it declares several names, removes only
-    /// that name.
+    /// Removes the declaration of the name at this span. If the declaration has several names,
+    /// removes only that name.
     Remove(Span),
 }
 
-/// One finding: what is wrong, where, what was expected and what to write instead.
+/// An error, a warning or a note. It says what is wrong, where, what was expected and what to write
+/// instead.
 ///
-/// Wording: present tense, lower case, no final stop, names in backticks, nothing of the
-/// compiler's insides.
+/// Messages are in the present tense and in lower case, without a final full stop. They put names
+/// in backticks, and do not mention the compiler's internals.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostic {
     /// The stable code.
     pub code: Code,
-    /// How grave it is.
+    /// Whether this is an error, a warning or a note.
     pub severity: Severity,
     /// One line that says what is wrong.
     pub message: String,
-    /// The place that is wrong.
+    /// The source location of the problem.
     pub primary: Label,
-    /// Other places that explain it.
+    /// Other source locations that help to explain the problem.
     pub labels: Vec<Label>,
     /// Further lines, such as `expected …` and `found …`.
     pub notes: Vec<String>,
-    /// One hint that says what to write.
+    /// A hint that tells the user what to write.
     pub help: Option<String>,
-    /// The changes that do what the hint says, if it leaves nothing open.
+    /// The edits that apply the hint. Empty if the hint leaves a choice to the user.
     pub fix: Vec<Edit>,
 }
 
 impl Diagnostic {
-    /// An error at a place.
+    /// Creates an error at `span`.
     pub fn error(code: Code, span: Span, message: impl Into<String>) -> Self {
         Self {
             code,
@@ -86,7 +86,7 @@ impl Diagnostic {
         }
     }
 
-    /// A warning at a place.
+    /// Creates a warning at `span`.
     pub fn warning(code: Code, span: Span, message: impl Into<String>) -> Self {
         Self { severity: Severity::Warning, ..Self::error(code, span, message) }
     }
@@ -97,26 +97,27 @@ impl Diagnostic {
         Self { severity: Severity::Warning, ..self }
     }
 
-    /// A note, which is neither an error nor a warning, such as the answer to what the text asks.
+    /// Creates a diagnostic of severity `Note` at `span`, such as the answer to a `typeof` query in
+    /// the specification.
     pub fn answer(code: Code, span: Span, message: impl Into<String>) -> Self {
         Self { severity: Severity::Note, ..Self::error(code, span, message) }
     }
 
-    /// Sets the words at the primary place.
+    /// Sets the text of the label at the primary span.
     #[must_use]
     pub fn here(mut self, text: impl Into<String>) -> Self {
         self.primary.text = text.into();
         self
     }
 
-    /// Adds another place.
+    /// Adds a secondary label with `text` at `span`.
     #[must_use]
     pub fn label(mut self, span: Span, text: impl Into<String>) -> Self {
         self.labels.push(Label { span, text: text.into() });
         self
     }
 
-    /// Adds a line below the excerpt.
+    /// Adds a line of `text` below the source excerpt.
     #[must_use]
     pub fn note(mut self, text: impl Into<String>) -> Self {
         self.notes.push(text.into());
@@ -138,27 +139,28 @@ impl Diagnostic {
         self
     }
 
-    /// Adds a change that does what the hint says.
+    /// Adds `edit` to the automatic fix, which applies the hint.
     #[must_use]
     pub fn edit(mut self, edit: Edit) -> Self {
         self.fix.push(edit);
         self
     }
 
-    /// Adds the change that does what the hint says: `text` replaces the primary place.
+    /// Adds an automatic fix that replaces the source at the primary span with `text`.
     #[must_use]
     pub fn instead(self, text: impl Into<String>) -> Self {
         let place = self.primary.span;
         self.edit(Edit::Replace(place, text.into()))
     }
 
-    /// Sets the hint that the name at the primary place is a misspelt one.
+    /// Sets the hint "did you mean `name`?", and adds a fix that replaces the primary span with
+    /// `name`.
     #[must_use]
     pub fn did_you_mean(self, name: &str) -> Self {
         self.help(format!("did you mean `{name}`?")).instead(name)
     }
 
-    /// Whether it stops the compilation.
+    /// Returns whether the diagnostic is an error, which stops the compilation.
     pub fn is_error(&self) -> bool {
         self.severity == Severity::Error
     }

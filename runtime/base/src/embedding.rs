@@ -1,27 +1,29 @@
-//! Maps the places of a text that was translated from a part of another file, its host, back to
-//! that file. A specification inside a Rust file is such a text.
+//! Maps offsets in an embedded specification back to positions in its *host*, the file from which
+//! it was translated. For example, the host of an `event_class!` call is a Rust file.
 
 use std::ops::Range;
 
 use crate::position::Position;
 
-/// A piece of a translated text, which comes from one token or one character of the host.
+/// A byte range of the translated text, with the position of the token or character in the host
+/// file that produced it.
 #[derive(Clone, Debug)]
 struct Piece {
     bytes: Range<u32>,
     place: Range<Position>,
 }
 
-/// Tells where a translated text comes from.
+/// A source map from the translated text of a specification to the host file in which it is
+/// embedded.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Embedding {
-    /// This path loads the text again, as `src/main.rs:lock` does.
+    /// The path with which the specification can be loaded again, such as `src/main.rs:lock`.
     pub path: String,
-    /// Includes are found from this folder, which is empty or ends in a separator. Without a
-    /// folder, the text can include no file.
+    /// The directory against which includes are resolved. It is empty or ends in a separator. If it
+    /// is `None`, the specification cannot include files.
     pub folder: Option<String>,
-    /// Whether the host spells the text in another way, as `m::send` for `m'send`.
+    /// Whether the host file uses a different syntax from evml, such as `m::send` for `m'send`.
     pub is_respelled: bool,
     /// Offsets before the first piece have this position.
     start: Position,
@@ -30,18 +32,21 @@ pub struct Embedding {
 }
 
 impl Embedding {
-    /// Begins the embedding of a text at a position of its host.
+    /// Creates an empty source map for a specification that begins at position `start` of its host
+    /// file.
     pub fn new(path: String, folder: Option<String>, start: Position) -> Self {
         Self { path, folder, is_respelled: false, start, pieces: Vec::new() }
     }
 
-    /// Records that the next bytes of the text come from a place in the host.
+    /// Records that `bytes`, the next range of the translated text, comes from `place` in the host
+    /// file.
     pub fn push(&mut self, bytes: Range<u32>, place: Range<Position>) {
         self.pieces.push(Piece { bytes, place });
     }
 
-    /// Finds the start of the piece that contains an offset, or else the end of the piece before.
-    pub(crate) fn start_of(&self, offset: u32) -> Position {
+    /// Returns the host position at which the piece that contains `offset` starts. If no piece
+    /// contains `offset`, returns the end of the preceding piece.
+    pub(crate) fn host_start_position(&self, offset: u32) -> Position {
         match self.last_piece_before(offset.saturating_add(1)) {
             Some(piece) if offset < piece.bytes.end => piece.place.start,
             Some(piece) => piece.place.end,
@@ -49,13 +54,13 @@ impl Embedding {
         }
     }
 
-    /// Finds the end of the last piece that begins before an offset.
-    pub(crate) fn end_of(&self, offset: u32) -> Position {
+    /// Returns the host position at which the last piece that begins before `offset` ends.
+    pub(crate) fn host_end_position(&self, offset: u32) -> Position {
         self.last_piece_before(offset).map_or(self.start, |piece| piece.place.end)
     }
 
-    /// Lists the places of the pieces that have some of these bytes.
-    pub(crate) fn places_of(&self, bytes: Range<u32>) -> impl Iterator<Item = &Range<Position>> {
+    /// Returns the ranges in the host file of all pieces that overlap `bytes`.
+    pub(crate) fn host_ranges(&self, bytes: Range<u32>) -> impl Iterator<Item = &Range<Position>> {
         let first = self.pieces.partition_point(|piece| piece.bytes.end <= bytes.start);
         let pieces = self.pieces.iter().skip(first);
         pieces.take_while(move |piece| piece.bytes.start < bytes.end).map(|piece| &piece.place)

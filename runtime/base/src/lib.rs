@@ -1,10 +1,11 @@
 //! Spans, source texts and diagnostics, which every phase of the compiler shares.
 //!
-//! Reading order: [`span`] and [`source`] say where something is, [`diagnostic`] says what is wrong
-//! there, [`codes`] lists every finding the compiler can report, [`similar()`] guesses what a
-//! misspelt name was meant to be, and [`alternatives()`] words the suggestion. [`stack`] is for
-//! phases that recurse over nested text. [`digest()`] tells versions of a text apart. An
-//! [`Embedding`] leads from a text back into the Rust file that contains it.
+//! Reading order: [`span`] and [`source`] define source locations, [`diagnostic`] describes the
+//! problem at a location, and [`codes`] lists every diagnostic that the compiler can report.
+//! [`closest_name`] guesses what a misspelt name was meant to be, and [`unknown_name_hint`] formats
+//! the suggestion. [`stack`] provides large stacks for phases that recurse over nested source text.
+//! [`digest()`] distinguishes versions of a source text. An [`Embedding`] maps a specification back
+//! to the Rust file that contains it.
 
 mod alternatives;
 pub mod codes;
@@ -17,11 +18,11 @@ pub mod source;
 pub mod span;
 pub mod stack;
 
-pub use alternatives::{alternatives, counted, joined, listed};
+pub use alternatives::{count_with_noun, join_with_and, quoted_list, unknown_name_hint};
 pub use codes::Code;
 pub use diagnostic::{Diagnostic, Edit, Label, Severity};
 pub use digest::digest;
 pub use embedding::Embedding;
-pub use similar::similar;
+pub use similar::closest_name;
 pub use source::{Position, Source, SourceMap};
 pub use span::{FileId, Span};

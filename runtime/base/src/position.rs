@@ -1,6 +1,6 @@
-//! Places in source texts, as lines and columns.
+//! Positions in source files, as lines and columns.
 
-/// A place as people count it: lines and columns from 1, columns in characters.
+/// A line and a column in a source file. Both start at 1, and columns count characters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Position {
     /// Line, from 1.

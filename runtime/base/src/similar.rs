@@ -1,10 +1,12 @@
 //! Finds the name closest to a misspelt one.
 
-/// The candidate closest to `name`, at most a third of its letters away; the first in order wins a
-/// tie. Swapping two adjacent letters counts as one difference, and so does changing the case of
-/// any number of letters. A single letter only resembles itself in the other case, and operators
-/// resemble nothing.
-pub fn similar<'a, S: AsRef<str> + ?Sized>(
+/// Returns the candidate with the smallest edit distance to `name`, if that distance is at most a
+/// third of the name's length (or 1, for a short name). The first candidate wins a tie.
+///
+/// Swapping two adjacent letters counts as one edit, and so does changing the case of any number of
+/// letters. A single letter only matches the same letter in the other case. Operators are never
+/// suggested.
+pub fn closest_name<'a, S: AsRef<str> + ?Sized>(
     name: &str,
     candidates: impl Iterator<Item = &'a S>,
 ) -> Option<&'a S> {
@@ -18,7 +20,8 @@ pub fn similar<'a, S: AsRef<str> + ?Sized>(
             if candidate.as_ref().eq_ignore_ascii_case(name) {
                 return true;
             }
-            // Each difference takes away one letter at most, and adds one at most.
+            // This is a cheap lower bound on the distance: each edit removes at most one letter
+            // from the set, and adds at most one.
             let other = letter_set(candidate.as_ref());
             let gone = (written & !other).count_ones();
             let new = (other & !written).count_ones();
@@ -26,21 +29,21 @@ pub fn similar<'a, S: AsRef<str> + ?Sized>(
         })
         .map(|candidate| match candidate.as_ref() {
             same if same != name && same.eq_ignore_ascii_case(name) => (1, candidate),
-            other => (distance(name, other, limit), candidate),
+            other => (edit_distance(name, other, limit), candidate),
         })
         .filter(|(distance, _)| *distance <= limit && *distance > 0)
         .min_by_key(|(distance, _)| *distance)
         .map(|(_, candidate)| candidate)
 }
 
-/// The letters of a name, as bits; different letters may share one.
+/// Returns the set of letters in `name` as a bit mask. Different letters may share a bit.
 fn letter_set(name: &str) -> u64 {
     name.chars().fold(0, |set, letter| set | 1 << (u32::from(letter) % 64))
 }
 
-/// How many characters must be replaced, inserted, removed or exchanged with their neighbour to get
-/// from `a` to `b` (optimal string alignment); a result above `limit` may be wrong.
-fn distance(a: &str, b: &str, limit: usize) -> usize {
+/// Returns how many characters must be replaced, inserted, removed or swapped with a neighbour to
+/// turn `a` into `b` (optimal string alignment). A result above `limit` may be inexact.
+fn edit_distance(a: &str, b: &str, limit: usize) -> usize {
     if a.chars().count().abs_diff(b.chars().count()) > limit {
         return limit + 1;
     }

@@ -1,12 +1,12 @@
-//! Places in source texts, as byte ranges of a file.
+//! Source locations, as byte ranges of a file.
 
-/// Identifies one text of a [`SourceMap`](crate::SourceMap).
+/// Identifies one source file in a [`SourceMap`](crate::SourceMap).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct FileId(pub u32);
 
 /// A half-open range of bytes of one file.
 ///
-/// Offsets are 32 bits: a source text of 4 GiB or more is refused when it is loaded.
+/// Offsets have 32 bits, so a source file of 4 GiB or more is rejected when it is loaded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Span {
     /// The file the bytes are in.
@@ -24,20 +24,22 @@ impl Span {
         Self { file, start, end }
     }
 
-    /// The smallest range that covers both; `other` must be of the same file.
+    /// Returns the smallest span that covers both `self` and `other`, which must be in the same
+    /// file.
     #[must_use]
     pub fn to(self, other: Self) -> Self {
         debug_assert_eq!(self.file, other.file, "a span lies in one file");
         Self { file: self.file, start: self.start.min(other.start), end: self.end.max(other.end) }
     }
 
-    /// The empty range just after the last byte: where something is missing.
+    /// Returns the empty span at the end of this span, for reporting that something is missing
+    /// there.
     #[must_use]
     pub fn after(self) -> Self {
         Self { file: self.file, start: self.end, end: self.end }
     }
 
-    /// Whether another span lies inside this one.
+    /// Returns whether `other` lies inside this span.
     pub fn contains(self, other: Self) -> bool {
         self.file == other.file && self.start <= other.start && other.end <= self.end
     }

@@ -1,14 +1,16 @@
-//! Stacks that are large enough for any text that the compiler accepts, however deeply nested.
+//! Provides stacks that are large enough for the most deeply nested source that the compiler
+//! accepts.
 
 use std::thread;
 
-/// The panic message if there is no room for a stack.
+/// The panic message for a stack that cannot be allocated.
 pub const NO_ROOM: &str =
     "not enough address space for another stack: allow more, as with `ulimit -v`";
 
-/// Calls `act` on a new stack of `most` bytes. If there is no room for that, the stack is smaller,
-/// but has at least `least` bytes. `act` receives the size. The system provides memory only for the
-/// part that is used. WebAssembly has no threads, and calls `act` on the stack of the module.
+/// Calls `act` on a new stack of `most` bytes, and passes it the actual size. If that much cannot
+/// be allocated, the stack is smaller, but has at least `least` bytes. The operating system commits
+/// memory only for the part that is used. WebAssembly has no threads, so there `act` runs on the
+/// current stack.
 ///
 /// # Panics
 /// With [`NO_ROOM`] if there is no room for `least` bytes. Also if `act` panics.
@@ -29,13 +31,13 @@ pub fn within<T: Send>(most: usize, least: usize, act: impl FnOnce(usize) -> T +
         }
         bytes /= 2;
     }
-    no_room()
+    panic_out_of_stack()
 }
 
-/// Ends a computation that needs more stack than there is room for.
+/// Panics to report that a computation needs more stack than can be allocated.
 ///
 /// # Panics
 /// Always, with [`NO_ROOM`].
-pub fn no_room() -> ! {
+pub fn panic_out_of_stack() -> ! {
     std::panic::panic_any(NO_ROOM)
 }

@@ -1,4 +1,5 @@
-//! A configuration as written, independent of its format: words and texts with their places.
+//! The syntax tree of a configuration, independent of its file format. Names and expressions keep
+//! their source locations.
 
 use std::ops::RangeInclusive;
 
@@ -24,8 +25,9 @@ pub enum Format {
 }
 
 impl Format {
-    /// The format of a file, by the extension of its name; TOML for unknown extensions.
-    pub fn of(name: &str) -> Self {
+    /// Determines the format from the extension of the file `name`. An unknown extension means
+    /// TOML.
+    pub fn from_file_name(name: &str) -> Self {
         let ending = name.rsplit_once('.').map_or("", |(_, ending)| ending);
         if ending.eq_ignore_ascii_case("emlc") { Self::Emlc } else { Self::Toml }
     }
@@ -42,9 +44,9 @@ pub struct Document {
     pub restart: bool,
     /// Whether external locations may send only inputs; `None` if the file does not say.
     pub only_inputs: Option<bool>,
-    /// The parts of an older version's state that may be lost.
+    /// The parts of an older version's state that an upgrade may discard.
     pub drop: Vec<String>,
-    /// The locations that nodes refuse for good.
+    /// The locations that nodes reject permanently.
     pub retired: Vec<Word>,
     /// The [patterns](crate::guests) of the names of guests.
     pub guests: Vec<String>,
@@ -56,11 +58,12 @@ pub struct Document {
     pub groups_unread: bool,
     /// The connected pairs of groups.
     pub connections: Vec<Connection>,
-    /// The place of the parameters' section, or where it would be inserted.
+    /// The span of the parameters section, or the position at which it would be inserted.
     pub parameters_at: Span,
-    /// Whether there is such a section.
+    /// Whether the file has a parameters section.
     pub has_parameters: bool,
-    /// Whether that section has a reported syntax error, so that the parameters are unknown.
+    /// Whether the parameters section has a reported syntax error, so that the parameters are
+    /// unknown.
     pub parameters_unread: bool,
     /// The values of the parameters.
     pub parameters: Vec<Parameter>,
@@ -70,7 +73,8 @@ pub struct Document {
     pub clients: Vec<Client>,
     /// The table `[environment]`.
     pub environment: Failures,
-    /// The names in the failures of `[environment]` and `[verify]`, which must be those of nodes.
+    /// The names that the failure settings of `[environment]` and `[verify]` mention. Each must
+    /// name a node.
     pub failing: Vec<Word>,
     /// The table `[tls]`. Without it, connections are not encrypted.
     pub tls: Option<Tls>,
@@ -89,7 +93,8 @@ pub struct Document {
 }
 
 impl Document {
-    /// A document without contents. `start` is the start of the file.
+    /// Creates a document with default settings and no entries. `start` is the span at the start of
+    /// the file.
     pub fn new(format: Format, start: Span) -> Self {
         Self {
             format,
@@ -125,7 +130,7 @@ impl Document {
 /// A declared location.
 #[derive(Debug)]
 pub struct Declared {
-    /// Its name.
+    /// The name of the location.
     pub name: Word,
     /// `host:port`; `None` if an error was reported.
     pub address: Option<Word>,
@@ -134,29 +139,29 @@ pub struct Declared {
 /// A group of locations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
-    /// Its name.
+    /// The name of the group.
     pub name: Word,
-    /// Whether its members run no process of the specification.
+    /// Whether the members run no process of the specification.
     pub external: bool,
-    /// Its members.
+    /// The names of the member locations.
     pub members: Vec<Word>,
 }
 
 /// A connection of all members of one group with all members of another.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Connection {
-    /// The one group.
+    /// The name of the first group.
     pub from: Word,
-    /// The other.
+    /// The name of the second group.
     pub to: Word,
 }
 
 /// An entry that sets a parameter.
 #[derive(Debug)]
 pub struct Parameter {
-    /// The parameter.
+    /// The name of the parameter.
     pub name: Word,
-    /// Its value.
+    /// The value that the entry assigns.
     pub given: Given,
 }
 
@@ -169,32 +174,32 @@ pub enum Given {
     Expr(Text),
     /// A type or an expression, depending on the parameter.
     Any(Text),
-    /// Unreadable; an error was reported.
+    /// The value could not be parsed, and an error was reported.
     Unread,
 }
 
-/// A message. An error was reported for each missing part.
+/// An initial message. If a part is `None` because it is missing, an error has been reported.
 #[derive(Debug)]
 pub struct Message {
-    /// Its place.
+    /// The span of the entry.
     pub span: Span,
-    /// Its destination.
+    /// The destination.
     pub to: Option<Word>,
-    /// Its content.
+    /// The header and the body.
     pub content: Content,
-    /// The place where it is marked as signed, if it is.
+    /// The span that marks the message as signed, or `None` if it is unsigned.
     pub signed: Option<Span>,
-    /// When it arrives, in milliseconds, if not at the start.
+    /// The range of its arrival time in milliseconds, or `None` if it arrives at the start.
     pub at: Option<RangeInclusive<u64>>,
 }
 
-/// A client, which may send each of its values to each of its nodes. An error was reported for each
-/// missing part.
+/// A client, which may send each of its values to each of its nodes. An error has been reported for
+/// each missing part.
 #[derive(Debug)]
 pub struct Client {
-    /// Its place.
+    /// The span of the entry.
     pub span: Span,
-    /// The nodes.
+    /// The nodes to which the client sends.
     pub to: Vec<Word>,
     /// The header of its requests.
     pub header: Option<Header>,
@@ -204,7 +209,7 @@ pub struct Client {
     pub times: Option<u32>,
     /// When its requests arrive in a simulation, in milliseconds, if the file says so.
     pub at: Option<RangeInclusive<u64>>,
-    /// The place where its requests are marked as signed, if they are.
+    /// The span that marks the requests as signed, or `None` if they are unsigned.
     pub signed: Option<Span>,
 }
 
@@ -227,9 +232,9 @@ pub enum Content {
 /// The header of a message.
 #[derive(Debug)]
 pub struct Header {
-    /// Its tokens.
+    /// The tokens of the header.
     pub tokens: Vec<String>,
-    /// Its place.
+    /// The span of the header.
     pub span: Span,
 }
 
@@ -240,7 +245,7 @@ pub struct Tls {
     pub authority: String,
     /// The certificate of each location, followed by intermediate certificates, if any.
     pub certificate: String,
-    /// Its key.
+    /// The private key of each location.
     pub key: String,
 }
 
@@ -255,7 +260,7 @@ impl Default for Tls {
 }
 
 impl Tls {
-    /// The keys of the table with their paths.
+    /// Returns each key of the table `[tls]` with a mutable reference to its path.
     pub fn paths(&mut self) -> [(&'static str, &mut String); 3] {
         [
             ("authority", &mut self.authority),

@@ -4,7 +4,7 @@
 use std::fmt;
 use std::str::FromStr;
 
-/// The failures that may happen in a run. `None` is a key that is not set.
+/// The failures that may happen in a run. A field is `None` if its key is not set.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Failures {
     /// Whether messages from one node to another arrive in order.
@@ -13,7 +13,7 @@ pub struct Failures {
     pub drop: Option<u32>,
     /// The number of messages that may be duplicated; `u32::MAX` for any.
     pub dup: Option<u32>,
-    /// The nodes that may stop for good.
+    /// The nodes that may stop permanently.
     pub stops: Option<Selection>,
     /// The crashes after which a node restarts.
     pub crashes: Option<Selection>,
@@ -21,19 +21,19 @@ pub struct Failures {
     pub recovery: Option<Recoveries>,
     /// The links that may be cut.
     pub cuts: Option<Cuts>,
-    /// By how many percent the clock of a node may be slower than that of another.
+    /// The maximum percentage by which one node's clock may be slower than another's.
     pub drift: Option<u32>,
 }
 
 impl Failures {
-    /// The keys of a table.
+    /// The keys with which a table sets failures.
     pub const KEYS: [&str; 8] =
         ["links", "drop", "dup", "stops", "crashes", "recovery", "cuts", "drift"];
 
-    /// The greatest drift, in percent.
+    /// The maximum clock drift, in percent.
     pub const DRIFT_MAX: u32 = 1_000;
 
-    /// These failures, where each key that is not set takes its value from `other`.
+    /// Returns these settings, with each unset key filled in from `other`.
     #[must_use]
     pub fn or(self, other: &Self) -> Self {
         let other = other.clone();
@@ -83,10 +83,10 @@ impl FromStr for Selection {
             return Ok(Self { count: count(text)?, nodes: None });
         }
         let Some((number, names)) = text.split_once(" of ") else {
-            let nodes = items(text, FORMS)?;
+            let nodes = split_comma_list(text, FORMS)?;
             return Ok(Self { count: nodes.len() as u32, nodes: Some(nodes) });
         };
-        Ok(Self { count: count(number)?, nodes: Some(items(names, FORMS)?) })
+        Ok(Self { count: count(number)?, nodes: Some(split_comma_list(names, FORMS)?) })
     }
 }
 
@@ -104,7 +104,7 @@ impl fmt::Display for Selection {
 pub struct Recoveries {
     /// Whether the nodes that are not named keep their state.
     pub others_keep: bool,
-    /// The names of nodes, each with whether it keeps its state.
+    /// The named nodes, each with a flag for whether it keeps its state.
     pub nodes: Vec<(String, bool)>,
 }
 
@@ -119,7 +119,7 @@ impl FromStr for Recoveries {
             other => Err(format!("expected {FORMS}, found `{other}`")),
         };
         let mut recoveries = Self::default();
-        for item in items(text, FORMS)? {
+        for item in split_comma_list(text, FORMS)? {
             match item.rsplit_once('=') {
                 Some((node, word)) => recoveries.nodes.push((node.trim().to_owned(), keeps(word)?)),
                 None => recoveries.others_keep = keeps(&item)?,
@@ -137,7 +137,7 @@ impl fmt::Display for Recoveries {
     }
 }
 
-/// Links, each by the names of its two nodes: `a:b,a:c`.
+/// The links that may be cut, each as the names of its two nodes: `a:b,a:c`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cuts(pub Vec<[String; 2]>);
 
@@ -155,7 +155,7 @@ impl FromStr for Cuts {
                 _ => Err(format!("expected {FORMS}, found `{item}`")),
             }
         };
-        items(text, FORMS)?.into_iter().map(link).collect::<Result<_, _>>().map(Self)
+        split_comma_list(text, FORMS)?.into_iter().map(link).collect::<Result<_, _>>().map(Self)
     }
 }
 
@@ -166,8 +166,9 @@ impl fmt::Display for Cuts {
     }
 }
 
-/// The parts of a text between commas. `forms` describes the texts that are expected.
-fn items(text: &str, forms: &str) -> Result<Vec<String>, String> {
+/// Splits `text` at commas into trimmed, non-empty items. `forms` describes the expected syntax,
+/// for the error message.
+fn split_comma_list(text: &str, forms: &str) -> Result<Vec<String>, String> {
     let item = |item: &str| match item.trim() {
         "" => Err(format!("expected {forms}, found `{text}`")),
         item => Ok(item.to_owned()),

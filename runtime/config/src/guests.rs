@@ -1,10 +1,10 @@
 //! Guests: external locations that a configuration admits by a pattern, without an address.
 
-/// The sign at the end of a pattern that stands for any rest of a name.
+/// The character at the end of a pattern that matches any suffix of a name.
 pub const WILDCARD: char = '*';
 
-/// The first of the patterns that a name matches.
-pub fn pattern_of<'p>(patterns: &'p [String], name: &str) -> Option<&'p str> {
+/// Returns the first of the `patterns` that matches `name`.
+pub fn matching_pattern<'p>(patterns: &'p [String], name: &str) -> Option<&'p str> {
     let matches = |pattern: &&str| match pattern.strip_suffix(WILDCARD) {
         Some(start) => name.starts_with(start) && !name.is_empty(),
         None => name == *pattern,

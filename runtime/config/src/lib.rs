@@ -46,14 +46,14 @@
 //! answered = "violated"
 //! ```
 //!
-//! Paths are relative to the folder of the configuration, and `{name}` in a path stands for the
+//! Paths are relative to the directory of the configuration, and `{name}` in a path stands for the
 //! name of a location. The order of the file is kept: nodes start, and initial messages arrive, in
 //! this order.
 //!
-//! Reading order: `tables` reads the text into a [`Document`], with [`fields`] for the types of
-//! TOML and [`Text`] for the places of characters; [`Places`] resolves the names of locations. The
-//! compiler reads another format into the same [`Document`]. A [`node::Config`] is a document
-//! without errors, which evaluates its values.
+//! Reading order: `tables` parses the text into a [`Document`], with [`fields`] for the types of
+//! TOML and [`Text`] for the source locations of characters. [`Places`] resolves the names of
+//! locations. The compiler parses another format into the same [`Document`]. A [`node::Config`] is
+//! a document without errors, which can evaluate its values.
 
 mod address;
 mod document;
@@ -69,7 +69,7 @@ mod tables;
 mod text;
 mod verify;
 
-pub use address::{SOCKET_PATH_BYTES_MAX, address_hint, unix_socket};
+pub use address::{SOCKET_PATH_BYTES_MAX, address_hint, unix_socket_path};
 pub use document::{
     Client, Connection, Content, Declared, Document, Format, Given, Group, Header, KEYS, Message,
     Parameter, Tls,

@@ -1,4 +1,4 @@
-//! Maps the characters of a TOML string to their places in the file.
+//! Maps the characters of a TOML string to their offsets in the file.
 //!
 //! The value of a string differs from its source by quotes, escapes and folded lines. Errors in an
 //! expression must be shown where the user wrote it.
@@ -6,11 +6,11 @@
 #[cfg(test)]
 mod tests;
 
-/// The offset in the file of each byte of a TOML string's value, followed by the offset of the end.
-/// `raw` is the source of the string with its quotes, and begins at `start`.
-pub(super) fn offsets(raw: &str, start: usize) -> Vec<usize> {
+/// Returns the file offset of each byte of a TOML string's value, followed by the offset of its
+/// end. `raw` is the source of the string with its quotes, and begins at the offset `start`.
+pub(super) fn value_offsets(raw: &str, start: usize) -> Vec<usize> {
     let mut reader = Reader { rest: raw, at: start, offsets: Vec::new() };
-    reader.string();
+    reader.scan_string();
     reader.offsets
 }
 
@@ -27,13 +27,15 @@ impl Reader<'_> {
         self.at += bytes;
     }
 
-    /// Maps the next `bytes` bytes of the value to this place, and skips `width` bytes of source.
-    fn take(&mut self, bytes: usize, width: usize) {
+    /// Maps the next `bytes` bytes of the value to the current file offset, and skips `width` bytes
+    /// of source.
+    fn map_and_skip(&mut self, bytes: usize, width: usize) {
         self.offsets.extend(std::iter::repeat_n(self.at, bytes));
         self.skip(width);
     }
 
-    fn string(&mut self) {
+    /// Scans the whole string literal, and records the file offset of each byte of its value.
+    fn scan_string(&mut self) {
         let Some(quote) = self.rest.chars().next() else { return };
         let triple = quote.to_string().repeat(3);
         let long = self.rest.len() >= 6 && self.rest.starts_with(&triple);
@@ -46,7 +48,7 @@ impl Reader<'_> {
         }
         while let Some(c) = self.rest.chars().next() {
             match c {
-                '\\' if quote == '"' => self.escape(),
+                '\\' if quote == '"' => self.scan_escape(),
                 c => {
                     let at = self.at;
                     self.offsets.extend(at..at + c.len_utf8());
@@ -57,21 +59,23 @@ impl Reader<'_> {
         self.offsets.push(self.at);
     }
 
-    fn escape(&mut self) {
+    /// Scans an escape sequence, and maps the bytes of its character to the offset of the
+    /// backslash.
+    fn scan_escape(&mut self) {
         let digits = match self.rest.chars().nth(1) {
             Some('x') => 2,
             Some('u') => 4,
             Some('U') => 8,
-            Some(c) if c.is_whitespace() => return self.fold(),
-            _ => return self.take(1, 2),
+            Some(c) if c.is_whitespace() => return self.skip_line_continuation(),
+            _ => return self.map_and_skip(1, 2),
         };
         let code = self.rest.get(2..2 + digits).and_then(|hex| u32::from_str_radix(hex, 16).ok());
         let character = code.and_then(char::from_u32).unwrap_or('\u{fffd}');
-        self.take(character.len_utf8(), 2 + digits);
+        self.map_and_skip(character.len_utf8(), 2 + digits);
     }
 
-    /// A `\` at the end of a line: it and the white space after it are ignored.
-    fn fold(&mut self) {
+    /// Skips a `\` at the end of a line, and the white space after it.
+    fn skip_line_continuation(&mut self) {
         self.skip(1);
         let blanks = self.rest.len() - self.rest.trim_start().len();
         self.skip(blanks);

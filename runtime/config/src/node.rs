@@ -6,10 +6,10 @@
 //! `LOC(p)` is the location `p` even if a parameter has the same name. The [crate] documents
 //! the format of the file.
 //!
-//! Paths in `[tls]` and `keys` are relative to the folder of the configuration, and `{name}` stands
-//! for the [name of the location in files](file_name).
+//! Paths in `[tls]` and `keys` are relative to the directory of the configuration, and `{name}`
+//! stands for the [name of the location in files](file_name).
 //!
-//! A message with the header `evc boot` is one that no class recognises.
+//! No class recognises a message with the header `evc boot`.
 
 mod document;
 mod names;
@@ -17,7 +17,8 @@ mod names;
 mod tests;
 
 use std::collections::BTreeSet;
-use std::io::{self, ErrorKind};
+use std::fs::File;
+use std::io::{self, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
 use crate::hexadecimal;
@@ -30,19 +31,19 @@ pub use names::{dns_name, file_name};
 /// A parsed configuration whose references are resolved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// The name of its file, for messages.
+    /// The name of the configuration file, for error messages.
     pub file: String,
     /// Whether every node receives a boot message first.
     pub boot: bool,
-    /// Whether a node may restart. If not, the others refuse a restarted node, because it has lost
-    /// its state.
+    /// Whether a node may restart. If not, the other nodes reject a restarted node, because it has
+    /// lost its state.
     pub restart: bool,
     /// Whether external locations may send only inputs; `None` if the file does
     /// not say.
     pub only_inputs: Option<bool>,
-    /// The parts of an older version's state that may be lost.
+    /// The parts of an older version's state that an upgrade may discard.
     pub drop: Vec<String>,
-    /// The locations that nodes refuse for good.
+    /// The locations that nodes reject permanently.
     pub retired: Vec<Loc>,
     /// The [patterns](crate::guests) of the names of guests.
     pub guests: Vec<String>,
@@ -62,7 +63,8 @@ pub struct Config {
     pub tls: Option<Tls>,
     /// The locations that sign messages, in the order of the file.
     pub signers: Vec<PublicKey>,
-    /// The path of their private keys, with `{name}` for the [name](file_name) of the location.
+    /// The path of the signers' private keys, with `{name}` for the [name](file_name) of the
+    /// location.
     pub keys: PathBuf,
 }
 
@@ -78,19 +80,19 @@ pub struct PublicKey {
 }
 
 impl PublicKey {
-    /// The public key of `signer`, which the configuration gives in the line `line`.
+    /// Creates the public key of `signer`, which is on the given `line` of the configuration.
     pub fn of(signer: &crate::Signer, line: usize) -> Self {
         Self { loc: Loc::new(&signer.name), bytes: signer.key, line }
     }
 
-    /// The bytes as hexadecimal digits.
+    /// Formats the key `bytes` as hexadecimal digits.
     pub fn write(bytes: &[u8; 32]) -> String {
         hexadecimal(bytes)
     }
 }
 
-/// The path of the private keys for a configuration in `folder`. `given` is the path that the
-/// configuration sets, if any.
+/// Returns the path pattern of the private keys for a configuration in the directory `folder`.
+/// `given` is the path that the configuration sets, if any.
 pub fn keys(folder: &Path, given: Option<&str>) -> PathBuf {
     folder.join(given.unwrap_or(crate::KEYS))
 }
@@ -103,12 +105,13 @@ pub struct Tls {
     pub authority: PathBuf,
     /// The certificate of each location, followed by intermediate certificates, if any.
     pub certificate: PathBuf,
-    /// Its key.
+    /// The private key of each location.
     pub key: PathBuf,
 }
 
 impl Tls {
-    /// The files of the table `[tls]` of a configuration in `folder`.
+    /// Resolves the paths in the `[tls]` `table` against `folder`, the directory of the
+    /// configuration.
     pub fn of_table(folder: &Path, table: &crate::Tls) -> Self {
         let crate::Tls { authority, certificate, key } = table;
         Self {
@@ -118,18 +121,18 @@ impl Tls {
         }
     }
 
-    /// The certificate of the location with the file name `name`.
+    /// Returns the path of the certificate for the location whose file name is `name`.
     pub fn certificate_of(&self, name: &str) -> PathBuf {
         of(&self.certificate, name)
     }
 
-    /// Its key.
+    /// Returns the path of the private key for the location whose file name is `name`.
     pub fn key_of(&self, name: &str) -> PathBuf {
         of(&self.key, name)
     }
 }
 
-/// Inserts the file name of a location into a path.
+/// Returns the path `pattern` with `{name}` replaced by `name`, the file name of a location.
 pub fn of(pattern: &Path, name: &str) -> PathBuf {
     // A path that is not valid text contains no `{name}`.
     pattern.to_str().map_or_else(|| pattern.into(), |path| path.replace("{name}", name).into())
@@ -161,9 +164,9 @@ impl From<&crate::Location> for Place {
 /// The value of a parameter, as text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Parameter {
-    /// Its name in the specification.
+    /// The name of the parameter in the specification.
     pub name: String,
-    /// An evml expression.
+    /// The value, as an evml expression.
     pub text: String,
     /// The line of the file where it is given, from 1.
     pub line: usize,
@@ -172,13 +175,13 @@ pub struct Parameter {
 /// An initial message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Initial {
-    /// Where it arrives.
+    /// The destination.
     pub to: Loc,
-    /// Its header.
+    /// The header of the message.
     pub header: Header,
-    /// Its body, an evml expression.
+    /// The body, as an evml expression.
     pub text: String,
-    /// Whether it is signed.
+    /// Whether the message is signed.
     pub signed: bool,
     /// The line of the file where its body is given, from 1.
     pub line: usize,
@@ -195,7 +198,7 @@ pub enum ConfigError {
         /// The operating system's error.
         source: std::io::Error,
     },
-    /// Only the compiler reads this format.
+    /// The file is in EventML's format, which only the compiler reads.
     #[error(
         "`{file}` is a configuration of EventML, which a node cannot read; run the node with \
          `evc run`, or write the configuration in TOML"
@@ -209,7 +212,7 @@ pub enum ConfigError {
     Invalid {
         /// The file.
         file: String,
-        /// The mistakes, in the order of the file.
+        /// The errors, in the order of the file.
         findings: Vec<Finding>,
     },
     /// A value or a key in the file cannot be used.
@@ -219,7 +222,7 @@ pub enum ConfigError {
         file: String,
         /// The line, from 1.
         line: usize,
-        /// The mistake.
+        /// What is wrong on that line.
         problem: Problem,
     },
     /// A parameter of the specification has no value.
@@ -230,7 +233,7 @@ pub enum ConfigError {
         /// The parameter.
         name: String,
     },
-    /// Several parameters have no value, or one that cannot be used.
+    /// Several parameters have no value, or have a value that cannot be used.
     #[error("{}", .0.iter().map(ToString::to_string).collect::<Vec<_>>().join("\n"))]
     Several(Vec<Self>),
     /// An unknown location.
@@ -256,7 +259,7 @@ pub enum ConfigError {
     Certificate {
         /// The file.
         path: String,
-        /// The mistake in it.
+        /// What is wrong with the file.
         problem: String,
     },
     /// The private key of a location that signs cannot be used.
@@ -264,7 +267,7 @@ pub enum ConfigError {
     Key {
         /// The file.
         path: String,
-        /// The mistake in it.
+        /// What is wrong with the file.
         problem: String,
     },
     /// A location that should sign has no key in `[signers]`.
@@ -309,26 +312,47 @@ pub enum ConfigError {
 pub struct Finding {
     /// The line, from 1.
     pub line: usize,
-    /// The mistake, with a hint.
+    /// The error message, with a hint.
     pub text: String,
 }
 
-/// One line for each finding.
+/// Formats each of the `findings` on its own line, as `file:line: text`.
 fn lines(file: &str, findings: &[Finding]) -> String {
     let lines = findings.iter().map(|Finding { line, text }| format!("{file}:{line}: {text}"));
     lines.collect::<Vec<_>>().join("\n")
 }
 
-/// Reads a configuration or a key, in any encoding that editors save.
+/// The maximum size of a configuration, or of a file of keys or certificates, in MiB.
+const FILE_MIB_MAX: u64 = 16;
+
+/// Reads the bytes of a configuration, or of a file of keys or certificates.
 ///
 /// # Errors
-/// If the file cannot be read, or contains no text.
+/// If the file cannot be read, or has more than 16 MiB, as `/dev/zero` or a wrong path may.
+pub fn read_bytes(path: &Path) -> io::Result<Vec<u8>> {
+    let bytes_max = FILE_MIB_MAX << 20;
+    let mut bytes = Vec::new();
+    File::open(path)?.take(bytes_max + 1).read_to_end(&mut bytes)?;
+    if bytes.len() as u64 > bytes_max {
+        let reason = format!(
+            "it is too large: a configuration, or a file of keys or certificates, may have at most \
+             {FILE_MIB_MAX} MiB; check the path"
+        );
+        return Err(io::Error::new(ErrorKind::FileTooLarge, reason));
+    }
+    Ok(bytes)
+}
+
+/// Reads the configuration or key file at `path` as text, in UTF-8 or UTF-16.
+///
+/// # Errors
+/// As for [`read_bytes`], or if the file contains no text.
 pub fn read_text(path: &Path) -> io::Result<String> {
-    let decoded = decode(std::fs::read(path)?);
+    let decoded = decode(read_bytes(path)?);
     decoded.map(|saved| saved.text).map_err(|error| io::Error::new(ErrorKind::InvalidData, error))
 }
 
-/// The names and numbers in a value.
+/// Splits the expression `text` at every character that cannot be part of a name or a number.
 pub fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !(c.is_alphanumeric() || matches!(c, '_' | '-' | '\'')))
 }
@@ -341,7 +365,7 @@ pub enum Problem {
     Value {
         /// The name of the value.
         what: String,
-        /// The place in the value, and the error.
+        /// The position within the value, and the error message.
         error: String,
     },
     /// An invalid public key.
@@ -350,7 +374,7 @@ pub enum Problem {
          `evc keys` makes keys"
     )]
     PublicKey(String),
-    /// An initial message that only the process itself can take.
+    /// An initial message that is an action, which only the process itself can take.
     #[error("`{0}` is an action, which cannot be sent")]
     Action(Header),
     /// An initial message with a negative number as a `Nat`.
@@ -383,15 +407,15 @@ impl Config {
     /// # Errors
     /// [`ConfigError::Invalid`] with everything that is wrong in the text.
     pub fn parse(file: &str, text: &str) -> Result<Self, ConfigError> {
-        document::read(file, text)
+        document::parse_config(file, text)
     }
 
-    /// The place of a location.
+    /// Returns the configuration entry of `loc`, with its address, if the configuration lists it.
     pub fn place(&self, loc: Loc) -> Option<&Place> {
         self.places.iter().find(|place| place.loc == loc)
     }
 
-    /// The place of that name.
+    /// Returns the configuration entry of the location called `name`.
     ///
     /// # Errors
     /// [`ConfigError::MissingLocation`] if there is none.
@@ -401,18 +425,20 @@ impl Config {
         })
     }
 
-    /// The pattern that admits a location as a guest, if the configuration does not list it. All
-    /// guests of a pattern use the certificate with the name of the pattern.
+    /// Returns the guest pattern that admits `loc`, if the configuration does not list that
+    /// location. All guests of a pattern use the certificate that is named after the pattern.
     pub fn guest_pattern(&self, loc: Loc) -> Option<&str> {
-        crate::guests::pattern_of(&self.guests, loc.name()).filter(|_| self.place(loc).is_none())
+        let pattern = crate::guests::matching_pattern(&self.guests, loc.name())?;
+        self.place(loc).is_none().then_some(pattern)
     }
 
-    /// The nodes: locations that are not external, in the order of the file.
+    /// Iterates over the nodes, which are the locations that are not external, in the order of the
+    /// file.
     pub fn internal(&self) -> impl Iterator<Item = Loc> {
         self.places.iter().filter(|place| !place.external).map(|place| place.loc)
     }
 
-    /// The node with this number, in the order of the file, from 0.
+    /// Returns the node with the zero-based index `number`, in the order of the file.
     ///
     /// # Errors
     /// [`ConfigError::MissingNumber`] if there are fewer.
@@ -434,15 +460,15 @@ impl Config {
         self.places.iter().map(|place| place.loc).collect()
     }
 
-    /// All locations but one, in the order of the file.
+    /// Iterates over all locations except `than`, in the order of the file.
     pub fn others(&self, than: Loc) -> impl Iterator<Item = Loc> + Clone {
         self.places.iter().map(|place| place.loc).filter(move |loc| *loc != than)
     }
 
-    /// The values of the parameters `names`, in the order of `names`.
+    /// Evaluates the parameters `names`, and returns their values in the order of `names`.
     ///
-    /// They are evaluated in the order of the file, and each may use those before it. Other
-    /// parameters of the file, such as the types of type parameters, are ignored.
+    /// The parameters are evaluated in the order of the file, and each may use the earlier ones.
+    /// Other parameters of the file, such as the types of type parameters, are ignored.
     ///
     /// # Errors
     /// Lists every parameter that has no value, and every value that cannot be evaluated.
@@ -452,11 +478,13 @@ impl Config {
         let mut wrong = Vec::new();
         let wanted = |parameter: &&Parameter| names.contains(&parameter.name.as_str());
         for Parameter { name, text, line } in self.parameters.iter().filter(wanted) {
-            let value = self.evaluate(&format!("the parameter `{name}`"), text, *line, &known);
+            let value =
+                self.evaluate_expression(&format!("the parameter `{name}`"), text, *line, &known);
             match value {
                 Ok(value) => known.push((name.as_str(), value)),
                 Err(error) => {
-                    // A value that only depends on a wrong one may be right.
+                    // An error is not reported if the value uses a parameter that has already
+                    // failed, because the value itself may be correct.
                     let is_own = !words(text).any(|word| unknown.contains(word));
                     wrong.extend(is_own.then_some(error));
                     unknown.insert(name.as_str());
@@ -477,17 +505,17 @@ impl Config {
         }
     }
 
-    /// The initial messages with their destinations, in the order of the file, as messages of
-    /// the specification.
+    /// Evaluates the initial messages as messages of `schema`, and returns them with their
+    /// destinations, in the order of the file.
     ///
     /// # Errors
     /// If a body cannot be evaluated, or the specification declares no such message.
     pub fn messages<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, ConfigError> {
-        self.messages.iter().map(|initial| self.message(schema, initial, &[])).collect()
+        self.messages.iter().map(|initial| self.evaluate_message(schema, initial, &[])).collect()
     }
 
-    /// The messages that clients have sent in a recorded run. They may contain values that
-    /// processes have signed.
+    /// Evaluates `messages`, which clients have sent in a recorded run, and returns them with their
+    /// destinations. They may contain values that processes have signed.
     ///
     /// # Errors
     /// As for [`Config::messages`].
@@ -497,10 +525,12 @@ impl Config {
         messages: &[Initial],
     ) -> Result<Vec<(Loc, S::Msg)>, ConfigError> {
         let signed = [("signed", text::signed(|_| true))];
-        messages.iter().map(|initial| self.message(schema, initial, &signed)).collect()
+        messages.iter().map(|initial| self.evaluate_message(schema, initial, &signed)).collect()
     }
 
-    fn message<S: Schema>(
+    /// Evaluates the body of `initial` with the additional names in `known`, and returns the
+    /// destination and the message.
+    fn evaluate_message<S: Schema>(
         &self,
         schema: &S,
         initial: &Initial,
@@ -511,7 +541,7 @@ impl Config {
             return Ok((initial.to, schema.boot()));
         }
         let what = format!("the message `{}`", initial.header);
-        let body = self.evaluate(&what, &initial.text, initial.line, known)?;
+        let body = self.evaluate_expression(&what, &initial.text, initial.line, known)?;
         match schema.message(&initial.header, &body) {
             Ok(msg) if schema.is_action(&msg) || initial.header.is_restarted() => {
                 Err(self.at(initial.line, Problem::Action(initial.header.clone())))
@@ -521,7 +551,9 @@ impl Config {
         }
     }
 
-    fn evaluate(
+    /// Evaluates `expression` with the names in `known` and those of the configuration. An error
+    /// mentions `what` and `line`.
+    fn evaluate_expression(
         &self,
         what: &str,
         expression: &str,
@@ -537,9 +569,9 @@ impl Config {
         })
     }
 
-    /// The meaning of a name in a value: a location, which may be written as `LOC(name)`, a
-    /// constructor `C`, its value `C ()`, or `signed`, for values that external locations have
-    /// signed.
+    /// Resolves `name` in an expression of the configuration. It may be a location (also written
+    /// `LOC(name)`), a constructor `C`, the value `C ()`, or the function `signed`, which only
+    /// signs for external locations.
     pub fn meaning(&self, name: &str) -> Option<Value> {
         let wanted = name.strip_prefix("LOC(").and_then(|name| name.strip_suffix(')'));
         let place = self.places.iter().find(|place| place.loc.name() == wanted.unwrap_or(name));
@@ -561,7 +593,7 @@ impl Config {
         place.or_else(constructor).or_else(signed)
     }
 
-    /// An error in a line of the file.
+    /// Creates the error for `problem` on the given `line` of the file.
     pub fn at(&self, line: usize, problem: Problem) -> ConfigError {
         ConfigError::At { file: self.file.clone(), line, problem }
     }

@@ -8,38 +8,38 @@ use crate::address::{self, Fault};
 use crate::document::{Connection, Document, Format, Group};
 use crate::text::Word;
 
-/// The greatest length of a location's name in bytes. Every name fits into a handshake.
+/// The maximum length of a location's name in bytes. Every name fits into a handshake.
 pub const NAME_BYTES_MAX: usize = 255;
 
 /// A location with its address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Location {
-    /// Its name.
+    /// The name of the location.
     pub name: String,
     /// `host:port`, where the host is a name, an IPv4 address or a bracketed IPv6 address; or
-    /// `unix:` and the path of a [Unix socket](crate::unix_socket).
+    /// `unix:` and the path of a [Unix socket](crate::unix_socket_path).
     pub address: String,
-    /// Whether it runs no process of the specification.
+    /// Whether the location runs no process of the specification.
     pub external: bool,
-    /// Where its name is declared.
+    /// The span at which the name is declared.
     pub span: Span,
 }
 
 /// A location that signs messages.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Signer {
-    /// Its name.
+    /// The name of the location.
     pub name: String,
     /// Its Ed25519 public key, as RFC 8032 encodes it. Only a node can check that it is valid.
     pub key: [u8; 32],
-    /// The place of the key in the file.
+    /// The span of the key in the file.
     pub span: Span,
 }
 
 /// The locations of a configuration. All names refer to declared locations and groups.
 #[derive(Clone, Debug, Default)]
 pub struct Places {
-    /// The format of the file that refers to them.
+    /// The format of the configuration file.
     pub format: Format,
     /// The locations, in the order of the file. Nodes start in this order.
     pub locations: Vec<Location>,
@@ -49,28 +49,30 @@ pub struct Places {
     pub connections: Vec<Connection>,
     /// The locations that sign messages, in the order of the file.
     pub signers: Vec<Signer>,
-    /// The declared locations, also those whose addresses cannot be read. Each external location
-    /// has the place where it is declared external.
+    /// All declared locations, even those with an invalid address. An external location maps to the
+    /// span that declares it external.
     known: BTreeMap<String, Option<Span>>,
 }
 
 impl Places {
-    /// The locations of a document, and the errors in them.
-    pub fn of(document: &Document) -> (Self, Vec<Diagnostic>) {
+    /// Resolves the locations, groups and signers of `document`, and returns them with any
+    /// diagnostics.
+    pub fn resolve(document: &Document) -> (Self, Vec<Diagnostic>) {
         let places = Self { format: document.format, ..Self::default() };
         let mut resolver = Resolver { places, found: Vec::new() };
-        resolver.locations(document);
-        resolver.groups(document);
+        resolver.resolve_locations(document);
+        resolver.resolve_groups(document);
         if !document.groups_unread {
-            resolver.connections(document);
+            resolver.resolve_connections(document);
         }
-        resolver.signers(document);
-        let unknown = document.retired.iter().filter_map(|name| resolver.places.undeclared(name));
+        resolver.resolve_signers(document);
+        let unknown =
+            document.retired.iter().filter_map(|name| resolver.places.undeclared_error(name));
         resolver.found.extend(unknown);
         (resolver.places, resolver.found)
     }
 
-    /// The names of the declared locations, also of those whose addresses cannot be read.
+    /// Iterates over the names of all declared locations, even those with an invalid address.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.known.keys().map(String::as_str)
     }
@@ -80,33 +82,34 @@ impl Places {
         self.known.contains_key(name)
     }
 
-    /// Where a location is declared external, if it is.
-    pub fn external(&self, name: &str) -> Option<Span> {
+    /// Returns the span that declares the location `name` external, or `None` if it is not
+    /// external.
+    pub fn external_span(&self, name: &str) -> Option<Span> {
         self.known.get(name).copied().flatten()
     }
 
-    /// Declares a location, so that it is not reported again.
+    /// Declares the location `name`, so that it is not reported as unknown again.
     pub fn declare(&mut self, name: &str) {
         self.known.entry(name.to_owned()).or_default();
     }
 
-    /// The error in the name of a location that is not declared.
-    pub fn undeclared(&self, word: &Word) -> Option<Diagnostic> {
+    /// Returns an "unknown location" error if `word` does not name a declared location.
+    pub fn undeclared_error(&self, word: &Word) -> Option<Diagnostic> {
         let Word { text: name, span } = word;
         if self.known.contains_key(name) {
             return None;
         }
-        let help = match evc_base::similar(name, self.known.keys()) {
+        let help = match evc_base::closest_name(name, self.known.keys()) {
             Some(similar) => format!("did you mean `{similar}`?"),
-            None => self.how_to_add(name),
+            None => self.declaration_hint(name),
         };
         let message = format!("unknown location `{name}`");
         let found = Diagnostic::error(codes::UNKNOWN_LOCATION, *span, message);
         Some(found.here("no location has this name").help(help))
     }
 
-    /// A hint that says how to declare a location.
-    pub fn how_to_add(&self, name: &str) -> String {
+    /// Returns a hint on how to declare the location `name` in this file format.
+    pub fn declaration_hint(&self, name: &str) -> String {
         match self.format {
             Format::Toml => {
                 format!("add it under `[locations]`, as in `{name} = \"127.0.0.1:7000\"`")
@@ -117,10 +120,10 @@ impl Places {
         }
     }
 
-    /// The error for a signed message that no client could have signed. Without signers, the
-    /// configuration can only be used for simulations, which accept such a message. `signed` is the
-    /// place where the message is marked as signed, if it is.
-    pub fn unsignable(&self, signed: Option<Span>) -> Option<Diagnostic> {
+    /// Returns an error if a message is marked as signed, at the span `signed`, but no external
+    /// location is a signer. A configuration without any signers is exempt: it can only be used for
+    /// simulations, which accept such a message.
+    pub fn unsignable_error(&self, signed: Option<Span>) -> Option<Diagnostic> {
         let signs = |name: &str| self.signers.iter().any(|signer| signer.name == name);
         let mut external = self.locations.iter().filter(|location| location.external);
         let span = signed?;
@@ -141,21 +144,23 @@ struct Resolver {
 }
 
 impl Resolver {
-    /// Whether a location is declared; reports an error if not.
-    fn is_known(&mut self, word: &Word) -> bool {
-        let error = self.places.undeclared(word);
+    /// Returns whether `word` names a declared location, and reports an error if it does not.
+    fn check_location_declared(&mut self, word: &Word) -> bool {
+        let error = self.places.undeclared_error(word);
         let is_known = error.is_none();
         self.found.extend(error);
         is_known
     }
 
-    /// Reports a duplicate.
-    fn twice(&mut self, second: Span, first: Span, message: String) {
+    /// Reports `message` for a duplicate at the span `second`, with a label at the `first`
+    /// occurrence.
+    fn report_duplicate(&mut self, second: Span, first: Span, message: String) {
         let found = Diagnostic::error(codes::CONFIG_SYNTAX, second, message).here("the second");
         self.found.push(found.label(first, "the first").help("remove one of the two"));
     }
 
-    fn locations(&mut self, document: &Document) {
+    /// Declares the locations of `document`, and reports invalid or duplicate names and addresses.
+    fn resolve_locations(&mut self, document: &Document) {
         let mut addresses: BTreeMap<&str, Span> = BTreeMap::new();
         let mut names: BTreeMap<&str, Span> = BTreeMap::new();
         for location in &document.locations {
@@ -167,13 +172,17 @@ impl Resolver {
                 self.found.push(found.help("give the location a short name, such as `n1`"));
             }
             if let Some(first) = names.get(name.as_str()) {
-                self.twice(*span, *first, format!("two locations have the name `{name}`"));
+                self.report_duplicate(
+                    *span,
+                    *first,
+                    format!("two locations have the name `{name}`"),
+                );
                 continue;
             }
             names.insert(name, *span);
             self.places.declare(name);
             if let Some(address) = &location.address
-                && self.address(name, address, &mut addresses)
+                && self.check_address(name, address, &mut addresses)
             {
                 let name = name.clone();
                 let address = address.text.clone();
@@ -183,15 +192,16 @@ impl Resolver {
         }
     }
 
-    /// Checks that an address is valid and not used by an earlier location; reports errors.
-    fn address<'d>(
+    /// Returns whether the `address` of the location `name` is valid and not yet in `addresses`,
+    /// and adds it there if so. Otherwise reports an error.
+    fn check_address<'d>(
         &mut self,
         name: &str,
         address: &'d Word,
         addresses: &mut BTreeMap<&'d str, Span>,
     ) -> bool {
         let Word { text, span } = address;
-        if let Some(Fault { here, help }) = address::fault(text) {
+        if let Some(Fault { here, help }) = address::syntax_error(text) {
             let message = format!("the address of `{name}` cannot be read");
             let found = Diagnostic::error(codes::BAD_ADDRESS, *span, message);
             self.found.push(match self.places.format {
@@ -205,7 +215,7 @@ impl Resolver {
         if let Some(first) = addresses.get(text.as_str()) {
             let message = format!("two locations have the address `{text}`");
             let found = Diagnostic::error(codes::BAD_ADDRESS, *span, message).here("the second");
-            let help = match address::unix_socket(text) {
+            let help = match address::unix_socket_path(text) {
                 Some(_) => "give one of the two another path",
                 None => "give one of the two another port",
             };
@@ -216,18 +226,20 @@ impl Resolver {
         true
     }
 
-    fn groups(&mut self, document: &Document) {
+    /// Adds the groups of `document`, marks the external locations, and reports unknown members and
+    /// duplicates.
+    fn resolve_groups(&mut self, document: &Document) {
         let mut names: BTreeMap<&str, Span> = BTreeMap::new();
         for group in &document.groups {
             let Word { text: name, span } = &group.name;
             if let Some(first) = names.get(name.as_str()) {
-                self.twice(*span, *first, format!("two groups have the name `{name}`"));
+                self.report_duplicate(*span, *first, format!("two groups have the name `{name}`"));
             } else {
                 names.insert(name, *span);
             }
             let mut members: Vec<Word> = Vec::new();
             for member in &group.members {
-                if !self.is_known(member) {
+                if !self.check_location_declared(member) {
                     continue;
                 }
                 match members.iter().find(|other| other.text == member.text) {
@@ -236,13 +248,15 @@ impl Resolver {
                     Some(_) if document.format == Format::Emlc => {}
                     Some(first) => {
                         let message = format!("`{}` is in the group twice", member.text);
-                        self.twice(member.span, first.span, message);
+                        self.report_duplicate(member.span, first.span, message);
                     }
                     None => members.push(member.clone()),
                 }
             }
             if group.external {
-                members.iter().for_each(|member| self.external(member));
+                for member in &members {
+                    self.mark_external(member);
+                }
             }
             let name = group.name.clone();
             let external = group.external;
@@ -250,8 +264,8 @@ impl Resolver {
         }
     }
 
-    /// Notes that a location is external.
-    fn external(&mut self, member: &Word) {
+    /// Marks the location `member` as external.
+    fn mark_external(&mut self, member: &Word) {
         self.places.known.insert(member.text.clone(), Some(member.span));
         let mut locations = self.places.locations.iter_mut();
         if let Some(location) = locations.find(|location| location.name == member.text) {
@@ -259,17 +273,17 @@ impl Resolver {
         }
     }
 
-    fn connections(&mut self, document: &Document) {
+    fn resolve_connections(&mut self, document: &Document) {
         for connection in &document.connections {
-            let ends = [&connection.from, &connection.to].map(|end| self.is_group(end));
+            let ends = [&connection.from, &connection.to].map(|end| self.check_group_declared(end));
             if ends == [true, true] {
                 self.places.connections.push(connection.clone());
             }
         }
     }
 
-    /// Whether a group exists; reports an error if not.
-    fn is_group(&mut self, end: &Word) -> bool {
+    /// Returns whether `end` names a declared group, and reports an error if it does not.
+    fn check_group_declared(&mut self, end: &Word) -> bool {
         let groups = &self.places.groups;
         let Word { text: name, span } = end;
         if groups.iter().any(|group| group.name.text == *name) {
@@ -285,7 +299,7 @@ impl Resolver {
             }
             None => {
                 let known = groups.iter().map(|group| &group.name.text);
-                let help = match evc_base::similar(name, known) {
+                let help = match evc_base::closest_name(name, known) {
                     Some(similar) => format!("did you mean `{similar}`?"),
                     None => format!("declare its locations after `%locations {name}`"),
                 };
@@ -298,14 +312,16 @@ impl Resolver {
         false
     }
 
-    fn signers(&mut self, document: &Document) {
+    /// Parses the public key of each signer in `document`, and reports unknown locations and
+    /// malformed keys.
+    fn resolve_signers(&mut self, document: &Document) {
         for (name, key) in &document.signers {
-            if !self.is_known(name) {
+            if !self.check_location_declared(name) {
                 continue;
             }
             let name = name.text.clone();
             let span = key.span;
-            if let Some(key) = bytes(&key.text) {
+            if let Some(key) = parse_hex_key(&key.text) {
                 self.places.signers.push(Signer { name, key, span });
                 continue;
             }
@@ -317,8 +333,8 @@ impl Resolver {
     }
 }
 
-/// The bytes that 64 hexadecimal digits denote.
-fn bytes(digits: &str) -> Option<[u8; 32]> {
+/// Parses a key of 64 hexadecimal `digits` into its 32 bytes.
+fn parse_hex_key(digits: &str) -> Option<[u8; 32]> {
     let mut bytes = [0; 32];
     if digits.len() != 2 * bytes.len() || !digits.bytes().all(|byte| byte.is_ascii_hexdigit()) {
         return None;
@@ -329,7 +345,7 @@ fn bytes(digits: &str) -> Option<[u8; 32]> {
     Some(bytes)
 }
 
-/// Bytes as hexadecimal digits.
+/// Formats `bytes` as lower-case hexadecimal digits.
 pub fn hexadecimal(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }

@@ -1,45 +1,47 @@
 //! The keys `claims` and `bound` of `[verify]`, and the tables `[verify.expect]` and
-//! `[verify.scenarios]`, which make a test suite of a configuration.
+//! `[verify.scenarios]`, which turn a configuration into a test suite.
 
 use crate::failures::Failures;
 use crate::text::{Text, Word};
 
-/// The claims that a configuration gives to `evc verify`, and the verdicts that it expects.
+/// The claims that a configuration selects for `evc verify`, and the verdicts that it expects.
 #[derive(Clone, Debug, Default)]
 pub struct Suite {
     /// The names in the list `claims`. If there are none, all claims are checked.
     pub claims: Vec<Word>,
-    /// The name of the condition that bounds the states of its searches, if there is one.
+    /// The name of the condition that bounds the states that are searched, if any.
     pub bound: Option<Word>,
-    /// The table `[verify.expect]`, if there is one. The claims that it does not name have to hold.
+    /// The table `[verify.expect]`, if there is one. The claims that it does not name must hold.
     pub expectations: Option<Vec<Expectation>>,
     /// The tables below `[verify.scenarios]`, in the order of the file.
     pub scenarios: Vec<Scenario>,
-    /// The entries of all these tables that expect `reached` or `unreachable`.
+    /// The goals: the entries of `[verify.expect]` and of the scenarios that expect `reached` or
+    /// `unreachable`.
     pub goals: Vec<ExpectedGoal>,
 }
 
 impl Suite {
-    /// Whether the configuration has none of the tables.
+    /// Returns whether the configuration has neither `[verify.expect]` nor any scenario.
     pub fn is_empty(&self) -> bool {
         self.expectations.is_none() && self.scenarios.is_empty()
     }
 }
 
-/// A further verification with other parameters or failures, such as a planted mistake.
+/// An additional verification with other parameters or failures, for example with a deliberately
+/// injected bug.
 #[derive(Clone, Debug)]
 pub struct Scenario {
-    /// Its name.
+    /// The name of the scenario.
     pub name: String,
-    /// The parameters that have other values.
+    /// The parameters that the scenario overrides, with their values.
     pub with: Vec<(Word, Text)>,
     /// The failures, which take precedence over those of `[verify]`.
     pub failures: Failures,
-    /// The claims that it checks.
+    /// The claims that the scenario checks, with their expected verdicts.
     pub expectations: Vec<Expectation>,
 }
 
-/// The verdict that a claim has to get.
+/// The expected verdict for one claim.
 #[derive(Clone, Debug)]
 pub struct Expectation {
     /// The name of the claim.
@@ -48,21 +50,22 @@ pub struct Expectation {
     pub verdict: Expected,
 }
 
-/// The result that the search for a goal has to have. A goal is a name that `--reach` takes.
+/// The expected result of the search for a goal. A goal is a name that the option `--reach`
+/// accepts.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct ExpectedGoal {
-    /// The scenario that expects it; `None` for `[verify.expect]`.
+    /// The scenario that has this expectation, or `None` for `[verify.expect]`.
     pub scenario: Option<String>,
     /// The name of the goal.
     pub name: Word,
-    /// Whether some run has to reach it. Otherwise no run may.
+    /// Whether some run must reach the goal. If false, no run may reach it.
     pub is_reached: bool,
 }
 
 impl ExpectedGoal {
-    /// The word for a result, in configurations and in reports.
-    pub fn word(is_reached: bool) -> &'static str {
+    /// Returns `reached` or `unreachable`, as configurations and reports write the result.
+    pub fn result_name(is_reached: bool) -> &'static str {
         if is_reached { "reached" } else { "unreachable" }
     }
 }
@@ -72,13 +75,13 @@ impl ExpectedGoal {
 pub enum Expected {
     /// No run violates the claim, and it applies to some run.
     Held,
-    /// A run violates it.
+    /// A run violates the claim.
     Violated,
-    /// It applies to no run.
+    /// The claim applies to no run.
     Vacuous,
-    /// No run that was searched violates it, but some were left out.
+    /// No run that was searched violates the claim, but some runs were left out.
     NoViolationFound,
-    /// The search cannot judge it.
+    /// The search cannot evaluate the claim.
     NotEvaluated,
 }
 
@@ -87,8 +90,8 @@ impl Expected {
     pub const ALL: [Self; 5] =
         [Self::Held, Self::Violated, Self::Vacuous, Self::NoViolationFound, Self::NotEvaluated];
 
-    /// The words for it, in configurations and in reports.
-    pub fn words(self) -> &'static str {
+    /// Returns the verdict as configurations and reports write it, such as `no violation found`.
+    pub fn as_str(self) -> &'static str {
         match self {
             Self::Held => "held",
             Self::Violated => "violated",

@@ -6,7 +6,7 @@ use crate::document::{
     Content, Declared, Document, Format, Given, Group, Header, KEYS, Message, Parameter, Tls,
 };
 use crate::failures::Failures;
-use crate::fields::{Field, File, Findings, Read, Table, error, missing_key};
+use crate::fields::{Field, File, Findings, Read, Table, missing_key_error, structure_error};
 use crate::guests::WILDCARD;
 use crate::text::{Text, Word};
 use crate::verify::{Byzantine, Limits};
@@ -14,7 +14,7 @@ use crate::verify::{Byzantine, Limits};
 mod environment;
 mod suite;
 
-/// The reader of a configuration.
+/// Which kind of program reads a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reader {
     /// The compiler.
@@ -24,8 +24,8 @@ pub enum Reader {
     Node,
 }
 
-/// Reads a configuration in TOML, and reports errors in its structure. An invalid TOML text gives
-/// no document.
+/// Parses the TOML configuration `text`, and returns the document with the errors in its structure.
+/// There is no document if the text is not valid TOML.
 pub fn read(reader: Reader, file: FileId, text: &str) -> (Option<Document>, Vec<Diagnostic>) {
     let toml = match File::parse(file, text, "name = \"value\"") {
         Ok(toml) => toml,
@@ -33,14 +33,14 @@ pub fn read(reader: Reader, file: FileId, text: &str) -> (Option<Document>, Vec<
     };
     let document = Document::new(Format::Toml, Span::new(file, 0, 0));
     let mut tables = Tables { reader, document, found: Findings::default() };
-    for field in toml.table().fields {
-        let read = tables.section(field);
-        tables.found.keep(read);
+    for field in toml.root_table().fields {
+        let read = tables.read_section(field);
+        tables.found.ok_or_report(read);
     }
     (Some(tables.document), tables.found.0)
 }
 
-/// The keys of the outermost table.
+/// The keys of the top-level table.
 pub const SECTIONS: [&str; 15] = [
     "boot",
     "restart",
@@ -66,74 +66,80 @@ struct Tables {
 }
 
 impl Tables {
-    /// Reads a field of the outermost table.
-    fn section(&mut self, field: Field<'_>) -> Read {
-        let table = || field.table(field.key);
-        let array = || field.as_array().ok_or_else(|| field.expected_tables());
+    /// Reads `field`, an entry of the top-level table, into the document.
+    fn read_section(&mut self, field: Field<'_>) -> Read {
+        let table = || field.read_table(field.key);
+        let array = || field.as_array().ok_or_else(|| field.expected_tables_error());
         match field.key {
-            "boot" => self.document.boot = field.boolean()?,
-            "restart" => self.document.restart = field.boolean()?,
-            "only-inputs" => self.document.only_inputs = Some(field.boolean()?),
-            "drop" => self.document.drop = dropped(field)?,
-            "retired" => self.document.retired = self.names(field, "retired = [\"s1\"]")?,
+            "boot" => self.document.boot = field.read_bool()?,
+            "restart" => self.document.restart = field.read_bool()?,
+            "only-inputs" => self.document.only_inputs = Some(field.read_bool()?),
+            "drop" => self.document.drop = read_drop_list(field)?,
+            "retired" => {
+                self.document.retired = self.read_location_names(field, "retired = [\"s1\"]")?
+            }
             "keys" => {
                 let help = format!("write it as in `keys = {KEYS:?}`");
-                let path = field.as_str().ok_or_else(|| field.wrong_form(PATH, help))?;
+                let path = field.as_str().ok_or_else(|| field.wrong_type_error(PATH, help))?;
                 self.document.keys = Some(path.to_owned());
             }
             "locations" => {
                 let declared = |(name, address)| Declared { name, address: Some(address) };
-                self.document.locations.extend(words(table()?).map(declared));
+                self.document.locations.extend(string_entries(table()?).map(declared));
             }
-            "groups" => self.each(table()?.fields, Self::group),
+            "groups" => self.read_each(table()?.fields, Self::read_group),
             "parameters" => {
                 self.document.parameters_at = field.key_span;
                 self.document.has_parameters = true;
                 // After this error, missing parameters are not reported as well.
                 let table = table().inspect_err(|_| self.document.parameters_unread = true)?;
-                self.parameters(&table);
+                self.read_parameters(&table);
             }
-            "messages" => self.each(array()?, Self::message),
-            "tls" => self.tls(&table()?),
-            "signers" => self.document.signers.extend(words(table()?)),
+            "messages" => self.read_each(array()?, Self::read_message),
+            "tls" => self.read_tls_table(&table()?),
+            "signers" => self.document.signers.extend(string_entries(table()?)),
             "verify" | "environment" if self.reader == Reader::Node => _ = table()?,
             "clients" if self.reader == Reader::Node => _ = array()?,
-            "verify" => self.verify(&table()?),
-            "environment" => self.environment(&table()?),
-            "clients" => self.each(array()?, Self::client),
-            _ => return Err(field.unknown_key("a configuration", &SECTIONS)),
+            "verify" => self.read_verify_table(&table()?),
+            "environment" => self.read_environment(&table()?),
+            "clients" => self.read_each(array()?, Self::read_client),
+            _ => return Err(field.unknown_key_error("a configuration", &SECTIONS)),
         }
         Ok(())
     }
 
-    /// Reads some fields, and collects the errors.
-    fn each(&mut self, fields: Vec<Field<'_>>, read: impl Fn(&mut Self, Field<'_>) -> Read) {
+    /// Calls `read` for each of the `fields`, and collects the errors.
+    fn read_each(&mut self, fields: Vec<Field<'_>>, read: impl Fn(&mut Self, Field<'_>) -> Read) {
         for field in fields {
             let read = read(self, field);
-            self.found.keep(read);
+            self.found.ok_or_report(read);
         }
     }
 
-    fn group(&mut self, field: Field<'_>) -> Read {
+    /// Reads an entry of `[groups]`, which must be `external` or `guests`.
+    fn read_group(&mut self, field: Field<'_>) -> Read {
         if field.key == "guests" {
-            return self.guests(field);
+            return self.read_guests(field);
         }
         if field.key != "external" {
-            let unknown = error(field.key_span, format!("there is no group `{}`", field.key));
+            let unknown =
+                structure_error(field.key_span, format!("there is no group `{}`", field.key));
             return Err(unknown
                 .here("unknown")
                 .help("the groups are `external` and `guests`")
                 .into());
         }
-        let members = self.names(field, "external = [\"client\"]")?;
-        self.document.groups.push(Group { name: key(field), external: true, members });
+        let members = self.read_location_names(field, "external = [\"client\"]")?;
+        self.document.groups.push(Group { name: key_as_word(field), external: true, members });
         Ok(())
     }
 
-    fn guests(&mut self, field: Field<'_>) -> Read {
-        for Word { text, span } in self.names(field, "guests = [\"front-*\"]")? {
+    /// Reads the patterns of guest names, and reports a `*` that is not at the end of a pattern.
+    fn read_guests(&mut self, field: Field<'_>) -> Read {
+        for Word { text, span } in self.read_location_names(field, "guests = [\"front-*\"]")? {
             if text.strip_suffix(WILDCARD).unwrap_or(&text).contains(WILDCARD) {
-                let misplaced = error(span, format!("`{text}` has a `{WILDCARD}` before its end"));
+                let misplaced =
+                    structure_error(span, format!("`{text}` has a `{WILDCARD}` before its end"));
                 let help = "write a name, or its beginning followed by `*`, as in `front-*`";
                 self.found.add(misplaced.here("not a pattern").help(help));
             }
@@ -142,77 +148,91 @@ impl Tables {
         Ok(())
     }
 
-    /// An array of locations, which is written as in `example`.
-    fn names(&mut self, field: Field<'_>, example: &str) -> Read<Vec<Word>> {
+    /// Reads `field` as an array of location names. `example` shows the correct syntax in the hint.
+    fn read_location_names(&mut self, field: Field<'_>, example: &str) -> Read<Vec<Word>> {
         let help = format!("write it as in `{example}`");
         let names = field.as_array();
-        let names = names.ok_or_else(|| field.wrong_form("an array of location names", help))?;
-        Ok(names.into_iter().filter_map(|name| self.found.keep(location(name))).collect())
+        let names =
+            names.ok_or_else(|| field.wrong_type_error("an array of location names", help))?;
+        Ok(names
+            .into_iter()
+            .filter_map(|name| self.found.ok_or_report(read_location_name(name)))
+            .collect())
     }
 
-    fn parameters(&mut self, table: &Table<'_>) {
+    fn read_parameters(&mut self, table: &Table<'_>) {
         for field in &table.fields {
-            let given = self.found.keep(parameter(*field)).map_or(Given::Unread, Given::Any);
-            self.document.parameters.push(Parameter { name: key(*field), given });
+            let given = self
+                .found
+                .ok_or_report(read_parameter_value(*field))
+                .map_or(Given::Unread, Given::Any);
+            self.document.parameters.push(Parameter { name: key_as_word(*field), given });
         }
     }
 
-    fn tls(&mut self, table: &Table<'_>) {
+    fn read_tls_table(&mut self, table: &Table<'_>) {
         let mut tls = Tls::default();
         self.found.check_keys(table, "`[tls]`", &tls.paths().map(|(key, _)| key));
         for (key, path) in tls.paths() {
-            let given = table.get(key).and_then(|field| self.found.keep(field.string(PATH)));
-            given.into_iter().for_each(|given| given.clone_into(path));
+            let given =
+                table.get(key).and_then(|field| self.found.ok_or_report(field.read_string(PATH)));
+            if let Some(given) = given {
+                given.clone_into(path);
+            }
         }
         self.document.tls = Some(tls);
     }
 
-    fn verify(&mut self, table: &Table<'_>) {
+    fn read_verify_table(&mut self, table: &Table<'_>) {
         let limits = Limits::KEYS.map(|(key, _)| key);
         let tables = ["only", "forget", "expect", "scenarios"];
         let keys =
             [&Failures::KEYS[..], &["delays", "byzantine", "claims", "bound"], &limits, &tables];
         self.found.check_keys(table, "`[verify]`", &keys.concat());
         self.document.verify.is_there = true;
-        self.document.verify.failures = self.failures(table);
-        self.document.only = self.functions(table, "only");
-        self.document.forget = self.functions(table, "forget");
-        self.suite(table);
+        self.document.verify.failures = self.read_failures(table);
+        self.document.only = self.read_header_functions(table, "only");
+        self.document.forget = self.read_header_functions(table, "forget");
+        self.read_suite(table);
         let Self { document, found, .. } = self;
-        document.verify.byzantine = found.optional(table, "byzantine", byzantine);
-        let delays = found.optional(table, "delays", |field| field.one_of(["any", "timed"]));
+        document.verify.byzantine = found.read_optional(table, "byzantine", read_byzantine);
+        let delays =
+            found.read_optional(table, "delays", |field| field.read_one_of(["any", "timed"]));
         document.verify.is_timed = delays == Some("timed");
         document.verify.limits = Limits::new(Limits::KEYS.map(|(key, most)| {
-            found.optional(table, key, |field| match (key, field.as_str()) {
+            found.read_optional(table, key, |field| match (key, field.as_str()) {
                 ("lies", Some("any")) => Ok(most),
-                _ => field.number(most),
+                _ => field.read_number(most),
             })
         }));
     }
 
-    /// Reads a table within `[verify]` that maps headers to functions.
-    fn functions(&mut self, verify: &Table<'_>, key: &str) -> Vec<(Header, Text)> {
-        let table = self.found.optional(verify, key, |field| field.table(&format!("verify.{key}")));
+    /// Reads the table `[verify.key]`, which maps message headers to evml functions.
+    fn read_header_functions(&mut self, verify: &Table<'_>, key: &str) -> Vec<(Header, Text)> {
+        let table = self
+            .found
+            .read_optional(verify, key, |field| field.read_table(&format!("verify.{key}")));
         let function = |field: Field<'_>| {
-            let header = Header { tokens: tokens(field.key), span: field.key_span };
-            Some((header, self.found.keep(expression(field))?))
+            let header = Header { tokens: split_header_tokens(field.key), span: field.key_span };
+            Some((header, self.found.ok_or_report(read_expression(field))?))
         };
         table.into_iter().flat_map(|table| table.fields).filter_map(function).collect()
     }
 
-    fn message(&mut self, field: Field<'_>) -> Read {
-        let table = &field.as_table().ok_or_else(|| field.expected_tables())?;
+    /// Reads an entry of `[[messages]]`.
+    fn read_message(&mut self, field: Field<'_>) -> Read {
+        let table = &field.as_table().ok_or_else(|| field.expected_tables_error())?;
         let found = &mut self.found;
         found.check_keys(table, "a message", &["to", "header", "value", "signed", "at"]);
         for key in ["to", "header", "value"].into_iter().filter(|key| table.get(key).is_none()) {
-            found.add(missing_key(table.span, "a message", key, "\"…\""));
+            found.add(missing_key_error(table.span, "a message", key, "\"…\""));
         }
-        let to = found.optional(table, "to", location);
-        let header = found.optional(table, "header", header);
+        let to = found.read_optional(table, "to", read_location_name);
+        let header = found.read_optional(table, "header", read_header);
         // Without a header, the value cannot be checked.
-        let value = header.as_ref().and_then(|_| found.optional(table, "value", body));
-        let signed = found.optional(table, "signed", signed).flatten();
-        let at = found.optional(table, "at", environment::interval);
+        let value = header.as_ref().and_then(|_| found.read_optional(table, "value", read_body));
+        let signed = found.read_optional(table, "signed", read_signed_flag).flatten();
+        let at = found.read_optional(table, "at", environment::read_time_range);
         let content = Content::Full { header, ty: None, value };
         self.document.messages.push(Message { span: table.span, to, content, signed, at });
         Ok(())
@@ -222,79 +242,82 @@ impl Tables {
 /// The expected form of a path.
 const PATH: &str = "a path in quotes";
 
-fn key(field: Field<'_>) -> Word {
+fn key_as_word(field: Field<'_>) -> Word {
     Word { text: field.key.into(), span: field.key_span }
 }
 
-/// The keys of a table with their strings. A value that is no string is empty here, and is reported
-/// together with invalid addresses and public keys.
-fn words(table: Table<'_>) -> impl Iterator<Item = (Word, Word)> {
+/// Iterates over the keys of `table` with their string values. A value that is not a string becomes
+/// empty here, and is reported later as an invalid address or public key.
+fn string_entries(table: Table<'_>) -> impl Iterator<Item = (Word, Word)> {
     table.fields.into_iter().map(|field| {
-        (key(field), Word { text: field.as_str().unwrap_or("").into(), span: field.span })
+        (key_as_word(field), Word { text: field.as_str().unwrap_or("").into(), span: field.span })
     })
 }
 
-/// The names of the parts that an upgrade may lose.
-fn dropped(field: Field<'_>) -> Read<Vec<String>> {
+/// Reads the list `drop`: the names of the state parts that an upgrade may discard.
+fn read_drop_list(field: Field<'_>) -> Read<Vec<String>> {
     let name = |name: Field<'_>| name.as_str().map(str::to_owned);
     let names = field.as_array().and_then(|names| names.into_iter().map(name).collect());
     let help = "write it as in `drop = [\"Sum\"]`";
-    names.ok_or_else(|| field.wrong_form("a list of names in quotes", help))
+    names.ok_or_else(|| field.wrong_type_error("a list of names in quotes", help))
 }
 
-/// The locations that lie.
-fn byzantine(field: Field<'_>) -> Read<Byzantine> {
+/// Reads the Byzantine nodes, which are given as a number or as a set of names.
+fn read_byzantine(field: Field<'_>) -> Read<Byzantine> {
     if field.is_integer() {
-        return Ok(Byzantine::Any(field.number(u8::MAX.into())? as usize));
+        return Ok(Byzantine::Any(field.read_number(u8::MAX.into())? as usize));
     }
     let help = "write it as in `byzantine = \"{n4}\"` or `byzantine = 1`";
-    let text = expression(field);
-    let text = text.map_err(|_| field.wrong_form("locations in quotes, or a number", help))?;
-    Ok(Byzantine::read(text.as_str(), |start, end| text.place(start, end)))
+    let text = read_expression(field);
+    let text =
+        text.map_err(|_| field.wrong_type_error("locations in quotes, or a number", help))?;
+    Ok(Byzantine::read(text.as_str(), |start, end| text.span_of_bytes(start, end)))
 }
 
-/// The evml text for the value of a parameter: a string, or a number, a boolean or an array of
-/// TOML.
-fn parameter(field: Field<'_>) -> Read<Text> {
+/// Converts the value of a parameter to an evml expression. The TOML value may be a string, a
+/// number, a Boolean or an array.
+fn read_parameter_value(field: Field<'_>) -> Read<Text> {
     if let Some(elements) = field.as_array() {
-        let elements: Read<Vec<Text>> = elements.into_iter().map(parameter).collect();
-        return Ok(Text::list(field.span, &elements?));
+        let elements: Read<Vec<Text>> = elements.into_iter().map(read_parameter_value).collect();
+        return Ok(Text::from_toml_array(field.span, &elements?));
     }
-    literal_or_text(field, "an expression in quotes, a number, a boolean or an array")
+    read_literal_or_text(field, "an expression in quotes, a number, a boolean or an array")
 }
 
-/// The evml text for the body of a message.
-fn body(field: Field<'_>) -> Read<Text> {
-    literal_or_text(field, "an expression in quotes, a number or a boolean")
+/// Converts the body of a message, which is a TOML string, number or Boolean, to an evml
+/// expression.
+fn read_body(field: Field<'_>) -> Read<Text> {
+    read_literal_or_text(field, "an expression in quotes, a number or a boolean")
 }
 
-/// The evml text for a number, a boolean or a string of TOML.
-fn literal_or_text(field: Field<'_>, expected: &str) -> Read<Text> {
-    let Some(literal) = field.as_literal() else { return field.text(expected) };
+/// Converts a TOML number or Boolean to an evml literal, or returns the content of a TOML string.
+/// `expected` describes the allowed forms, for the error message.
+fn read_literal_or_text(field: Field<'_>, expected: &str) -> Read<Text> {
+    let Some(literal) = field.as_evml_literal() else { return field.read_located_text(expected) };
     let mut offsets = vec![field.span.start as usize; literal.len()];
     offsets.push(field.span.end as usize);
     Ok(Text::new(field.span.file, literal, offsets, field.span.start as usize))
 }
 
-/// The evml text in a TOML string.
-fn expression(field: Field<'_>) -> Read<Text> {
-    field.text("an expression in quotes")
+/// Reads the evml expression in a TOML string.
+fn read_expression(field: Field<'_>) -> Read<Text> {
+    field.read_located_text("an expression in quotes")
 }
 
-fn location(field: Field<'_>) -> Read<Word> {
-    Ok(Word { text: field.string("the name of a location")?.into(), span: field.span })
+fn read_location_name(field: Field<'_>) -> Read<Word> {
+    Ok(Word { text: field.read_string("the name of a location")?.into(), span: field.span })
 }
 
-fn header(field: Field<'_>) -> Read<Header> {
-    let text = field.string("a string of tokens separated by spaces")?;
-    Ok(Header { tokens: tokens(text), span: field.span })
+fn read_header(field: Field<'_>) -> Read<Header> {
+    let text = field.read_string("a string of tokens separated by spaces")?;
+    Ok(Header { tokens: split_header_tokens(text), span: field.span })
 }
 
-fn tokens(header: &str) -> Vec<String> {
+fn split_header_tokens(header: &str) -> Vec<String> {
     header.split_whitespace().map(str::to_owned).collect()
 }
 
-/// The place where a message is marked as signed, if it is.
-fn signed(field: Field<'_>) -> Read<Option<Span>> {
-    Ok(field.boolean()?.then_some(field.key_span))
+/// Reads the Boolean `signed`, and returns the span of its key if it is true.
+fn read_signed_flag(field: Field<'_>) -> Read<Option<Span>> {
+    Ok(field.read_bool()?.then_some(field.key_span))
 }

@@ -4,19 +4,19 @@ use evc_base::{FileId, Span};
 
 use crate::failures::Failures;
 
-/// The greatest value of a limit that the search counts in each state.
+/// The maximum value of a limit that the search counts in each state.
 const COUNT_MAX: u64 = u32::MAX as u64;
 
-/// Which locations lie.
+/// Selects the Byzantine nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Byzantine {
-    /// Any locations, as many as this number.
+    /// Any locations, up to this number of them.
     Any(usize),
-    /// The locations with these names, each with the place of its name in the file.
+    /// The locations with these names, each with the span of its name in the file.
     These(Vec<(String, Span)>),
 }
 
-/// The liars of an option, whose names have no place in a file.
+/// Parses a command-line option, whose names have no span in a file.
 impl From<&str> for Byzantine {
     fn from(text: &str) -> Self {
         Self::read(text, |_, _| Span::new(FileId(0), 0, 0))
@@ -24,8 +24,8 @@ impl From<&str> for Byzantine {
 }
 
 impl Byzantine {
-    /// Reads a number, or the names of locations as in `{r3; r4}`. `place` returns the place in the
-    /// file of a byte range of the text.
+    /// Parses `text` as a number, or as location names such as `{r3; r4}`. `place` converts a byte
+    /// range of the text to a span in the file.
     pub fn read(text: &str, place: impl Fn(usize, usize) -> Span) -> Self {
         if let Ok(count) = text.trim().parse() {
             return Self::Any(count);
@@ -51,24 +51,24 @@ impl Byzantine {
 pub struct Verify {
     /// Whether the file has this table.
     pub is_there: bool,
-    /// Its numbers.
+    /// The numeric limits of the search.
     pub limits: Limits,
     /// The failures, which take precedence over those of `[environment]`.
     pub failures: Failures,
     /// Whether delays are timed.
     pub is_timed: bool,
-    /// Which locations lie, if any.
+    /// The Byzantine nodes, if any.
     pub byzantine: Option<Byzantine>,
 }
 
-/// The numbers of `[verify]`. `None` is a key that is not set.
+/// The numeric limits in `[verify]`. A field is `None` if its key is not set.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Limits {
     /// The maximum number of equal messages in flight to a node; 0 for no limit.
     pub copies: Option<u32>,
-    /// The maximum number of lies in a run; `u32::MAX` for any.
+    /// The maximum number of Byzantine messages in a run; `u32::MAX` for any number.
     pub lies: Option<u32>,
-    /// The maximum number of bodies that liars try for each header.
+    /// The maximum number of bodies that Byzantine nodes try for each header.
     pub bodies: Option<u32>,
     /// The distance from the latest round beyond which `[verify.forget]` counts rounds as old.
     pub lag: Option<u32>,
@@ -80,7 +80,7 @@ pub struct Limits {
     pub depth: Option<u32>,
     /// The maximum memory, in MiB.
     pub memory_mib: Option<u64>,
-    /// The maximum time.
+    /// The maximum time, in seconds.
     pub seconds: Option<u64>,
 }
 
@@ -98,7 +98,8 @@ impl Limits {
         ("time", u64::MAX),
     ];
 
-    /// The limits with these numbers, in the order of the keys. None exceeds its maximum.
+    /// Creates the limits from `numbers`, which are in the order of `KEYS` and must not exceed
+    /// their maxima.
     pub(crate) fn new(numbers: [Option<u64>; 9]) -> Self {
         let [copies, lies, bodies, lag, local, states, depth, memory_mib, seconds] = numbers;
         let count = |number: Option<u64>| {
@@ -117,7 +118,7 @@ impl Limits {
         }
     }
 
-    /// The keys that are set, with their numbers.
+    /// Iterates over the keys that are set, with their values.
     pub fn entries(self) -> impl Iterator<Item = (&'static str, u64)> {
         let Self { copies, lies, bodies, lag, local, states, depth, memory_mib, seconds } = self;
         let [copies, lies, bodies, lag, depth] =
@@ -126,7 +127,7 @@ impl Limits {
         Self::KEYS.into_iter().zip(numbers).filter_map(|((key, _), number)| Some((key, number?)))
     }
 
-    /// These limits, where each key that is not set takes its value from `other`.
+    /// Returns these limits, with each unset key filled in from `other`.
     #[must_use]
     pub fn or(self, other: Self) -> Self {
         Self {

@@ -1,4 +1,4 @@
-//! The Rust types that stand for evml types in generated code.
+//! The Rust types that represent evml types in generated code.
 //!
 //! A [`Datum`] converts to two other forms: the [`Value`] that traces and charts show, and the
 //! bytes on the wire (see [`wire`]). Tuples are flat in both, as in [`Value`].
@@ -28,42 +28,43 @@ pub use bag::Bag;
 use canonical::{Visit, each_signed};
 pub use real::Real;
 
-/// A Rust type that stands for an evml type.
+/// A Rust type that represents an evml type.
 pub trait Datum: Clone + Eq + Ord + Hash + Debug + Send + Sync + 'static {
-    /// The name by which data folders and peers recognise the type after it has moved to another
-    /// module. Without a name, they know only its path.
+    /// A stable name by which data directories and peers recognise the type after it has moved to
+    /// another module. Without a name, they identify the type by its Rust path.
     ///
-    /// They learn the name when a program with it runs. A type that has moved before that takes its
-    /// old path as its name.
+    /// The name is recorded when a program that declares it runs. If the type has moved before
+    /// that, use its old path as the name.
     const TYPE_NAME: Option<&'static str> = None;
 
-    /// The version of the wire form. Increase it when the bytes change, or their meaning: nodes
-    /// refuse folders and peers with another version.
+    /// The version of the type's wire encoding. Increase it when the bytes or their meaning change:
+    /// nodes reject data directories and peers with another version.
     const TYPE_VERSION: u32 = 1;
 
-    /// The types with a name or a version in this one. A container lists those of its elements.
+    /// Returns the types within this type, including itself, that declare a `TYPE_NAME` or a
+    /// `TYPE_VERSION` other than 1. A container returns the result for its element types.
     fn rust_types() -> Vec<RustType> {
         let path = type_name::<Self>();
         let own = RustType { path, name: Self::TYPE_NAME, version: Self::TYPE_VERSION };
         if own.name.is_some() || own.version != 1 { vec![own] } else { Vec::new() }
     }
 
-    /// Converts it to a value.
+    /// Converts `self` to a dynamically typed `Value`.
     fn to_value(&self) -> Value;
 
     /// Converts `value`, if it is of this type.
     fn from_value(value: &Value) -> Option<Self>;
 
-    /// Appends the wire form.
+    /// Appends the wire encoding of `self` to `out`.
     fn encode(&self, out: &mut Vec<u8>);
 
-    /// Reads the wire form.
+    /// Decodes a value of this type from its wire encoding in `input`.
     ///
     /// # Errors
     /// If the bytes are not of this type. Never panics.
     fn decode(input: &mut Reader<'_>) -> Result<Self, WireError>;
 
-    /// Calls `visit` with each signed value in it, as [`each_signed`] does.
+    /// Calls `visit` for each signed value inside `self`, as [`each_signed`] does.
     fn each_signed(&self, visit: &mut Visit<'_>) {
         each_signed(&self.to_value(), visit);
     }
@@ -234,7 +235,7 @@ impl<T: Datum> Datum for Box<T> {
     }
 }
 
-/// A list of evml.
+/// `Vec` represents an evml list.
 impl<T: Datum> Datum for Vec<T> {
     fn rust_types() -> Vec<RustType> {
         T::rust_types()
@@ -250,15 +251,17 @@ impl<T: Datum> Datum for Vec<T> {
     }
 
     fn encode(&self, out: &mut Vec<u8>) {
-        encode_all(self, out);
+        encode_sequence(self, out);
     }
 
     fn decode(input: &mut Reader<'_>) -> Result<Self, WireError> {
-        decode_all(input)
+        decode_sequence(input)
     }
 
     fn each_signed(&self, visit: &mut Visit<'_>) {
-        self.iter().for_each(|element| element.each_signed(visit));
+        for element in self {
+            element.each_signed(visit);
+        }
     }
 }
 
@@ -277,15 +280,17 @@ impl<T: Datum> Datum for Bag<T> {
     }
 
     fn encode(&self, out: &mut Vec<u8>) {
-        encode_all(self, out);
+        encode_sequence(self, out);
     }
 
     fn decode(input: &mut Reader<'_>) -> Result<Self, WireError> {
-        decode_all(input).map(Self::from)
+        decode_sequence(input).map(Self::from)
     }
 
     fn each_signed(&self, visit: &mut Visit<'_>) {
-        self.iter().for_each(|element| element.each_signed(visit));
+        for element in self {
+            element.each_signed(visit);
+        }
     }
 }
 
@@ -338,14 +343,16 @@ impl<A: Datum, B: Datum> Datum for Sum<A, B> {
     }
 }
 
-fn encode_all<T: Datum>(elements: &[T], out: &mut Vec<u8>) {
+/// Appends the number of `elements` to `out`, followed by the encoding of each element.
+fn encode_sequence<T: Datum>(elements: &[T], out: &mut Vec<u8>) {
     wire::put_len(elements.len(), out);
     for element in elements {
         element.encode(out);
     }
 }
 
-fn decode_all<T: Datum>(input: &mut Reader<'_>) -> Result<Vec<T>, WireError> {
+/// Decodes a length, followed by that many elements.
+fn decode_sequence<T: Datum>(input: &mut Reader<'_>) -> Result<Vec<T>, WireError> {
     let length = input.take_len()?;
     let mut elements = Vec::with_capacity(input.capacity::<T>(length));
     for _ in 0..length {
@@ -354,7 +361,7 @@ fn decode_all<T: Datum>(input: &mut Reader<'_>) -> Result<Vec<T>, WireError> {
     Ok(elements)
 }
 
-/// Rust cannot abstract over tuples of any length without a macro.
+/// Implements `Datum` for a tuple type. Rust cannot abstract over tuple lengths without a macro.
 macro_rules! tuples {
     ($($Part:ident $part:ident),+) => {
         impl<$($Part: Datum),+> Datum for ($($Part,)+) {

@@ -1,13 +1,13 @@
 //! Limits how deeply functions of a specification can nest their calls.
 //!
-//! Engines recurse where the specification does. A recursion that has filled its share of the
-//! caller's stack continues on a new one, and more than [`CALLS_MAX`] nested applications of
-//! recursive functions are a fault, so that no specification exhausts the caller's stack. All
-//! engines count the same applications.
+//! The engines recurse where the specification does. When a recursion has used up its share of the
+//! caller's stack, it continues on a new stack. More than [`CALLS_MAX`] nested calls of recursive
+//! functions are a run-time error. So no specification can exhaust the caller's stack. All engines
+//! count the same calls.
 //!
-//! A *tail call* is an application of a function in its own body whose value is the function's
-//! result. It does not nest, but begins the next turn of a loop. More than [`TAIL_CALLS_MAX`] in a
-//! row are a fault too, so that every step ends.
+//! A *tail call* is a function's call of itself whose value is the function's result. It does not
+//! nest, but starts the next iteration of a loop. More than [`TAIL_CALLS_MAX`] tail calls in a row
+//! are also a run-time error, so that every step terminates.
 
 use std::cell::Cell;
 
@@ -17,30 +17,32 @@ use crate::stack::{self, Floor};
 #[cfg(test)]
 mod tests;
 
-/// How many applications of recursive functions can nest.
+/// The maximum nesting depth of calls of recursive functions.
 pub const CALLS_MAX: u32 = 10_000;
 
-/// How many tail calls can follow one application. Each may copy a list or nest a value deeper, so
-/// an endless loop has to end before that takes hours, or more stack than there is.
+/// The maximum number of consecutive tail calls. Each may copy a list or nest a value more deeply,
+/// so an infinite loop must be stopped before it takes hours or exhausts the stack.
 pub const TAIL_CALLS_MAX: u32 = 100_000;
 
 /// The nesting limit for function values, which can recurse without a name. A recursive function
 /// may call itself through several function values.
 const VALUES_MAX: u32 = 40_000;
 
-/// How many applications nest before their use of the stack is measured, which costs time.
+/// The nesting depth at which checks of the remaining stack space begin. Shallower calls skip the
+/// check, because it costs time.
 const CALLS_UNMEASURED: u32 = 24;
 
-/// The nested applications of a thread.
+/// The current call depth of a thread.
 #[derive(Clone)]
 struct Depth {
-    /// Those of recursive functions.
+    /// The number of nested calls of recursive functions.
     calls: Cell<u32>,
-    /// Those of function values.
+    /// The number of nested calls of function values.
     values: Cell<u32>,
-    /// All applications on the stack, including those of other functions.
+    /// The number of all calls on the stack, including calls of non-recursive functions.
     stacked: Cell<u32>,
-    /// The address at which the stack is nearly full. It is set at [`CALLS_UNMEASURED`].
+    /// The address at which the stack is nearly full. It is set when the depth reaches
+    /// [`CALLS_UNMEASURED`].
     floor: Cell<Floor>,
 }
 
@@ -55,41 +57,44 @@ thread_local! {
     };
 }
 
-/// A counter of the tail calls of one application.
+/// Counts the consecutive tail calls within one function call.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Turns(u32);
 
 impl Turns {
-    /// Before the first turn.
+    /// Creates a counter at zero.
     pub const fn new() -> Self {
         Self(0)
     }
 
-    /// Counts a tail call; `site` is its place.
+    /// Counts one more tail call, made at the source location `site`.
     ///
     /// # Errors
-    /// If there were too many.
+    /// If there have been more than `TAIL_CALLS_MAX` tail calls.
     #[inline]
     pub fn next(&mut self, site: Site) -> Result<(), Fault> {
         self.0 += 1;
-        match self.0 <= TAIL_CALLS_MAX {
-            true => Ok(()),
-            false => Err(too_deep(site.file, site.line, site.column)),
+        if self.0 <= TAIL_CALLS_MAX {
+            Ok(())
+        } else {
+            Err(too_deep_error(site.file, site.line, site.column))
         }
     }
 }
 
-/// The fault at a place. The place is passed in parts, which are only combined if needed.
+/// Creates a `TooDeep` error. The source location is passed as separate arguments, so that callers
+/// build no `Site` unless the error occurs.
 #[cold]
 #[inline(never)]
-fn too_deep(file: &'static str, line: u32, column: u32) -> Fault {
+fn too_deep_error(file: &'static str, line: u32, column: u32) -> Fault {
     Fault::new(FaultKind::TooDeep, Site::new(file, line, column))
 }
 
-/// Applies a function one level deeper; `site` is the place of the call.
+/// Runs `apply`, the call of a recursive function at `site`, and counts it against the recursion
+/// limit.
 ///
 /// # Errors
-/// The fault of the function, or that the recursion is too deep.
+/// If `apply` fails, or if the recursion is too deep.
 ///
 /// # Panics
 /// As [`within`].
@@ -98,40 +103,44 @@ pub fn deeper<T: Send>(
     site: Site,
     apply: impl FnOnce() -> Result<T, Fault> + Send,
 ) -> Result<T, Fault> {
-    within(apply).unwrap_or_else(|| Err(too_deep(site.file, site.line, site.column)))
+    within(apply).unwrap_or_else(|| Err(too_deep_error(site.file, site.line, site.column)))
 }
 
-/// Applies a recursive function one level deeper; `None` if that is too deep.
+/// Runs `apply`, the call of a recursive function, and counts it against the recursion limit.
+/// Returns `None` if the recursion is too deep.
 ///
 /// # Panics
 /// If there is no address space for another stack, or if the function panics.
 #[inline]
 pub fn within<T: Send>(apply: impl FnOnce() -> T + Send) -> Option<T> {
-    DEPTH.with(|depth| depth.counted(&depth.calls, CALLS_MAX, apply))
+    DEPTH.with(|depth| depth.call_within_limit(&depth.calls, CALLS_MAX, apply))
 }
 
-/// Applies a function value; `None` if too many are nested.
+/// Runs `apply`, the call of a function value, and counts it against the nesting limit for function
+/// values. Returns `None` if that limit is reached.
 ///
 /// # Panics
 /// As [`within`].
 #[inline]
 pub fn within_value<T: Send>(apply: impl FnOnce() -> T + Send) -> Option<T> {
-    DEPTH.with(|depth| depth.counted(&depth.values, VALUES_MAX, apply))
+    DEPTH.with(|depth| depth.call_within_limit(&depth.values, VALUES_MAX, apply))
 }
 
-/// Applies a function that cannot call itself.
+/// Runs `apply`, the call of a non-recursive function, on a new stack if the current stack is
+/// nearly full. No nesting limit applies.
 ///
 /// # Panics
 /// As [`within`].
 #[inline]
 pub fn beneath<T: Send>(apply: impl FnOnce() -> T + Send) -> T {
-    DEPTH.with(|depth| depth.inside(apply))
+    DEPTH.with(|depth| depth.call_with_stack_check(apply))
 }
 
 impl Depth {
-    /// Applies a function and counts the application, unless the count has reached its limit.
+    /// Runs `apply` with `count` incremented for the duration of the call. Returns `None` without
+    /// running it if `count` has reached `limit`.
     #[inline(always)]
-    fn counted<T: Send>(
+    fn call_within_limit<T: Send>(
         &self,
         count: &Cell<u32>,
         limit: u32,
@@ -142,36 +151,38 @@ impl Depth {
             return None;
         }
         count.set(outside + 1);
-        let result = self.inside(apply);
+        let result = self.call_with_stack_check(apply);
         count.set(outside);
         Some(result)
     }
 
-    /// Applies a function, and counts one more application on the stack.
+    /// Runs `apply` as one more nested call, on a new stack if the current stack is nearly full.
     #[inline(always)]
-    fn inside<T: Send>(&self, apply: impl FnOnce() -> T + Send) -> T {
+    fn call_with_stack_check<T: Send>(&self, apply: impl FnOnce() -> T + Send) -> T {
         let stacked = self.stacked.get() + 1;
         self.stacked.set(stacked);
         let has_room = stacked < CALLS_UNMEASURED
             || stacked > CALLS_UNMEASURED && !self.floor.get().is_reached()
-            || stacked == CALLS_UNMEASURED && self.begins_to_measure();
-        let result = if has_room { apply() } else { self.elsewhere(apply) };
+            || stacked == CALLS_UNMEASURED && self.start_measuring_stack();
+        let result = if has_room { apply() } else { self.call_on_new_stack(apply) };
         self.stacked.set(stacked - 1);
         result
     }
 
-    /// Sets the floor, and returns whether the stack has room above it.
+    /// Records the address at which the current stack is nearly full, and returns whether there is
+    /// still room.
     #[cold]
     #[inline(never)]
-    fn begins_to_measure(&self) -> bool {
-        self.floor.set(Floor::of_this_stack());
+    fn start_measuring_stack(&self) -> bool {
+        self.floor.set(Floor::of_current_stack());
         !self.floor.get().is_reached()
     }
 
-    /// Applies a function on a sufficiently large stack, which may be that of another thread.
+    /// Runs `apply` on a sufficiently large stack. That stack may belong to another thread, so the
+    /// depth counters are copied to it.
     #[cold]
     #[inline(never)]
-    fn elsewhere<T: Send>(&self, apply: impl FnOnce() -> T + Send) -> T {
+    fn call_on_new_stack<T: Send>(&self, apply: impl FnOnce() -> T + Send) -> T {
         let outside = self.clone();
         stack::elsewhere(move |floor| {
             DEPTH.with(|depth| {

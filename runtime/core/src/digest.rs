@@ -1,4 +1,4 @@
-//! Digests of values, which replace them where only equality matters.
+//! Digests of values. A digest can replace its value where only equality matters.
 //!
 //! A digest is the SHA-256 (FIPS 180-4) of the [canonical form](crate::canonical) of a value. All
 //! engines compute the same one, and it is infeasible to find two values with equal digests.
@@ -9,7 +9,7 @@ use std::sync::Arc;
 /// The length of a digest in bytes.
 pub const DIGEST_BYTES: usize = 32;
 
-/// How many hexadecimal digits [`Digest::short`] has.
+/// The number of hexadecimal digits in [`Digest::short`].
 const SHORT: usize = 8;
 
 /// The digest of a value: `Digest` in evml.
@@ -17,17 +17,17 @@ const SHORT: usize = 8;
 pub struct Digest(Arc<[u8; DIGEST_BYTES]>);
 
 impl Digest {
-    /// The bytes.
+    /// Returns the raw bytes of the digest.
     pub fn bytes(&self) -> &[u8; DIGEST_BYTES] {
         &self.0
     }
 
-    /// The first digits, for charts.
+    /// Returns the first eight hexadecimal digits of the digest, for charts.
     pub fn short(&self) -> String {
         self.hexadecimal().chars().take(SHORT).collect()
     }
 
-    /// All digits.
+    /// Returns the whole digest in lower-case hexadecimal.
     pub fn hexadecimal(&self) -> String {
         self.0.iter().map(|byte| format!("{byte:02x}")).collect()
     }

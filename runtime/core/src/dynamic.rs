@@ -5,10 +5,10 @@ use crate::value::Value;
 /// A message whose kind and body are only known at run time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Message {
-    /// Which declared message it is, in order of declaration; `None` for the boot message.
+    /// The index of the message's declaration, or `None` for the boot message.
     pub index: Option<u32>,
-    /// Its body.
+    /// The body of the message.
     pub body: Value,
-    /// Whether a process has signed it.
+    /// Whether a process has signed the message.
     pub authentic: bool,
 }

@@ -10,7 +10,7 @@ use crate::num;
 pub struct Send<M> {
     /// How long to wait before sending, in milliseconds.
     pub delay_ms: u64,
-    /// Where it goes.
+    /// The destination.
     pub to: Loc,
     /// The message.
     pub msg: M,
@@ -25,18 +25,18 @@ pub struct Effects<M> {
 }
 
 impl<M> Effects<M> {
-    /// No effects.
+    /// Creates an empty list of effects.
     pub const fn new() -> Self {
         Self { sends: Vec::new() }
     }
 
-    /// Sends `msg` to `to` at once.
+    /// Sends `msg` to `to` without a delay.
     #[inline(always)]
     pub fn send(&mut self, to: Loc, msg: M) {
         self.send_after(0, to, msg);
     }
 
-    /// Sends `msg` to each of some locations at once, in their order.
+    /// Sends `msg` to each location in `to`, in order and without a delay.
     ///
     /// ```
     /// use evc_runtime::{Effects, Loc};
@@ -61,23 +61,25 @@ impl<M> Effects<M> {
     /// Sends `msg` to `to` after `delay_ms` milliseconds.
     #[inline(always)]
     pub fn send_after(&mut self, delay_ms: u64, to: Loc, msg: M) {
-        // Where the vector cannot grow, the compiler builds the message in its place. Otherwise it
-        // builds the message on the stack, and copies as many bytes as the largest message has.
+        // The branch is an optimisation. Where the Rust compiler knows that the vector need not
+        // grow, it builds the message directly in the vector. Otherwise it builds the message on
+        // the stack, and copies as many bytes as the largest message has.
         if self.sends.len() < self.sends.capacity() {
             self.sends.push(Send { delay_ms, to, msg });
         } else {
-            self.grow_by(Send { delay_ms, to, msg });
+            self.grow_and_push(Send { delay_ms, to, msg });
         }
     }
 
+    /// Pushes `send` when the vector is full. This is the slow path of `send_after`.
     #[cold]
     #[inline(never)]
-    fn grow_by(&mut self, send: Send<M>) {
+    fn grow_and_push(&mut self, send: Send<M>) {
         self.sends.push(send);
     }
 
-    /// Sends an instruction: a delay in milliseconds, a destination and a message. `site` is its
-    /// place in the specification.
+    /// Sends the message that `instruction` describes as (delay in milliseconds, destination,
+    /// message). `site` is the source location for an error.
     ///
     /// # Errors
     /// If the delay is negative.
@@ -87,7 +89,7 @@ impl<M> Effects<M> {
         Ok(())
     }
 
-    /// Adds the effects of another step.
+    /// Appends the effects in `others`.
     #[inline(always)]
     pub fn append(&mut self, mut others: Self) {
         if !others.sends.is_empty() {
@@ -100,12 +102,12 @@ impl<M> Effects<M> {
         &self.sends
     }
 
-    /// Takes the messages to send, and leaves none.
+    /// Removes and returns the messages to send, in order.
     pub fn drain(&mut self) -> std::vec::Drain<'_, Send<M>> {
         self.sends.drain(..)
     }
 
-    /// Forgets everything, as after a fault.
+    /// Discards all recorded effects, for example after a run-time error.
     pub fn clear(&mut self) {
         self.sends.clear();
     }

@@ -1,9 +1,10 @@
-//! Decodes text files, in any form in which editors and systems save them.
+//! Decodes text files in the encodings and line endings that editors and operating systems use.
 //!
 //! Specifications, configurations, traces and keys are read with [`decode`]. It supports UTF-8 and
-//! UTF-16, with or without a byte-order mark, which is not part of the text. Any line end is
+//! UTF-16, with or without a byte-order mark, which is not part of the text. Any line ending is
 //! accepted; if only carriage returns end the lines, as on old Macs, they are converted to line
-//! feeds. Old code pages are not guessed: the error contains the place of the first invalid byte.
+//! feeds. Legacy code pages are not guessed: the error contains the position of the first invalid
+//! byte.
 
 use std::fmt;
 
@@ -18,7 +19,8 @@ enum Encoding {
     Utf16Be,
 }
 
-/// How a text was saved, so that a changed text can be saved in the same way.
+/// The encoding, byte-order mark and line ending of a file, so that an edited text can be saved in
+/// the same format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Form {
     encoding: Encoding,
@@ -33,27 +35,27 @@ pub struct Form {
 pub struct Saved {
     /// The characters, without a byte-order mark.
     pub text: String,
-    /// How they were saved.
+    /// The encoding and line ending of the file.
     pub form: Form,
 }
 
-/// Why bytes are no text.
+/// The error for bytes that cannot be decoded as text, with the position of the problem.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NotText {
     /// The line, from 1.
     pub line: usize,
     /// The column in characters, from 1.
     pub column: usize,
-    /// The problem at that place.
+    /// The problem at that position.
     pub problem: NotTextProblem,
 }
 
-/// Why bytes are not a text.
+/// The reason why bytes cannot be decoded as text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotTextProblem {
     /// A byte that is invalid in UTF-8.
     Byte(u8),
-    /// An incomplete character of UTF-16.
+    /// An incomplete UTF-16 character.
     Half,
     /// The text is in UTF-32.
     Utf32,
@@ -80,7 +82,7 @@ impl std::error::Error for NotText {}
 /// The byte-order mark as a character.
 const MARK: char = '\u{feff}';
 
-/// Decodes the bytes of a file.
+/// Decodes the `bytes` of a UTF-8 or UTF-16 file, and returns its text and its detected format.
 ///
 /// # Errors
 /// If the encoding is not supported, such as an old code page.
@@ -91,15 +93,16 @@ pub fn decode(bytes: Vec<u8>) -> Result<Saved, NotText> {
     let encoding = match *bytes {
         [0xff, 0xfe, ..] => Encoding::Utf16Le,
         [0xfe, 0xff, ..] => Encoding::Utf16Be,
-        // Without a mark: no supported file starts with a character followed by NUL.
+        // Without a byte-order mark, a zero in the first two bytes indicates UTF-16, because no
+        // supported file has a NUL character there.
         [1..=0xff, 0, ..] => Encoding::Utf16Le,
         [0, 1..=0xff, ..] => Encoding::Utf16Be,
         _ => Encoding::Utf8,
     };
     let mut text = match encoding {
-        Encoding::Utf8 => from_utf8(bytes)?,
-        Encoding::Utf16Le => from_utf16(&bytes, u16::from_le_bytes)?,
-        Encoding::Utf16Be => from_utf16(&bytes, u16::from_be_bytes)?,
+        Encoding::Utf8 => decode_utf8(bytes)?,
+        Encoding::Utf16Le => decode_utf16(&bytes, u16::from_le_bytes)?,
+        Encoding::Utf16Be => decode_utf16(&bytes, u16::from_be_bytes)?,
     };
     let is_marked = text.starts_with(MARK);
     if is_marked {
@@ -112,25 +115,27 @@ pub fn decode(bytes: Vec<u8>) -> Result<Saved, NotText> {
     Ok(Saved { text, form: Form { encoding, is_marked, has_returns } })
 }
 
-fn from_utf8(bytes: Vec<u8>) -> Result<String, NotText> {
+fn decode_utf8(bytes: Vec<u8>) -> Result<String, NotText> {
     String::from_utf8(bytes).map_err(|error| {
         let (before, after) = error.as_bytes().split_at(error.utf8_error().valid_up_to());
         let byte = after.first().copied().expect("a text that ends well is UTF-8");
-        behind(&String::from_utf8_lossy(before), NotTextProblem::Byte(byte))
+        decoding_error_after(&String::from_utf8_lossy(before), NotTextProblem::Byte(byte))
     })
 }
 
-fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, NotText> {
+/// Decodes `bytes` as UTF-16. `unit` converts two bytes to a code unit, and so determines the byte
+/// order.
+fn decode_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<String, NotText> {
     let (units, rest) = bytes.as_chunks();
     let mut text = String::with_capacity(bytes.len() / 2);
     for character in char::decode_utf16(units.iter().copied().map(unit)) {
-        text.push(character.map_err(|_| behind(&text, NotTextProblem::Half))?);
+        text.push(character.map_err(|_| decoding_error_after(&text, NotTextProblem::Half))?);
     }
-    if rest.is_empty() { Ok(text) } else { Err(behind(&text, NotTextProblem::Half)) }
+    if rest.is_empty() { Ok(text) } else { Err(decoding_error_after(&text, NotTextProblem::Half)) }
 }
 
-/// The error for invalid bytes after that text.
-fn behind(before: &str, problem: NotTextProblem) -> NotText {
+/// Creates the error for `problem`, at the line and column that follow the valid text `before`.
+fn decoding_error_after(before: &str, problem: NotTextProblem) -> NotText {
     let before = before.trim_start_matches(MARK);
     let line_end = if before.contains('\n') { '\n' } else { '\r' };
     let last = before.rsplit(line_end).next().unwrap_or(before);
@@ -139,15 +144,12 @@ fn behind(before: &str, problem: NotTextProblem) -> NotText {
 }
 
 impl Form {
-    /// Encodes a text in this form. Line ends are kept, except that lines which ended with carriage
-    /// returns alone get them back.
+    /// Encodes `text` in this format. Line endings are kept, unless the original file had only
+    /// carriage returns: then line feeds are converted back to carriage returns.
     pub fn encode(self, text: &str) -> Vec<u8> {
         let mark =
             if self.is_marked { MARK.encode_utf8(&mut [0; 4]).to_owned() } else { String::new() };
-        let text = match self.has_returns {
-            true => mark + &text.replace('\n', "\r"),
-            false => mark + text,
-        };
+        let text = if self.has_returns { mark + &text.replace('\n', "\r") } else { mark + text };
         match self.encoding {
             Encoding::Utf8 => text.into_bytes(),
             Encoding::Utf16Le => text.encode_utf16().flat_map(u16::to_le_bytes).collect(),

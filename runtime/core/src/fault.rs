@@ -1,14 +1,14 @@
-//! Faults: partial operations that have no value.
+//! Run-time errors (`Fault`), which occur when a partial operation has no result.
 //!
-//! A fault ends the step in which it happens: the message is consumed, the state does not change,
-//! nothing is sent, and the fault is reported with its place in the specification.
+//! A run-time error ends the step in which it occurs: the message is consumed, the state does not
+//! change, nothing is sent, and the error is reported with its location in the specification.
 
 use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::Deref;
 use std::sync::{Mutex, PoisonError};
 
-/// A place in a specification: line and column, from 1.
+/// A source location in a specification: file, line and column, counted from 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Site {
     /// The specification's file name.
@@ -20,16 +20,16 @@ pub struct Site {
 }
 
 impl Site {
-    /// A place that the caller fills in.
+    /// A placeholder for a source location that the caller fills in.
     pub const UNKNOWN: Self = Self::new("", 0, 0);
 
-    /// A place known when the program was compiled.
+    /// Creates a source location whose file name is known at compile time.
     pub const fn new(file: &'static str, line: u32, column: u32) -> Self {
         Self { file, line, column }
     }
 
-    /// A place in a file whose name is only known at run time. The names of files are kept for the
-    /// life of the program, each once.
+    /// Creates a source location whose file name is only known at run time. The name is interned
+    /// for the life of the program.
     pub fn of(file: &str, line: u32, column: u32) -> Self {
         static FILES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
         let mut files = FILES.lock().unwrap_or_else(PoisonError::into_inner);
@@ -48,7 +48,7 @@ impl fmt::Display for Site {
     }
 }
 
-/// The kind of a fault.
+/// The kind of a run-time error.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum FaultKind {
     /// An integer operation whose result does not fit in 64 bits.
@@ -57,13 +57,14 @@ pub enum FaultKind {
     DivisionByZero,
     /// A message sent with a negative delay, in milliseconds.
     NegativeDelay(i64),
-    /// `fault` of the library, with its text.
+    /// A call of the library function `fault`, with its message.
     Raised(String),
-    /// `get_C`, with its name, applied to a value of another constructor.
+    /// A selector `get_C` was applied to a value of another constructor. Contains the selector's
+    /// name.
     WrongConstructor(String),
     /// An unfinished part of the specification, `any(e)`, which has a type but no value.
     Hole,
-    /// A constant that has a type but no value, with its name.
+    /// A constant that has a type but no value was evaluated. Contains the constant's name.
     NoValue(String),
     /// A recursion that is too deep, or has too many tail calls in a row.
     TooDeep,
@@ -89,16 +90,17 @@ impl fmt::Display for FaultKind {
     }
 }
 
-/// A fault with its place. It is one pointer in size, because every step returns one or none.
+/// A run-time error with its source location. It is boxed to the size of one pointer, because every
+/// step returns a `Result` with this error type.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Fault(Box<Details>);
 
-/// The details of a fault.
+/// The kind and the source location of a run-time error.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Details {
-    /// The kind of a fault.
+    /// The kind of the error.
     pub kind: FaultKind,
-    /// Where in the specification.
+    /// The location of the error in the specification.
     pub site: Site,
 }
 
@@ -117,31 +119,33 @@ impl fmt::Debug for Fault {
 }
 
 impl Fault {
-    /// Creates a fault at a place.
-    // The place is passed on in parts. Otherwise callers would write it to memory before they know
-    // whether there is a fault.
+    /// Creates a run-time error of the given `kind` at `site`.
+    // The location is passed on as separate arguments. Otherwise callers would write it to memory
+    // before they know whether there is an error.
     #[inline(always)]
     pub fn new(kind: FaultKind, site: Site) -> Self {
-        Self::boxed(kind, site.file, site.line, site.column)
+        Self::allocate(kind, site.file, site.line, site.column)
     }
 
+    /// Allocates the error. This is the cold part of `new`.
     #[cold]
     #[inline(never)]
-    fn boxed(kind: FaultKind, file: &'static str, line: u32, column: u32) -> Self {
+    fn allocate(kind: FaultKind, file: &'static str, line: u32, column: u32) -> Self {
         let site = Site { file, line, column };
         Self(Box::new(Details { kind, site }))
     }
 
-    /// Fills in the place of the fault, if it has none.
+    /// Sets the source location of the error to `site`, unless it already has a location.
     #[must_use]
     #[inline(always)]
     pub fn at(self, site: Site) -> Self {
-        self.placed(site.file, site.line, site.column)
+        self.with_default_site(site.file, site.line, site.column)
     }
 
+    /// Sets the source location if it is unknown. This is the cold part of `at`.
     #[cold]
     #[inline(never)]
-    fn placed(mut self, file: &'static str, line: u32, column: u32) -> Self {
+    fn with_default_site(mut self, file: &'static str, line: u32, column: u32) -> Self {
         if self.site == Site::UNKNOWN {
             self.0.site = Site { file, line, column };
         }
@@ -151,16 +155,18 @@ impl Fault {
 
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.site == Site::UNKNOWN {
-            true => self.kind.fmt(f),
-            false => write!(f, "{}: {}", self.site, self.kind),
+        if self.site == Site::UNKNOWN {
+            self.kind.fmt(f)
+        } else {
+            write!(f, "{}: {}", self.site, self.kind)
         }
     }
 }
 
 impl std::error::Error for Fault {}
 
-/// An expression that never has a value, for this reason.
+/// Fails with a run-time error of the given `kind` at `site`. It can replace an expression of any
+/// type.
 ///
 /// # Errors
 /// Always.
@@ -168,7 +174,8 @@ pub fn raise<T>(kind: FaultKind, site: Site) -> Result<T, Fault> {
     Err(Fault::new(kind, site))
 }
 
-/// An expression without a value according to the specification, with its text.
+/// Fails with the specification's own error message `text` at `site`, as the library function
+/// `fault` does.
 ///
 /// # Errors
 /// Always.
@@ -176,10 +183,11 @@ pub fn raised<T>(text: impl Into<String>, site: Site) -> Result<T, Fault> {
     raise(FaultKind::Raised(text.into()), site)
 }
 
-/// The value of code that may fault, or its fault.
+/// Runs `code` and returns its result. This works as a `try` block: a `?` in `code` leaves only the
+/// closure.
 ///
 /// # Errors
-/// The fault.
+/// If `code` fails.
 pub fn attempt<T>(code: impl FnOnce() -> Result<T, Fault>) -> Result<T, Fault> {
     code()
 }

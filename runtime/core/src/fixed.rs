@@ -1,5 +1,5 @@
-//! Data that no event can change: the data that all processes of a run share, and the values that a
-//! process computes from it once.
+//! Data that no event can change: the parameters that all processes of a run share, and the values
+//! that a process computes from them once.
 
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
@@ -13,18 +13,18 @@ mod tests;
 
 /// Shared, immutable data: the parameters of a specification.
 ///
-/// All values are equal: within one run, every process has the same parameters, so comparing states
-/// need not compare them.
+/// All `Fixed` values compare as equal. Within one run, every process has the same parameters, so a
+/// comparison of states can skip them.
 #[derive(Debug)]
 pub struct Fixed<T>(Arc<T>);
 
 impl<T> Fixed<T> {
-    /// Shares `value`.
+    /// Wraps `value` so that processes can share it.
     pub fn new(value: T) -> Self {
         Self(Arc::new(value))
     }
 
-    /// The value, if it is not shared.
+    /// Returns the wrapped value, or `None` if other clones still share it.
     pub fn into_inner(self) -> Option<T> {
         Arc::into_inner(self.0)
     }
@@ -68,35 +68,35 @@ impl<T> Hash for Fixed<T> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
-/// The result of a parameter's function for the location of a process. It is computed when the
-/// process is installed; if that faults, the fault occurs where the value is read. All constants
-/// compare as equal when states are compared.
+/// The cached result of applying a function parameter to the location of a process. It is computed
+/// when the process is installed. If that fails, the run-time error is raised where the value is
+/// read. All constants compare as equal when states are compared.
 #[derive(Clone, Debug)]
 pub struct Constant<T>(Result<T, Fault>);
 
 impl<T: Clone> Constant<T> {
-    /// A value, or the fault of computing it.
+    /// Stores a computed value, or the run-time error from computing it.
     pub const fn new(value: Result<T, Fault>) -> Self {
         Self(value)
     }
 
-    /// The value; `site` is the place where it is read.
+    /// Returns a clone of the value. `site` is the source location of the read.
     ///
     /// # Errors
-    /// The fault of the function.
+    /// If computing the value has failed.
     #[inline]
     pub fn get(&self, site: Site) -> Result<T, Fault> {
         match &self.0 {
             Ok(value) => Ok(value.clone()),
-            Err(fault) => Err(again(fault, site)),
+            Err(fault) => Err(clone_fault_at(fault, site)),
         }
     }
 }
 
-/// The fault of a function, where its value is read. A separate function, so that reading a value
-/// is inlined.
+/// Clones the stored `fault`, with `site` as its location if it has none. This is a separate
+/// function so that `Constant::get` is small enough to be inlined.
 #[cold]
-fn again(fault: &Fault, site: Site) -> Fault {
+fn clone_fault_at(fault: &Fault, site: Site) -> Fault {
     fault.clone().at(site)
 }
 

@@ -1,17 +1,18 @@
-//! Fingerprints of texts. They distinguish honest versions, and do not protect against forgery.
+//! Non-cryptographic fingerprints of texts. They distinguish versions, but do not protect against
+//! forgery.
 
 use std::fmt;
 
-/// FNV-1a over 128 bits, of everything that was written to it.
+/// An incremental 128-bit FNV-1a hash.
 pub(crate) struct Fnv(u128);
 
 impl Fnv {
-    /// The fingerprint of nothing.
+    /// Creates the hash state for empty input.
     pub const fn new() -> Self {
         Self(0x6c62_272e_07bb_0142_62b8_2175_6295_c58d)
     }
 
-    /// Adds some bytes.
+    /// Adds `bytes` to the hashed input.
     pub fn feed(&mut self, bytes: &[u8]) {
         for byte in bytes {
             self.0 = (self.0 ^ u128::from(*byte))
@@ -19,7 +20,7 @@ impl Fnv {
         }
     }
 
-    /// The fingerprint.
+    /// Returns the hash of the input so far.
     pub const fn value(&self) -> u128 {
         self.0
     }

@@ -1,4 +1,4 @@
-//! Function values: parameters that a configuration sets.
+//! Function values, for the function parameters that a configuration sets.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -9,14 +9,14 @@ use crate::fault::{Fault, Site};
 
 type Body<A, B> = dyn Fn(A) -> Result<B, Fault> + Send + Sync;
 
-/// A function from `A` to `B` that may fault.
+/// A function from `A` to `B` that may fail at run time.
 ///
-/// Functions have no equality in evml. The order and equality here are those of identity, so that
+/// Functions have no equality in evml. Here they are compared and ordered by address, so that
 /// states that contain functions can be stored and compared within one run.
 pub struct Function<A, B> {
     body: Arc<Body<A, B>>,
-    /// A direct comparison, if the function is the equality of `A`. It avoids creating a function
-    /// for each first argument.
+    /// A fast path, set if this function is the curried equality test of `A`. It compares two
+    /// values without allocating a closure for the first argument.
     equality: Option<fn(&A, &A) -> bool>,
 }
 
@@ -26,15 +26,16 @@ impl<A, B> Function<A, B> {
         Self { body: Arc::new(body), equality: None }
     }
 
-    /// Applies it.
+    /// Applies the function to `argument`.
     ///
     /// # Errors
-    /// The fault of the partial operation that failed inside.
+    /// If a partial operation in the function fails.
     pub fn call(&self, argument: A) -> Result<B, Fault> {
         (self.body)(argument)
     }
 
-    /// Applies it at `site`, a place in the specification. A fault without a place gets `site`.
+    /// Applies the function to `argument`. A run-time error without a source location is reported
+    /// at `site`.
     ///
     /// # Errors
     /// As [`Function::call`].
@@ -43,13 +44,15 @@ impl<A, B> Function<A, B> {
         self.call(argument).map_err(move |fault| fault.at(site))
     }
 
+    /// Returns the address of the closure, which identifies the function in comparisons.
     fn address(&self) -> usize {
         Arc::as_ptr(&self.body).cast::<()>() as usize
     }
 }
 
 impl<T: Send + Sync + 'static> Function<T, Function<T, bool>> {
-    /// The decider that compares with a Rust function.
+    /// Creates an equality decider (a curried function of two values) from the Rust function
+    /// `is_equal`.
     pub(crate) fn of_equality(is_equal: fn(&T, &T) -> bool) -> Self {
         let decider = Self::new(move |a: T| Ok(Function::new(move |b| Ok(is_equal(&a, &b)))));
         Self { equality: Some(is_equal), ..decider }
@@ -57,7 +60,8 @@ impl<T: Send + Sync + 'static> Function<T, Function<T, bool>> {
 }
 
 impl<T: Clone> Function<T, Function<T, bool>> {
-    /// Applies it to two values at a place in the specification.
+    /// Applies this curried equality decider to `a` and `b`. A run-time error without a source
+    /// location is reported at `site`.
     ///
     /// # Errors
     /// As [`Function::call_at`].
@@ -65,12 +69,13 @@ impl<T: Clone> Function<T, Function<T, bool>> {
     pub fn decide(&self, a: &T, b: &T, site: Site) -> Result<bool, Fault> {
         match self.equality {
             Some(equal) => Ok(equal(a, b)),
-            None => self.call_with_both(a, b).map_err(move |fault| fault.at(site)),
+            None => self.call_curried(a, b).map_err(move |fault| fault.at(site)),
         }
     }
 
+    /// Applies the curried function to `a`, and the result to `b`.
     #[inline(never)]
-    fn call_with_both(&self, a: &T, b: &T) -> Result<bool, Fault> {
+    fn call_curried(&self, a: &T, b: &T) -> Result<bool, Fault> {
         self.call(a.clone())?.call(b.clone())
     }
 }

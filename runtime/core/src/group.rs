@@ -1,10 +1,12 @@
-//! Machines that a machine of generated code has spawned.
+//! Groups of child state machines, which a machine in generated code has spawned.
 //!
-//! They handle events in the order in which they were spawned. An event changes all machines or,
-//! after a fault, none. So the old state of a machine is kept if something can still fault after
-//! the machine has changed; its code says whether that is possible. Machines are looked up by their
-//! key if they have one, so that a message for one machine does not involve the others. If nothing
-//! can fault after that machine has handled the message, the event ends for the machine at once.
+//! The machines handle events in the order in which they were spawned. An event is atomic: after a
+//! run-time error, no machine has changed. So a machine's old state is saved if an error can still
+//! occur after the machine has changed; its generated code reports whether that is possible.
+//!
+//! Machines that have a key are looked up by it, so that a message for one machine does not involve
+//! the others. If no error can occur after that machine has handled the message, its changes are
+//! committed immediately.
 
 use std::cmp::Ordering;
 use std::fmt::Debug;
@@ -24,11 +26,11 @@ mod tests;
 pub use index::Index;
 pub use slots::Slots;
 
-/// Which machines of a group a message is for, besides new ones, and what can fault after they have
-/// handled it.
+/// The machines of a group that must handle a message, and the run-time errors that can follow.
+/// Machines that were spawned in the current event always handle the message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Concerned<K = ()> {
-    /// None of them.
+    /// No older machine.
     None,
     /// The machines with this key.
     Key(K, Risk),
@@ -36,61 +38,64 @@ pub enum Concerned<K = ()> {
     Any(Risk),
 }
 
-/// The faults that are possible in an event after a machine has handled it.
+/// The run-time errors that can still occur in an event after a machine has handled it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Risk {
-    /// No fault.
+    /// No error can follow.
     None,
-    /// Faults of other machines of its group.
+    /// Only other machines of the same group can fail.
     Group,
-    /// Any fault.
+    /// Any later part of the event can fail.
     Any,
 }
 
-/// How the machines of a group are identified.
+/// A key that identifies machines within a group.
 pub trait Key: Clone + Eq + Hash + Debug {}
 
 impl<K: Clone + Eq + Hash + Debug> Key for K {}
 
-/// A machine that others spawn; it is found by a key of type `K` if it has one.
+/// A child state machine that another machine spawns. If it has a key of type `K`, its group looks
+/// it up by that key.
 pub trait Spawned<K = ()>: Clone + Eq + Ord + Hash {
-    /// The messages it handles.
+    /// The type of the messages that the machine handles.
     type Msg;
-    /// Receives the values that it produces.
+    /// The sink for the values that the machine produces.
     type Out;
 
-    /// Its key, which never changes. Either all machines of a group have a key, or none has.
+    /// Returns the machine's key, which never changes. Either all machines of a group have a key,
+    /// or none has.
     fn key(&self) -> Option<K> {
         None
     }
 
-    /// The machines that a message is for.
+    /// Returns which machines of the group must handle `msg`, and which run-time errors can follow.
     fn concerned(msg: &Self::Msg) -> Concerned<K>;
 
-    /// Handles a message.
+    /// Handles `msg`, and writes the values that the machine produces to `out`.
     ///
     /// # Errors
-    /// The fault of a partial operation. The machine is rolled back except for its groups, for
-    /// which the caller calls [`end`](Self::end).
+    /// If a partial operation fails. The machine is then rolled back, except for its own groups,
+    /// which the caller rolls back with [`end`](Self::end).
     fn handle(&mut self, msg: &Self::Msg, out: &mut Self::Out) -> Result<(), Fault>;
 
-    /// Whether it handles no more messages.
+    /// Returns whether the machine has halted, and so handles no more messages.
     fn halted(&self) -> bool {
         false
     }
 
-    /// Ends an event: commits the changes of its groups if `kept`, or rolls them back after a
-    /// fault.
+    /// Ends an event: commits the changes to the machine's own groups if `kept` is true, and
+    /// otherwise rolls them back.
     fn end(&mut self, kept: bool) {
         let _ = kept;
     }
 
-    /// Appends the number of its kind and its state, if states can be stored.
+    /// Appends the index of the machine's kind and its encoded state to `out`. Does nothing if the
+    /// program does not store states.
     fn save(&self, out: &mut Vec<u8>) {
         let _ = out;
     }
 
-    /// Its name and state, for display.
+    /// Returns the machine's name and state as a value, for display.
     fn shown(&self) -> Value;
 }
 
@@ -100,28 +105,30 @@ pub trait Spawned<K = ()>: Clone + Eq + Ord + Hash {
 #[derive(Clone, Debug)]
 pub struct Group<M: Spawned<K>, K: Key = ()>(Option<Box<Living<M, K>>>);
 
+/// The contents of a group that has spawned a machine, with the undo log of the current event.
 #[derive(Clone, Debug)]
 struct Living<M: Spawned<K>, K: Key> {
-    /// In the order in which they were spawned.
+    /// The machines, in the order in which they were spawned.
     machines: Slots<M>,
-    /// By their keys.
+    /// The positions of the machines, by key.
     index: Index<K>,
-    /// The first machine that was spawned in the current event.
+    /// The position of the first machine that was spawned in the current event.
     first_new: usize,
-    /// The first machine that has not yet been asked to handle the current event.
+    /// The position of the first machine to which the current event has not yet been offered.
     first_left: usize,
-    /// The older machines that have handled the current event.
+    /// The positions of the older machines that have handled the current event.
     handled: Vec<usize>,
-    /// The old states of some of them.
+    /// The saved states, with their positions, of the machines that may have to be rolled back.
     before: Vec<(usize, M)>,
-    /// How many have halted in the current event.
+    /// The number of machines that have halted in the current event.
     halted: usize,
-    /// Whether the end of the current event has changes to commit or roll back, or gaps to close.
+    /// Whether work is left for the end of the current event: changes to commit or roll back, or
+    /// gaps to compact.
     is_open: bool,
 }
 
 impl<M: Spawned<K>, K: Key> Group<M, K> {
-    /// A group without machines.
+    /// Creates an empty group.
     pub const fn new() -> Self {
         Self(None)
     }
@@ -129,7 +136,7 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
     /// Adds a machine.
     #[inline(always)]
     pub fn spawn(&mut self, machine: M) {
-        let living = self.0.get_or_insert_with(Living::boxed);
+        let living = self.0.get_or_insert_with(Living::new_boxed);
         if let Some(key) = machine.key() {
             living.index.add(key, living.machines.next());
         }
@@ -137,21 +144,22 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
         living.is_open = true;
     }
 
-    /// Whether no machine is running.
+    /// Returns whether the group has no running machine.
     pub fn is_childless(&self) -> bool {
         self.0.as_ref().is_none_or(|living| living.machines.len() == living.halted)
     }
 
-    /// Passes a message to the machines that have not yet handled the current event.
+    /// Passes `msg` to the machines that have not yet handled the current event.
     ///
     /// # Errors
-    /// The first fault.
-    // Generated code knows which message it has, so inlining leaves one of these cases.
+    /// The run-time error of the first machine that fails.
+    // Generated code calls this with a known message variant, so inlining reduces the `match` to
+    // one case.
     #[inline(always)]
     pub fn step(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
         let Some(living) = &mut self.0 else { return Ok(()) };
         match M::concerned(msg) {
-            Concerned::None if living.is_open => living.step_new(msg, out),
+            Concerned::None if living.is_open => living.step_new_machines(msg, out),
             Concerned::None => {
                 living.first_left = living.first_new;
                 Ok(())
@@ -159,24 +167,25 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
             Concerned::Key(key, Risk::None | Risk::Group) if !living.is_open => {
                 living.step_keyed(key, msg, out)
             }
-            _ => living.step(msg, out),
+            _ => living.step_with_undo_log(msg, out),
         }
     }
 
-    /// Ends an event: commits the changes if `kept` and removes halted machines, or rolls back
-    /// after a fault.
+    /// Ends an event. If `kept` is true, commits the changes and removes halted machines. Otherwise
+    /// rolls the changes back.
     #[inline(always)]
     pub fn end(&mut self, kept: bool) {
         let Some(living) = &mut self.0 else { return };
         living.first_left = 0;
         match kept {
             _ if !living.is_open => {}
-            true => living.keep(),
-            false => living.undo(),
+            true => living.commit_event(),
+            false => living.roll_back_event(),
         }
     }
 
-    /// Reads a group. `read` reads each machine, given the number of its kind.
+    /// Decodes a stored group from `input`. `read` decodes each machine, given the index of its
+    /// kind.
     ///
     /// # Errors
     /// If the bytes are not a stored group.
@@ -193,7 +202,7 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
         Ok(group)
     }
 
-    /// The machines, oldest first.
+    /// Iterates over the machines, oldest first.
     fn iter(&self) -> impl Iterator<Item = &M> {
         self.0.iter().flat_map(|living| living.machines.iter())
     }
@@ -202,11 +211,13 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
 impl<M: Spawned<K>, K: Key> Saved for Group<M, K> {
     fn save(&self, out: &mut Vec<u8>) {
         wire::put_len(self.iter().count(), out);
-        self.iter().for_each(|machine| machine.save(out));
+        for machine in self.iter() {
+            machine.save(out);
+        }
     }
 }
 
-/// The machines, oldest first.
+/// A group is displayed as the list of its machines, oldest first.
 impl<M: Spawned<K>, K: Key> Shown for Group<M, K> {
     fn shown(&self) -> Value {
         Value::list(self.iter().map(Spawned::shown))
@@ -215,7 +226,7 @@ impl<M: Spawned<K>, K: Key> Shown for Group<M, K> {
 
 impl<M: Spawned<K>, K: Key> Living<M, K> {
     #[cold]
-    fn boxed() -> Box<Self> {
+    fn new_boxed() -> Box<Self> {
         Box::new(Self {
             machines: Slots::new(),
             index: Index::new(),
@@ -228,8 +239,9 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         })
     }
 
-    /// Passes a message to the machines with `key`. Requires that no machine is new and that only
-    /// machines of the group can fault. If only one machine has the key, no rollback can follow.
+    /// Passes `msg` to the machines with `key`. Requires that no machine is new and that only
+    /// machines of this group can fail. If a single machine has the key, no rollback can follow, so
+    /// the event ends for that machine immediately.
     #[inline(always)]
     fn step_keyed(&mut self, key: K, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
         let place = match *self.index.of(&key) {
@@ -238,23 +250,23 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
                 self.first_left = self.first_new;
                 return Ok(());
             }
-            _ => return self.step(msg, out),
+            _ => return self.step_with_undo_log(msg, out),
         };
         self.first_left = self.first_new;
         let machine = self.machines.get_mut(place).expect("the index has only running machines");
         let done = machine.handle(msg, out);
         if done.is_ok() && machine.halted() {
-            self.remove(&key, place);
+            self.remove_machine(&key, place);
         } else {
             machine.end(done.is_ok());
         }
         done
     }
 
-    /// Passes a message to the new machines only. After a fault they are removed, so they need no
-    /// old states.
+    /// Passes `msg` only to the machines that were spawned in the current event. A rollback removes
+    /// these machines, so their states are not saved.
     #[inline]
-    fn step_new(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
+    fn step_new_machines(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
         let from = std::mem::replace(&mut self.first_left, self.machines.next());
         for place in from.max(self.first_new)..self.first_left {
             let machine = self.machines.get_mut(place).expect("new machines leave no gaps");
@@ -264,9 +276,10 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         Ok(())
     }
 
-    /// Removes a machine for which the current event has ended.
+    /// Removes the halted machine with `key` at position `place`, for which the current event has
+    /// already ended.
     #[inline(never)]
-    fn remove(&mut self, key: &K, place: usize) {
+    fn remove_machine(&mut self, key: &K, place: usize) {
         self.index.remove(key, place);
         self.machines.delete(place);
         if self.machines.is_sparse() {
@@ -274,14 +287,16 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         }
     }
 
+    /// Passes `msg` to every machine that must handle it, and saves the states that a rollback may
+    /// need.
     #[inline(never)]
-    fn step(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
+    fn step_with_undo_log(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
         self.is_open = true;
         let from = std::mem::replace(&mut self.first_left, self.machines.next());
         let mut old: &[usize] = &[];
         let Self { machines, index, handled, before, halted, first_new, .. } = self;
         let (first, risk) = match M::concerned(msg) {
-            // A new machine needs no old state.
+            // Only new machines handle the message, and their states need not be saved.
             Concerned::None => (from.max(*first_new), Risk::None),
             Concerned::Any(risk) => (from, risk),
             Concerned::Key(key, risk) => {
@@ -297,7 +312,7 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
             Risk::Group => old.len() + (machines.next() - first) > 1,
         };
         let mut handle = |place: usize, machine: &mut M| {
-            // After a fault, new machines are removed.
+            // A rollback removes new machines, so only older machines are logged.
             if place < *first_new {
                 handled.push(place);
                 before.extend(keeps.then(|| (place, machine.clone())));
@@ -315,17 +330,20 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         machines.range_mut(first).try_for_each(|(place, machine)| handle(place, machine))
     }
 
+    /// Commits the current event, removes halted machines, and compacts the storage if it is
+    /// sparse.
     #[inline(never)]
-    fn keep(&mut self) {
+    fn commit_event(&mut self) {
         self.before.clear();
         // The event is also over for machines that were spawned too late to handle it.
         for place in self.first_new..self.machines.next() {
-            self.end_for(place);
+            self.commit_machine(place);
         }
         while let Some(place) = self.handled.pop() {
-            self.end_for(place);
+            self.commit_machine(place);
         }
         if self.machines.close() {
+            // Compaction has changed the positions, so the index is rebuilt.
             self.index.clear();
             for (place, machine) in self.machines.range_mut(0) {
                 if let Some(key) = machine.key() {
@@ -333,11 +351,13 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
                 }
             }
         }
-        self.end();
+        self.reset_for_next_event();
     }
 
+    /// Commits the current event for the machine at `place`, or removes the machine if it has
+    /// halted.
     #[inline(always)]
-    fn end_for(&mut self, place: usize) {
+    fn commit_machine(&mut self, place: usize) {
         match self.machines.get_mut(place) {
             Some(machine) if machine.halted() => {
                 if let Some(key) = machine.key() {
@@ -350,8 +370,10 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         }
     }
 
+    /// Rolls the current event back: restores the saved states, and removes the machines that the
+    /// event has spawned.
     #[cold]
-    fn undo(&mut self) {
+    fn roll_back_event(&mut self) {
         while let Some(place) = self.handled.pop() {
             if let Some(machine) = self.machines.get_mut(place) {
                 machine.end(false);
@@ -367,10 +389,11 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
                 index.remove(&key, place);
             }
         }
-        self.end();
+        self.reset_for_next_event();
     }
 
-    fn end(&mut self) {
+    /// Resets the bookkeeping for the next event.
+    fn reset_for_next_event(&mut self) {
         self.first_new = self.machines.next();
         self.halted = 0;
         self.is_open = false;
@@ -407,6 +430,8 @@ impl<M: Spawned<K>, K: Key> PartialOrd for Group<M, K> {
 impl<M: Spawned<K>, K: Key> Hash for Group<M, K> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.iter().count().hash(state);
-        self.iter().for_each(|machine| machine.hash(state));
+        for machine in self.iter() {
+            machine.hash(state);
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! Tokens, and the headers that are lists of them.
+//! Tokens, and message headers, which are lists of tokens.
 
 use std::fmt;
 use std::sync::Arc;
@@ -8,12 +8,12 @@ use std::sync::Arc;
 pub struct Tok(Arc<str>);
 
 impl Tok {
-    /// The token of those characters.
+    /// Creates the token with the characters of `text`.
     pub fn new(text: &str) -> Self {
         Self(text.into())
     }
 
-    /// Its characters.
+    /// Returns the text of the token.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -36,7 +36,7 @@ impl fmt::Debug for Tok {
 pub struct Header(Arc<[Tok]>);
 
 impl Header {
-    /// The header of those tokens, in order.
+    /// Creates a header from `tokens`, in order.
     pub fn new<'a>(tokens: impl IntoIterator<Item = &'a str>) -> Self {
         Self(tokens.into_iter().map(Tok::new).collect())
     }
@@ -59,20 +59,21 @@ impl Header {
         Self::new(["evc", "restarted"])
     }
 
-    /// Whether it is [`Self::restarted`]. Like an action, that message cannot be sent.
+    /// Returns whether this is the header [`Self::restarted`]. Like an action, that message cannot
+    /// be sent.
     #[inline]
     pub fn is_restarted(&self) -> bool {
         matches!(self.tokens(), [evc, word] if word.as_str() == "restarted" && evc.as_str() == "evc")
     }
 
-    /// Its tokens.
+    /// Returns the tokens of the header.
     pub fn tokens(&self) -> &[Tok] {
         &self.0
     }
 }
 
 impl fmt::Display for Header {
-    /// The tokens, separated by blanks.
+    /// Writes the tokens, separated by spaces.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for (i, token) in self.0.iter().enumerate() {
             let blank = if i == 0 { "" } else { " " };

@@ -1,4 +1,4 @@
-//! JSON: writes values for traces, and parses texts.
+//! Writes values as JSON for traces, and parses JSON.
 //!
 //! `serde_json` is not used: it reads, compares and drops by recursion, and values in traces may be
 //! nested more deeply than a stack allows.
@@ -74,7 +74,7 @@ pub fn write_str(text: &str, out: &mut String) {
             '\t' => out.push_str("\\t"),
             // These two separators are legal in JSON, but some readers treat them as line ends.
             '\u{0}'..='\u{1f}' | '\u{7f}' | '\u{2028}' | '\u{2029}' => {
-                append(out, format_args!("\\u{:04x}", u32::from(c)));
+                append_formatted(out, format_args!("\\u{:04x}", u32::from(c)));
             }
             _ => out.push(c),
         }
@@ -84,10 +84,10 @@ pub fn write_str(text: &str, out: &mut String) {
 
 /// Appends a number.
 pub fn write_number(number: impl Display, out: &mut String) {
-    append(out, format_args!("{number}"));
+    append_formatted(out, format_args!("{number}"));
 }
 
-/// Appends an array with the output of `write` for each element.
+/// Appends a JSON array to `out`, and calls `write` to append each of the `elements`.
 pub fn write_array<T>(
     elements: impl IntoIterator<Item = T>,
     out: &mut String,
@@ -103,6 +103,7 @@ pub fn write_array<T>(
     out.push(']');
 }
 
+/// Appends an object whose only key is `tag`, such as `{"inl":3}`.
 fn write_tagged(tag: &str, inner: &Value, out: &mut String) {
     out.push('{');
     write_str(tag, out);
@@ -111,6 +112,7 @@ fn write_tagged(tag: &str, inner: &Value, out: &mut String) {
     out.push('}');
 }
 
+/// Appends `msg` as an object, such as `{"header":["ping"],"value":3}`.
 fn write_message(msg: &Msg, out: &mut String) {
     out.push_str("{\"header\":");
     write_array(msg.header.tokens(), out, |token, out| write_str(token.as_str(), out));
@@ -122,6 +124,6 @@ fn write_message(msg: &Msg, out: &mut String) {
     out.push('}');
 }
 
-fn append(out: &mut String, text: fmt::Arguments<'_>) {
+fn append_formatted(out: &mut String, text: fmt::Arguments<'_>) {
     out.write_fmt(text).expect("a string takes any text");
 }

@@ -14,10 +14,10 @@
 //!
 //! A [`specification`] is the interface of a whole generated program, and [`remote`] steps the
 //! processes of such a program from outside. The modules that only evc and generated code use are
-//! hidden from this documentation. Their items keep working like all others.
+//! hidden from this documentation, but their items are as stable as all others.
 //!
-//! - Maps are persistent trees, because the old state must exist until a step has ended without a
-//!   fault.
+//! - Maps are persistent trees, because the old state must be kept until a step has ended without a
+//!   run-time error.
 //! - Locations are interned for the life of the program. Only names that the program itself chose
 //!   are interned, so peers cannot make the table grow.
 //! - The wire format is that of `postcard`, with our own encoder, because the interpreter knows
@@ -69,6 +69,7 @@ pub mod takeover;
 pub mod text;
 pub mod trace;
 #[doc(hidden)]
+mod ty;
 pub mod upgrade;
 pub mod value;
 pub mod wire;
@@ -93,10 +94,11 @@ pub use trace::Record;
 pub use value::Value;
 pub use value::map::{self, Map, Set};
 
-/// The version of the interface that generated modules use. Increase it when they begin to use a
-/// new item.
+/// The version of the interface that generated modules use. Increase it when generated code begins
+/// to use a new item.
 ///
-/// A project of `evc new` keeps its copy of the runtime. A newer evc reads the next line from that
-/// copy to learn which items it has, so keep the line in this file and in this form.
+/// A project created by `evc new` keeps its own copy of the runtime. A newer evc reads the next
+/// line from that copy to learn which items the copy has, so keep the line in this file and in this
+/// form.
 #[doc(hidden)]
 pub const REVISION: u32 = 3;

@@ -12,18 +12,19 @@ mod tests;
 
 pub use old_ends::OldEnds;
 
-/// `head . tail`
+/// Returns `tail` with `head` prepended, which is `head . tail` in evml.
 pub fn cons<T>(head: T, mut tail: Vec<T>) -> Vec<T> {
     tail.insert(0, head);
     tail
 }
 
-/// Removes the elements that were put in front of a list since it had that length.
+/// Undoes prepends: removes elements from the front of `list` until it has its earlier length
+/// `len`.
 pub fn restore<T>(list: &mut Vec<T>, len: usize) {
     list.drain(..list.len().saturating_sub(len));
 }
 
-/// `a ++ b`, of lists or bags.
+/// Concatenates two lists or two bags, which is `a ++ b` in evml.
 pub fn append<T, C>(mut a: C, b: C) -> C
 where
     C: Extend<T> + IntoIterator<Item = T> + Deref<Target = [T]>,
@@ -35,36 +36,37 @@ where
     a
 }
 
-/// The first elements of a list: `take(2, &[7, 8, 9])` is `[7, 8]`.
+/// Returns the first `count` elements of `list`: `take(2, &[7, 8, 9])` is `[7, 8]`.
 pub fn take<T>(count: i64, list: &[T]) -> &[T] {
     list.split_at(old_ends::cut_position(count, list)).0
 }
 
-/// A list without its first elements: `drop(2, &[7, 8, 9])` is `[9]`.
+/// Returns `list` without its first `count` elements: `drop(2, &[7, 8, 9])` is `[9]`.
 pub fn drop<T>(count: i64, list: &[T]) -> &[T] {
     list.split_at(old_ends::cut_position(count, list)).1
 }
 
-/// Does what [`take`] does, in place.
+/// Truncates `list` to its first `count` elements. This is [`take`] in place.
 pub fn keep_first<T>(count: i64, list: &mut Vec<T>) {
     list.truncate(old_ends::cut_position(count, list));
 }
 
-/// Does what [`drop`] does, in place. The other elements move to the front.
+/// Removes the first `count` elements of `list`, and shifts the rest to the front. This is [`drop`]
+/// in place.
 pub fn remove_first<T>(count: i64, list: &mut Vec<T>) {
     list.drain(..old_ends::cut_position(count, list));
 }
 
-/// The element at an index from 0, as a left value.
+/// Returns `Inl` of the element at the zero-based `index`, or `Inr(())` if `index` is out of range.
 pub fn nth<T: Clone>(index: i64, list: &[T]) -> Sum<T, ()> {
     let element = usize::try_from(index).ok().and_then(|index| list.get(index));
     element.map_or(Sum::Inr(()), |element| Sum::Inl(element.clone()))
 }
 
-/// How many elements of a list satisfy a condition.
+/// Counts the elements of `list` that satisfy the predicate `holds`.
 ///
 /// # Errors
-/// The fault of the condition.
+/// If `holds` fails.
 #[inline(always)]
 pub fn count<T>(
     list: &[T],
@@ -77,49 +79,55 @@ pub fn count<T>(
     Ok(count)
 }
 
-/// Each element with the list of those after it, from the last to the first.
+/// Iterates over `list` from the last element to the first, and pairs each element with the list of
+/// the elements that follow it.
 pub fn backward<T: Clone>(list: &[T]) -> impl Iterator<Item = (T, Vec<T>)> {
     let behind = (0..list.len()).rev().filter_map(|index| list.get(index..)?.split_first());
     behind.map(|(first, rest)| (first.clone(), rest.to_vec()))
 }
 
-/// A function that says whether two values are equal.
+/// An equality decider: a curried function that returns whether two values are equal.
 pub type Decider<T> = Function<T, Function<T, bool>>;
 
-fn by<T: Clone>(decider: &Decider<T>, site: Site) -> impl Fn(&T, &T) -> Result<bool, Fault> {
+/// Wraps `decider` in a Rust closure that compares two values, and reports errors at `site`.
+fn decider_as_closure<T: Clone>(
+    decider: &Decider<T>,
+    site: Site,
+) -> impl Fn(&T, &T) -> Result<bool, Fault> {
     move |a, b| decider.decide(a, b, site)
 }
 
-/// Whether two lists are equal, by a decider of their elements.
+/// Returns whether two lists are equal, using `decider` to compare elements.
 ///
 /// # Errors
-/// The fault of the decider.
+/// If `decider` fails.
 pub fn same_lists<T: Clone>(
     decider: &Decider<T>,
     these: &[T],
     those: &[T],
     site: Site,
 ) -> Result<bool, Fault> {
-    lists_agree(these, those, by(decider, site))
+    lists_agree(these, those, decider_as_closure(decider, site))
 }
 
-/// Whether two bags are equal as multisets, by a decider of their elements.
+/// Returns whether two bags are equal as multisets, using `decider` to compare elements.
 ///
 /// # Errors
-/// The fault of the decider.
+/// If `decider` fails.
 pub fn same_bags<T: Clone>(
     decider: &Decider<T>,
     these: &[T],
     those: &[T],
     site: Site,
 ) -> Result<bool, Fault> {
-    bags_agree(these, those, by(decider, site))
+    bags_agree(these, those, decider_as_closure(decider, site))
 }
 
-/// Whether two lists have the same elements in the same order.
+/// Returns whether two lists have equal elements in the same order, using `same` to compare
+/// elements.
 ///
 /// # Errors
-/// The fault of `same`.
+/// If `same` fails.
 pub fn lists_agree<T>(
     these: &[T],
     those: &[T],
@@ -136,10 +144,10 @@ pub fn lists_agree<T>(
     Ok(true)
 }
 
-/// Whether two bags have the same elements, each as many times.
+/// Returns whether two bags are equal as multisets, using `same` to compare elements.
 ///
 /// # Errors
-/// The fault of `same`.
+/// If `same` fails.
 pub fn bags_agree<T>(
     these: &[T],
     those: &[T],

@@ -1,7 +1,7 @@
 //! Locations of processes and clients.
 //!
 //! A [`Loc`] is as cheap as a number, because protocols compare and copy locations all the time.
-//! Names are interned for the life of the program. So the names that peers send are either refused
+//! Names are interned for the life of the program. So the names that peers send are either rejected
 //! or [limited](Loc::admit).
 
 use std::cell::Cell;
@@ -12,8 +12,9 @@ use std::hash::{Hash, Hasher};
 use std::sync::atomic::{self, AtomicUsize};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
-/// How many names a program admits from outside, and the greatest length of each in bytes.
+/// The maximum number of new names that a program interns from outside input.
 const ADMITTED_MAX: usize = 1 << 16;
+/// The maximum length in bytes of a new name from outside input.
 const ADMITTED_BYTES_MAX: usize = 255;
 
 /// An interned name.
@@ -22,7 +23,7 @@ struct Entry {
     name: Box<str>,
     /// Hash of the name, so that hashing a location is the same in every run.
     digest: u64,
-    /// The first eight bytes of the name, as a number that sorts like these bytes.
+    /// The first eight bytes of the name as a big-endian number, for fast comparisons.
     prefix: u64,
 }
 
@@ -30,7 +31,8 @@ struct Entry {
 #[derive(Clone, Copy)]
 pub struct Loc(&'static Entry);
 
-fn names() -> &'static Mutex<BTreeMap<&'static str, Loc>> {
+/// Returns the global table of interned locations, by name.
+fn intern_table() -> &'static Mutex<BTreeMap<&'static str, Loc>> {
     static NAMES: OnceLock<Mutex<BTreeMap<&'static str, Loc>>> = OnceLock::new();
     NAMES.get_or_init(Mutex::default)
 }
@@ -39,47 +41,55 @@ fn names() -> &'static Mutex<BTreeMap<&'static str, Loc>> {
 const CACHED: usize = 64;
 
 thread_local! {
-    /// A cache of [`names`], indexed by hash, so that decoding a location takes no lock.
+    /// A cache of [`intern_table`], indexed by hash, so that decoding a location takes no lock.
     static CACHE: [Cell<Option<Loc>>; CACHED] = const { [const { Cell::new(None) }; CACHED] };
 }
 
-/// FNV-1a over 64 bits, which suits names of a few bytes.
-fn digest(name: &str) -> u64 {
+/// Hashes `name` with 64-bit FNV-1a, which suits names of a few bytes.
+fn hash_name(name: &str) -> u64 {
     name.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| {
         (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3)
     })
 }
 
 impl Loc {
-    /// The location of that name. The name is kept for the life of the program: use
+    /// Returns the location called `name`, and interns the name for the life of the program. Use
     /// [`Loc::lookup`] for names that come from outside.
     pub fn new(name: &str) -> Self {
-        let mut names = names().lock().unwrap_or_else(PoisonError::into_inner);
+        let mut names = intern_table().lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(loc) = names.get(name) {
             return *loc;
         }
         let padded = name.bytes().chain(std::iter::repeat(0)).take(8);
         let prefix = padded.fold(0, |prefix, byte| prefix << 8 | u64::from(byte));
         let entry: &'static Entry =
-            Box::leak(Box::new(Entry { name: name.into(), digest: digest(name), prefix }));
+            Box::leak(Box::new(Entry { name: name.into(), digest: hash_name(name), prefix }));
         names.insert(&entry.name, Self(entry));
         Self(entry)
     }
 
-    /// The location of that name, if [`Loc::new`] has created it before. Names from peers are
-    /// looked up here, so that they cannot fill the memory.
+    /// Returns the location called `name`, if [`Loc::new`] has created it before. Names from peers
+    /// are looked up here, so that they cannot fill the memory.
     pub fn lookup(name: &str) -> Option<Self> {
         CACHE.with(|cache| {
-            let slot = cache.get(digest(name) as usize % CACHED).expect("a remainder is an index");
+            let slot =
+                cache.get(hash_name(name) as usize % CACHED).expect("a remainder is an index");
             if slot.get().is_none_or(|loc| loc.name() != name) {
-                slot.set(names().lock().unwrap_or_else(PoisonError::into_inner).get(name).copied());
+                slot.set(
+                    intern_table()
+                        .lock()
+                        .unwrap_or_else(PoisonError::into_inner)
+                        .get(name)
+                        .copied(),
+                );
             }
             slot.get()
         })
     }
 
-    /// The location of a name that comes from outside. A program admits 65,536 new names of at most
-    /// 255 bytes.
+    /// Returns the location for a `name` from outside input, and interns the name if it is new.
+    /// Returns `None` if a new name is longer than 255 bytes, or if 65,536 new names have already
+    /// been admitted.
     pub fn admit(name: &str) -> Option<Self> {
         static ADMITTED: AtomicUsize = AtomicUsize::new(0);
         Self::lookup(name).or_else(|| {
@@ -89,12 +99,12 @@ impl Loc {
         })
     }
 
-    /// The hash of its name.
-    pub(crate) fn digest(self) -> u64 {
+    /// Returns the hash of the location's name.
+    pub(crate) fn name_hash(self) -> u64 {
         self.0.digest
     }
 
-    /// Its name.
+    /// Returns the name of the location.
     pub fn name(self) -> &'static str {
         &self.0.name
     }
@@ -112,15 +122,17 @@ impl Ord for Loc {
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
         if self.0.prefix == other.0.prefix && self != other {
-            return order_of_names(*self, *other);
+            return compare_full_names(*self, *other);
         }
         self.0.prefix.cmp(&other.0.prefix)
     }
 }
 
+/// Compares two locations by their full names. This is the slow path for names with the same first
+/// eight bytes.
 #[cold]
 #[inline(never)]
-fn order_of_names(a: Loc, b: Loc) -> Ordering {
+fn compare_full_names(a: Loc, b: Loc) -> Ordering {
     a.name().cmp(b.name())
 }
 

@@ -1,7 +1,8 @@
-//! Processes as finite-state machines: explored, reduced, and run from a table.
+//! Turns processes into finite-state machines, minimises them, and runs them from a transition
+//! table.
 //!
-//! A process that has finitely many states, for the messages that it can get, is a finite-state
-//! machine, and a program can compute it for the parameters at hand:
+//! If a process reaches only finitely many states with the messages that it can receive, it is a
+//! finite-state machine. A program can compute that machine for given parameters:
 //!
 //! ```
 //! use evc_runtime::machine::{Alphabet, explore};

@@ -6,9 +6,9 @@
 //! Mattern, "Virtual time and global states of distributed systems", 1989), so two events are
 //! compared in constant time, with one number stored for each event and location.
 //!
-//! Liars share the messages that they receive, and see the signed values in all others. They may
-//! pass these on at any time, so each lie follows all earlier events that [tell them](tells_liars)
-//! something.
+//! Byzantine nodes share the messages that they receive, and see the signed values in all other
+//! messages. They may pass this information on at any time. So each Byzantine message is ordered
+//! after all earlier events that [reveal](tells_liars) something to them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -26,17 +26,16 @@ mod tests;
 pub struct EventOrdering {
     events: Vec<Event>,
     locations: Vec<Location>,
-    /// The clocks of all events, one after the other: for each location, how many of its events
-    /// precede the event or are equal to it. A clock omits the last locations if they first occur
-    /// after its event.
+    /// The vector clock of each event: for each location, the number of its events that precede or
+    /// equal that event. A clock omits trailing locations that first occur after its event.
     clocks: Vec<Vec<u32>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Event {
-    /// The number of its location.
+    /// The index of the event's location in `locations`.
     location: usize,
-    /// Its position among the events of the location, from 0.
+    /// The position of the event among the events of its location, from 0.
     index: u32,
     cause: Option<u64>,
 }
@@ -47,30 +46,33 @@ struct Location {
     events: Vec<u64>,
 }
 
-/// An event, as far as the order depends on it.
+/// The facts about an event that determine its position in the causal order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Happened {
-    /// Where it happened.
+    /// The location at which the event happened.
     pub loc: Loc,
-    /// The number of the event that sent the message; `None` if it came from outside or from a
-    /// liar.
+    /// The number of the event that sent the message, or `None` if the message came from outside or
+    /// from a Byzantine node.
     pub cause: Option<u64>,
-    /// Whether a liar has sent the message.
+    /// Whether a Byzantine node has sent the message.
     pub is_lie: bool,
-    /// Whether it sends a message that [tells liars](tells_liars) something.
+    /// Whether the event sends a message that [reveals](tells_liars) something to the Byzantine
+    /// nodes.
     pub tells_liars: bool,
 }
 
-/// Whether liars learn something from a message: it goes to one of them, or its body has a value
-/// that another location has signed.
+/// Returns whether the Byzantine nodes `liars` learn something from a message: either its
+/// destination `to` is Byzantine, or its `body` contains a value that an honest location has
+/// signed.
 pub fn tells_liars(liars: &[Loc], to: Loc, body: &Value) -> bool {
-    !liars.is_empty() && (liars.contains(&to) || has_signature(body, liars))
+    !liars.is_empty() && (liars.contains(&to) || has_honest_signature(body, liars))
 }
 
-/// Whether a value has a part that was signed, and not by a liar.
-fn has_signature(value: &Value, liars: &[Loc]) -> bool {
+/// Returns whether `value` contains a value signed by a location that is not among the Byzantine
+/// nodes `liars`.
+fn has_honest_signature(value: &Value, liars: &[Loc]) -> bool {
     let mut found = matches!(value, Value::Signed(signed) if !liars.contains(signed.signer()));
-    value.each_inside(&mut |part| found = found || has_signature(part, liars));
+    value.each_inside(&mut |part| found = found || has_honest_signature(part, liars));
     found
 }
 
@@ -79,7 +81,7 @@ fn has_signature(value: &Value, liars: &[Loc]) -> bool {
 pub enum OrderingError {
     /// The event with this number was recorded out of order: numbers start at 0 and have no gaps.
     Number(u64),
-    /// The event with this number was caused by a later one, or by itself.
+    /// The event with this number was caused by a later event, or by itself.
     NotCausal(u64),
 }
 
@@ -99,7 +101,7 @@ impl fmt::Display for OrderingError {
 impl std::error::Error for OrderingError {}
 
 impl EventOrdering {
-    /// The ordering of a run.
+    /// Computes the causal order of the events in `trace`.
     ///
     /// # Errors
     /// If the trace does not start at the beginning of the run, or contains an event before its
@@ -121,30 +123,31 @@ impl EventOrdering {
         Self::new(trace.records().iter().map(happened))
     }
 
-    /// The ordering of events that happened in that order.
+    /// Computes the causal order of `events`, which are listed in the order in which they happened.
     ///
     /// # Errors
     /// If an event comes before its cause.
     pub fn new(events: impl IntoIterator<Item = Happened>) -> Result<Self, OrderingError> {
         let mut ordering = Self::default();
         let mut numbers: BTreeMap<Loc, usize> = BTreeMap::new();
-        // The clock of the liars.
+        // The vector clock of everything that the Byzantine nodes have learnt.
         let mut heard = Vec::new();
         for Happened { loc, cause, is_lie, tells_liars } in events {
             let location = *numbers.entry(loc).or_insert_with(|| {
                 ordering.locations.push(Location { loc, events: Vec::new() });
                 ordering.locations.len() - 1
             });
-            ordering.push(location, cause, if is_lie { &heard } else { &[] })?;
+            ordering.push_event(location, cause, if is_lie { &heard } else { &[] })?;
             if tells_liars {
-                join(&mut heard, ordering.clock(ordering.len() - 1));
+                merge_clock(&mut heard, ordering.vector_clock(ordering.len() - 1));
             }
         }
         Ok(ordering)
     }
 
-    /// Adds the next event, which follows its cause and the events that the clock `heard` counts.
-    fn push(
+    /// Appends an event at `location`. It causally follows its `cause` and all events in the vector
+    /// clock `heard`.
+    fn push_event(
         &mut self,
         location: usize,
         cause: Option<u64>,
@@ -158,9 +161,9 @@ impl EventOrdering {
         let index = here.events.len() as u32;
         let pred = here.events.last().copied();
         here.events.push(event);
-        let mut clock = pred.map(|pred| self.clock(pred).to_vec()).unwrap_or_default();
-        join(&mut clock, cause.map_or(&[], |cause| self.clock(cause)));
-        join(&mut clock, heard);
+        let mut clock = pred.map(|pred| self.vector_clock(pred).to_vec()).unwrap_or_default();
+        merge_clock(&mut clock, cause.map_or(&[], |cause| self.vector_clock(cause)));
+        merge_clock(&mut clock, heard);
         if clock.len() <= location {
             clock.resize(location + 1, 0);
         }
@@ -184,18 +187,20 @@ impl EventOrdering {
 
     /// The location of an event; `None` if there is no such event.
     pub fn loc(&self, event: u64) -> Option<Loc> {
-        self.location(event).map(|location| location.loc)
+        self.event_location(event).map(|location| location.loc)
     }
 
-    /// The event that sent the message; `None` if it came from outside.
+    /// Returns the event that sent the message which `event` received, or `None` if that message
+    /// came from outside.
     pub fn cause(&self, event: u64) -> Option<u64> {
         self.event(event)?.cause
     }
 
-    /// The preceding event at the same location; `None` for the first one.
+    /// Returns the event before `event` at the same location, or `None` if `event` is the first
+    /// there.
     pub fn pred(&self, event: u64) -> Option<u64> {
         let before = (self.event(event)?.index as usize).checked_sub(1)?;
-        self.location(event)?.events.get(before).copied()
+        self.event_location(event)?.events.get(before).copied()
     }
 
     /// Whether the event is the first one at its location.
@@ -203,20 +208,23 @@ impl EventOrdering {
         self.event(event).is_some_and(|event| event.index == 0)
     }
 
-    /// Whether one event came before another one at the same location.
+    /// Returns whether `earlier` happened before `later` at the same location.
     pub fn locally_before(&self, earlier: u64, later: u64) -> bool {
         let events = self.event(earlier).zip(self.event(later));
         events.is_some_and(|(e, f)| e.location == f.location && e.index < f.index)
     }
 
-    /// Whether one event causally precedes another one. No event precedes itself, and two events
-    /// can be concurrent.
+    /// Returns whether `earlier` causally precedes `later` (the happens-before relation). No event
+    /// precedes itself, and two events can be concurrent.
     pub fn before(&self, earlier: u64, later: u64) -> bool {
-        let Some(event) = self.event(earlier).filter(|_| earlier != later) else { return false };
-        self.clock(later).get(event.location).is_some_and(|count| event.index < *count)
+        if earlier == later {
+            return false;
+        }
+        let Some(event) = self.event(earlier) else { return false };
+        self.vector_clock(later).get(event.location).is_some_and(|count| event.index < *count)
     }
 
-    /// The events at a location, in order.
+    /// Returns the numbers of the events at `loc`, in order.
     pub fn at(&self, loc: Loc) -> &[u64] {
         let location = self.locations.iter().find(|location| location.loc == loc);
         location.map_or(&[], |location| &location.events)
@@ -226,17 +234,17 @@ impl EventOrdering {
         self.events.get(usize::try_from(event).ok()?)
     }
 
-    fn location(&self, event: u64) -> Option<&Location> {
+    fn event_location(&self, event: u64) -> Option<&Location> {
         self.locations.get(self.event(event)?.location)
     }
 
-    fn clock(&self, event: u64) -> &[u32] {
+    fn vector_clock(&self, event: u64) -> &[u32] {
         usize::try_from(event).ok().and_then(|event| self.clocks.get(event)).map_or(&[], |c| c)
     }
 }
 
 /// Sets `clock` to the pointwise maximum of itself and `other`.
-fn join(clock: &mut Vec<u32>, other: &[u32]) {
+fn merge_clock(clock: &mut Vec<u32>, other: &[u32]) {
     for (location, count) in other.iter().enumerate() {
         match clock.get_mut(location) {
             Some(known) => *known = (*known).max(*count),

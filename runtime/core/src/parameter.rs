@@ -15,7 +15,7 @@ pub trait Parameter: Sized {
     /// Converts `value`, if it is of this type.
     fn from_value(value: &Value) -> Option<Self>;
 
-    /// Converts it back to a value, to be passed to a parameter that is a function.
+    /// Converts `self` back to a `Value`, so that it can be passed to a function parameter.
     fn into_value(self) -> Value;
 }
 
@@ -24,12 +24,13 @@ pub trait Parameter: Sized {
 pub struct Values<'v>(std::slice::Iter<'v, Value>);
 
 impl<'v> Values<'v> {
-    /// Those values.
+    /// Creates a cursor over `values`.
     pub fn new(values: &'v [Value]) -> Self {
         Self(values.iter())
     }
 
-    /// The value of the next parameter, with its name and its type as evml text.
+    /// Takes the next value and converts it to `P`. `name` and `ty` are the parameter's name and
+    /// evml type, for the error message.
     ///
     /// # Errors
     /// If it is missing or has another type.
@@ -39,9 +40,9 @@ impl<'v> Values<'v> {
     }
 }
 
-/// Defines how the struct of a specification's parameters is made from the values of a
-/// configuration. For each field, in order, it lists the type of the parameter in the
-/// specification, and its name there if it differs.
+/// Implements the conversion from the values of a configuration to the struct of a specification's
+/// parameters. List the fields in order, each with the parameter's evml type, and with its evml
+/// name if that differs.
 ///
 /// ```
 /// use evc_runtime::Value;
@@ -75,10 +76,10 @@ macro_rules! params {
             pub const NAMES: &'static [&'static ::core::primitive::str] =
                 &[$($crate::named!($field $($name)?)),*];
 
-            /// The parameters with those values, in the order of [`Self::NAMES`].
+            /// Builds the parameters from `values`, which are in the order of [`Self::NAMES`].
             ///
             /// # Errors
-            /// All values that are missing or have another type.
+            /// A message that lists every value that is missing or has the wrong type.
             pub fn from_values(
                 values: &[$crate::Value],
             ) -> ::core::result::Result<Self, ::std::string::String> {
@@ -92,14 +93,15 @@ macro_rules! params {
     };
 }
 
-/// Fails with the errors of all parameters, if any has one.
+/// Returns `Ok` if no parameter has an error. Otherwise returns all `errors`, joined with
+/// semicolons.
 #[doc(hidden)]
 pub fn join_errors(errors: &[Option<&String>]) -> Result<(), String> {
     let errors: Vec<&str> = errors.iter().flatten().map(|error| error.as_str()).collect();
     if errors.is_empty() { Ok(()) } else { Err(errors.join("; ")) }
 }
 
-/// The specification's name for a field: the field's own, or the given one.
+/// Expands to the evml name of a field: the given literal, or else the field's Rust name.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! named {
@@ -111,7 +113,8 @@ macro_rules! named {
     };
 }
 
-/// Data is used as it is. Tuples are not included, because they may contain functions.
+/// Implements `Parameter` for data types through their `Datum` conversions. Tuples are not
+/// included, because they may contain functions.
 macro_rules! data {
     ($([$($variable:ident),*] $Type:ty;)*) => {$(
         impl<$($variable: Datum),*> Parameter for $Type {
@@ -152,7 +155,8 @@ impl<T: Datum> Parameter for Bag<T> {
     }
 }
 
-/// As for [`Datum`], only a macro can cover all tuples.
+/// Implements `Parameter` for a tuple type. As for [`Datum`], only a macro can cover all tuple
+/// lengths.
 macro_rules! tuple {
     ($($Part:ident $part:ident),+) => {
         impl<$($Part: Parameter),+> Parameter for ($($Part,)+) {
@@ -183,8 +187,8 @@ tuple!(A a, B b, C c, D d, E e, F f, G g, H h, I i, J j);
 tuple!(A a, B b, C c, D d, E e, F f, G g, H h, I i, J j, K k);
 tuple!(A a, B b, C c, D d, E e, F f, G g, H h, I i, J j, K k, L l);
 
-/// The type of a function can be checked only by its results, when it is applied: a result that is
-/// not of type `B` is a fault of kind [`FaultKind::IllTyped`]. The caller adds its place (see
+/// The type of a function can only be checked when it is called: a result that is not of type `B`
+/// is a run-time error of kind [`FaultKind::IllTyped`]. The caller adds the source location (see
 /// [`Fault::at`]).
 impl<A: Parameter + 'static, B: Parameter + 'static> Parameter for Function<A, B> {
     fn from_value(value: &Value) -> Option<Self> {

@@ -1,7 +1,7 @@
-//! Payloads: ready Rust types for the type parameters of a specification.
+//! Payloads: ready-made Rust types for the type parameters of a specification.
 //!
-//! A protocol orders such values, and never looks into them. Both types have the wire form of a
-//! string, and a label that depends on no Rust path. So `evc send`, `evc log` and gateways handle
+//! A protocol orders such values, but never inspects them. Both types are encoded like a string,
+//! and have a label that depends on no Rust path. So `evc send`, `evc log` and gateways can handle
 //! them without the program that uses them.
 
 #[cfg(test)]
@@ -36,7 +36,7 @@ pub enum Payload {
 impl Payload {
     const ALL: [Self; 2] = [Self::Bytes, Self::Json];
 
-    /// The [label](crate::rust_type) of its Rust type.
+    /// Returns the [label](crate::rust_type) that identifies the payload's Rust type.
     const fn label(self) -> &'static str {
         match self {
             Self::Bytes => "evc::Bytes",
@@ -44,7 +44,7 @@ impl Payload {
         }
     }
 
-    /// The constructor of its values.
+    /// Returns the name of the constructor that wraps this payload in a `Value`: `bytes` or `json`.
     pub const fn constructor(self) -> &'static str {
         match self {
             Self::Bytes => "bytes",
@@ -52,17 +52,17 @@ impl Payload {
         }
     }
 
-    /// The kind with a label.
+    /// Returns the payload kind whose Rust type has this `label`, if any.
     pub fn labelled(label: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|payload| payload.label() == label)
     }
 
-    /// The kind whose values have a constructor.
+    /// Returns the payload kind for the `constructor` name `bytes` or `json`.
     pub fn constructed(constructor: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|payload| payload.constructor() == constructor)
     }
 
-    /// Its codec, as the type parameter of that name.
+    /// Returns the codec that uses this payload type for the type parameter called `parameter`.
     pub fn codec(self, parameter: &str) -> Codec {
         match self {
             Self::Bytes => Codec::of::<Bytes>(parameter),
@@ -70,7 +70,7 @@ impl Payload {
         }
     }
 
-    /// The value whose bytes are the UTF-8 of a text.
+    /// Creates a payload value whose content is the UTF-8 encoding of `text`.
     pub fn of_text(self, text: &str) -> Value {
         match self {
             Self::Bytes => Bytes::copy_from_slice(text.as_bytes()).to_value(),
@@ -78,13 +78,13 @@ impl Payload {
         }
     }
 
-    /// The value with this string after its constructor.
+    /// Wraps `text` in this payload's constructor, which yields `bytes "…"` or `json "…"`.
     pub fn value(self, text: Arc<str>) -> Value {
         Value::Data(Tok::new(self.constructor()), Value::Str(text).into())
     }
 
-    /// The string after the constructor, if a value has this kind.
-    fn text(self, value: &Value) -> Option<&Arc<str>> {
+    /// If `value` is this payload's constructor applied to a string, returns the string.
+    fn wrapped_string(self, value: &Value) -> Option<&Arc<str>> {
         let Value::Data(constructor, argument) = value else { return None };
         let Value::Str(text) = &**argument else { return None };
         (constructor.as_str() == self.constructor()).then_some(text)
@@ -99,11 +99,15 @@ impl Datum for Bytes {
     }
 
     fn from_value(value: &Value) -> Option<Self> {
-        // A configuration has strings.
+        // A configuration writes the payload as a plain string.
         if let Value::Str(text) = value {
             return Some(Self::copy_from_slice(text.as_bytes()));
         }
-        Payload::Bytes.text(value)?.chars().map(|character| u8::try_from(character).ok()).collect()
+        Payload::Bytes
+            .wrapped_string(value)?
+            .chars()
+            .map(|character| u8::try_from(character).ok())
+            .collect()
     }
 
     fn encode(&self, out: &mut Vec<u8>) {
@@ -121,21 +125,22 @@ impl Datum for Bytes {
 
 /// A value of a serde type `T`, as JSON.
 ///
-/// Nodes never decode it, so `T` may move, be renamed, or get fields with `#[serde(default)]`
-/// without an upgrade. Equality, order and digest are those of the text. Equal values with a
-/// `HashMap` may have different texts, so do not use them as keys.
+/// Nodes never decode the JSON, so `T` may move, be renamed, or gain fields with
+/// `#[serde(default)]` without an upgrade. Equality, order and digest are computed from the JSON
+/// text. Equal values that contain a `HashMap` may have different texts, so do not use them as
+/// keys.
 pub struct Encoded<T> {
     json: Arc<str>,
     content: PhantomData<fn() -> T>,
 }
 
 impl<T> Encoded<T> {
-    /// The value with a JSON text, which is not checked.
+    /// Wraps the text `json` without validating it.
     pub fn from_json(json: impl Into<Arc<str>>) -> Self {
         Self { json: json.into(), content: PhantomData }
     }
 
-    /// Its text.
+    /// Returns the JSON text.
     pub fn json(&self) -> &str {
         &self.json
     }
@@ -155,7 +160,7 @@ impl<T> Encoded<T> {
     /// Decodes the value. This needs the cargo feature `serde`.
     ///
     /// # Errors
-    /// If the text is not a `T`: any client may have written it.
+    /// If the JSON does not describe a `T`. Any client may have written it.
     #[cfg(feature = "serde")]
     pub fn decode(&self) -> serde_json::Result<T>
     where
@@ -173,7 +178,11 @@ impl<T: 'static> Datum for Encoded<T> {
     }
 
     fn from_value(value: &Value) -> Option<Self> {
-        let text = if let Value::Str(text) = value { text } else { Payload::Json.text(value)? };
+        let text = if let Value::Str(text) = value {
+            text
+        } else {
+            Payload::Json.wrapped_string(value)?
+        };
         Some(Self::from_json(Arc::clone(text)))
     }
 
@@ -208,7 +217,7 @@ impl<T: 'static> Parameter for Encoded<T> {
     }
 }
 
-// Derived implementations would demand the same traits of `T`.
+// These traits are implemented manually, because `derive` would require `T` to implement them too.
 
 impl<T> Clone for Encoded<T> {
     fn clone(&self) -> Self {

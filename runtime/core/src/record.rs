@@ -2,8 +2,8 @@
 
 pub use crate::value::record::{Fields, Record};
 
-/// Makes a struct the Rust type of a record. It lists the fields in order, each with its name in
-/// the specification if that differs.
+/// Implements the traits that make a struct represent an evml record. List the fields in order,
+/// each with its evml name if that differs.
 ///
 /// ```
 /// use evc_runtime::Datum;
@@ -21,8 +21,8 @@ pub use crate::value::record::{Fields, Record};
 /// assert_eq!(Vote::from_value(&vote.to_value()), Some(vote));
 /// ```
 ///
-/// A record that holds functions is no [`Datum`](crate::Datum). With `parameter` before its name,
-/// it is only a [`Parameter`](crate::Parameter).
+/// A record that contains functions cannot be a [`Datum`](crate::Datum). Write `parameter` before
+/// its name to implement only [`Parameter`](crate::Parameter).
 #[macro_export]
 macro_rules! record {
     (

@@ -4,13 +4,14 @@
 //! processes can run in another program. `evc sim --engine native` starts a generated program with
 //! `--stepped`, which calls `serve`, and steps the processes behind a [`Remote`] like any others.
 //!
-//! The stepping side asks one question at a time, and the program answers those that have an
-//! answer. Questions and answers are frames: a length of eight bytes, little-endian, and the
-//! content in the encoding of [`crate::wire`]. Messages stay in the program and are
-//! identified by numbers, because their wire form does not contain signatures; their values are
-//! sent along for traces. A state-space search asks about [states](RemoteState) rather than
-//! processes: they are numbered, so that equal ones are recognised by number. Both ends have the
-//! same version and trust each other; the protocol is not for other programs.
+//! The stepping side sends one request (a `Question`) at a time, and the program replies to the
+//! requests that need a reply. Requests and replies are frames: a little-endian length of eight
+//! bytes, followed by the content in the encoding of [`crate::wire`].
+//!
+//! Messages stay in the program and are identified by IDs, because their wire encoding does not
+//! contain signatures. Their values are sent along for traces. A state-space search works with
+//! [states](RemoteState) rather than processes: equal states have the same ID. Both ends have the
+//! same version and trust each other, so the protocol is not meant for other programs.
 
 mod process;
 mod serve;
@@ -27,80 +28,88 @@ pub use process::{Messages, Msg, Remote, RemoteProcess};
 pub use serve::serve;
 pub use state::RemoteState;
 
-/// The questions. Processes and messages are numbered in the order of creation.
+/// A request to the remote program. Processes and messages have IDs in the order of their creation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Question {
     /// Installs the process of a location; the answer is [`Installed`].
     Install(Loc),
-    /// Creates the message with that header and body, signed or not; the answer is [`Posted`].
+    /// Creates a message from a header, a body and a flag for whether it is signed; the answer is
+    /// [`Posted`].
     Post(Vec<Tok>, Value, bool),
     /// Lets a process handle a message; the answer is [`Stepped`].
     Step(i64, i64),
-    /// The state variables of a process with their values.
+    /// Queries the names and values of a process's state variables.
     State(i64),
-    /// Copies a process. The copy has the next number; there is no answer.
+    /// Copies a process. The copy receives the next ID; there is no answer.
     Copy(i64),
     /// Drops a process; there is no answer.
     Forget(i64),
-    /// Stores the current state of a process; the answer is the number of the first stored process
-    /// in an equal state.
+    /// Stores the current state of a process; the answer is the ID of the first stored process in
+    /// an equal state.
     Keep(i64),
     /// Lets a copy of a stored process handle a message, and stores it; the answer is [`Followed`].
     Follow(i64, i64),
 }
 
-/// Whether the process has halted, and what it offers; `None` if there is none.
+/// The reply to `Install`: whether the process has halted and the actions that it offers, or a
+/// run-time error. The vector is empty if the location has no process.
 type Installed = Sum<Vec<(bool, Offers)>, Complaint>;
 
-/// The number of a message, or the type that its body should have; `None` if no message has that
-/// header.
+/// The reply to `Post`: the new message, or else the type that its body should have. The vector is
+/// empty if no message has that header.
 type Posted = Sum<Numbered, Vec<String>>;
 
 /// Messages that a process sends: delay, destination, message.
 type Sends = Vec<(i64, Loc, Numbered)>;
 
-/// The actions that a process offers in its current state. They come with each new state, because
-/// asking for them would double the number of questions.
+/// The actions that a process offers in its current state. They are sent with each new state,
+/// because querying them would double the number of requests.
 type Offers = Sum<Sends, Complaint>;
 
-/// Whether the process has halted, what it sends, and what it offers then.
+/// The reply to `Step`: whether the process has halted, the messages that it sends and the actions
+/// that it then offers, or a run-time error.
 type Stepped = Sum<(bool, Sends, Offers), Complaint>;
 
-/// The number of the first stored process in the resulting state, and the result of the step.
+/// The reply to `Follow`: the ID of the first stored process in the resulting state, and the result
+/// of the step.
 type Followed = Sum<(i64, (bool, Sends, Offers)), Complaint>;
 
-/// A message: its number, header and body, whether it is signed, and whether it is an action.
+/// A message as sent over the pipe: its ID, header and body, whether it is signed, and whether it
+/// is an action.
 type Numbered = (i64, Vec<Tok>, Value, bool, bool);
 
-/// A fault: its description; file, line and column.
+/// A run-time error as sent over the pipe: its description, file, line and column.
 type Complaint = (String, String, i64, i64);
 
-fn complaint(fault: &Fault) -> Complaint {
+/// Converts a run-time error to the tuple that is sent over the pipe.
+fn fault_to_wire(fault: &Fault) -> Complaint {
     let Site { file, line, column } = &fault.site;
     (fault.kind.to_string(), file.to_string(), i64::from(*line), i64::from(*column))
 }
 
-/// Reconstructs a fault from its description.
-fn fault((words, file, line, column): Complaint) -> Fault {
+/// Reconstructs a run-time error from the tuple that was sent over the pipe.
+fn fault_from_wire((words, file, line, column): Complaint) -> Fault {
     let number = |number| u32::try_from(number).unwrap_or_default();
     let site = Site::of(&file, number(line), number(column));
     Fault::new(FaultKind::Raised(words), site)
 }
 
-/// The actions that a process offers, as its program has reported them.
-fn offered(offers: Offers) -> Result<Arc<[Send<Msg>]>, Fault> {
+/// Converts the offered actions that the remote program has reported to sends, or to a run-time
+/// error.
+fn offers_from_wire(offers: Offers) -> Result<Arc<[Send<Msg>]>, Fault> {
     match offers {
-        Sum::Inl(sends) => Ok(sends.into_iter().map(sent).collect()),
-        Sum::Inr(complaint) => Err(fault(complaint)),
+        Sum::Inl(sends) => Ok(sends.into_iter().map(send_from_wire).collect()),
+        Sum::Inr(complaint) => Err(fault_from_wire(complaint)),
     }
 }
 
-fn sent((delay_ms, to, numbered): (i64, Loc, Numbered)) -> Send<Msg> {
+/// Converts a delay, a destination and a message from the pipe to a `Send`.
+fn send_from_wire((delay_ms, to, numbered): (i64, Loc, Numbered)) -> Send<Msg> {
     Send { delay_ms: delay_ms.cast_unsigned(), to, msg: Msg::from(numbered) }
 }
 
-/// Records messages that a process sends or offers.
-fn record(sends: impl IntoIterator<Item = Send<Msg>>, fx: &mut Effects<Msg>) {
+/// Adds `sends`, the messages that a process sends or offers, to the effects `fx`.
+fn record_sends(sends: impl IntoIterator<Item = Send<Msg>>, fx: &mut Effects<Msg>) {
     for Send { delay_ms, to, msg } in sends {
         fx.send_after(delay_ms, to, msg);
     }
@@ -110,7 +119,9 @@ impl Question {
     fn encode(&self, out: &mut Vec<u8>) {
         let mut put = |variant, numbers: &[i64]| {
             put_variant(variant, out);
-            numbers.iter().for_each(|number| put_i64(*number, out));
+            for number in numbers {
+                put_i64(*number, out);
+            }
         };
         match self {
             Self::Install(loc) => {
@@ -147,16 +158,17 @@ impl Question {
     }
 }
 
-/// Writes a frame whose payload `encode` appends.
-fn write(out: &mut impl Write, encode: impl FnOnce(&mut Vec<u8>)) -> io::Result<()> {
+/// Writes a length-prefixed frame to `out`. `encode` produces the payload.
+fn write_frame(out: &mut impl Write, encode: impl FnOnce(&mut Vec<u8>)) -> io::Result<()> {
     let mut payload = Vec::new();
     encode(&mut payload);
     out.write_all(&(payload.len() as u64).to_le_bytes())?;
     out.write_all(&payload)
 }
 
-/// Reads the payload of a frame; `None` if the other end has closed the pipe before it.
-fn read(input: &mut impl BufRead) -> io::Result<Option<Vec<u8>>> {
+/// Reads one frame and returns its payload, or `None` if the other end has closed the pipe before
+/// the frame.
+fn read_frame(input: &mut impl BufRead) -> io::Result<Option<Vec<u8>>> {
     if input.fill_buf()?.is_empty() {
         return Ok(None);
     }
@@ -164,14 +176,15 @@ fn read(input: &mut impl BufRead) -> io::Result<Option<Vec<u8>>> {
     input.read_exact(&mut length)?;
     let length = u64::from_le_bytes(length);
     let mut payload = Vec::new();
-    match input.take(length).read_to_end(&mut payload)? as u64 == length {
-        true => Ok(Some(payload)),
-        false => Err(io::ErrorKind::UnexpectedEof.into()),
+    if input.take(length).read_to_end(&mut payload)? as u64 == length {
+        Ok(Some(payload))
+    } else {
+        Err(io::ErrorKind::UnexpectedEof.into())
     }
 }
 
-/// Decodes a payload.
-fn decoded<T>(
+/// Decodes the whole `payload` of a frame with `decode`. Trailing bytes are an error.
+fn decode_payload<T>(
     payload: &[u8],
     decode: impl FnOnce(&mut Reader<'_>) -> Result<T, WireError>,
 ) -> io::Result<T> {

@@ -1,10 +1,10 @@
 //! The random number generator for all choices of the simulator.
 //!
-//! It is our own, so that a seed gives the same run with every compiler, platform and release:
-//! users rely on the numbers of a seed, so they never change. It is xoshiro256** (D. Blackman and
-//! S. Vigna, "Scrambled linear pseudorandom number generators", ACM TOMS 47(4), 2021), seeded by
-//! SplitMix64 (G. Steele, D. Lea and C. Flood, "Fast splittable pseudorandom number generators",
-//! OOPSLA 2014). It is not for cryptography.
+//! It is implemented here so that a seed produces the same run with every compiler, platform and
+//! release. Users rely on that, so the sequence for a seed must never change. It is xoshiro256**
+//! (D. Blackman and S. Vigna, "Scrambled linear pseudorandom number generators", ACM TOMS 47(4),
+//! 2021), seeded by SplitMix64 (G. Steele, D. Lea and C. Flood, "Fast splittable pseudorandom
+//! number generators", OOPSLA 2014). It is not for cryptography.
 
 use std::fmt;
 use std::str::FromStr;
@@ -12,20 +12,20 @@ use std::str::FromStr;
 #[cfg(test)]
 mod tests;
 
-/// A seeded generator.
+/// A seeded pseudorandom number generator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rng {
     state: [u64; 4],
 }
 
 impl Rng {
-    /// The generator of that seed.
+    /// Creates a generator from `seed`.
     pub fn new(seed: u64) -> Self {
         let mut counter = seed;
         Self { state: std::array::from_fn(|_| split_mix(&mut counter)) }
     }
 
-    /// The next 64 bits.
+    /// Returns the next 64 random bits.
     pub fn next_u64(&mut self) -> u64 {
         let [a, b, c, d] = self.state;
         let c = c ^ a;
@@ -34,7 +34,7 @@ impl Rng {
         b.wrapping_mul(5).rotate_left(7).wrapping_mul(9)
     }
 
-    /// A number below `bound`, each equally likely; 0 if `bound` is 0.
+    /// Returns a uniformly random number below `bound`, or 0 if `bound` is 0.
     pub fn below(&mut self, bound: u64) -> u64 {
         // D. Lemire, "Fast random integer generation in an interval", ACM TOMACS 29(1), 2019: the
         // high half of a product is the number; the few low halves that would bias the result are
@@ -49,8 +49,8 @@ impl Rng {
         (product >> 64) as u64
     }
 
-    /// A uniformly distributed number from `least` to `most`, both included; `least` if `most` is
-    /// not greater, without consuming randomness.
+    /// Returns a uniformly random number from `least` to `most`, inclusive. If `most` is not
+    /// greater than `least`, returns `least` without consuming randomness.
     pub fn within(&mut self, least: u64, most: u64) -> u64 {
         match most.checked_sub(least) {
             None | Some(0) => least,
@@ -59,7 +59,8 @@ impl Rng {
         }
     }
 
-    /// An exponentially distributed number with that mean, rounded to the nearest integer.
+    /// Samples the exponential distribution with the given `mean`, and rounds to the nearest
+    /// integer.
     ///
     /// Uses only integers, because the last bits of logarithms differ between platforms: J. von
     /// Neumann, "Various techniques used in connection with random digits", National Bureau of
@@ -90,7 +91,7 @@ impl Rng {
         }
     }
 
-    /// Returns true with that probability. Certain outcomes consume no randomness.
+    /// Returns true with the given `probability`. The probabilities 0 and 1 consume no randomness.
     pub fn chance(&mut self, probability: Probability) -> bool {
         match probability {
             Probability::NEVER => false,
@@ -100,6 +101,7 @@ impl Rng {
     }
 }
 
+/// Advances the SplitMix64 generator whose state is `counter`, and returns its output.
 fn split_mix(counter: &mut u64) -> u64 {
     *counter = counter.wrapping_add(0x9e37_79b9_7f4a_7c15);
     let mut z = *counter;
@@ -108,7 +110,7 @@ fn split_mix(counter: &mut u64) -> u64 {
     z ^ (z >> 31)
 }
 
-/// The bits of a probability: as many as a double has for its fraction.
+/// The precision of a probability in bits, which equals the precision of an `f64`.
 const SHARE_BITS: u32 = 53;
 
 /// A probability.
@@ -121,13 +123,13 @@ impl Probability {
     /// The probability 1.
     pub const ALWAYS: Self = Self(1 << SHARE_BITS);
 
-    /// The probability `share`, if that is a number from 0 to 1.
+    /// Creates the probability `share`, or returns `None` if that is not a number from 0 to 1.
     pub fn new(share: f64) -> Option<Self> {
         let scaled = share * Self::ALWAYS.0 as f64;
         (0.0..=1.0).contains(&share).then_some(Self(scaled as u64))
     }
 
-    /// As a number from 0 to 1.
+    /// Returns the probability as a number from 0 to 1.
     pub fn share(self) -> f64 {
         self.0 as f64 / Self::ALWAYS.0 as f64
     }
@@ -145,7 +147,7 @@ impl fmt::Debug for Probability {
     }
 }
 
-/// A text that is not a probability.
+/// The error for a string that does not parse as a probability.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct NoProbability;
 

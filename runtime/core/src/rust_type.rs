@@ -1,40 +1,44 @@
-//! The identities of the Rust types that stand for type parameters of a specification.
+//! Identifies the Rust types that instantiate the type parameters of a specification.
 //!
-//! Tables of messages and descriptions of states identify such a type by its *label*: its path,
-//! followed by `@` and its version unless that is 1. Programs of an older evc know nothing else. A
-//! type may also have a *name*, which stays when the type moves to another module. Before two texts
-//! are compared, the labels in one are replaced by the other's labels of the same names.
+//! Message tables and state descriptions identify such a type by its *label*: its path, followed by
+//! `@` and its version unless that is 1. Programs built by an older evc understand only labels. A
+//! type may also have a *name*, which stays the same when the type moves to another module. Before
+//! the type descriptions of two programs are compared, each label in the first is replaced by the
+//! label that the same name has in the second.
 
 use std::collections::BTreeMap;
 
 #[cfg(test)]
 mod tests;
 
-/// The paths of the runtime's own types that have moved, each with its label.
+/// The runtime's own types that have moved, as pairs of the current path and the stable label.
 const MOVED: [(&str, &str); 1] = [("evc_runtime::value::map::Map", "evc_runtime::map::Map")];
 
-/// The greatest length in bytes of a label that is read. It limits the time for a translation.
+/// The maximum length in bytes of a label that is parsed. It bounds the time that a translation
+/// takes.
 const LABEL_BYTES_MAX: usize = 4096;
 
 /// A Rust type with a name or a version.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RustType {
-    /// Its path, as [`std::any::type_name`] gives it.
+    /// The type's path, as [`std::any::type_name`] returns it.
     pub path: &'static str,
-    /// Its [name](crate::Datum::TYPE_NAME).
+    /// The type's stable [name](crate::Datum::TYPE_NAME).
     pub name: Option<&'static str>,
-    /// Its [version](crate::Datum::TYPE_VERSION).
+    /// The [version](crate::Datum::TYPE_VERSION) of the type's encoding.
     pub version: u32,
 }
 
 impl RustType {
-    /// Its label. A name that is a path replaces the present path.
+    /// Returns the type's label: its path, with `@version` unless the version is 1. If the type's
+    /// name is itself a path, the name replaces the current path.
     fn label(&self) -> String {
         let path = self.name.filter(|name| name.contains("::")).unwrap_or(self.path);
-        self.versioned(&replaced(path, &MOVED))
+        self.with_version_suffix(&replace_labels(path, &MOVED))
     }
 
-    fn versioned(&self, text: &str) -> String {
+    /// Returns `text` with `@version` appended, unless the version is 1.
+    fn with_version_suffix(&self, text: &str) -> String {
         match self.version {
             1 => text.to_owned(),
             version => format!("{text}@{version}"),
@@ -42,21 +46,27 @@ impl RustType {
     }
 }
 
-/// The text of a Rust type, with labels for the paths of `types`.
-pub(crate) fn labelled(text: &str, types: &[RustType]) -> String {
+/// Returns the Rust type name `text` with the path of each of the `types` replaced by its label.
+pub(crate) fn paths_to_labels(text: &str, types: &[RustType]) -> String {
     let labels: Vec<String> = types.iter().map(RustType::label).collect();
     let pairs = types.iter().zip(&labels).map(|(ty, label)| (ty.path, label.as_str()));
-    replaced(text, &pairs.chain(MOVED).collect::<Vec<_>>())
+    replace_labels(text, &pairs.chain(MOVED).collect::<Vec<_>>())
 }
 
-/// The names of the Rust types of a program, with their versions, by their labels.
+/// A map from the labels of a program's Rust types to their stable names, which include the
+/// version.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct TypeNames(BTreeMap<String, String>);
 
 impl TypeNames {
-    /// The names of those types that have one.
+    /// Collects the names of the `types` that have a name.
     pub fn of(types: &[RustType]) -> Self {
-        Self(types.iter().filter_map(|ty| Some((ty.label(), ty.versioned(ty.name?)))).collect())
+        Self(
+            types
+                .iter()
+                .filter_map(|ty| Some((ty.label(), ty.with_version_suffix(ty.name?))))
+                .collect(),
+        )
     }
 
     /// Whether no type has a name.
@@ -64,31 +74,43 @@ impl TypeNames {
         self.0.is_empty()
     }
 
-    /// Adds the names for labels that have none here.
+    /// Adds the entries of `other` whose labels are not yet in this map.
     pub fn include(&mut self, other: &Self) {
         for (label, name) in &other.0 {
             self.0.entry(label.clone()).or_insert_with(|| name.clone());
         }
     }
 
-    /// A text of this program with the labels of another program.
+    /// Adds the names that a `later` program has given to types that had none in this one. A type
+    /// that has moved since keeps the label that it has here.
+    pub fn adopt_later_names(&mut self, later: &Self) {
+        let mut new = later.clone();
+        new.0.retain(|_, name| self.0.values().all(|known| known != name));
+        self.include(&new);
+    }
+
+    /// Rewrites `text` from this program's type labels to the labels that the same names have in
+    /// `to`.
     pub fn translate(&self, text: &str, to: &Self) -> String {
-        let pairs = to.0.values().filter_map(|name| Some((self.label(name)?, to.label(name)?)));
-        replaced(text, &pairs.chain(MOVED).collect::<Vec<_>>())
+        let pairs =
+            to.0.values()
+                .filter_map(|name| Some((self.label_for_name(name)?, to.label_for_name(name)?)));
+        replace_labels(text, &pairs.chain(MOVED).collect::<Vec<_>>())
     }
 
-    /// The label with a name, if there is exactly one.
-    fn label(&self, name: &str) -> Option<&str> {
+    /// Returns the label of the type called `name`, if exactly one type has that name.
+    fn label_for_name(&self, name: &str) -> Option<&str> {
         let mut labels = self.0.iter().filter(|(_, known)| *known == name);
-        labels.next().filter(|_| labels.next().is_none()).map(|(label, _)| label.as_str())
+        let (label, _) = labels.next()?;
+        labels.next().is_none().then_some(label.as_str())
     }
 
-    /// A line `LABEL = NAME` for each type.
-    pub(crate) fn text(&self) -> String {
+    /// Formats the map with one line `LABEL = NAME` for each type.
+    pub(crate) fn to_lines(&self) -> String {
         self.0.iter().map(|(label, name)| format!("{label} = {name}\n")).collect()
     }
 
-    /// Reads such lines; `None` if one is malformed.
+    /// Parses lines of the form `LABEL = NAME`. Returns `None` if a line is malformed.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let entry = |line: &str| {
             let (label, name) = line.split_once(" = ")?;
@@ -99,8 +121,9 @@ impl TypeNames {
     }
 }
 
-/// A text in which whole labels are replaced, the longest first.
-fn replaced(text: &str, pairs: &[(&str, &str)]) -> String {
+/// Returns `text` with each old label in `pairs` replaced by its new label. Only whole labels
+/// match, and the longest match wins.
+fn replace_labels(text: &str, pairs: &[(&str, &str)]) -> String {
     let is_part = |c: char| c.is_alphanumeric() || "_:@".contains(c);
     let mut out = String::new();
     let mut rest = text;

@@ -1,68 +1,71 @@
 //! States in the form in which nodes store them on disk.
 
 use crate::datum::Datum;
-use crate::rust_type::labelled;
-use crate::schema::other_types;
+use crate::rust_type::paths_to_labels;
+use crate::schema::non_value_type_paths;
 use crate::upgrade::{Codec, Description};
 use crate::wire::{Reader, WireError};
 
-/// The beginning of the line of a shape that has the Rust types.
+/// The prefix of the line that lists the Rust types in the shape of a stored state.
 const TYPES: &str = "types ";
 
-/// The Rust types in the shape of a state, if it has any.
+/// Returns the tuple of Rust types from the last line of a stored state's `shape`, if that line
+/// lists them.
 pub fn rust_types(shape: &[String]) -> Option<&str> {
     shape.last()?.strip_prefix(TYPES).filter(|types| types.starts_with('('))
 }
 
-/// The description of the stored states of a process.
+/// Describes the format in which the state of a process is stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storage {
     /// A digest of everything that determines what the process does at an event, except its
     /// parameters; 0 if it is unknown.
     pub behaviour: u128,
-    /// The parts of a state, each with its type; or why states cannot be stored.
+    /// The parts of a state, each with its type, or else the reason why states cannot be stored.
     pub shape: Result<Vec<String>, String>,
-    /// The version of the specification and the names of the parts, for other versions. Modules of
-    /// an older evc have none.
+    /// The version of the specification and the names of the state's parts, which upgrades use.
+    /// Modules that an older evc has generated have no description.
     pub description: Option<Description>,
 }
 
 impl Storage {
-    /// The description for processes that do not describe their states, such as those of modules
-    /// that an older evc has generated.
+    /// Returns the `Storage` for a process that does not describe its state, such as a process in a
+    /// module that an older evc has generated.
     pub fn unknown() -> Self {
         let why = "an older version of evc has generated its module";
         Self::none(0, why)
     }
 
-    /// The states of a generated process with these parts.
+    /// Describes a generated process whose stored state consists of `parts`.
     pub fn new(behaviour: u128, parts: &[&str]) -> Self {
         let shape = Ok(parts.iter().map(|part| (*part).to_owned()).collect());
         Self { behaviour, shape, description: None }
     }
 
-    /// The description for a module with type parameters, `Types`, a tuple.
+    /// Like `new`, but for a module with type parameters. `Types` is the tuple of the Rust types
+    /// that instantiate them.
     pub fn typed<Types: 'static>(behaviour: u128, parts: &[&str]) -> Self {
         let mut storage = Self::new(behaviour, parts);
-        // Other types than `Value` have their own bytes.
-        if let (Ok(shape), Some(types)) = (&mut storage.shape, other_types::<Types>()) {
+        // Each type other than `Value` has its own encoding, so the shape must name it.
+        if let (Ok(shape), Some(types)) = (&mut storage.shape, non_value_type_paths::<Types>()) {
             shape.push(format!("{TYPES}{types}"));
         }
         storage
     }
 
-    /// The description of states that cannot be stored.
+    /// Describes a process whose state cannot be stored, for the reason `why`.
     pub fn none(behaviour: u128, why: &str) -> Self {
         Self { behaviour, shape: Err(why.to_owned()), description: None }
     }
 
-    /// Adds the lines of a description, and the codecs of the module's type parameters.
+    /// Adds the description for upgrades, from its `lines` and the `codecs` of the module's type
+    /// parameters.
     #[must_use]
     pub fn described(mut self, lines: &[&str], codecs: &[Codec]) -> Self {
         let named: Vec<_> = codecs.iter().flat_map(Codec::rust_types).collect();
         let last = self.shape.iter_mut().flatten().last();
         if let Some(line) = last.filter(|line| line.starts_with(TYPES)) {
-            *line = labelled(line, &named);
+            *line = paths_to_labels(line, &named);
         }
         Self { description: Some(Description::new(lines, codecs)), ..self }
     }
@@ -70,13 +73,13 @@ impl Storage {
 
 /// A part of a state that can be stored.
 pub trait Saved {
-    /// Appends its bytes.
+    /// Appends the encoding of this part to `out`.
     fn save(&self, out: &mut Vec<u8>);
 }
 
-/// A part of a state that can be read without knowing the rest.
+/// A part of a state that can be decoded independently of the other parts.
 pub trait Loaded: Sized {
-    /// Reads it.
+    /// Decodes the part from `input`.
     ///
     /// # Errors
     /// If the bytes are not of this type.
@@ -95,9 +98,11 @@ impl<T: Datum> Loaded for T {
     }
 }
 
-/// Appends the parts of a state.
+/// Appends the encoding of each of a state's `parts` to `out`.
 pub fn save<const COUNT: usize>(parts: [&dyn Saved; COUNT], out: &mut Vec<u8>) {
-    parts.into_iter().for_each(|part| part.save(out));
+    for part in parts {
+        part.save(out);
+    }
 }
 
 /// Reads a part of a state.

@@ -1,4 +1,4 @@
-//! Describes the messages of a specification: headers, bodies, bytes.
+//! Describes the messages of a specification: their headers, their bodies and their wire encoding.
 //!
 //! Headers may depend on parameters, and an interpreter knows types only at run time, so a schema
 //! is an object beside the processes rather than part of the message type.
@@ -10,37 +10,39 @@ use crate::datum::canonical::{Visit, each_signed};
 use crate::fault::Fault;
 use crate::fnv::Fnv;
 use crate::header::{Header, Tok};
-use crate::rust_type::{RustType, TypeNames, labelled};
+use crate::rust_type::{RustType, TypeNames, paths_to_labels};
 #[doc(hidden)]
-pub use crate::upgrade::ty::Codec;
+pub use crate::ty::Codec;
 use crate::value::{Msg, Value};
 use crate::wire::{Reader, WireError};
 
+pub(crate) mod declaration;
 mod table;
 #[cfg(test)]
 mod tests;
 
 pub use table::{Parts, body, ill_typed, is_flat};
 
-/// The text between the type of a body and the labels of Rust types.
+/// The separator between the type of a body and the labels of its Rust types.
 const BEFORE_LABELS: &str = "; types ";
 
 /// The messages of one specification with given parameters.
 pub trait Schema: std::marker::Send + Sync + 'static {
-    /// The messages.
+    /// The message type.
     type Msg: Clone + std::fmt::Debug + std::marker::Send + 'static;
 
     /// The boot message, with the header ``` ``evc boot`` ```.
     fn boot(&self) -> Self::Msg;
 
-    /// The headers of all declared messages, if the schema provides them; message counters start
-    /// with these.
+    /// Returns the headers of all declared messages, or nothing if the schema does not provide
+    /// them. Message counters are initialised with these headers.
     fn headers(&self) -> Vec<&Header> {
         Vec::new()
     }
 
-    /// The types of their bodies, in the same order, if the schema provides them: each as evml
-    /// text, followed by the data types in it. Other versions compare messages by these.
+    /// Returns the body type of each message in the order of `headers`, or nothing if the schema
+    /// does not provide them. Each string is the evml type, followed by the data types that it
+    /// uses. Different versions compare their messages by these strings.
     fn bodies(&self) -> Vec<String> {
         Vec::new()
     }
@@ -50,8 +52,9 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         TypeNames::default()
     }
 
-    /// The codecs of the type parameters in the bodies, if the schema provides them. Without them,
-    /// a program with Rust types cannot convert messages that have grown.
+    /// Returns the codecs of the type parameters in the bodies, if the schema provides them.
+    /// Without them, a program with Rust types cannot convert a message whose type has been
+    /// extended in another version.
     fn codecs(&self) -> Vec<Codec> {
         Vec::new()
     }
@@ -61,8 +64,8 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         None
     }
 
-    /// The messages whose bodies contain a `Nat`, each with its type as the specification declares
-    /// it. [`Schema::bodies`] has the same form, but says `Int` for `Nat`.
+    /// Returns the header and the declared body type of each message whose body contains a `Nat`.
+    /// [`Schema::bodies`] has the same format, but writes `Int` for `Nat`.
     fn naturals(&self) -> Vec<(&Header, &str)> {
         Vec::new()
     }
@@ -78,24 +81,26 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         each_signed(&self.body(msg), visit);
     }
 
-    /// Whether the message is an action: a process takes it by itself, so it cannot be sent.
+    /// Returns whether the message is an action. A process takes an action by itself, so it cannot
+    /// be sent.
     fn is_action(&self, _msg: &Self::Msg) -> bool {
         false
     }
 
-    /// Whether the message is an action with a range, `after t..u`. A process offers it with both
-    /// paces, and the caller draws its [wait](crate::pace).
+    /// Returns whether the message is an action whose wait is a range, `after t..u`. A process
+    /// offers it with both delays, and the caller picks a random [wait](crate::pace) between them.
     fn has_range(&self, _msg: &Self::Msg) -> bool {
         false
     }
 
-    /// Whether the message is a deadline, an action with `within`. It may happen early, and once
-    /// its pace is over, its process must get no other message before it.
+    /// Returns whether the message is a deadline, which is an action with `within`. It may happen
+    /// early. Once its delay has passed, it must be delivered before any other message to its
+    /// process.
     fn is_deadline(&self, _msg: &Self::Msg) -> bool {
         false
     }
 
-    /// Whether the message is known to own no memory on the heap. A queue of such messages needs
+    /// Returns whether the message is known to own no heap memory. A queue of such messages needs
     /// only a limit on their number.
     fn is_flat(&self, _msg: &Self::Msg) -> bool {
         false
@@ -117,23 +122,23 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         false
     }
 
-    /// The same message with or without a signature.
+    /// Returns `msg` marked as signed or as unsigned, according to the flag.
     fn mark(&self, msg: Self::Msg, _authentic: bool) -> Self::Msg {
         msg
     }
 
-    /// The message with that header and body, unsigned.
+    /// Builds the unsigned message with `header` and `body`.
     ///
     /// # Errors
     /// If no declared message has that header, or the body has another type. The boot message is
     /// not declared, so it cannot be sent.
     fn message(&self, header: &Header, body: &Value) -> Result<Self::Msg, SchemaError>;
 
-    /// Appends the wire form of a message (see [`wire`](crate::wire)).
+    /// Appends the wire encoding of `msg` to `out` (see [`wire`](crate::wire)).
     fn encode(&self, msg: &Self::Msg, out: &mut Vec<u8>);
 
-    /// Reads the wire form of a message, which does not say whether it is signed. The boot message
-    /// has none.
+    /// Decodes a message from `input`. The encoding does not record whether the message is signed.
+    /// The boot message has no encoding.
     ///
     /// # Errors
     /// If the bytes are not a message of this specification. Never panics, and never reserves more
@@ -145,8 +150,8 @@ pub trait Schema: std::marker::Send + Sync + 'static {
     fn fingerprint(&self) -> u128;
 }
 
-/// The digest of a message table: the header and the body type (as evml text) of each message, in
-/// order. Both engines use this function, so that their fingerprints agree.
+/// Computes the fingerprint of a message table from the header and the evml body type of each
+/// message, in order. Both engines use this function, so that their fingerprints agree.
 pub fn fingerprint<'a>(messages: impl IntoIterator<Item = (&'a Header, &'a str)>) -> u128 {
     let mut digest = Fnv::new();
     let mut feed = |bytes: &[u8]| {
@@ -176,47 +181,50 @@ pub fn sections(text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
-/// Whether values of a type, given as evml text, may contain signed ones.
+/// Returns whether values of the evml type `ty` may contain signed values.
 pub fn mentions_signed(ty: &str) -> bool {
     ty.contains(" Signed")
 }
 
-/// The [labels](crate::rust_type) of the type parameters `Types`, a tuple, if any is not [`Value`].
-/// `named` are the types with a name or a version in them.
+/// Returns the [labels](crate::rust_type) of the tuple of type arguments `Types`, or `None` if all
+/// of them are [`Value`]. `named` lists the types within them that have a name or a version.
 pub fn labels<Types: 'static>(named: &[RustType]) -> Option<String> {
-    other_types::<Types>().map(|paths| labelled(paths, named))
+    non_value_type_paths::<Types>().map(|paths| paths_to_labels(paths, named))
 }
 
-/// The digest of a message table whose type parameters have these [`labels`]. Only [`Value`], for
-/// types from a configuration, contains type information on the wire; other types have their own
-/// bytes.
+/// Combines `table`, the fingerprint of a message table, with the [`labels`] of its type arguments.
+/// The labels matter because each Rust type has its own encoding. Only [`Value`], which is used for
+/// types from a configuration, is self-describing on the wire.
 pub fn typed(table: u128, labels: Option<&str>) -> u128 {
     labels.map_or(table, |labels| table ^ fingerprint([(&Header::new([labels]), "")]))
 }
 
-/// The [bodies](Schema::bodies) of a message table whose type parameters have these [`labels`].
+/// Builds the result of [`Schema::bodies`] by appending the [`labels`] of the type arguments to
+/// each of the body `types`.
 pub fn bodies(types: &[&str], labels: Option<&str>) -> Vec<String> {
     let labels = labels.map(|labels| format!("{BEFORE_LABELS}{labels}")).unwrap_or_default();
     types.iter().map(|ty| format!("{ty}{labels}")).collect()
 }
 
-/// Splits one of the [`bodies`] into its evml text and its labels.
+/// Splits an element of [`bodies`] into its evml type and its labels.
 pub(crate) fn split_labels(body: &str) -> (&str, Option<&str>) {
-    // A data type may be called `types`, too.
+    // The search includes the `(`, because a data type may also be called `types`.
     let start = body.find(&format!("{BEFORE_LABELS}("));
     let (text, labels) = body.split_at(start.unwrap_or(body.len()));
     (text, labels.strip_prefix(BEFORE_LABELS))
 }
 
-/// The paths of the type parameters `Types`, a tuple, if any is not [`Value`].
-pub(crate) fn other_types<Types: 'static>() -> Option<&'static str> {
+/// Returns the Rust type name of the tuple of type arguments `Types`, or `None` if all of them are
+/// [`Value`].
+pub(crate) fn non_value_type_paths<Types: 'static>() -> Option<&'static str> {
     let name = std::any::type_name::<Types>();
     let value = std::any::type_name::<Value>();
     let mut others = name.trim_matches(['(', ')']).split(',').map(str::trim);
     others.any(|other| !other.is_empty() && other != value).then_some(name)
 }
 
-/// A header that is computed from parameters; `message` is the name of its message.
+/// Builds a header from the `tokens` that were computed from parameters. `message` is the name of
+/// the message, for the error text.
 ///
 /// # Errors
 /// The reason why the header cannot be computed.
@@ -244,20 +252,20 @@ pub fn distinct(messages: &[(&str, &Header)]) -> Result<(), String> {
     Ok(())
 }
 
-/// The message that a node receives when it has restarted with its state, if the specification
-/// notices restarts.
+/// Returns the message that a node receives when it has restarted with its state, or `None` if the
+/// specification does not handle restarts.
 pub fn restart<S: Schema>(schema: &S) -> Option<S::Msg> {
     schema.message(&Header::restarted(), &Value::Unit).ok()
 }
 
-/// A message as a value.
+/// Converts `msg` to a `Value::Msg`, which is marked as signed if `authentic` is true.
 pub fn to_value<S: Schema>(schema: &S, msg: &S::Msg, authentic: bool) -> Value {
     let header = schema.header(msg).clone();
     let body = schema.body(msg);
     Value::Msg(Arc::new(Msg { header, body, authentic }))
 }
 
-/// The same value, but without a signature if it is a message.
+/// Returns `value` marked as unsigned if it is a message, and otherwise unchanged.
 pub fn unsigned(value: Value) -> Value {
     match value {
         Value::Msg(msg) => Value::Msg(Arc::new(Msg { authentic: false, ..(*msg).clone() })),

@@ -9,7 +9,7 @@ use crate::value::Value;
 
 /// A part of a state that can be displayed as a value.
 pub trait Shown {
-    /// The value.
+    /// Converts this part of the state to a value for display.
     fn shown(&self) -> Value;
 }
 
@@ -19,8 +19,8 @@ impl<T: Datum> Shown for T {
     }
 }
 
-/// Displays and stores a struct as the tuple that it represents: generated code keeps the
-/// components of states under names.
+/// Makes a struct display and store as the tuple that it represents. Generated code uses such
+/// structs to give names to the components of a state.
 ///
 /// ```
 /// use evc_runtime::{Value, shown};
@@ -63,12 +63,13 @@ macro_rules! tuple {
     };
 }
 
-/// The parts of a process's state, each with its name.
+/// Converts the named `parts` of a process's state to pairs of a name and a value, for display.
 pub fn state<const COUNT: usize>(parts: [(&str, &dyn Shown); COUNT]) -> Vec<(String, Value)> {
     parts.into_iter().map(|(name, part)| (name.to_owned(), part.shown())).collect()
 }
 
-/// A spawned machine: its name with the parts of its state.
+/// Builds the display value of a spawned machine: the constructor `name`, applied to the `parts` of
+/// its state.
 pub fn machine<const COUNT: usize>(name: &str, parts: [&dyn Shown; COUNT]) -> Value {
     Value::Data(Tok::new(name), Arc::new(body(parts.map(Shown::shown))))
 }

@@ -1,10 +1,10 @@
 //! Signed values: values with the location that signed them. They can be passed on.
 //!
-//! Inside a program a signed value is only a pair of its signer and its content; the simulator and
-//! the checker need no more, because no environment can forge a signed value. Between nodes it also
-//! carries a [`Proof`]: a signature of the [digest](crate::digest) of its content. Nodes sign the
-//! values of their own process and verify those of others, so no process changes because of a false
-//! proof.
+//! Inside a program, a signed value is only a pair of its signer and its content. The simulator and
+//! the checker need no more, because their environment cannot forge a signed value. Between nodes,
+//! the value also carries a [`Proof`]: a signature of the [digest](crate::digest) of its content.
+//! Nodes sign the values of their own process and verify all others, so an invalid proof never
+//! affects a process.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -29,12 +29,12 @@ pub const SALT_BYTES: usize = 16;
 pub struct Proof {
     /// The signature.
     pub signature: [u8; SIGNATURE_BYTES],
-    /// The place of the value if the signature covers several values; `None` if it covers only this
-    /// value.
+    /// The Merkle path of the value if the signature covers several values, or `None` if it covers
+    /// only this value.
     pub place: Option<Arc<Place>>,
 }
 
-/// The place of a value in a hash tree, whose root is signed.
+/// The path from a value to the root of a Merkle tree. The signature covers that root.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
     /// The salt, which is hashed with the digest of the value.
@@ -62,9 +62,9 @@ struct Parts<T> {
     known: Arc<dyn Known>,
 }
 
-/// The facts about a signed value that a program has computed so far. Order and equality do not
-/// depend on these facts, so signed values can be keys of maps. The facts are behind a trait
-/// because lints would otherwise treat them as a part of the key.
+/// Gives access to the cached proof and digest of a signed value. Order and equality do not depend
+/// on this cache, so signed values can be keys of maps. The cache is hidden behind a trait because
+/// lints would otherwise treat it as a mutable part of the key.
 trait Known: Send + Sync {
     fn proof(&self) -> MutexGuard<'_, Option<Proof>>;
     fn digest(&self) -> &OnceLock<Digest>;
@@ -89,17 +89,17 @@ impl Known for Facts {
 }
 
 impl<T> Signed<T> {
-    /// A value that `signer` signs. It has no proof yet.
+    /// Creates a value with `content` that `signer` signs. It has no proof yet.
     pub fn new(signer: Loc, content: T) -> Self {
         Self(Arc::new(Parts { signer, content, known: Arc::new(Facts::default()) }))
     }
 
-    /// Its signer.
+    /// Returns the location that has signed the value.
     pub fn signer(&self) -> &Loc {
         &self.0.signer
     }
 
-    /// Its content.
+    /// Returns the value that was signed.
     pub fn content(&self) -> &T {
         &self.0.content
     }
@@ -109,18 +109,19 @@ impl<T> Signed<T> {
         self.0.known.proof().clone()
     }
 
-    /// Adds a proof, or replaces it.
+    /// Attaches `proof` to this value and its clones, replacing any earlier proof.
     pub fn prove(&self, proof: impl Into<Proof>) {
         *self.0.known.proof() = Some(proof.into());
     }
 
-    /// The digest of the content, which `compute` computes on first use.
-    pub(crate) fn digest_or(&self, compute: impl FnOnce(&T) -> Digest) -> &Digest {
+    /// Returns the cached digest of the content, and computes it with `compute` on first use.
+    pub(crate) fn digest_or_compute(&self, compute: impl FnOnce(&T) -> Digest) -> &Digest {
         self.0.known.digest().get_or_init(|| compute(self.content()))
     }
 
-    /// The signed value with another form of its content. Both values share their proof and digest.
-    pub(crate) fn with<U>(&self, content: U) -> Signed<U> {
+    /// Returns this signed value with `content` as another representation of its content. Both
+    /// values share their proof and digest.
+    pub(crate) fn with_content<U>(&self, content: U) -> Signed<U> {
         let Parts { signer, known, .. } = &*self.0;
         Signed(Arc::new(Parts { signer: *signer, content, known: Arc::clone(known) }))
     }

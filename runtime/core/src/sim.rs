@@ -1,9 +1,10 @@
-//! A deterministic simulator: processes, a network between them, and an environment that chooses.
+//! A deterministic simulator: processes, a network between them, and an environment that schedules
+//! messages and injects failures.
 //!
-//! The world controls time, order and chance, which processes must not have. Every choice depends
-//! on the seed and the [`Options`], so equal worlds give the same [`Trace`], byte for byte, and two
-//! engines can be compared event by event. [`World::choose`] makes a choice by hand, and
-//! [`World::replay`] repeats a recorded run.
+//! The [`World`] controls time, order and randomness, to which processes have no access. Every
+//! choice depends on the seed and the [`Options`], so equal worlds produce the same [`Trace`], byte
+//! for byte, and two engines can be compared event by event. [`World::choose`] lets the caller make
+//! a choice, and [`World::replay`] repeats a recorded run.
 //!
 //! A step of the world is an event (the receipt of a message, or an action that a node offers), the
 //! loss or duplication of a message, or the crash or recovery of a node. The random and the fifo
@@ -45,14 +46,14 @@ use offers::Offers;
 use places::{NodeId, Place, Places};
 use schedule::{Flight, InFlight, Ticket};
 
-/// The environment of a run.
+/// The settings of a simulated run: its seed, its schedule and its failures.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
     /// The seed of all random choices.
     pub seed: u64,
-    /// Which message is delivered next.
+    /// The policy that selects the next message to deliver.
     pub schedule: Schedule,
-    /// The failures of the network.
+    /// The delays and failures of the network.
     pub network: Network,
     /// Which nodes crash, and when. A crash is a step of its own.
     pub crashes: Vec<Crash>,
@@ -61,8 +62,8 @@ pub struct Options {
 }
 
 impl Options {
-    /// An environment without faults: the oldest message is next, nothing is lost, duplicated or
-    /// delayed, no node crashes, and nodes boot if `boot` is set.
+    /// Returns options without failures: messages are delivered in FIFO order, nothing is lost,
+    /// duplicated or delayed, and no node crashes. Nodes receive a boot message if `boot` is set.
     pub fn calm(boot: bool) -> Self {
         let network = Network::PERFECT;
         let crashes = Vec::new();
@@ -70,12 +71,12 @@ impl Options {
     }
 }
 
-/// A step of the world.
+/// One step of a simulation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// A message was received.
     Event(Box<Record>),
-    /// Something else happened.
+    /// A message was lost or duplicated, or a node crashed or recovered.
     Incident(Incident),
 }
 
@@ -86,18 +87,18 @@ struct Node<P> {
     /// The initial state of the process.
     origin: Option<P>,
     crashed: bool,
-    /// How often it recovered with its initial state.
+    /// The incarnation of the node: how many times it has recovered with its initial state.
     life: u32,
 }
 
-/// The result of [`World::advance`]. The record of an event is separate, because it may not be
-/// needed.
+/// The result of [`World::take_next_step`]. The record of an event is passed separately, because
+/// the caller may not need it.
 enum Advance {
     Event,
     Incident(Incident),
 }
 
-/// Receives the record of an event.
+/// An optional callback that receives the record of an event.
 type Recorder<'r> = Option<&'r mut dyn FnMut(Record)>;
 
 /// Processes at their locations, with the messages in flight between them.
@@ -107,7 +108,7 @@ pub struct World<P: Process, S: Schema<Msg = P::Msg>> {
     nodes: Vec<Node<P>>,
     places: Places,
     in_flight: InFlight<P::Msg>,
-    /// The first messages of nodes that are about to boot, or have just restarted, in order.
+    /// The boot and restart messages that nodes must handle before all other messages, in order.
     boots: VecDeque<Ticket>,
     /// The messages that are about to be duplicated.
     copies: VecDeque<Ticket>,
@@ -117,24 +118,25 @@ pub struct World<P: Process, S: Schema<Msg = P::Msg>> {
     network: Network,
     schedule: Schedule,
     boot: bool,
-    /// Whether the time of the current step comes from a recording.
+    /// Whether the time of the current step is imposed by a trace or by the caller, so that the
+    /// clock must not advance.
     following: bool,
     plan: Plan,
     now_ms: u64,
-    /// When the latest message on an ordered link arrives.
+    /// For each FIFO link, the arrival time of its latest message.
     latest_ms: BTreeMap<(NodeId, NodeId), u64>,
     steps: u64,
     totals: Summary,
-    /// Reused for all events, to avoid allocations.
+    /// The effects buffer, which is reused for all events to avoid allocations.
     fx: Effects<P::Msg>,
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
-    /// Creates a world of those nodes and external locations.
+    /// Creates a simulation of `nodes`, each with its process, and of the `external` locations.
     ///
-    /// If the specification places no process at a node, the node behaves as if its process had
-    /// halted. Locations must be distinct: of equal ones, the first counts, and nodes precede
-    /// external ones. Crashes of other locations are ignored.
+    /// A node without a process behaves as if its process had halted. Locations should be distinct:
+    /// of duplicates, the first is used, and nodes take precedence over external locations. Planned
+    /// crashes of locations that are not nodes are ignored.
     pub fn new(
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
@@ -144,7 +146,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         Self::drifting(schema, nodes, external, options, 0)
     }
 
-    /// Like [`World::new`], where the clock of each node is slow by up to `drift` percent.
+    /// Like [`World::new`], but the clock of each node runs slow by up to `drift` percent.
     pub fn drifting(
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
@@ -152,7 +154,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         options: Options,
         drift: u32,
     ) -> Self {
-        let mut places = Places::with_room(nodes.len() + external.len());
+        let mut places = Places::with_capacity(nodes.len() + external.len());
         let mut kept = Vec::with_capacity(nodes.len());
         for (loc, process) in nodes {
             if places.add(loc, Place::Node(NodeId::new(kept.len()))) {
@@ -187,23 +189,24 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             fx: Effects::new(),
         };
         for node in (0..world.nodes.len()).map(NodeId::new) {
-            world.boot(node);
-            world.offer(node, false);
+            world.send_boot_message(node);
+            world.refresh_offers(node, false);
         }
         world
     }
 
-    /// Puts a message in flight that no event has sent. Returns whether its destination is a node;
-    /// otherwise nothing is sent.
+    /// Injects `msg` for the node `to` from outside the system. Returns false, and sends nothing,
+    /// if `to` is not a node.
     ///
-    /// In timed order it arrives immediately, after messages that were posted before it: it waits
-    /// at its node when the run starts, so no link delays it.
+    /// With the timed schedule, the message arrives immediately, after the messages that were
+    /// posted before it. It is already waiting at its node when the run starts, so no link delays
+    /// it.
     pub fn post(&mut self, to: Loc, msg: P::Msg) -> bool {
         match self.places.get(to) {
             Some(Place::Node(node)) => {
-                self.launch(0, None, node, None, msg);
+                self.put_in_flight(0, None, node, None, msg);
                 if self.steps == 0 {
-                    self.offers.wait_for(self.in_flight.puts());
+                    self.offers.schedule_after_messages(self.in_flight.sent_count());
                 }
                 true
             }
@@ -211,21 +214,24 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         }
     }
 
-    /// Like [`World::post`], for a message that arrives after a time in milliseconds. Only the
-    /// timed schedule looks at the time.
+    /// Like [`World::post`], but the message arrives after `delay_ms` milliseconds. Only the timed
+    /// schedule uses the delay.
     pub fn post_after(&mut self, delay_ms: u64, to: Loc, msg: P::Msg) -> bool {
-        match self.number(to) {
+        match self.node_id(to) {
             Some(node) if delay_ms > 0 => {
-                self.launch(delay_ms, None, node, None, msg);
+                self.put_in_flight(delay_ms, None, node, None, msg);
                 true
             }
             _ => self.post(to, msg),
         }
     }
 
-    /// The time of the next step in milliseconds, if there is such a step.
+    /// Returns the virtual time of the next step in milliseconds, or `None` if nothing more can
+    /// happen.
     pub fn next_ms(&mut self) -> Option<u64> {
-        let is_idle = self.in_flight.len() == 0 && !self.plan.goes_on() && self.offers.is_empty();
+        let is_idle = self.in_flight.len() == 0
+            && !self.plan.has_pending_recovery()
+            && self.offers.is_empty();
         if is_idle {
             return None;
         }
@@ -236,27 +242,29 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         if boots || !self.copies.is_empty() {
             return Some(self.now_ms);
         }
-        let due = [self.in_flight.due_ms(), self.offers.due_ms(), self.planned_ms()];
+        let due =
+            [self.in_flight.next_due_ms(), self.offers.next_due_ms(), self.next_planned_time_ms()];
         due.into_iter().flatten().min().map(|ms| ms.max(self.now_ms))
     }
 
-    /// Takes one step; `None` if no message is in flight, no node will recover, and no process
-    /// offers an action.
+    /// Takes one step and returns its record. Returns `None` if no message is in flight, no node
+    /// will recover, and no process offers an action.
     pub fn step(&mut self) -> Option<Step> {
         let mut record = None;
-        Some(match self.advance(Some(&mut |made| record = Some(Box::new(made))))? {
+        Some(match self.take_next_step(Some(&mut |made| record = Some(Box::new(made))))? {
             Advance::Event => Step::Event(record.expect("every event is recorded when asked")),
             Advance::Incident(incident) => Step::Incident(incident),
         })
     }
 
-    /// Takes and records up to `steps_max` steps, until nothing more can happen.
+    /// Runs until nothing more can happen, but for at most `steps_max` steps, and returns the
+    /// trace.
     pub fn run(&mut self, steps_max: u64) -> Trace {
         let mut records = Vec::new();
         let mut incidents = Vec::new();
         let end = self.steps.saturating_add(steps_max);
         while self.steps < end {
-            match self.advance(Some(&mut |made| records.push(made))) {
+            match self.take_next_step(Some(&mut |made| records.push(made))) {
                 Some(Advance::Event) => {}
                 Some(Advance::Incident(incident)) => incidents.push(incident),
                 None => break,
@@ -265,14 +273,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         Trace::new(records, self.summary()).with_incidents(incidents)
     }
 
-    /// Like [`World::run`], without a record: only processes allocate.
+    /// Like [`World::run`], but returns only the totals. It records no trace, so only the processes
+    /// allocate memory.
     pub fn run_untraced(&mut self, steps_max: u64) -> Summary {
         let end = self.steps.saturating_add(steps_max);
-        while self.steps < end && self.advance(None).is_some() {}
+        while self.steps < end && self.take_next_step(None).is_some() {}
         self.summary()
     }
 
-    /// The totals so far.
+    /// Returns the counts of events, outputs and failures so far.
     pub fn summary(&self) -> Summary {
         Summary { pending: self.in_flight.len() as u64, ..self.totals }
     }
@@ -282,19 +291,20 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         self.steps
     }
 
-    /// The virtual time in milliseconds; the number of steps for schedules that ignore time.
+    /// Returns the virtual time in milliseconds. For schedules that ignore time, this is the number
+    /// of steps.
     pub fn now_ms(&self) -> u64 {
         self.now_ms
     }
 
-    /// The messages' schema.
+    /// Returns the schema of the messages.
     pub fn schema(&self) -> &S {
         &self.schema
     }
 
-    /// The process at a location, crashed or not.
+    /// Returns the process at `loc`, even if its node has crashed.
     pub fn process(&self, loc: Loc) -> Option<&P> {
-        self.node(self.number(loc)?).process.as_ref()
+        self.node(self.node_id(loc)?).process.as_ref()
     }
 
     /// The state variables of every process, in the order of the nodes.
@@ -303,48 +313,53 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         self.nodes.iter().filter_map(state).collect()
     }
 
-    /// The nodes, in order, and which of them have crashed and not recovered.
+    /// Returns the location of each node, in order, with a flag that is true if the node has
+    /// crashed and not recovered.
     pub fn nodes(&self) -> Vec<(Loc, bool)> {
         self.nodes.iter().map(|node| (node.loc, node.crashed)).collect()
     }
 
-    /// The crashes of the options that have not happened: first those whose time has not come, then
-    /// those whose node had already crashed.
+    /// Returns the planned crashes that have not happened, as two lists: the crashes that are not
+    /// yet due, and the crashes that were skipped because the node was already down.
     pub fn crashes_left(&self) -> (Vec<Crash>, Vec<Crash>) {
-        self.plan.left()
+        self.plan.remaining_crashes()
     }
 
-    fn advance(&mut self, record: Recorder<'_>) -> Option<Advance> {
+    /// Takes the next step of the schedule, and passes the record of an event to `record`. Returns
+    /// `None` if nothing more can happen.
+    fn take_next_step(&mut self, record: Recorder<'_>) -> Option<Advance> {
         if let Some(ticket) = self.copies.pop_front() {
-            return Some(Advance::Incident(self.duplicate(ticket)));
+            return Some(Advance::Incident(self.duplicate_message(ticket)));
         }
-        if self.in_flight.len() == 0 && !self.plan.goes_on() && self.offers.is_empty() {
+        if self.in_flight.len() == 0 && !self.plan.has_pending_recovery() && self.offers.is_empty()
+        {
             return None;
         }
-        self.tick(self.now_ms);
-        if let Some(incident) = self.planned_by_step() {
+        self.advance_clock(self.now_ms);
+        if let Some(incident) = self.run_plan_due_by_step() {
             return Some(Advance::Incident(incident));
         }
-        if let Some(flight) = self.next_boot() {
-            return Some(self.arrive(flight, record));
+        if let Some(flight) = self.take_next_boot_message() {
+            return Some(self.deliver_or_lose(flight, record));
         }
-        if let Some(incident) = self.planned_by_time() {
+        if let Some(incident) = self.run_plan_due_by_time() {
             return Some(Advance::Incident(incident));
         }
         if !self.offers.is_empty()
             && let Some(next) = self.due_deadline().or_else(|| self.next_action())
         {
-            self.act(next, record);
+            self.perform_action(next, record);
             return Some(Advance::Event);
         }
-        let flight = self.in_flight.take(&mut self.rng)?;
-        self.tick(flight.due_ms);
-        Some(self.arrive(flight, record))
+        let flight = self.in_flight.take_next(&mut self.rng)?;
+        self.advance_clock(flight.due_ms);
+        Some(self.deliver_or_lose(flight, record))
     }
 
-    fn next_boot(&mut self) -> Option<Flight<P::Msg>> {
+    /// Takes the next boot or restart message that is still in flight.
+    fn take_next_boot_message(&mut self) -> Option<Flight<P::Msg>> {
         while let Some(ticket) = self.boots.pop_front() {
-            let flight = self.in_flight.redeem(ticket);
+            let flight = self.in_flight.take_by_ticket(ticket);
             if flight.is_some() {
                 return flight;
             }
@@ -352,18 +367,20 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         None
     }
 
-    /// Ends the transport of a message, delivered or not.
+    /// Delivers the message `flight`, or records its loss if the network has dropped it or a
+    /// restart has discarded it.
     #[inline]
-    fn arrive(&mut self, flight: Flight<P::Msg>, record: Recorder<'_>) -> Advance {
-        if flight.lost || self.forgotten(&flight) {
-            return Advance::Incident(self.lose(flight));
+    fn deliver_or_lose(&mut self, flight: Flight<P::Msg>, record: Recorder<'_>) -> Advance {
+        if flight.lost || self.is_stale_self_message(&flight) {
+            return Advance::Incident(self.lose_message(flight));
         }
-        self.deliver(flight, None, record);
+        self.deliver_message(flight, None, record);
         Advance::Event
     }
 
-    /// Advances the time to `ms`, or by a millisecond per step for schedules that ignore time.
-    fn tick(&mut self, ms: u64) {
+    /// Advances the virtual time to `ms`, or by one millisecond per step for schedules that ignore
+    /// time. Does nothing if the time of the step is imposed.
+    fn advance_clock(&mut self, ms: u64) {
         if !self.following {
             self.now_ms = self.now_ms.max(if self.is_timed() { ms } else { self.steps });
         }
@@ -373,38 +390,44 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         self.schedule == Schedule::Timed
     }
 
-    fn duplicate(&mut self, ticket: Ticket) -> Incident {
-        self.tick(self.now_ms);
+    /// Puts a copy of the message with `ticket` in flight, and returns the incident for the trace.
+    fn duplicate_message(&mut self, ticket: Ticket) -> Incident {
+        self.advance_clock(self.now_ms);
         let original = self.in_flight.get(ticket).expect("nothing is taken before it is copied");
         let mut copy = original.clone();
         let message = original.id;
         let cause = original.cause;
         copy.departs_ms = copy.departs_ms.max(self.now_ms);
         let to = self.node(copy.to).loc;
-        self.send_off(&mut copy);
-        let copy = self.in_flight.put(copy).id();
+        self.apply_network(&mut copy);
+        let copy = self.in_flight.insert_scheduled(copy).id();
         self.totals.duplicated += 1;
-        self.incident(Happening::Duplicated { message, copy, to, cause })
+        self.record_incident(Happening::Duplicated { message, copy, to, cause })
     }
 
-    fn lose(&mut self, flight: Flight<P::Msg>) -> Incident {
+    /// Counts the loss of the message `flight`, and returns the incident for the trace.
+    fn lose_message(&mut self, flight: Flight<P::Msg>) -> Incident {
         self.totals.lost += 1;
         let to = self.node(flight.to).loc;
-        self.incident(Happening::Lost { message: flight.id, to, cause: flight.cause })
+        self.record_incident(Happening::Lost { message: flight.id, to, cause: flight.cause })
     }
 
-    fn incident(&mut self, happening: Happening) -> Incident {
+    /// Counts `happening` as a step, and returns it as an incident with the current step number and
+    /// time.
+    fn record_incident(&mut self, happening: Happening) -> Incident {
         let incident = Incident { step: self.steps, time_ms: self.now_ms, happening };
         self.steps += 1;
         incident
     }
 
-    /// Whether its node sent the message to itself before it restarted.
-    fn forgotten(&self, flight: &Flight<P::Msg>) -> bool {
+    /// Returns whether `flight` is a message that a node sent to itself before it restarted with
+    /// its initial state.
+    fn is_stale_self_message(&self, flight: &Flight<P::Msg>) -> bool {
         flight.local && self.node(flight.to).life != flight.life
     }
 
-    fn number(&self, loc: Loc) -> Option<NodeId> {
+    /// Returns the ID of the node at `loc`, or `None` if `loc` is not a node.
+    fn node_id(&self, loc: Loc) -> Option<NodeId> {
         match self.places.get(loc) {
             Some(Place::Node(node)) => Some(node),
             Some(Place::External) | None => None,
@@ -419,8 +442,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         self.nodes.get_mut(node.index()).expect("numbers of nodes come from the list of nodes")
     }
 
-    /// Lets a node handle a message. For an action, `action` is its place among those offered.
-    fn deliver(&mut self, flight: Flight<P::Msg>, action: Option<usize>, record: Recorder<'_>) {
+    /// Lets the destination node handle the message `flight`, performs its sends, and updates its
+    /// offered actions. If the message is an action, `action` is its index among the offered
+    /// actions.
+    fn deliver_message(
+        &mut self,
+        flight: Flight<P::Msg>,
+        action: Option<usize>,
+        record: Recorder<'_>,
+    ) {
         let Flight { id, to, cause, msg, .. } = flight;
         let step = self.steps;
         let event = self.totals.events;
@@ -454,23 +484,31 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
                 Err(fault) => {
                     fx.clear();
                     self.totals.faults += 1;
-                    made.iter_mut().for_each(|made| made.fault = Some(fault.clone()));
+                    if let Some(made) = &mut made {
+                        made.fault = Some(fault.clone());
+                    }
                 }
             },
-            None => made.iter_mut().for_each(|made| made.halted = true),
+            None => {
+                if let Some(made) = &mut made {
+                    made.halted = true;
+                }
+            }
         }
         for (index, send) in fx.drain().enumerate() {
             let sends = made.as_mut().map(|made| &mut made.sends);
-            self.dispatch(to, Cause { event, send: index }, send, sends);
+            self.dispatch_send(to, Cause { event, send: index }, send, sends);
         }
         self.fx = fx;
-        // After a fault, the state is as before. An action that faulted is not taken again in this
-        // state.
+        // After a run-time error the state is unchanged, and the offers are not recomputed. So an
+        // action that has failed is not taken again in this state.
         if has_changed {
-            let offer_fault = self.offer(to, action.is_some());
-            made.iter_mut().for_each(|made| made.offer_fault.clone_from(&offer_fault));
+            let offer_fault = self.refresh_offers(to, action.is_some());
+            if let Some(made) = &mut made {
+                made.offer_fault.clone_from(&offer_fault);
+            }
             if is_restart {
-                self.offers.expire(to, self.now_ms);
+                self.offers.expire_deadlines(to, self.now_ms);
             }
         }
         if let (Some(made), Some(record)) = (made, record) {
@@ -478,8 +516,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         }
     }
 
-    /// Carries out one send of the node `from`.
-    fn dispatch(
+    /// Performs one `send` of the node `from`: puts the message in flight, or counts it as an
+    /// output. Appends a record of the send to `records`, if given.
+    fn dispatch_send(
         &mut self,
         from: NodeId,
         cause: Cause,
@@ -500,35 +539,36 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             });
         }
         match place {
-            Some(Place::Node(to)) => self.launch(delay_ms, Some(from), to, Some(cause), msg),
+            Some(Place::Node(to)) => self.put_in_flight(delay_ms, Some(from), to, Some(cause), msg),
             Some(Place::External) => self.totals.outputs += 1,
             None => {}
         }
     }
 
-    /// Puts a boot message in flight, if nodes boot.
-    fn boot(&mut self, node: NodeId) {
+    /// Puts a boot message for `node` in flight, if the options enable boot messages.
+    fn send_boot_message(&mut self, node: NodeId) {
         if self.boot {
-            self.begin_with(node, self.schema.boot());
+            self.send_first_message(node, self.schema.boot());
         }
     }
 
-    /// Puts the message in flight that a node handles before all others.
-    fn begin_with(&mut self, node: NodeId, msg: P::Msg) {
-        let mut flight = self.flight(0, Some(node), node, None, msg);
+    /// Puts `msg` in flight as the message that `node` must handle before all others.
+    fn send_first_message(&mut self, node: NodeId, msg: P::Msg) {
+        let mut flight = self.new_flight(0, Some(node), node, None, msg);
         flight.linked = false;
-        self.boots.push_back(self.in_flight.keep(flight));
+        self.boots.push_back(self.in_flight.insert_unscheduled(flight));
     }
 
-    /// Whether a node has still to handle the message of its boot or of its restart.
-    fn is_beginning(&self, node: NodeId) -> bool {
+    /// Returns whether `node` has yet to handle its boot or restart message.
+    fn awaits_first_message(&self, node: NodeId) -> bool {
         let mut first = self.boots.iter().filter_map(|ticket| self.in_flight.get(*ticket));
-        first.any(|flight| flight.to == node && !self.forgotten(flight))
+        first.any(|flight| flight.to == node && !self.is_stale_self_message(flight))
     }
 
-    /// Builds a message that departs after `delay_ms`, before the network has affected it.
+    /// Builds the in-flight entry for `msg`, which departs after `delay_ms`. The effects of the
+    /// network are not yet applied.
     #[inline]
-    fn flight(
+    fn new_flight(
         &self,
         delay_ms: u64,
         from: Option<NodeId>,
@@ -549,9 +589,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         Flight { id: 0, from, to, cause, departs_ms, due_ms, life, local, linked, lost, msg }
     }
 
-    /// Puts a message in flight, and schedules the copies that the network makes of it.
+    /// Sends `msg` through the network: puts it in flight, and schedules the duplicates that the
+    /// network makes.
     #[inline]
-    fn launch(
+    fn put_in_flight(
         &mut self,
         delay_ms: u64,
         from: Option<NodeId>,
@@ -559,24 +600,25 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         cause: Option<Cause>,
         msg: P::Msg,
     ) {
-        let mut flight = self.flight(delay_ms, from, to, cause, msg);
-        let copies = self.send_off(&mut flight);
-        let ticket = self.in_flight.put(flight);
+        let mut flight = self.new_flight(delay_ms, from, to, cause, msg);
+        let copies = self.apply_network(&mut flight);
+        let ticket = self.in_flight.insert_scheduled(flight);
         for _ in 0..copies {
             self.copies.push_back(ticket);
         }
     }
 
-    /// Decides what the network does to a message, and returns the number of copies.
+    /// Applies the network's loss, delay and ordering to `flight`, and returns the number of
+    /// duplicates to make.
     #[inline]
-    fn send_off(&mut self, flight: &mut Flight<P::Msg>) -> u32 {
+    fn apply_network(&mut self, flight: &mut Flight<P::Msg>) -> u32 {
         if flight.local || self.network.layers().is_empty() {
             return 0;
         }
         let from = flight.from.map(|from| self.node(from).loc);
         let to = self.node(flight.to).loc;
         let link = Link { from, to, departs_ms: flight.departs_ms, timed: self.is_timed() };
-        let passage = self.network.pass(link, &mut self.rng);
+        let passage = self.network.apply_layers(link, &mut self.rng);
         flight.lost = passage.lost;
         flight.due_ms = flight.departs_ms.saturating_add(passage.delay_ms);
         if let (true, Some(from)) = (passage.ordered, flight.from) {

@@ -4,12 +4,12 @@ use crate::{Fault, Loc, Process, Schema, Value};
 
 /// A specification compiled to Rust, with values for its parameters.
 pub trait Program: Sized {
-    /// The processes it installs.
+    /// The type of the processes that the program installs.
     type Process: Process;
-    /// Its messages.
+    /// The type of the schema that describes the program's messages.
     type Schema: Schema<Msg = <Self::Process as Process>::Msg>;
 
-    /// Its name, for `--help` and `--version`.
+    /// The name of the specification, for `--help` and `--version`.
     const NAME: &'static str;
     /// The names of its value parameters, in the order in which [`Program::new`] takes them.
     const PARAMETERS: &'static [&'static str];
@@ -17,7 +17,7 @@ pub trait Program: Sized {
     /// The constructors of its data types.
     const CONSTRUCTORS: &'static [&'static str] = &[];
 
-    /// The specification with those values.
+    /// Instantiates the specification with the parameter `values`.
     ///
     /// # Errors
     /// If a value is not of its parameter's type.
@@ -26,10 +26,11 @@ pub trait Program: Sized {
     /// The schema of its messages.
     fn schema(&self) -> Self::Schema;
 
-    /// The process for a location, if any.
+    /// Creates the process that runs at `loc`, or returns `None` if the specification places no
+    /// process there.
     ///
     /// # Errors
-    /// A fault while its placement or initial state is computed.
+    /// If a run-time error occurs while the placement or the initial state is computed.
     fn at(&self, loc: Loc) -> Result<Option<Self::Process>, Fault>;
 }
 
@@ -38,7 +39,7 @@ pub trait Specification {
     /// The specification with values for its parameters.
     type Instance: Instance;
 
-    /// Its name, for `--help` and `--version`.
+    /// Returns the name of the specification, for `--help` and `--version`.
     fn name(&self) -> &str;
 
     /// The names of its value parameters, in the order in which [`Self::instance`] takes them.
@@ -47,27 +48,28 @@ pub trait Specification {
     /// The constructors of its data types.
     fn constructors(&self) -> Vec<String>;
 
-    /// The specification with those values.
+    /// Instantiates the specification with the parameter `values`.
     ///
     /// # Errors
     /// If a value is not of its parameter's type.
     fn instance(&self, values: Vec<Value>) -> Result<Self::Instance, String>;
 }
 
-/// A specification with values for its parameters. Each [`Program`] is one.
+/// A specification with values for its parameters. Every [`Program`] implements this trait.
 pub trait Instance {
-    /// The processes it installs.
+    /// The type of the processes that the specification installs.
     type Process: Process;
-    /// Its messages.
+    /// The type of the schema that describes the specification's messages.
     type Schema: Schema<Msg = <Self::Process as Process>::Msg>;
 
     /// The schema of its messages.
     fn messages(&self) -> Self::Schema;
 
-    /// The process for a location, if any.
+    /// Creates the process that runs at `loc`, or returns `None` if the specification places no
+    /// process there.
     ///
     /// # Errors
-    /// A fault while its placement or initial state is computed.
+    /// If a run-time error occurs while the placement or the initial state is computed.
     fn install(&self, loc: Loc) -> Result<Option<Self::Process>, Fault>;
 }
 

@@ -25,43 +25,45 @@ pub const NO_ROOM: &str =
 /// The size of the largest stack, in bytes. Deeper recursion continues on another one.
 const BYTES_MAX: usize = 1 << 28;
 
-/// The size of the smallest one.
+/// The size of the smallest stack, in bytes.
 const BYTES_MIN: usize = 1 << 24;
 
-/// How many stacks of the largest size must fit at once, beside the other memory of the process.
+/// The number of stacks of the largest size that must fit into the address space, besides the other
+/// memory of the process.
 const STACKS_MAX: usize = 16;
 
-/// How many bytes a recursion may use of a stack that this module has not made, and whose size is
-/// thus unknown. Rust gives a thread 2 MiB, and the main thread has 1 MiB on Windows. These bytes
-/// hold about a thousand calls, which take as long as the start of a thread.
+/// How many bytes a recursion may use on a stack that this module has not created, and whose size
+/// is therefore unknown. Rust gives a thread 2 MiB, and the main thread has 1 MiB on Windows. This
+/// budget holds about a thousand calls, which take as long as starting a thread.
 const BORROWED_BYTES: usize = 256 << 10;
 
-/// The limit at which a stack counts as nearly full: a quarter of it is left.
+/// The address at which a stack counts as nearly full, because only a quarter of it is left.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Floor(usize);
 
 impl Floor {
-    /// An unknown position.
+    /// A placeholder for a limit that has not been determined yet.
     pub const UNKNOWN: Self = Self(0);
 
-    /// The limit for a recursion that begins here.
-    pub(crate) fn of_this_stack() -> Self {
+    /// Returns the limit of the current stack, for a recursion that begins at the caller's frame.
+    pub(crate) fn of_current_stack() -> Self {
         match OWN.get() {
             Some(stack) => stack.floor(),
-            None => Self(here().saturating_sub(BORROWED_BYTES)),
+            None => Self(stack_pointer().saturating_sub(BORROWED_BYTES)),
         }
     }
 
-    /// Whether the caller, running on the stack of this limit, has passed the limit.
+    /// Returns whether the stack has grown past this limit. The caller must be running on the stack
+    /// to which the limit belongs.
     #[inline]
     pub fn is_reached(self) -> bool {
-        here() < self.0
+        stack_pointer() < self.0
     }
 }
 
-/// The current end of this thread's stack, which grows downwards.
+/// Returns the approximate stack pointer of this thread. The stack grows downwards.
 #[inline]
-fn here() -> usize {
+fn stack_pointer() -> usize {
     let mark = 0_u8;
     std::ptr::from_ref(&mark).addr()
 }
@@ -71,12 +73,12 @@ thread_local! {
     static OWN: Cell<Option<Stack>> = const { Cell::new(None) };
 }
 
-/// A stack that this module has made for a thread.
+/// A stack that this module has created for a thread.
 #[derive(Clone, Copy)]
 struct Stack {
-    /// The address at which it begins.
+    /// The address at which the stack begins.
     top: usize,
-    /// Its size.
+    /// The size of the stack in bytes.
     bytes: usize,
 }
 
@@ -86,25 +88,27 @@ impl Stack {
         Floor(self.top.saturating_sub(self.bytes / 4 * 3))
     }
 
-    /// Whether so little of it is used that a new one would not hold much more.
+    /// Returns whether less than an eighth of the stack is used, so that a new stack would not hold
+    /// much more.
     fn is_nearly_empty(self) -> bool {
-        self.top.saturating_sub(here()) < self.bytes / 8
+        self.top.saturating_sub(stack_pointer()) < self.bytes / 8
     }
 }
 
-/// Runs a function on a stack of the largest size. If the system has no room for that size, the
-/// stack is smaller and does not count as ample.
+/// Runs `act` on a new stack of the largest size, an *ample* stack. If the system has no room for
+/// that size, the stack is smaller and does not count as ample.
 ///
 /// # Panics
 /// As [`elsewhere`].
 pub fn ample<T: Send>(act: impl FnOnce() -> T + Send) -> T {
-    sized(|bytes| {
+    run_on_new_stack(|bytes| {
         IS_AMPLE.set(bytes == BYTES_MAX);
         act()
     })
 }
 
-/// Like [`ample`], but stays on the caller's stack if this module has made it.
+/// Runs `act` on a large stack like [`ample`], but stays on the current stack if this module has
+/// created it.
 ///
 /// # Panics
 /// As [`elsewhere`].
@@ -112,14 +116,14 @@ pub fn ample_once<T: Send>(act: impl FnOnce() -> T + Send) -> T {
     if OWN.get().is_some() { act() } else { ample(act) }
 }
 
-/// The nesting limit for recursive code: `usual` on the stack that a thread usually has, and
-/// `ample` on an ample stack.
+/// Selects the nesting limit for recursive code: returns `ample` if this thread runs on an ample
+/// stack, and `usual` otherwise.
 pub fn limit(usual: u32, ample: u32) -> u32 {
     if IS_AMPLE.get() { ample } else { usual }
 }
 
-/// Runs a function on a nearly empty stack, and passes it the address at which that stack is nearly
-/// full. The function can then continue on another stack. Creating a stack takes longer than most
+/// Runs `act` on a nearly empty stack, and passes it the address at which that stack is nearly
+/// full, so that it can move on to another stack in time. Creating a stack takes longer than most
 /// evaluations, so the caller's stack is reused if it is nearly empty.
 ///
 /// # Panics
@@ -127,24 +131,25 @@ pub fn limit(usual: u32, ample: u32) -> u32 {
 pub fn elsewhere<T: Send>(act: impl FnOnce(Floor) -> T + Send) -> T {
     match OWN.get().filter(|stack| stack.is_nearly_empty()) {
         Some(stack) => act(stack.floor()),
-        None => sized(|bytes| act(Stack { top: here(), bytes }.floor())),
+        None => run_on_new_stack(|bytes| act(Stack { top: stack_pointer(), bytes }.floor())),
     }
 }
 
-/// The size of the largest stack. If the user limits the address space of the process, the first
-/// stacks must leave room for later ones.
-fn largest() -> usize {
+/// Returns the size in bytes of the largest stack to create. If the user limits the address space
+/// of the process, the first stacks must leave room for later ones.
+fn max_stack_bytes() -> usize {
     static BYTES: OnceLock<usize> = OnceLock::new();
     *BYTES.get_or_init(|| {
         // Other systems have no such file, and no such limit that matters.
         let limits = std::fs::read_to_string("/proc/self/limits").unwrap_or_default();
-        within(limited(&limits))
+        stack_bytes_for_limit(parse_address_space_limit(&limits))
     })
 }
 
-/// The limit of the address space in bytes, if `limits` names one. The stacks of threads also count
-/// towards the limit of data.
-fn limited(limits: &str) -> Option<usize> {
+/// Parses `limits`, the content of `/proc/self/limits`, and returns the limit on the address space
+/// in bytes, if any. Thread stacks also count towards the data limit, so the smaller of the two is
+/// returned.
+fn parse_address_space_limit(limits: &str) -> Option<usize> {
     let limit = |name| {
         let line = limits.lines().find_map(|line| line.strip_prefix(name))?;
         line.split_whitespace().next()?.parse().ok()
@@ -152,8 +157,9 @@ fn limited(limits: &str) -> Option<usize> {
     ["Max address space", "Max data size"].into_iter().filter_map(limit).min()
 }
 
-/// The size of the largest stack within that limit.
-fn within(limit: Option<usize>) -> usize {
+/// Returns the largest stack size of which `STACKS_MAX` stacks fit into the address-space `limit`,
+/// but at least `BYTES_MIN`.
+fn stack_bytes_for_limit(limit: Option<usize>) -> usize {
     let mut bytes = BYTES_MAX;
     while bytes > BYTES_MIN && limit.is_some_and(|limit| bytes > limit / STACKS_MAX) {
         bytes /= 2;
@@ -161,26 +167,27 @@ fn within(limit: Option<usize>) -> usize {
     bytes
 }
 
-/// Runs a function on a new stack, and passes it the size of that stack in bytes.
-fn sized<T: Send>(act: impl FnOnce(usize) -> T + Send) -> T {
+/// Runs `act` on a new stack, and passes it the size of that stack in bytes.
+fn run_on_new_stack<T: Send>(act: impl FnOnce(usize) -> T + Send) -> T {
     if cfg!(target_family = "wasm") {
         return act(BYTES_MAX);
     }
     let mut act = Some(act);
     let mut result = None;
-    on_new_thread(&mut |bytes| result = act.take().map(|act| act(bytes)));
+    run_on_new_thread(&mut |bytes| result = act.take().map(|act| act(bytes)));
     result.expect("the thread has called the function")
 }
 
-/// Calls a function once, on a thread with the largest stack that fits. It is not generic, because
-/// generated modules have many callers, and each one would compile the start of a thread again.
-fn on_new_thread(act: &mut (dyn FnMut(usize) + Send)) {
-    let mut bytes = largest();
+/// Calls `act` once, on a new thread with the largest stack that fits. It is not generic, because
+/// generated modules have many callers, and each would otherwise compile the thread-spawning code
+/// again.
+fn run_on_new_thread(act: &mut (dyn FnMut(usize) + Send)) {
+    let mut bytes = max_stack_bytes();
     while bytes >= BYTES_MIN {
         let ended = thread::scope(|scope| {
             let thread = thread::Builder::new().name("main".to_owned()).stack_size(bytes);
             let thread = thread.spawn_scoped(scope, || {
-                OWN.set(Some(Stack { top: here(), bytes }));
+                OWN.set(Some(Stack { top: stack_pointer(), bytes }));
                 act(bytes);
             });
             thread.map(|thread| thread.join())

@@ -3,64 +3,65 @@
 /// A value of a disjoint union `A + B`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Sum<A, B> {
-    /// `inl a`
+    /// The left injection, `inl a`.
     Inl(A),
-    /// `inr b`
+    /// The right injection, `inr b`.
     Inr(B),
 }
 
 /// An option is a value of `T + Unit`.
 impl<T> Sum<T, ()> {
-    /// `none`
+    /// The empty option, `none`.
     pub const NONE: Self = Self::Inr(());
 
-    /// `some content`
+    /// Creates the option `some content`.
     pub const fn some(content: T) -> Self {
         Self::Inl(content)
     }
 
-    /// Whether it has a content.
+    /// Returns whether the option contains a value.
     pub const fn is_some(&self) -> bool {
         matches!(self, Self::Inl(_))
     }
 
-    /// Whether it has no content.
+    /// Returns whether the option is empty.
     pub const fn is_none(&self) -> bool {
         !self.is_some()
     }
 
-    /// A reference to its content.
+    /// Converts the evml option to a Rust `Option` of a reference to its content.
     pub const fn as_option(&self) -> Option<&T> {
         if let Self::Inl(content) = self { Some(content) } else { None }
     }
 
-    /// Its content.
+    /// Converts the evml option to a Rust `Option`.
     pub fn into_option(self) -> Option<T> {
         if let Self::Inl(content) = self { Some(content) } else { None }
     }
 }
 
-/// The content of a value whose side is known. Each of these methods panics for the other side.
+/// These methods return the content of a value whose variant is known. Each panics for the other
+/// variant.
 impl<A, B> Sum<A, B> {
-    /// The content of a left value.
+    /// Returns the content of an `Inl`. Panics for an `Inr`.
     pub const fn outl(&self) -> &A {
         let Self::Inl(content) = self else { panic!("the value is no left one") };
         content
     }
 
-    /// The content of a left value, mutable.
+    /// Returns a mutable reference to the content of an `Inl`. Panics for an `Inr`.
     pub const fn outl_mut(&mut self) -> &mut A {
         let Self::Inl(content) = self else { panic!("the value is no left one") };
         content
     }
 
-    /// The content of a right value.
+    /// Returns the content of an `Inr`. Panics for an `Inl`.
     pub const fn outr(&self) -> &B {
         let Self::Inr(content) = self else { panic!("the value is no right one") };
         content
     }
 
-    /// The content of a right value, mutable.
+    /// Returns a mutable reference to the content of an `Inr`. Panics for an `Inl`.
     pub const fn outr_mut(&mut self) -> &mut B {
         let Self::Inr(content) = self else { panic!("the value is no right one") };
         content

@@ -27,10 +27,10 @@ pub use predefined::signed;
 pub use print::Written;
 pub use spelling::{Spelling, Spellings};
 
-/// The file name in the places of faults in a configuration's expressions.
+/// The file name that run-time errors report for the expressions in a configuration.
 pub const CONFIGURATION: &str = "configuration";
 
-/// Why a text is no value.
+/// An error in parsing or evaluating an expression, with its position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TextError {
     /// Line in the text, from 1.
@@ -49,7 +49,7 @@ impl fmt::Display for TextError {
 
 impl std::error::Error for TextError {}
 
-/// A place in the text.
+/// A line and a column in the text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Position {
     line: u32,
@@ -62,13 +62,15 @@ impl Position {
     }
 }
 
-/// Evaluates the expression `text` with `names` in scope: locations and earlier parameters.
-/// `LOC(n)` is looked up as `LOC(n)` first and then as `n`, so that it denotes a location even if a
-/// parameter has the same name. If a name `C` stands for a function and `C ()` for a value of a
-/// data type, `C` is that value, which can still be applied like a [`function`].
+/// Parses and evaluates the expression `text`. `names` resolves the names in scope, which are
+/// locations and earlier parameters.
 ///
-/// Types are checked where the value is used, not here. A fault of a function has a place in
-/// [`CONFIGURATION`] with the line and column in `text`.
+/// `LOC(n)` is looked up first as `LOC(n)` and then as `n`, so that it denotes a location even if a
+/// parameter has the same name. If a name `C` resolves to a function and `C ()` to a value of a
+/// data type, then `C` is that value, which can still be applied like a [`function`].
+///
+/// Types are checked where the value is used, not here. A run-time error in a function is reported
+/// in the file [`CONFIGURATION`], with its line and column in `text`.
 ///
 /// # Errors
 /// If `text` is not an expression, uses an unknown name, or has no value. The depth of expressions
@@ -79,8 +81,8 @@ pub fn eval(text: &str, names: &dyn Fn(&str) -> Option<Value>) -> Result<Value, 
     eval::evaluate(&expression)
 }
 
-/// Whether `text` is an expression of this language in which all names are in scope. Does not
-/// evaluate it.
+/// Checks that `text` parses as an expression and that `names` resolves all its free names. Does
+/// not evaluate it.
 ///
 /// # Errors
 /// As for [`eval`], except for errors that only evaluation finds.

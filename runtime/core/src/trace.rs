@@ -4,7 +4,7 @@
 //! line. Equal runs give equal bytes, so comparing two engines means comparing two texts. A trace
 //! contains every choice of the environment, so the run can be replayed from it.
 //!
-//! The first line contains the version of the format. Readers refuse unknown versions:
+//! The first line contains the version of the format. Readers reject unknown versions:
 //!
 //! ```text
 //! {"trace":{"version":3}}
@@ -20,18 +20,17 @@
 //!  "value":3,"sends":[{"to":"n1","delay":0,"header":["pong"],"value":null}]}
 //! ```
 //!
-//! (on one line). `cause` is the event that sent the message, and `send` the index of the send; a
-//! message that no event sent has `"cause":null` and no `send`. A send to an external location has
-//! `"external":true`, one to an unknown location `"unknown":true`. A signed message has
-//! `"signed":true` after its value, both where it is sent and where it is received. An event
-//! without a process to handle the message has `"halted":true`; one that faulted has the reason in
-//! `fault`. Values are written as in [`json`](crate::json).
+//! (The example is a single line.) `cause` is the event that sent the message, and `send` is the
+//! index of the send; a message that no event sent has `"cause":null` and no `send`. A send to an
+//! external location has `"external":true`, and a send to an unknown location has `"unknown":true`.
+//! A signed message has `"signed":true` after its value, both where it is sent and where it is
+//! received. An event without a process to handle the message has `"halted":true`. An event that
+//! failed has the run-time error in `fault`. Values are written as in [`json`](crate::json).
 //!
 //! An action is an event without a sender, so its cause is `null`. The cause is followed by the
-//! action's place among those that the process offered, from 0, such as `"action":1`. Its message
-//! gets the next number when it happens. If the event leads to a state in which the process cannot
-//! say which actions may happen, the fault is in `offering`. The process then offers none until its
-//! next event.
+//! action's index among the actions that the process offered, such as `"action":1`. Its message
+//! receives the next number when it happens. If computing the enabled actions fails after an event,
+//! the run-time error is in `offering`. The process then offers no action until its next event.
 //!
 //! The other steps are not events. They name the message or the node:
 //!
@@ -59,22 +58,22 @@
 //!
 //! A signed posted message has `"signed":true` at the end.
 //!
-//! Some locations may be *liars*: they run no process, and send what they like. The first line then
-//! contains their names. An event that receives a liar's message has the cause `null`, followed by
-//! the liar's name and the body as an evml expression. The message gets the next number when the
-//! event happens:
+//! Some locations may be Byzantine nodes (`liars`), which run no process and send arbitrary
+//! messages. The first line then contains their names. An event that receives a Byzantine message
+//! has the cause `null`, followed by the sender's name and the body as an evml expression. The
+//! message receives the next number when the event happens:
 //!
 //! ```text
 //! {"trace":{"version":6,"liars":["r4"]}}
 //! {"step":7,"time":12,"event":6,"loc":"n2","message":8,"cause":null,"liar":"r4","text":"5",…}
 //! ```
 //!
-//! The first line has `"cut":true` if the run has ended although more had to happen, as at a limit
-//! of steps. Such a run violates no liveness property.
+//! The first line has `"cut":true` if the run was stopped although more had to happen, for example
+//! at a step limit. Such a run violates no liveness property.
 //!
-//! Only a trace with posted messages has version 4, one with actions version 5, and one with liars
-//! version 6; others have version 3. Real nodes write another format, [`live`], which is converted
-//! to such a trace.
+//! A trace with posted messages has version 4, a trace with actions has version 5, and a trace with
+//! Byzantine nodes has version 6; all others have version 3. Real nodes write another format,
+//! [`live`], which is converted to such a trace.
 //!
 //! Lines with a `claim`, the verdicts on the properties of the specification, may follow; they are
 //! not part of the trace.
@@ -99,7 +98,7 @@ pub use write::{write_incident, write_record, write_summary};
 /// The newest version of the format.
 pub const VERSION: u64 = 6;
 
-/// The version of traces with actions, but without liars.
+/// The version of traces with actions, but without Byzantine nodes.
 const ACTIONS_VERSION: u64 = 5;
 
 /// The version of traces with posted messages, but without actions.
@@ -108,33 +107,33 @@ const POSTED_VERSION: u64 = 4;
 /// The version of traces with neither actions nor posted messages.
 const PLAIN_VERSION: u64 = 3;
 
-/// The oldest version that is read.
+/// The oldest version that can be read.
 pub const OLDEST_VERSION: u64 = 2;
 
 /// The first version that records which messages are signed.
 const SIGNED_SINCE: u64 = 3;
 
-/// The send whose message an event received.
+/// Identifies the send that produced a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Cause {
     /// The event that sent the message.
     pub event: u64,
-    /// Which of that event's sends it was, from 0.
+    /// The index of the send among the sends of that event.
     pub send: usize,
 }
 
 /// One message sent at an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SendRecord {
-    /// Where it goes.
+    /// The destination.
     pub to: Loc,
     /// The delay in milliseconds.
     pub delay_ms: u64,
-    /// Its header.
+    /// The header of the message.
     pub header: Header,
-    /// Its body.
+    /// The body of the message.
     pub value: Value,
-    /// Whether a process has signed it.
+    /// Whether a process has signed the message.
     pub signed: bool,
     /// Whether its destination is external, so that it is an output.
     pub external: bool,
@@ -142,25 +141,25 @@ pub struct SendRecord {
     pub unknown: bool,
 }
 
-/// One event.
+/// The record of one event: the message that a node received, and what it did in response.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// The step of the run, from 0. Losses, duplications, crashes and recoveries are steps but not
-    /// events, so these numbers have gaps.
+    /// The number of the step, from 0. Losses, duplications, crashes and recoveries are steps but
+    /// not events, so the step numbers of events have gaps.
     pub step: u64,
-    /// The event, from 0 without gaps.
+    /// The number of the event, counted from 0 without gaps.
     pub event: u64,
     /// When it happened, in virtual milliseconds.
     pub time_ms: u64,
-    /// The number of the message received.
+    /// The ID of the message received.
     pub message: u64,
-    /// Where it happened.
+    /// The location at which the event happened.
     pub loc: Loc,
-    /// The send of the message; `None` if it came from outside or is an action.
+    /// The send that produced the message, or `None` if it came from outside or is an action.
     pub cause: Option<Cause>,
-    /// For an action: its place among those that the process offered, from 0.
+    /// If the event is an action, its index among the actions that the process offered.
     pub action: Option<usize>,
-    /// The liar that sent the message, if one did.
+    /// The Byzantine node that sent the message, if any.
     pub liar: Option<Loc>,
     /// The header of the message received.
     pub header: Header,
@@ -172,16 +171,17 @@ pub struct Record {
     pub sends: Vec<SendRecord>,
     /// Whether no process handled the message: the process had halted or crashed, or never existed.
     pub halted: bool,
-    /// The fault, if there was one.
+    /// The run-time error of the event, if it failed.
     pub fault: Option<Fault>,
-    /// The fault that occurred when the process computed its actions after the event.
+    /// The run-time error, if any, that occurred when the process computed its actions after the
+    /// event.
     pub offer_fault: Option<Fault>,
 }
 
-/// A step that is not an event.
+/// A step that is not an event: a loss, a duplication, a crash or a recovery.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Incident {
-    /// The step of the run.
+    /// The number of the step.
     pub step: u64,
     /// When it happened, in virtual milliseconds.
     pub time_ms: u64,
@@ -194,22 +194,22 @@ pub struct Incident {
 pub enum Happening {
     /// A message was lost.
     Lost {
-        /// Its number.
+        /// The ID of the lost message.
         message: u64,
-        /// Where it was going.
+        /// The destination of the message.
         to: Loc,
-        /// The send of the message; `None` if it came from outside.
+        /// The send that produced the message, or `None` if it came from outside.
         cause: Option<Cause>,
     },
     /// A message was duplicated.
     Duplicated {
-        /// Its number.
+        /// The ID of the original message.
         message: u64,
-        /// The number of its copy.
+        /// The ID of the copy.
         copy: u64,
-        /// Where both are going.
+        /// The destination of both messages.
         to: Loc,
-        /// The send of both; `None` if the message came from outside.
+        /// The send that produced the original, or `None` if it came from outside.
         cause: Option<Cause>,
     },
     /// A node crashed.
@@ -221,33 +221,34 @@ pub enum Happening {
 /// The state with which a node recovers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Recovery {
-    /// Its initial state: it boots again if nodes boot, and messages that it had sent to itself are
-    /// lost.
+    /// The node restarts in its initial state. It boots again if nodes boot, and the messages that
+    /// it had sent to itself are lost.
     Fresh,
     /// The state that it had when it crashed.
     Kept,
 }
 
-/// A message from neither an event nor the configuration: it is in flight from the start.
+/// A message from a client, which neither an event nor the configuration has sent. It is in flight
+/// from the start of the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Posted {
-    /// Where it goes.
+    /// The destination.
     pub to: Loc,
-    /// Its header.
+    /// The header of the message.
     pub header: Header,
-    /// Its body, an evml expression.
+    /// The body of the message, as an evml expression.
     pub text: String,
-    /// Whether it is signed.
+    /// Whether the message is signed.
     pub signed: bool,
 }
 
 /// A choice of the environment: the part of a step that no process decides. Messages are identified
-/// by their numbers.
+/// by their IDs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Choice {
     /// A message is received.
     Deliver(u64),
-    /// A node takes the action at that place among those that it offers.
+    /// A node takes the action with this index among the actions that it offers.
     Act(Loc, usize),
     /// A message is lost.
     Lose(u64),
@@ -268,12 +269,15 @@ impl Record {
         }
     }
 
-    /// The event as a trace of that version would record it.
-    pub(crate) fn of_version(&self, version: u64) -> Self {
+    /// Returns a copy of the event as a trace of format `version` records it. Old versions omit the
+    /// `signed` flags.
+    pub(crate) fn as_recorded_in_version(&self, version: u64) -> Self {
         let mut record = self.clone();
         if version < SIGNED_SINCE {
             record.signed = false;
-            record.sends.iter_mut().for_each(|send| send.signed = false);
+            for send in &mut record.sends {
+                send.signed = false;
+            }
         }
         record
     }
@@ -300,7 +304,7 @@ pub struct Summary {
     pub outputs: u64,
     /// How many messages were still in flight at the end.
     pub pending: u64,
-    /// The number of faults, in events and in the computation of offered actions.
+    /// The number of run-time errors, in events and in the computation of offered actions.
     pub faults: u64,
     /// How many messages were lost.
     pub lost: u64,
@@ -324,44 +328,46 @@ pub struct Trace {
 }
 
 impl Trace {
-    /// A trace with only these events and totals.
+    /// Creates a trace from the event `records` and the totals in `summary`, without other steps.
     pub fn new(records: Vec<Record>, summary: Summary) -> Self {
         let liars = Vec::new();
         let posted = Vec::new();
         Self { liars, posted, records, incidents: Vec::new(), summary, is_cut: false }
     }
 
-    /// The trace with these other steps, in order.
+    /// Returns the trace with `incidents` as its losses, duplications, crashes and recoveries, in
+    /// order.
     #[must_use]
     pub fn with_incidents(self, incidents: Vec<Incident>) -> Self {
         Self { incidents, ..self }
     }
 
-    /// The trace of a run in which these locations are liars.
+    /// Returns the trace with `liars` as its Byzantine nodes.
     #[must_use]
     pub fn with_liars(self, liars: Vec<Loc>) -> Self {
         Self { liars, ..self }
     }
 
-    /// The trace of a run in which these messages were posted besides those of its configuration.
+    /// Returns the trace with `posted` as the messages that clients sent, besides the messages of
+    /// the configuration.
     #[must_use]
     pub fn with_posted(self, posted: Vec<Posted>) -> Self {
         Self { posted, ..self }
     }
 
-    /// The trace with a note on whether a limit has ended the run. Such a run violates no liveness
-    /// property.
+    /// Returns the trace with a flag for whether a limit stopped the run early. Such a run violates
+    /// no liveness property.
     #[must_use]
     pub fn with_cut(self, is_cut: bool) -> Self {
         Self { is_cut, ..self }
     }
 
-    /// Whether the run has ended although more had to happen.
+    /// Returns whether the run was stopped early, although more had to happen.
     pub fn is_cut(&self) -> bool {
         self.is_cut
     }
 
-    /// The trace of a run followed by its continuation, `later`. The totals of `later` cover both.
+    /// Appends `later`, the continuation of this run. The totals of `later` must cover both parts.
     #[must_use]
     pub fn followed_by(mut self, later: Self) -> Self {
         self.records.extend(later.records);
@@ -374,12 +380,12 @@ impl Trace {
         &self.records
     }
 
-    /// The messages that were posted besides those of the configuration.
+    /// Returns the messages that clients sent, besides the messages of the configuration.
     pub fn posted(&self) -> &[Posted] {
         &self.posted
     }
 
-    /// The liars.
+    /// Returns the Byzantine nodes of the run.
     pub fn liars(&self) -> &[Loc] {
         &self.liars
     }
@@ -389,12 +395,13 @@ impl Trace {
         &self.incidents
     }
 
-    /// The totals.
+    /// Returns the counts of events, outputs and failures.
     pub fn summary(&self) -> Summary {
         self.summary
     }
 
-    /// The JSON Lines before the steps: the version, and the posted messages.
+    /// Returns the lines of the trace that precede the steps: the version line and the posted
+    /// messages.
     pub fn preamble(&self) -> String {
         let mut out = String::new();
         let acts = |record: &Record| record.action.is_some() || record.offer_fault.is_some();

@@ -3,14 +3,13 @@
 //! They are the same for all engines, and for nodes, `evc check` and `evc verify`, because they
 //! need only descriptions: the [`Layout`] of stored states, and the [`Table`] of messages.
 //!
-//! Reading order: `ty` and `layout` read a description, `state` reads the bytes that it describes;
-//! `plan` matches the parts of two layouts, `crate::takeover` applies the plan to a state, and
-//! `report` describes the changes and refusals of both. `messages` compares two tables.
-//! `growth` has the rule for appended constructors and fields, which `crossing` applies to
-//! messages.
+//! Reading order: `crate::ty` and `layout` parse a description, and `state` decodes the bytes that
+//! it describes. `plan` matches the parts of two layouts, `crate::takeover` applies the plan to a
+//! state, and `report` describes the changes and the reasons for a rejection. `messages` compares
+//! two tables. `growth` has the rule for appended constructors and fields, which `crossing` applies
+//! to messages.
 
 mod crossing;
-mod declaration;
 pub(crate) mod growth;
 pub(crate) mod layout;
 pub(crate) mod messages;
@@ -19,24 +18,24 @@ mod report;
 pub(crate) mod state;
 #[cfg(test)]
 mod tests;
-pub(crate) mod ty;
 
 pub use crossing::Crossing;
-pub use declaration::Declaration;
 pub use growth::Growth;
 pub use layout::{Description, Layout, Malformed};
 pub use messages::{Comparison, Conflict, Table, Translation};
 pub use plan::Plan;
 pub use report::{Change, Refusal, RetypedSignature};
-pub use ty::{Codec, Ty};
 
 use crate::datum::Datum;
+pub use crate::schema::declaration::Declaration;
+pub use crate::ty::{Codec, Ty};
 use crate::value::Value;
 
-/// The value of an old part, as the argument of the function of a `carry`.
+/// Converts `old`, the value of a part of the old state, to the argument type of a `carry`
+/// function.
 ///
 /// # Panics
-/// If it has another type. A takeover checks that first.
+/// If the value has another type. A takeover checks the type first.
 pub fn argument<T: Datum>(old: &Value) -> T {
     T::from_value(old).expect("a carried value has the type of its function's argument")
 }

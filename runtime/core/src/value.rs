@@ -59,29 +59,30 @@ pub enum Value {
     Signed(Signed<Value>),
     /// The digest of a value.
     Digest(Digest),
-    /// A record. It is one value, also as the last component of a tuple.
+    /// A record. It is never flattened, even as the last component of a tuple.
     Record(Record),
 }
 
 /// A message as a value, in events and instructions.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Msg {
-    /// Its header.
+    /// The header of the message.
     pub header: Header,
-    /// Its body.
+    /// The body of the message.
     pub body: Value,
-    /// Whether a process of the specification has signed it. Messages from outside are never
-    /// authentic.
+    /// Whether a process of the specification has signed the message. Messages from outside are
+    /// never authentic.
     pub authentic: bool,
 }
 
 impl Value {
-    /// A tuple of those components.
+    /// Creates a tuple from `components`.
     pub fn tuple(components: impl IntoIterator<Item = Value>) -> Self {
         Self::Tuple(components.into_iter().collect())
     }
 
-    /// The record with these fields or, if there are none, the tuple of these components.
+    /// Creates a record with `fields` and the values in `components`, or a tuple if `fields` is
+    /// `None`.
     pub fn product(fields: Option<&Fields>, components: impl IntoIterator<Item = Value>) -> Self {
         match fields {
             Some(fields) => fields.with(components),
@@ -99,7 +100,8 @@ impl Value {
         }
     }
 
-    /// The components, as a mutable slice. They are copied if another value shares them.
+    /// Returns the components of a tuple or the values of a record as a mutable slice. They are
+    /// copied first if another value shares them.
     pub fn components_mut(&mut self) -> Option<&mut [Value]> {
         match self {
             Self::Tuple(components) => Some(Arc::make_mut(components)),
@@ -108,23 +110,23 @@ impl Value {
         }
     }
 
-    /// The fields, if it is a record.
+    /// Returns the field names if the value is a record.
     pub fn fields(&self) -> Option<Fields> {
         if let Self::Record(record) = self { Some(record.fields()) } else { None }
     }
 
-    /// A list of those elements.
+    /// Creates a list from `elements`.
     pub fn list(elements: impl IntoIterator<Item = Value>) -> Self {
         Self::List(elements.into_iter().collect())
     }
 
-    /// A bag of those elements.
+    /// Creates a bag from `elements`.
     pub fn bag(elements: impl IntoIterator<Item = Value>) -> Self {
         Self::Bag(elements.into_iter().collect())
     }
 
-    /// The value for a parameter whose type is a bag. A configuration may give a list instead,
-    /// because an array of TOML stands for both.
+    /// Converts a list to a bag, and clones any other value. A configuration may supply a list for
+    /// a parameter of a bag type, because a TOML array represents both.
     #[must_use]
     pub fn as_bag_parameter(&self) -> Self {
         match self {
@@ -133,7 +135,7 @@ impl Value {
         }
     }
 
-    /// Calls `visit` with each value directly inside this one, in order.
+    /// Calls `visit` with each direct child of this value, in order.
     pub fn each_inside(&self, visit: &mut dyn FnMut(&Value)) {
         match self {
             Self::Tuple(parts) | Self::List(parts) | Self::Bag(parts) => {
@@ -141,10 +143,12 @@ impl Value {
             }
             Self::Record(record) => record.values().iter().for_each(visit),
             Self::Inl(inner) | Self::Inr(inner) | Self::Data(_, inner) => visit(inner),
-            Self::Map(entries) => entries.iter().for_each(|(key, value)| {
-                visit(key);
-                visit(value);
-            }),
+            Self::Map(entries) => {
+                for (key, value) in entries {
+                    visit(key);
+                    visit(value);
+                }
+            }
             Self::Msg(msg) => visit(&msg.body),
             Self::Signed(signed) => visit(signed.content()),
             Self::Unit

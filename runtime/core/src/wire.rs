@@ -1,7 +1,7 @@
-//! The bytes of messages.
+//! The wire encoding of messages.
 //!
 //! Both engines use one encoding. A message consists of its number and its body. The messages of a
-//! specification are numbered from 0 in the order of declaration (included texts count where they
+//! specification are numbered from 0 in the order of declaration (included files count where they
 //! are included). The type of the body is not encoded: both sides know it, because they have
 //! compared their [tables](crate::upgrade::Table).
 //!
@@ -14,7 +14,7 @@
 //! | `Bool` | one byte, 0 or 1 |
 //! | `Unit` | none |
 //! | `Tok`, `Loc`, `String`, `Real` | the length in bytes, and the text in UTF-8 |
-//! | `A * B` | the parts, one behind the other |
+//! | `A * B` | the parts, one after the other |
 //! | `A List`, `A Bag` | how many there are, and the elements in order |
 //! | `Map`, `Set` | how many entries there are, and the key and the value of each |
 //! | `A + B` | 0 and an `A`, or 1 and a `B` |
@@ -22,8 +22,8 @@
 //! | `A Signed` | the signer, the content, and a tag with the [proof](crate::signed), if any |
 //! | `Digest` | its 32 bytes |
 //!
-//! Messages inside other messages, and values whose type comes from the configuration, contain the
-//! form of each part: see [`Datum`](crate::Datum) for `Value`.
+//! Messages inside other messages, and values whose type comes from the configuration, are
+//! self-describing: see [`Datum`](crate::Datum) for `Value`.
 //!
 //! In the leader election of the examples, ``` ``config`` ``` with `(300, n2)` is the message 0,
 //! and these are its bytes, as both engines write them:
@@ -36,9 +36,9 @@
 //! test checks. So other programs can communicate with a node without this crate. Changing this
 //! encoding requires a new version of the node protocol.
 //!
-//! The reader accepts hostile input. It never panics, never reserves more memory than the length of
-//! the input, accepts only the shortest form of a number, and limits the depth of values and the
-//! number of elements without bytes (such as `()`).
+//! The reader is safe for hostile input. It never panics, never reserves more memory than the
+//! length of the input, accepts only the shortest form of a number, and limits the depth of values
+//! and the number of elements without bytes (such as `()`).
 
 use std::fmt;
 
@@ -48,8 +48,7 @@ use crate::stack;
 #[cfg(test)]
 mod tests;
 
-/// How deep values of recursive types may nest in one message, on the stack that a thread usually
-/// has.
+/// The maximum nesting depth of recursive values in one message, on an ordinary thread stack.
 pub const DEPTH_MAX: u32 = 500;
 
 /// The depth limit for trusted input: as deep as the usual stack allows.
@@ -58,14 +57,14 @@ const TRUSTED_DEPTH_MAX: u32 = 2_500;
 /// How deep values may nest on an [ample](stack::ample) stack.
 pub const AMPLE_DEPTH_MAX: u32 = 50_000;
 
-/// How many more elements than bytes the lists of a message may have in total. Only elements
-/// without bytes need this allowance.
+/// The number by which the total count of list elements in a message may exceed its length in
+/// bytes. Only elements that are encoded as zero bytes need this allowance.
 pub const EMPTY_ELEMENTS_MAX: usize = 1 << 16;
 
-/// How many characters of an unknown location's name an error contains.
+/// The number of characters of an unknown location's name that an error keeps.
 const NAME_KEPT: usize = 64;
 
-/// Why bytes are not a message.
+/// The reason why bytes cannot be decoded as a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum WireError {
     /// The input ends within a value.
@@ -116,18 +115,18 @@ impl std::error::Error for WireError {}
 #[derive(Clone, Debug)]
 pub struct Reader<'a> {
     rest: &'a [u8],
-    /// How many more elements lists may have.
+    /// The remaining budget for the elements of collections.
     elements_left: usize,
-    /// How many levels deeper values may nest.
+    /// The remaining budget for nesting depth.
     levels_left: u32,
-    /// The location with a name, if the bytes may mention it.
+    /// Resolves a name to a location, or returns `None` if the input may not mention that name.
     locate: fn(&str) -> Option<Loc>,
     /// Whether signed values were read.
     has_signed: bool,
 }
 
 impl<'a> Reader<'a> {
-    /// Reads from the start of `bytes`, which are one whole message.
+    /// Creates a reader for `bytes`, one whole message from an untrusted source.
     pub fn new(bytes: &'a [u8]) -> Self {
         Self {
             rest: bytes,
@@ -138,8 +137,9 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads bytes that this crate has written: without limits on the number of elements, with
-    /// deeper nesting than for bytes from peers, and with any location.
+    /// Creates a reader for trusted `bytes`, which this crate has written. It has no limit on the
+    /// number of elements, allows deeper nesting than for bytes from peers, and accepts any
+    /// location.
     pub fn trusting(bytes: &'a [u8]) -> Self {
         let levels_left = stack::limit(TRUSTED_DEPTH_MAX, AMPLE_DEPTH_MAX);
         let elements_left = usize::MAX;
@@ -147,7 +147,8 @@ impl<'a> Reader<'a> {
         Self { rest: bytes, elements_left, levels_left, locate, has_signed: false }
     }
 
-    /// Reads one whole message that may mention new locations, within the [limit](Loc::admit).
+    /// Creates a reader for one whole message that may mention new locations, within the
+    /// [limit](Loc::admit).
     pub fn admitting(bytes: &'a [u8]) -> Self {
         Self { locate: Loc::admit, ..Self::new(bytes) }
     }
@@ -157,7 +158,7 @@ impl<'a> Reader<'a> {
         self.has_signed
     }
 
-    pub(crate) fn note_signed(&mut self) {
+    pub(crate) fn mark_has_signed(&mut self) {
         self.has_signed = true;
     }
 
@@ -171,7 +172,7 @@ impl<'a> Reader<'a> {
         self.elements_left
     }
 
-    /// Ends the reading.
+    /// Checks that the whole input has been consumed.
     ///
     /// # Errors
     /// If there are bytes left.
@@ -203,7 +204,7 @@ impl<'a> Reader<'a> {
         Ok(first)
     }
 
-    /// Reads a natural number.
+    /// Reads an unsigned varint.
     ///
     /// # Errors
     /// If the input ends too early, the number is not in its shortest form, or it exceeds 64 bits.
@@ -211,7 +212,8 @@ impl<'a> Reader<'a> {
         self.take_varint()
     }
 
-    /// The body of [`Self::take_u64`], of which the readers of other numbers have a copy.
+    /// Reads an unsigned varint. This is the body of [`Self::take_u64`], which is inlined into the
+    /// readers of other numbers.
     #[inline(always)]
     fn take_varint(&mut self) -> Result<u64, WireError> {
         let mut value = 0;
@@ -230,7 +232,7 @@ impl<'a> Reader<'a> {
         Err(WireError::Overlong)
     }
 
-    /// Reads an integer.
+    /// Reads a signed integer in zigzag encoding.
     ///
     /// # Errors
     /// As for [`Reader::take_u64`].
@@ -239,7 +241,7 @@ impl<'a> Reader<'a> {
         Ok((zigzag >> 1).cast_signed() ^ -(zigzag & 1).cast_signed())
     }
 
-    /// Reads a truth value.
+    /// Reads a Boolean.
     ///
     /// # Errors
     /// If the input has ended, or its next byte is neither 0 nor 1.
@@ -288,13 +290,13 @@ impl<'a> Reader<'a> {
         Ok(length)
     }
 
-    /// The capacity to reserve for `length` elements of type `T`. It never takes more memory than
-    /// the size of the remaining input.
+    /// Returns the capacity to reserve for `length` elements of type `T`. It is capped so that it
+    /// never takes more memory than the remaining input.
     pub fn capacity<T>(&self, length: usize) -> usize {
         length.min(self.rest.len() / size_of::<T>().max(1))
     }
 
-    /// Reads a value that may contain itself, one level deeper.
+    /// Reads a nested value with `read`, and counts it against the depth limit.
     ///
     /// # Errors
     /// If values nest too deeply, or as for `read`.
@@ -309,9 +311,10 @@ impl<'a> Reader<'a> {
     }
 }
 
-/// Appends a natural number.
+/// Appends `value` to `out` as an unsigned varint.
 pub fn put_u64(mut value: u64, out: &mut Vec<u8>) {
-    // Without a call to the allocator, this loop saves no registers, which would double its cost.
+    // The loop only runs while there is capacity, so it never calls the allocator. Such a call
+    // would force it to save registers, which would double its cost.
     while out.len() != out.capacity() {
         if value <= 0x7f {
             return out.push(value as u8);
@@ -322,7 +325,7 @@ pub fn put_u64(mut value: u64, out: &mut Vec<u8>) {
     grow_and_put(value, out);
 }
 
-/// Appends a natural number to a buffer that is full.
+/// Grows the full buffer `out`, and then appends `value` as a varint.
 #[cold]
 #[inline(never)]
 fn grow_and_put(value: u64, out: &mut Vec<u8>) {
@@ -330,12 +333,12 @@ fn grow_and_put(value: u64, out: &mut Vec<u8>) {
     put_u64(value, out);
 }
 
-/// Appends an integer.
+/// Appends `value` to `out` as a zigzag-encoded varint.
 pub fn put_i64(value: i64, out: &mut Vec<u8>) {
     put_u64(((value << 1) ^ (value >> 63)).cast_unsigned(), out);
 }
 
-/// Appends a truth value.
+/// Appends `value` to `out` as one byte, 0 or 1.
 pub fn put_bool(value: bool, out: &mut Vec<u8>) {
     out.push(u8::from(value));
 }

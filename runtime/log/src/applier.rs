@@ -1,5 +1,11 @@
 //! The applier: the thread that owns the state machine and the archive, and does its jobs in order.
 
+pub(crate) mod backup;
+pub(crate) mod erased;
+pub(crate) mod ledger;
+mod refusals;
+mod replica;
+
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,20 +17,20 @@ use evc_runtime::Loc;
 use tokio::sync::{mpsc, oneshot, watch};
 use tracing::{info, warn};
 
-use crate::archive::Archive;
+use crate::base::blocking::run_on_large_stack;
+use crate::base::calls::{InFlight, ReadyReads};
+use crate::base::error::{CallError, Failure};
+use crate::base::incidents::Incidents;
 use crate::batch::{Batch, hash64};
-use crate::blocking::on_ample_stack;
-use crate::calls::{InFlight, ReadyReads};
-use crate::catalog::{Catalog, incoming_path};
-use crate::chain::Chain;
-use crate::erased::{AnyMachine, AnyReply};
-use crate::error::{CallError, Failure};
-use crate::identity::{FORMAT, Identity};
-use crate::incidents::Incidents;
-use crate::recovery::Recovery;
-use crate::refusals::Refusals;
-use crate::replica::{Image, Replica};
-use crate::snapshot::{self, Header};
+use crate::protocol::recovery::Recovery;
+use crate::storage::archive::Archive;
+use crate::storage::catalog::{Catalog, incoming_path};
+use crate::storage::chain::Chain;
+use crate::storage::identity::{FORMAT, Identity};
+use crate::storage::snapshot::{self, Header};
+use erased::{AnyMachine, AnyReply};
+use refusals::Refusals;
+use replica::{Image, Replica};
 
 /// A job of the applier.
 pub(crate) enum Job {
@@ -32,22 +38,23 @@ pub(crate) enum Job {
     Apply(u64, Batch),
     /// Committed batches from a peer, with their positions. The node does not have them.
     Fetched(Vec<(u64, Batch)>),
-    /// Reads that are ready: all batches that they have to see are ahead of them in the queue.
+    /// Reads that are ready to run, because every batch that they must see is earlier in the queue.
     Read(ReadyReads),
-    /// The member's own batches up to this number are committed. If their callers still wait, the
-    /// batches came in a snapshot, and there are no replies.
+    /// Reports that the member's own batches up to this number are committed. A caller that is
+    /// still waiting gets no reply, because its batch arrived inside a snapshot.
     Committed(u64),
     /// The node is about to store its state and drop its batches, so the archive has to be synced.
     Save(Save),
-    /// A transfer needs the archive synced, and its catalog.
+    /// Syncs the archive and returns its catalog, for a transfer to a peer.
     Sync(oneshot::Sender<Catalog>),
-    /// A stream needs the applied commands.
+    /// Returns the history of applied commands, for a stream of commands.
     Follow(oneshot::Sender<History>),
-    /// A fetched snapshot is complete.
+    /// Installs a snapshot that has been fetched completely.
     Install(Header),
-    /// A new snapshot has to replace all files of the archive, because one is damaged or outdated.
+    /// Replaces all files of the archive with a new snapshot, because a file is damaged or
+    /// outdated.
     Rewrite,
-    /// A backup needs the current state.
+    /// Returns the current state, for a backup.
     Backup(oneshot::Sender<Image>),
     Stop,
 }
@@ -56,28 +63,29 @@ pub(crate) enum Job {
 pub(crate) struct History {
     pub catalog: Catalog,
     pub refusals: Arc<Refusals>,
-    /// The index of the last one.
+    /// The index of the last applied command.
     pub index: u64,
 }
 
 /// The progress of an applier, shared with other threads.
 #[derive(Debug, Default)]
 pub(crate) struct Progress {
-    /// The index of the last command that it has applied.
+    /// The index of the last applied command.
     pub index: watch::Sender<u64>,
-    /// The version of commands on which the cluster has agreed.
+    /// The command version on which the cluster has agreed.
     pub command_version: AtomicU32,
-    /// Whether the cluster has used request identifiers or versions of commands.
+    /// Whether the cluster has used request identifiers or command versions.
     pub has_ledger: AtomicBool,
-    /// The total length of the batches in its queue.
+    /// The total length of the batches in the applier's queue.
     pub backlog_bytes: AtomicUsize,
-    /// Whether it has to drop its remaining jobs.
+    /// Whether the applier must drop its remaining jobs.
     pub is_cancelled: AtomicBool,
     pub incidents: Incidents,
 }
 
 impl Progress {
-    /// Does work that [waits for files](host::waiting_for_files) until the applier is cancelled.
+    /// Runs `work`. If too many files are open, its file operations [wait](host::waiting_for_files)
+    /// instead of failing, until the applier is cancelled.
     pub fn waiting_for_files<T>(self: &Arc<Self>, at: Loc, work: impl FnOnce() -> T) -> T {
         let progress = Arc::clone(self);
         host::waiting_for_files(at, move || progress.is_cancelled.load(Ordering::Relaxed), work)
@@ -100,8 +108,8 @@ impl Jobs {
         drop(self.sender.send(job));
     }
 
-    /// Blocks until all jobs so far are done and on disk, and returns the catalog.
-    pub fn sync(&self) -> io::Result<Catalog> {
+    /// Blocks until all queued jobs are done and the archive is synced, and returns its catalog.
+    pub fn sync_archive(&self) -> io::Result<Catalog> {
         let (sender, catalog) = oneshot::channel();
         self.send(Job::Sync(sender));
         host::block_on(catalog).map_err(|_| io::Error::other("the member is stopping"))
@@ -117,13 +125,13 @@ struct SnapshotTask {
 
 /// The next input of an applier.
 enum Work {
-    /// `None` if all senders are gone.
+    /// The next job, or `None` if all senders have been dropped.
     Job(Option<Job>),
     /// The result of the snapshot's thread; `None` if it has panicked.
     Snapshot(Option<io::Result<u64>>),
 }
 
-/// The state of the thread.
+/// The state of the applier thread.
 pub(crate) struct Applier {
     at: Loc,
     proposer: u64,
@@ -150,20 +158,22 @@ impl Applier {
         let ahead = |stored| Failure::MachineAhead { folder: folder.to_owned(), applied, stored };
         let is_first_start = !identity.has_run && recovery.position == identity.inherited;
         if is_first_start {
-            // Any commands in the state machine come from another cluster. The backup replaces
-            // them.
-            let stored = Archive::snapshot(folder)?.map_or(0, |reader| reader.cursor.header.index);
+            // On the first start, any commands in the state machine come from another cluster. They
+            // are allowed only if the restored backup replaces them.
+            let stored =
+                Archive::open_snapshot(folder)?.map_or(0, |reader| reader.cursor.header.index);
             if applied > stored {
                 return Err(ahead(stored));
             }
         }
-        // The node lacks fetched batches. If a power loss took them from the archive, too, a state
-        // machine with its own disk would be ahead of both.
+        // The node does not store fetched batches. If a power loss also removed them from the
+        // archive, a state machine with its own storage would be ahead of both.
         Archive::sync_files(folder)?;
         let mut replica = Replica::new(machine, if is_first_start { 0 } else { applied });
-        replica.restore(folder)?;
-        let replay = |position, batch: &Batch| replica.apply(position, batch, |_, _| ());
-        let archive = Archive::open(folder, recovery.synced(), snapshot_bytes, replay)?;
+        replica.restore_snapshot(folder)?;
+        let replay = |position, batch: &Batch| replica.apply_batch(position, batch, |_, _| ());
+        let archive =
+            Archive::open(folder, recovery.required_synced_position(), snapshot_bytes, replay)?;
         let (sender, jobs) = mpsc::unbounded_channel();
         let progress = Arc::new(Progress::default());
         let queue = Jobs { sender, progress: Arc::clone(&progress) };
@@ -172,76 +182,82 @@ impl Applier {
         let mut applier =
             Self { at, proposer, replica, archive, in_flight, jobs, progress, snapshot_task: None };
         for (position, batch) in &recovery.batches {
-            let is_new = applier.store(*position, batch)?;
-            applier.apply(*position, batch, is_new)?;
+            let is_new = applier.archive_batch(*position, batch)?;
+            applier.apply_and_answer(*position, batch, is_new)?;
         }
-        if identity.format == FORMAT && !applier.commit_persisted(&recovery)? {
+        if identity.format == FORMAT && !applier.commit_persisted_batches(&recovery)? {
             return Err(ahead(applier.replica.ledger.index()));
         }
         applier.publish_progress();
         Ok((applier, queue))
     }
 
-    /// Appends the uncommitted batches of the node that the state machine has on its own disk: a
-    /// crash has lost only their commits. If they do not explain all its commands, this changes
-    /// nothing, and returns `false`.
-    fn commit_persisted(&mut self, recovery: &Recovery) -> Result<bool, Failure> {
+    /// Appends to the archive the node's uncommitted batches that the state machine has already
+    /// persisted: a crash lost only the record that they were committed. If these batches do not
+    /// account for all commands in the state machine, changes nothing and returns `false`.
+    fn commit_persisted_batches(&mut self, recovery: &Recovery) -> Result<bool, Failure> {
         let archived = self.archive.catalog().position;
         let batches = (recovery.position + 1..).zip(&recovery.uncommitted);
         let batches = batches.filter(|(position, _)| *position > archived);
-        if self.is_ahead() && self.replica.stays_ahead(batches.clone().map(|(_, batch)| batch)) {
+        if self.is_ahead_of_archive()
+            && self.replica.stays_ahead_after(batches.clone().map(|(_, batch)| batch))
+        {
             return Ok(false);
         }
         for (position, batch) in batches {
-            if self.is_ahead() {
+            if self.is_ahead_of_archive() {
                 self.archive.append(position, batch)?;
-                self.apply(position, batch, true)?;
+                self.apply_and_answer(position, batch, true)?;
             }
         }
         Ok(true)
     }
 
-    /// Whether the state machine has commands that the archive lacks. Only a folder of format 1
-    /// allows that.
-    pub fn is_ahead(&self) -> bool {
+    /// Returns whether the state machine has commands that the archive lacks. Only a folder of
+    /// format 1 allows that.
+    pub fn is_ahead_of_archive(&self) -> bool {
         self.replica.is_ahead()
     }
 
-    /// The newest version of commands that the state machine knows.
+    /// Returns the newest command version that the state machine supports.
     pub fn command_version(&self) -> u32 {
         self.replica.machine.command_version()
     }
 
+    /// Returns a shared handle to the archive's hash chain.
     pub fn chain(&self) -> Chain {
         self.archive.chain().clone()
     }
 
-    /// Does jobs until it is stopped. Blocks.
+    /// Runs jobs until the applier is stopped, and then waits for a running snapshot thread.
+    /// Blocks.
     pub fn run(mut self) -> Result<(), Failure> {
-        let ended = Arc::clone(&self.progress).waiting_for_files(self.at, || self.work());
+        let ended = Arc::clone(&self.progress).waiting_for_files(self.at, || self.process_jobs());
         self.progress.is_cancelled.store(true, Ordering::Relaxed);
         // The result does not matter: the next start removes the temporary file.
         drop(self.snapshot_task.map(|snapshot_task| host::block_on(snapshot_task.written)));
         ended
     }
 
-    fn work(&mut self) -> Result<(), Failure> {
+    /// Runs jobs, and starts and installs snapshots, until the applier is stopped or cancelled.
+    fn process_jobs(&mut self) -> Result<(), Failure> {
         while !self.progress.is_cancelled.load(Ordering::Relaxed) {
-            match host::block_on(self.next()) {
+            match host::block_on(self.next_work()) {
                 Work::Job(Some(Job::Stop) | None) => break,
-                Work::Job(Some(job)) => self.perform(job)?,
+                Work::Job(Some(job)) => self.perform_job(job)?,
                 Work::Snapshot(written) => {
                     let task = self.snapshot_task.take().expect("its thread has ended");
                     self.finish_snapshot(task, written.ok_or(Failure::Panicked)?)?;
                 }
             }
             self.publish_progress();
-            self.begin_snapshot()?;
+            self.begin_snapshot_if_due()?;
         }
         Ok(())
     }
 
-    async fn next(&mut self) -> Work {
+    /// Waits for the next job or for the snapshot thread to finish. The snapshot has priority.
+    async fn next_work(&mut self) -> Work {
         let Some(snapshot_task) = &mut self.snapshot_task else {
             return Work::Job(self.jobs.recv().await);
         };
@@ -252,6 +268,7 @@ impl Applier {
         }
     }
 
+    /// Copies the applied index and the state of the ledger to the shared `Progress`.
     fn publish_progress(&self) {
         self.progress.command_version.store(self.replica.ledger.version(), Ordering::Relaxed);
         self.progress.has_ledger.store(!self.replica.ledger.is_plain(), Ordering::Relaxed);
@@ -259,25 +276,25 @@ impl Applier {
         self.progress.index.send_if_modified(|index| std::mem::replace(index, now) != now);
     }
 
-    fn perform(&mut self, job: Job) -> Result<(), Failure> {
+    fn perform_job(&mut self, job: Job) -> Result<(), Failure> {
         match job {
             Job::Apply(position, batch) => {
                 self.progress.backlog_bytes.fetch_sub(batch.bytes().len(), Ordering::Relaxed);
-                let is_new = self.store(position, &batch)?;
-                // The node may forget this commit, but a backup after a kill has to have it.
+                let is_new = self.archive_batch(position, &batch)?;
+                // The node may forget this commit, but a backup taken after a kill must include it.
                 self.archive.flush()?;
-                self.apply(position, &batch, is_new)?;
+                self.apply_and_answer(position, &batch, is_new)?;
             }
             Job::Fetched(batches) => {
                 let before = self.archive.catalog().position;
                 for (position, batch) in &batches {
-                    self.store(*position, batch)?;
+                    self.archive_batch(*position, batch)?;
                 }
                 // Sync before applying. Otherwise a crash could leave a state machine with its own
                 // disk ahead of the archive.
                 self.archive.sync()?;
                 for (position, batch) in &batches {
-                    self.apply(*position, batch, *position > before)?;
+                    self.apply_and_answer(*position, batch, *position > before)?;
                 }
             }
             Job::Read(reads) => {
@@ -285,7 +302,9 @@ impl Applier {
                     read.answer(Ok(&*self.replica.machine));
                 }
             }
-            Job::Committed(committed) => self.in_flight.abandon(|number, _| number <= committed),
+            Job::Committed(committed) => {
+                self.in_flight.abandon_where(|number, _| number <= committed)
+            }
             Job::Save(save) => {
                 self.archive.sync()?;
                 save.with(Vec::new());
@@ -309,23 +328,23 @@ impl Applier {
                 let Catalog { folder, position, .. } = self.archive.catalog().clone();
                 self.archive.install_snapshot(&incoming_path(&folder), header)?;
                 if header.position > position {
-                    self.replica.restore(&folder)?;
+                    self.replica.restore_snapshot(&folder)?;
                     info!("{}: has restored a snapshot of {} commands", self.at, header.index);
                 }
             }
-            Job::Rewrite => self.archive.condemn()?,
+            Job::Rewrite => self.archive.schedule_rewrite()?,
             // The caller may have given up.
             Job::Backup(reply) => {
-                drop(reply.send(self.replica.image(self.archive.catalog().position)?))
+                drop(reply.send(self.replica.capture_image(self.archive.catalog().position)?))
             }
             Job::Stop => unreachable!("the loop ends at this job"),
         }
         Ok(())
     }
 
-    /// Appends a batch to the archive. Returns `false` if the archive has it already, and fails if
-    /// the archive has another batch at its position.
-    fn store(&mut self, position: u64, batch: &Batch) -> Result<bool, Failure> {
+    /// Appends `batch` to the archive and returns `true`. Returns `false` if the archive has the
+    /// batch already, and fails if it has a different batch at `position`.
+    fn archive_batch(&mut self, position: u64, batch: &Batch) -> Result<bool, Failure> {
         let is_new = position > self.archive.catalog().position;
         if is_new {
             self.archive.append(position, batch)?;
@@ -335,49 +354,61 @@ impl Applier {
         Ok(is_new)
     }
 
-    /// Applies a batch if it is new, and answers its callers.
-    fn apply(&mut self, position: u64, batch: &Batch, is_new: bool) -> Result<(), Failure> {
+    /// Applies `batch` to the state machine if `is_new`, and answers the callers that wait for it.
+    fn apply_and_answer(
+        &mut self,
+        position: u64,
+        batch: &Batch,
+        is_new: bool,
+    ) -> Result<(), Failure> {
         let id = batch.id();
         let own = (id.proposer == self.proposer).then_some(id.number);
-        // A caller stays in flight until its result is there, so that its deadline still ends the
-        // call behind a slow state machine.
+        // A caller stays in `in_flight` until its result is ready, so that its deadline can still
+        // end the call when the state machine is slow.
         let answer = |item, result| {
-            if let Some(waiter) = own.and_then(|number| self.in_flight.take_one(number, item)) {
+            if let Some(waiter) =
+                own.and_then(|number| self.in_flight.take_item_waiter(number, item))
+            {
                 waiter.answer(result);
             }
         };
-        let applied = if is_new { self.replica.apply(position, batch, answer) } else { Ok(()) };
-        // A fetched snapshot has the batch, but not its replies.
-        for waiter in own.into_iter().flat_map(|number| self.in_flight.take(number)) {
+        let applied =
+            if is_new { self.replica.apply_batch(position, batch, answer) } else { Ok(()) };
+        // Callers remain if the batch arrived in a fetched snapshot, which does not contain
+        // replies.
+        for waiter in own.into_iter().flat_map(|number| self.in_flight.take_batch_waiters(number)) {
             waiter.answer(Err(CallError::Unknown));
         }
         applied
     }
 
-    /// Starts the thread of a snapshot, if one is due.
-    fn begin_snapshot(&mut self) -> Result<(), Failure> {
-        if self.snapshot_task.is_some() || self.is_ahead() || !self.archive.is_snapshot_due() {
+    /// Starts a thread that writes a snapshot, if a snapshot is due and none is being written.
+    fn begin_snapshot_if_due(&mut self) -> Result<(), Failure> {
+        if self.snapshot_task.is_some()
+            || self.is_ahead_of_archive()
+            || !self.archive.is_snapshot_due()
+        {
             return Ok(());
         }
         let path = self.archive.begin_snapshot()?;
-        let image = self.replica.image(self.archive.catalog().position)?;
+        let image = self.replica.capture_image(self.archive.catalog().position)?;
         let header = image.header;
         let progress = Arc::clone(&self.progress);
         let file = path.clone();
-        let checkpoint = Some(self.archive.chain().last());
+        let checkpoint = Some(self.archive.chain().last_checkpoint());
         let at = self.at;
         let write = move || {
             progress.waiting_for_files(at, || {
-                snapshot::write(&file, header, checkpoint, image, &progress.is_cancelled)
+                snapshot::write_file(&file, header, checkpoint, image, &progress.is_cancelled)
             })
         };
-        let written = host::spawn("snapshot", || on_ample_stack(write));
-        let written = written.map_err(Failure::of_file(&path))?;
+        let written = host::spawn("snapshot", || run_on_large_stack(write));
+        let written = written.map_err(Failure::for_file(&path))?;
         self.snapshot_task = Some(SnapshotTask { path, header, written });
         Ok(())
     }
 
-    /// Installs a snapshot whose thread has ended.
+    /// Installs the snapshot that `task` has written, or logs a warning if the write failed.
     fn finish_snapshot(
         &mut self,
         task: SnapshotTask,
@@ -392,7 +423,7 @@ impl Applier {
                 self.archive.install_snapshot(&path, header)?;
                 let oldest = self.archive.catalog().segments.first();
                 let discarded = oldest.map_or(header.position, |first| first - 1);
-                Arc::make_mut(&mut self.replica.refusals).forget(discarded);
+                Arc::make_mut(&mut self.replica.refusals).forget_up_to(discarded);
             }
             Err(error) => warn!(
                 "{}: cannot write `{}`, so the batches stay until the next attempt: {error}",

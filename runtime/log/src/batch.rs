@@ -7,7 +7,8 @@
 //!     16         the items, each with its length in 4 bytes
 //! ```
 //!
-//! Most [items](crate::item) are commands. Numbers are big-endian, as in all formats of this crate.
+//! Most [items](crate::base::item) are commands. Numbers are big-endian, as in all formats of
+//! this crate.
 
 use std::io;
 use std::sync::Arc;
@@ -16,8 +17,8 @@ use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Value};
 use sha2::{Digest, Sha256};
 
-use crate::files::damaged;
-use crate::item::Item;
+use crate::base::files::corruption_error;
+use crate::base::item::Item;
 
 /// The length of the header, which precedes the commands.
 const HEADER_BYTES: usize = 16;
@@ -25,7 +26,7 @@ const HEADER_BYTES: usize = 16;
 /// The length at which a batch is full. Its last command may exceed it.
 pub(crate) const BATCH_BYTES: usize = 512 << 10;
 
-/// The bytes of a batch. Clones share them.
+/// An encoded batch. Clones share the bytes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Batch(Arc<[u8]>);
 
@@ -37,14 +38,15 @@ pub(crate) struct BatchId {
     pub number: u64,
 }
 
-/// A 64-bit hash: the start of the SHA-256 digest. It is never 0, which stands for "none".
+/// Returns the first 64 bits of the SHA-256 digest of `bytes`. The result is never 0, which means
+/// "none".
 pub(crate) fn hash64(bytes: &[u8]) -> u64 {
     let digest = Sha256::digest(bytes);
     u64::from_be_bytes(*digest.first_chunk().expect("a digest has 32 bytes")).max(1)
 }
 
 impl Batch {
-    /// The batch of some encoded items.
+    /// Builds a batch from `id` and the encoded `items`.
     pub fn new<'c>(id: BatchId, items: impl Iterator<Item = &'c [u8]> + Clone) -> Self {
         let length: usize = items.clone().map(|item| 4 + item.len()).sum();
         let mut bytes = Vec::with_capacity(HEADER_BYTES + length);
@@ -58,16 +60,17 @@ impl Batch {
         Self(bytes.into())
     }
 
-    /// The batch with these bytes.
+    /// Parses a batch from `bytes`.
     ///
     /// # Errors
-    /// If they are not in its format.
-    pub fn read(bytes: &[u8]) -> io::Result<Self> {
+    /// If `bytes` is not a well-formed batch.
+    pub fn from_bytes(bytes: &[u8]) -> io::Result<Self> {
         let mut rest = bytes.get(HEADER_BYTES..);
         while let Some(more) = rest.filter(|rest| !rest.is_empty()) {
-            rest = split(more).map(|(_, rest)| rest);
+            rest = split_first_item(more).map(|(_, rest)| rest);
         }
-        rest.map(|_| Self(bytes.into())).ok_or_else(|| damaged("a batch ends within a command"))
+        rest.map(|_| Self(bytes.into()))
+            .ok_or_else(|| corruption_error("a batch ends within a command"))
     }
 
     pub fn bytes(&self) -> &[u8] {
@@ -85,15 +88,16 @@ impl Batch {
     pub fn items(&self) -> impl Iterator<Item = Item<'_>> {
         let mut rest = self.0.get(HEADER_BYTES..).expect("a batch has a header");
         std::iter::from_fn(move || {
-            let (item, behind) = split(rest)?;
+            let (item, behind) = split_first_item(rest)?;
             rest = behind;
-            Some(Item::read(item))
+            Some(Item::from_bytes(item))
         })
     }
 }
 
-/// The first item in some bytes, and the bytes after it.
-fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
+/// Splits `bytes` into the first length-prefixed item and the rest. Returns `None` if the item is
+/// truncated.
+fn split_first_item(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (length, rest) = bytes.split_first_chunk()?;
     rest.split_at_checked(u32::from_be_bytes(*length) as usize)
 }
@@ -109,7 +113,7 @@ impl Datum for Batch {
     fn from_value(value: &Value) -> Option<Self> {
         let Value::Str(text) = value else { return None };
         let bytes: Option<Vec<u8>> = text.chars().map(|it| u8::try_from(it).ok()).collect();
-        Self::read(&bytes?).ok()
+        Self::from_bytes(&bytes?).ok()
     }
 
     fn encode(&self, out: &mut Vec<u8>) {
@@ -119,6 +123,6 @@ impl Datum for Batch {
 
     fn decode(input: &mut Reader<'_>) -> Result<Self, WireError> {
         let length = usize::try_from(input.take_u64()?).map_err(|_| WireError::TooMany)?;
-        Self::read(input.take_bytes(length)?).map_err(|_| WireError::Truncated)
+        Self::from_bytes(input.take_bytes(length)?).map_err(|_| WireError::Truncated)
     }
 }

@@ -1,29 +1,30 @@
 //! The handle of a running member, for any type of state machine.
 
+pub(crate) mod members;
+
 use std::any::Any;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use std::sync::{Arc, Mutex};
 
 use evc_net::config::Place;
-use evc_net::directory::INCARNATION;
-use evc_net::{Certificates, Config, ConfigError, Counters, Stopper, host};
+use evc_net::{Certificates, Config, ConfigError, Counters, Stopper};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, oneshot, watch};
 use tokio::time::Instant;
-use tracing::warn;
 
 use crate::applier::Job;
-use crate::backup::Destinations;
-use crate::calls::{Limits, PendingRead, Waiter};
+use crate::applier::backup::Destinations;
+use crate::applier::erased::{AnyReply, BoxFuture, box_future};
+use crate::base::calls::{Limits, PendingRead, Waiter};
+use crate::base::error::{CallError, Failure};
+use crate::base::item::Item;
+use crate::base::request::RequestId;
 use crate::driver::Call;
-use crate::erased::{AnyReply, BoxFuture, boxed};
-use crate::error::{CallError, Failure};
-use crate::item::Item;
-use crate::proposals::Proposal;
-use crate::protocol::application;
-use crate::request::RequestId;
-use crate::status::Status;
+use crate::driver::proposals::Proposal;
+use crate::protocol::application_loc;
+use crate::protocol::hosts::Hosts;
+use crate::protocol::status::Status;
 use crate::transfer::fetch::Peers;
 use crate::transfer::serve::Server;
 
@@ -35,8 +36,7 @@ pub(crate) struct Handle {
     /// The name of the member's host, and the member's own location.
     pub host: String,
     pub at: Loc,
-    /// The last configuration of its node.
-    pub config: Mutex<Config>,
+    pub hosts: Arc<Hosts>,
     pub limits: Limits,
     pub backups: Destinations,
     pub calls: mpsc::UnboundedSender<Call>,
@@ -49,15 +49,15 @@ pub(crate) struct Handle {
     pub end: Arc<SetOnce<Result<(), Failure>>>,
 }
 
-/// The configuration for a member's node. It has the nodes of `config`, with the location `at` in
-/// place of `host`, and the driver as the only external location.
-pub(crate) fn for_node(config: &Config, host: &str, at: Loc) -> Result<Config, ConfigError> {
+/// Derives the configuration of a member's node from `config`. The result has the same nodes, with
+/// the location `at` in place of `host`, and the driver as the only external location.
+pub(crate) fn config_for_node(config: &Config, host: &str, at: Loc) -> Result<Config, ConfigError> {
     let own = config.place(at).map_or_else(|| config.named(host), Ok)?.clone();
     let is_other =
         |place: &&Place| !place.external && ![host, at.name()].contains(&place.loc.name());
     let mut places: Vec<Place> = config.places.iter().filter(is_other).cloned().collect();
     places.push(Place { loc: at, ..own });
-    places.push(Place { loc: application(), address: String::new(), external: true });
+    places.push(Place { loc: application_loc(), address: String::new(), external: true });
     Ok(Config {
         places,
         boot: false,
@@ -71,8 +71,9 @@ pub(crate) fn for_node(config: &Config, host: &str, at: Loc) -> Result<Config, C
 }
 
 impl Handle {
-    /// Proposes an item that needs a version of commands, and returns the channel of its result.
-    pub fn propose(&self, item: Vec<u8>, version: u32) -> Result<Outcome, CallError> {
+    /// Proposes the encoded `item`, which requires the command version `version`, and returns the
+    /// channel for its result.
+    pub fn propose_item(&self, item: Vec<u8>, version: u32) -> Result<Outcome, CallError> {
         let own = self.server.command_version;
         if version > own {
             return Err(CallError::Invalid(format!(
@@ -85,13 +86,14 @@ impl Handle {
             return Err(CallError::Unsupported { required: version, agreed });
         }
         let (reply, result) = oneshot::channel();
-        let waiter = Waiter { permit: self.limits.admit(item.len())?, reply };
-        self.call(Call::Propose(Proposal { item, version, waiter }))?;
+        let waiter = Waiter { permit: self.limits.admit_call(item.len())?, reply };
+        self.send_to_driver(Call::Propose(Proposal { item, version, waiter }))?;
         Ok(result)
     }
 
-    /// Proposes the command of a request, and returns the channel of its result. Only a member that
-    /// does not know its cluster yet leaves that to the future.
+    /// Proposes `command` as the request `id`, and returns the channel for its result. The command
+    /// is proposed at once, unless the member must first learn its cluster ID; then the returned
+    /// future proposes it.
     pub fn propose_once(
         self: &Arc<Self>,
         id: RequestId,
@@ -100,51 +102,55 @@ impl Handle {
     ) -> BoxFuture<'static, Result<Outcome, CallError>> {
         let requests_max = self.limits.requests_max;
         let item = move |cluster| {
-            Item::Request { id: id.in_cluster(cluster), requests_max, command: &command }.bytes()
+            Item::Request { id: id.adapted_to_cluster(cluster), requests_max, command: &command }
+                .to_bytes()
         };
         let cluster = self.server.identity().cluster;
         if cluster != 0 || !id.has_cluster() {
-            return boxed(std::future::ready(self.propose(item(cluster), version)));
+            return box_future(std::future::ready(self.propose_item(item(cluster), version)));
         }
         let member = Arc::clone(self);
-        boxed(async move { member.propose(item(member.cluster().await?), version) })
+        box_future(
+            async move { member.propose_item(item(member.await_cluster_id().await?), version) },
+        )
     }
 
-    /// The cluster ID, for which a new member waits as for a read.
-    pub fn cluster(&self) -> BoxFuture<'_, Result<u64, CallError>> {
-        boxed(async move {
+    /// Returns the cluster ID. A new member that does not know it yet first waits for a read.
+    pub fn await_cluster_id(&self) -> BoxFuture<'_, Result<u64, CallError>> {
+        box_future(async move {
             let deadline = Instant::now() + self.limits.timeout;
             if self.server.identity().cluster == 0 {
                 self.read(|_| ()).await?;
             }
-            self.cluster_id(deadline).await.map_err(|_| CallError::NotSent)
+            self.poll_cluster_id(deadline).await.map_err(|_| CallError::NotSent)
         })
     }
 
-    /// A new request identifier, after a read.
-    pub fn request_id(&self) -> BoxFuture<'_, Result<RequestId, CallError>> {
-        boxed(async move {
+    /// Performs a read, and then returns a new random request identifier with the applied index.
+    pub fn new_request_id(&self) -> BoxFuture<'_, Result<RequestId, CallError>> {
+        box_future(async move {
             self.read(|_| ()).await?;
-            let cluster = self.cluster().await?;
+            let cluster = self.await_cluster_id().await?;
             Ok(RequestId::random(cluster, *self.server.jobs.progress.index.borrow()))
         })
     }
 
-    /// A linearizable read of the state machine.
+    /// Runs `read` on the state machine as a linearizable read, and returns its result.
     pub async fn read<T: Send + 'static>(
         &self,
         read: impl FnOnce(&dyn Any) -> T + Send + 'static,
     ) -> Result<T, CallError> {
         let (reply, result) = oneshot::channel();
-        let permit = self.limits.admit(0)?;
+        let permit = self.limits.admit_call(0)?;
         let read = Box::new(move |machine: Result<&dyn Any, CallError>, permit| {
             Waiter { permit, reply }.answer(machine.map(read));
         });
-        self.call(Call::Read(PendingRead { permit, read }))?;
+        self.send_to_driver(Call::Read(PendingRead { permit, read }))?;
         result.await.unwrap_or(Err(CallError::Stopped))
     }
 
-    pub fn call(&self, call: Call) -> Result<(), CallError> {
+    /// Queues `call` for the driver. Fails if the member has been removed or has stopped.
+    pub fn send_to_driver(&self, call: Call) -> Result<(), CallError> {
         if self.status.borrow().is_removed {
             return Err(CallError::Removed);
         }
@@ -155,12 +161,13 @@ impl Handle {
         self.status.borrow().clone()
     }
 
-    /// Writes the state to a file, and returns the index of its last command.
-    pub fn backup(&self, path: PathBuf) -> BoxFuture<'_, Result<u64, Failure>> {
-        boxed(async move {
-            let destination = self.backups.at(&path);
-            self.server.await_audit().await.map_err(Failure::of_file(&path))?;
-            let failed = |why: String| Failure::of_file(&path)(std::io::Error::other(why));
+    /// Writes the current state to the file `path`, and returns the index of its last command.
+    pub fn write_backup(&self, path: PathBuf) -> BoxFuture<'_, Result<u64, Failure>> {
+        box_future(async move {
+            let _open = self.limits.begin_long_call();
+            let destination = self.backups.get_or_create(&path);
+            self.server.await_audit().await.map_err(Failure::for_file(&path))?;
+            let failed = |why: String| Failure::for_file(&path)(std::io::Error::other(why));
             let current_state = || {
                 let (sender, receiver) = oneshot::channel();
                 self.server.jobs.send(Job::Backup(sender));
@@ -184,31 +191,24 @@ impl Handle {
     }
 
     /// Applies the addresses of a changed configuration, and reads the certificates again.
-    pub fn reload(&self, config: &Config) -> Result<(), ConfigError> {
-        let new = for_node(config, &self.host, self.at)?;
-        self.peers.directory.change(&new);
-        let mut old = host::lock(&self.config);
-        self.move_with_hosts(&old, &new);
-        *old = new;
+    pub fn reload_config(&self, config: &Config) -> Result<(), ConfigError> {
+        let mut node_config = config_for_node(config, &self.host, self.at)?;
+        // This comes first, so that the node never dials a new host that is not a member.
+        self.hosts.follow_config(config);
+        // A founder whose listed address is unchanged stays where `add` has moved it.
+        for place in node_config.places.iter_mut().filter(|place| place.loc != self.at) {
+            if self.hosts.peers().contains(&place.loc)
+                && let Some(in_use) = self.peers.directory.address(place.loc)
+            {
+                place.address = in_use;
+            }
+        }
+        self.peers.directory.change(&node_config);
         self.certificates.reload().into_iter().next().map_or(Ok(()), Err)
     }
 
-    /// Gives each member that has joined the address of its host, if that has changed. An unchanged
-    /// one may be that of an earlier member with this host name.
-    fn move_with_hosts(&self, old: &Config, new: &Config) {
-        for member in self.status().members {
-            let Some((host, _)) = member.name.split_once(INCARNATION) else { continue };
-            let [before, now] = [old, new].map(|it| it.place(Loc::new(host)).map(|it| &it.address));
-            if let Some(address) = now.filter(|_| now != before)
-                && let Err(error) = self.peers.directory.add(&member.name, address)
-            {
-                warn!("{}: cannot move the member {}: {error}", self.at, member.name);
-            }
-        }
-    }
-
     /// Waits until the member has stopped.
-    pub async fn stopped(&self) -> Result<(), Failure> {
+    pub async fn wait_until_stopped(&self) -> Result<(), Failure> {
         self.end.wait().await.clone()
     }
 }

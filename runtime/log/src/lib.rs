@@ -39,8 +39,9 @@
 //! # }
 //! ```
 //!
-//! The protocol is Raft. The module `raft` is generated from `examples/raft-server`, the text that
-//! `evc verify` checks, and runs as a node of [`evc_net`], which stores its events.
+//! The protocol is Raft. The module `raft` is generated from `examples/raft-server`, the
+//! specification that `evc verify` checks. It runs as a node of [`evc_net`], which stores its
+//! events.
 //!
 //! # Terms
 //!
@@ -56,80 +57,54 @@
 //!
 //! # Reading order
 //!
-//! 1. `log`, `request` and `streams` are the interface. Below it, the type of the state machine is
-//!    `erased`. The `handle` takes the calls, and changes the `members`.
-//! 2. `open` restores a member, with `folder`, `recovery`, `repair` and the `released` protocols.
-//!    `openings` completes a cancelled start. `tasks` starts and ends the parts of a member,
-//!    and `founding` stops a cluster that is a mistake.
-//! 3. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
-//!    outputs. Its `fetcher` catches up from a peer, and the `probe` decides the readiness.
-//! 4. The `applier` is the thread that owns the `archive` and the `replica`: the state machine, and
-//!    the `ledger` of requests and `versions`.
-//! 5. `snapshot`, `segment`, `batch`, `item` and `command` are the formats of the archive's files,
-//!    and `transfer` copies the files of a `catalog` between members. `nesting` limits the depth of
-//!    commands, and `backup` writes a snapshot for the user.
-//! 6. Two tasks look for silent faults: `scrub` reads the files, and `audit` compares the hash
-//!    `chain` of the batches with those of the peers. Its result is the member's `standing`.
-//!    A third one, `abdication`, ends the term of a leader that can open no file.
+//! The folders are layers, and each uses only those that follow it in this list.
+//!
+//! 1. `log` and its `streams` are the interface.
+//! 2. `open` restores a member, and `repair` replaces its damaged files. `openings` completes a
+//!    cancelled start.
+//! 3. `tasks` starts and stops the parts of a member. Two tasks look for silent corruption: `scrub`
+//!    reads the files, and `audit` compares the hash chain of the batches with the chains of the
+//!    peers. `abdication` makes a leader step down if it cannot open any file, `founding` stops a
+//!    cluster that was founded by accident, the `probe` decides the readiness, and `versions`
+//!    announces the member's version.
+//! 4. The `handle` takes the calls, and changes the `members`.
+//! 5. The `driver` is the task that sends `proposals` and `reads` to the node, and handles its
+//!    outputs. Its `fetcher` catches up from a peer.
+//! 6. `transfer` copies files between members, and its `locator` finds a member that has two
+//!    addresses.
+//! 7. The `applier` is the thread that owns the archive and the `replica`: the state machine, whose
+//!    type is `erased`, and the `ledger` of requests. `backup` writes a snapshot for the user.
+//! 8. `protocol` connects the crate to `raft`, and `released` has the protocols of earlier
+//!    releases. `recovery` takes a node's batches at a start, and `hosts` maps an operator's names
+//!    to members.
+//! 9. `storage` has the `folder` of a member, and its `archive` with a `catalog` of files.
+//!    `snapshot`, `segment` and `command` are their formats. No snapshot takes the
+//!    disk's `headroom`. The audit compares the `chain`, and its result is the member's `standing`.
+//! 10. `base` has the types that all parts share, such as `error`, `settings` and `request`.
+//!     `nesting` limits the depth of commands. A `batch` consists of `item`s; it stays at the top,
+//!     because data folders record the path of its type.
 
-mod abdication;
 mod applier;
-mod archive;
-mod audit;
-mod backup;
+mod base;
 mod batch;
-mod blocking;
-mod calls;
-mod catalog;
-mod chain;
-mod command;
 mod driver;
-mod erased;
-mod error;
-mod fetcher;
-mod files;
-mod folder;
-mod founding;
 mod handle;
-mod identity;
-mod incidents;
-mod item;
-mod ledger;
 mod log;
-mod machine;
-mod members;
-mod nesting;
 mod open;
-mod openings;
-mod probe;
-mod proposals;
 mod protocol;
+mod storage;
 #[rustfmt::skip]
 mod raft;
-mod reads;
-mod recovery;
-mod refusals;
 mod released;
-mod repair;
-mod replica;
-mod request;
-mod scrub;
-mod segment;
-mod settings;
-mod snapshot;
-mod standing;
-mod status;
-mod streams;
 mod tasks;
 mod transfer;
-mod versions;
 
-pub use backup::{Backup, check_backup, write_backup};
-pub use error::{CallError, ChangeError, Failure, StreamError};
+pub use applier::backup::{Backup, check_backup, write_backup};
+pub use base::error::{CallError, ChangeError, Failure, StreamError};
+pub use base::machine::{StateMachine, WriteTo};
+pub use base::request::{ParseRequestIdError, Replies, RequestId};
+pub use base::settings::{COMMAND_BYTES_MAX, COMMAND_DEPTH_MAX, STOP_WAIT_MAX, Settings, Start};
 pub use evc_net::{Config, ConfigError, Signal, Signals};
 pub use log::Log;
-pub use machine::{StateMachine, WriteTo};
-pub use request::{ParseRequestIdError, Replies, RequestId};
-pub use settings::{COMMAND_BYTES_MAX, COMMAND_DEPTH_MAX, Settings, Start};
-pub use status::{Member, Status};
-pub use streams::{Commands, Leaders};
+pub use log::streams::{Commands, Leaders};
+pub use protocol::status::{Member, Status};

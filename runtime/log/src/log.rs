@@ -1,21 +1,23 @@
 //! The typed interface of a member. Each user's crate compiles this code, so it only encodes
 //! commands and casts results, and leaves the work to a [`Handle`].
 
+pub(crate) mod streams;
+
 use std::marker::PhantomData;
 use std::path::Path;
 use std::sync::Arc;
 
 use evc_net::{Config, ConfigError, Counters};
 
-use crate::command::encode;
-use crate::error::{CallError, ChangeError, Failure};
+use crate::base::error::{CallError, ChangeError, Failure};
+use crate::base::machine::StateMachine;
+use crate::base::request::RequestId;
+use crate::base::settings::{Settings, Start};
 use crate::handle::{Handle, Outcome};
-use crate::machine::StateMachine;
-use crate::open::open;
-use crate::request::RequestId;
-use crate::settings::{Settings, Start};
-use crate::status::Status;
-use crate::streams::{Commands, Leaders};
+use crate::open::open_member;
+use crate::protocol::status::Status;
+use crate::storage::command::encode;
+use streams::{Commands, Leaders};
 
 /// A member of a cluster that replicates the state machine `M`. Clones share the member, which
 /// stops when the last one is dropped.
@@ -31,13 +33,14 @@ impl<M: StateMachine> Clone for Log<M> {
 }
 
 impl<M: StateMachine> Log<M> {
-    /// Starts the member `name` of a configuration on the current tokio runtime. Its data folder is
+    /// Starts the member `name` of `config` on the current tokio runtime. Its data folder is
     /// `data/name`. Returns when `machine` has been restored from that folder, without waiting for
-    /// other members; calls wait for a majority. But if its snapshot or its commands on disk are
-    /// damaged, it first fetches those of another member.
+    /// other members; later calls wait for a majority. If the snapshot or the commands on disk are
+    /// damaged, first fetches a copy from another member.
     ///
     /// The configuration needs only `[locations]`, and `[tls]` for mutual TLS. If the future is
-    /// dropped, the start goes on and the member then stops; a further call waits for that.
+    /// dropped, the start still completes and the member then stops; a further call to `open` waits
+    /// for that.
     ///
     /// # Errors
     /// If the configuration or the address cannot be used, a file of the folder is damaged or
@@ -53,7 +56,7 @@ impl<M: StateMachine> Log<M> {
         Self::open_with(config, name, data, start, machine, &Settings::default()).await
     }
 
-    /// Does the same as [`Log::open`] with other settings.
+    /// Starts a member like [`Log::open`], but with `settings` instead of the defaults.
     ///
     /// # Errors
     /// As for [`Log::open`].
@@ -66,12 +69,12 @@ impl<M: StateMachine> Log<M> {
         settings: &Settings,
     ) -> Result<Self, Failure> {
         let data = data.as_ref();
-        let member = open(config, name, data, start, Box::new(machine), settings).await?;
+        let member = open_member(config, name, data, start, Box::new(machine), settings).await?;
         Ok(Self { member, machine: PhantomData })
     }
 
-    /// Replicates a command, and returns its reply once this member has applied it. Any member
-    /// takes commands. Each is applied at most once, also if the future is dropped.
+    /// Replicates `command`, and returns its reply once this member has applied it. Any member
+    /// accepts commands. Each command is applied at most once, even if the future is dropped.
     ///
     /// # Errors
     /// If there is no reply. The error says whether the command may have an effect.
@@ -81,22 +84,22 @@ impl<M: StateMachine> Log<M> {
     ) -> impl Future<Output = Result<M::Reply, CallError>> + Send + use<M> {
         let version = M::required_version(&command);
         let encoded = encode(&command).map_err(CallError::Invalid);
-        let sent = encoded.and_then(|item| self.member.propose(item, version));
-        async move { Self::reply(sent?).await }
+        let sent = encoded.and_then(|item| self.member.propose_item(item, version));
+        async move { Self::await_reply(sent?).await }
     }
 
-    /// A new identifier for [`propose_once`](Self::propose_once). It takes a read, because the
-    /// identifier of a member that lags could have expired already.
+    /// Returns a new identifier for [`propose_once`](Self::propose_once). This costs a linearizable
+    /// read, because an identifier from a lagging member could be expired from the start.
     ///
     /// # Errors
     /// As for [`read`](Self::read).
     pub async fn request_id(&self) -> Result<RequestId, CallError> {
-        self.member.request_id().await
+        self.member.new_request_id().await
     }
 
-    /// Does the same as [`propose`](Self::propose), unless a command with this identifier is
-    /// already applied. So after any error, you can repeat the call at any member. A retry gets the
-    /// first reply if the state machine [keeps replies](StateMachine::replies).
+    /// Replicates `command` like [`propose`](Self::propose), unless a command with the identifier
+    /// `id` is already applied. So after any error, you can repeat the call at any member. A retry
+    /// receives the first reply if the state machine [keeps replies](StateMachine::replies).
     ///
     /// # Errors
     /// If there is no reply. [`AlreadyApplied`](CallError::AlreadyApplied) is a success whose reply
@@ -109,17 +112,18 @@ impl<M: StateMachine> Log<M> {
         let version = M::required_version(&command);
         let encoded = encode(&command).map_err(CallError::Invalid);
         let sent = encoded.map(|command| self.member.propose_once(id, command, version));
-        async move { Self::reply(sent?.await?).await }
+        async move { Self::await_reply(sent?.await?).await }
     }
 
-    async fn reply(outcome: Outcome) -> Result<M::Reply, CallError> {
+    /// Waits for the result of a proposal, and downcasts it to the state machine's reply type.
+    async fn await_reply(outcome: Outcome) -> Result<M::Reply, CallError> {
         let reply = outcome.await.unwrap_or(Err(CallError::Unknown))?;
         Ok(*reply.downcast().expect("the reply comes from an `M`"))
     }
 
-    /// A linearizable read: runs a function on this member's state machine. The state then contains
-    /// every command that any member had answered before this call. Commands wait while the
-    /// function runs.
+    /// Runs `read` on this member's state machine as a linearizable read. The state then contains
+    /// every command that any member had answered before this call. Commands wait while `read`
+    /// runs.
     ///
     /// # Errors
     /// If the member cannot confirm in time that it is up to date.
@@ -135,30 +139,33 @@ impl<M: StateMachine> Log<M> {
         self.member.status()
     }
 
-    /// The source of the pages `/metrics` and `/ready`, for a simulation, which has no HTTP.
+    /// Returns the counters behind the HTTP endpoints `/metrics` and `/ready`, for use in a
+    /// simulation, which has no HTTP.
     #[doc(hidden)]
     pub fn counters(&self) -> &Counters {
         &self.member.counters
     }
 
-    /// The cluster ID, which is the same at all members and never changes. A restored cluster
-    /// has a new ID, and gives the indices after its backup to other commands. So store the ID with
-    /// an index, and compare it before you resume a [stream](Self::commands) there.
+    /// Returns the cluster ID, which is the same at all members and never changes. A restored
+    /// cluster has a new ID, and reuses the indices after its backup for different commands. So
+    /// store the ID together with an index, and compare it before you resume a
+    /// [stream](Self::commands) at that index.
     ///
     /// # Errors
     /// As for [`read`](Self::read), but only if the member has not founded or joined a cluster yet.
     pub async fn cluster_id(&self) -> Result<u64, CallError> {
-        self.member.cluster().await
+        self.member.await_cluster_id().await
     }
 
-    /// The commands that this member has applied and will apply, from an index on. The first
-    /// command of a cluster has the index 1. The member keeps at least those after its snapshot.
+    /// Returns a stream of the commands that this member has applied and will apply, starting at
+    /// index `from`. The first command of a cluster has the index 1. The member keeps at least the
+    /// commands after its snapshot.
     pub fn commands(&self, from: u64) -> Commands<M> {
         Commands::new(&self.member, from)
     }
 
-    /// The changes of the leader. Like [`status`](Self::status), they may be late, so two members
-    /// may both take themselves for the leader, normally for up to six election timeouts.
+    /// Returns a stream of leader changes. Like [`status`](Self::status), it may be late, so two
+    /// members may both believe that they lead, normally for up to six election timeouts.
     pub fn leaders(&self) -> Leaders {
         Leaders::new(&self.member)
     }
@@ -167,8 +174,8 @@ impl<M: StateMachine> Log<M> {
     /// [begin](crate::Start::Restore), and returns the index of its last command. After a
     /// successful [`read`](Self::read), the file has all earlier commands.
     ///
-    /// The path always has a whole file, the old one or a new one, also if the future is dropped.
-    /// If calls at this member overlap, the newest of their states stays.
+    /// `path` always holds a complete file, either the old or a new backup, even if the future is
+    /// dropped. If calls at this member overlap, the newest of their states is kept.
     ///
     /// A backup normally needs no majority. The exception is a member that has applied no command
     /// of its cluster. It may be new or have lost its disk, so it first does a read, which confirms
@@ -179,18 +186,18 @@ impl<M: StateMachine> Log<M> {
     /// needs a majority and reaches none. An existing file at `path` is then unchanged.
     pub async fn backup(&self, path: impl AsRef<Path>) -> Result<u64, Failure> {
         let path = path.as_ref().to_owned();
-        self.member.backup(path).await
+        self.member.write_backup(path).await
     }
 
     /// Applies the addresses of a changed configuration, and reads the certificates again. Services
     /// call this at SIGHUP. It does not change the membership. A member that has joined moves with
-    /// its host, but only until the next start; [`add`](Self::add) records the move for good.
+    /// its host.
     ///
     /// # Errors
-    /// If the configuration lacks this member, or the certificates cannot be used. The old ones
-    /// stay in use then.
+    /// If the configuration lacks this member, or the certificates cannot be used. The old
+    /// certificates then stay in use.
     pub fn reload(&self, config: &Config) -> Result<(), ConfigError> {
-        self.member.reload(config)
+        self.member.reload_config(config)
     }
 
     /// Adds a server that was started with [`Start::Join`](crate::Start::Join) under this name and
@@ -198,9 +205,9 @@ impl<M: StateMachine> Log<M> {
     /// name, such as `s3+7f3a09c2`. If the server has joined already, this records its new address.
     ///
     /// # Errors
-    /// If it does not vote in time. The call can be repeated.
+    /// If the server does not become a voter in time. The call can be repeated.
     pub async fn add(&self, name: &str, address: &str) -> Result<String, ChangeError> {
-        self.member.add(name, address).await
+        self.member.add_member(name, address).await
     }
 
     /// Removes a member permanently. `name` has to be its full name, so that a repeated call cannot
@@ -209,22 +216,25 @@ impl<M: StateMachine> Log<M> {
     /// has crashed.
     ///
     /// # Errors
-    /// If the member is not removed in time. The call can be repeated.
+    /// If `name` is only the member's host, or the member is not removed in time. The call can be
+    /// repeated.
     pub async fn remove(&self, name: &str) -> Result<(), ChangeError> {
-        self.member.remove(name).await
+        self.member.remove_member(name).await
     }
 
     /// Transfers the leadership to a voter. `name` is its full name or the name of its host.
     /// Commands wait during the transfer.
     ///
     /// # Errors
-    /// If it does not lead in time.
+    /// If that voter does not become the leader in time.
     pub async fn transfer(&self, name: &str) -> Result<(), ChangeError> {
-        self.member.transfer(name).await
+        self.member.transfer_leadership(name).await
     }
 
-    /// Stops the member, and waits until it has stopped. A leader first tries to transfer its
-    /// leadership.
+    /// Stops the member, and waits until it has stopped. New calls fail with
+    /// [`Stopped`](CallError::Stopped) at once, and open ones get their results if these come
+    /// within [`STOP_WAIT_MAX`](crate::STOP_WAIT_MAX). A leader then tries to transfer its
+    /// leadership, for at most half a second.
     ///
     /// # Errors
     /// If the member had failed.
@@ -237,6 +247,6 @@ impl<M: StateMachine> Log<M> {
     /// # Errors
     /// If the member has failed. Once the cause is removed, it can restart from its folder.
     pub async fn stopped(&self) -> Result<(), Failure> {
-        self.member.stopped().await
+        self.member.wait_until_stopped().await
     }
 }

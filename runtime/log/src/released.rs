@@ -12,13 +12,18 @@ mod raft_0_1_1;
 
 use evc_net::{Config, Predecessor};
 
+use crate::base::settings::Settings;
 use crate::batch::Batch;
-use crate::identity::Identity;
 use crate::protocol::{MESSAGES_IN_FLIGHT, process_of};
-use crate::settings::Settings;
+use crate::storage::identity::Identity;
 
-/// The protocols that a member may have run before.
-pub(crate) fn protocols(config: &Config, identity: &Identity, settings: &Settings) -> Predecessor {
+/// Returns the protocols of earlier releases, for replaying the events that a member logged under
+/// them.
+pub(crate) fn earlier_protocols(
+    config: &Config,
+    identity: &Identity,
+    settings: &Settings,
+) -> Predecessor {
     let first = process_of!(raft_0_1_0, identity, settings);
     let second =
         process_of!(raft_0_1_1, identity, settings, window: MESSAGES_IN_FLIGHT, defers: true);

@@ -1,56 +1,62 @@
 //! The tasks of a running member. If one of them fails, all end.
 
-use std::collections::BTreeMap;
+mod abdication;
+pub(crate) mod audit;
+pub(crate) mod founding;
+mod probe;
+mod scrub;
+mod versions;
+
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 
 use evc_net::bulk::Incoming;
 use evc_net::instruments::Instrument;
-use evc_net::{Cluster, Companion, Config, Unready, host};
+use evc_net::{Cluster, Companion, Config, Counters, Unready, host};
 use evc_runtime::Loc;
 use tokio::sync::{SetOnce, mpsc, watch};
 use tokio::task::JoinSet;
 use tracing::error;
 
-use crate::abdication;
+use crate::applier::backup::Destinations;
+use crate::applier::erased::AnyReply;
 use crate::applier::{Applier, Job, Jobs};
-use crate::audit::Audit;
-use crate::backup::Destinations;
-use crate::blocking::{on_ample_stack, outlast_shortage};
-use crate::calls::Limits;
+use crate::base::blocking::{retry_during_shortage, run_on_large_stack};
+use crate::base::calls::Limits;
+use crate::base::error::Failure;
+use crate::base::settings::Settings;
 use crate::driver::Driver;
-use crate::erased::AnyReply;
-use crate::error::Failure;
-use crate::fetcher::Fetcher;
-use crate::folder::store_contradiction;
-use crate::founding;
+use crate::driver::fetcher::Fetcher;
+use crate::driver::proposals::Proposals;
+use crate::driver::reads::Reads;
 use crate::handle::Handle;
-use crate::identity::Identity;
-use crate::probe;
-use crate::proposals::Proposals;
+use crate::protocol::hosts::Hosts;
+use crate::protocol::status::Status;
 use crate::protocol::{Messages, Node};
-use crate::reads::Reads;
-use crate::scrub;
-use crate::settings::Settings;
-use crate::standing::{Dispute, Standing, Tally};
-use crate::status::Status;
+use crate::storage::folder::store_contradiction;
+use crate::storage::identity::Identity;
+use crate::storage::standing::{Dispute, Standing, Tally};
 use crate::transfer::fetch::Peers;
+use crate::transfer::locator;
 use crate::transfer::serve::Server;
-use crate::versions::Negotiation;
+use audit::Audit;
+use versions::Negotiation;
 
-/// A member that has recovered, and does not run yet.
+/// The components of a member that has been restored but is not running yet.
 pub(crate) struct Parts {
     pub host: String,
-    /// The configuration of its node.
+    /// The configuration of the member's node.
     pub config: Config,
+    pub hosts: Arc<Hosts>,
+    pub counters: Arc<Counters>,
     pub folder: PathBuf,
     pub identity: Identity,
     pub cluster: Cluster<Node, Messages>,
     pub companion: Companion<Messages>,
     pub incoming: Incoming,
     pub peers: Peers,
-    /// The other members in the stored state of its node.
+    /// The other members, according to the node's stored state.
     pub recovered_peers: Vec<Loc>,
     pub dispute: Dispute,
     /// The sender that ends all transfers when it is dropped.
@@ -63,9 +69,8 @@ pub(crate) struct Parts {
 impl Parts {
     /// Starts the applier, the node, the driver and the background tasks.
     pub fn start(self, settings: &Settings) -> Result<Arc<Handle>, Failure> {
-        let Self { identity, cluster, peers, shutdown, applier, jobs, .. } = self;
+        let Self { identity, cluster, hosts, counters, peers, shutdown, applier, jobs, .. } = self;
         let at = identity.loc();
-        let counters = cluster.tallies().remove(&at).expect("the node runs here");
         counters.readiness().set(Unready::NoLeader, true);
         counters.readiness().set(Unready::Stalled, true);
         jobs.progress.incidents.register(&counters);
@@ -77,7 +82,7 @@ impl Parts {
             command_version: jobs.progress.command_version.load(Ordering::Relaxed),
             ..Status::default()
         });
-        let last = applier.chain().last();
+        let last = applier.chain().last_checkpoint();
         // An empty chain has nothing to compare.
         let is_settled = last.position == last.origin && self.dispute.opponents.is_empty();
         let standing = if is_settled { Standing::Confirmed } else { Standing::Unchecked };
@@ -97,6 +102,7 @@ impl Parts {
             identity: Mutex::new(identity),
             renewal: Mutex::default(),
             directory: peers.directory.clone(),
+            hosts: Arc::clone(&hosts),
             jobs: jobs.clone(),
             chain: applier.chain(),
             command_version: applier.command_version(),
@@ -108,7 +114,7 @@ impl Parts {
         let member = Arc::new(Handle {
             host: self.host,
             at,
-            config: Mutex::new(self.config),
+            hosts: Arc::clone(&hosts),
             limits: Limits::new(settings),
             backups: Destinations::default(),
             calls,
@@ -126,7 +132,7 @@ impl Parts {
             counters,
             fetcher: Fetcher::new(at, peers.clone(), jobs.clone(), settings.source_timeout()),
             peers,
-            addresses: BTreeMap::new(),
+            hosts,
             jobs: jobs.clone(),
             proposals: self.proposals,
             reads: Reads::new(),
@@ -136,9 +142,10 @@ impl Parts {
             stall_timeout: settings.stall_timeout(),
             has_leader: false,
         };
-        let applier = host::spawn("state machine", || on_ample_stack(|| applier.run()));
-        let applier = applier.map_err(Failure::of_machine)?;
-        let background = Background::start(&member, &cluster, self.incoming, audit, settings);
+        let applier = host::spawn("state machine", || run_on_large_stack(|| applier.run()));
+        let applier = applier.map_err(Failure::from_machine_error)?;
+        let background =
+            Background::start(&member, &cluster, &self.config, self.incoming, audit, settings);
         let stopper = cluster.stopper();
         let end = Arc::clone(&member.end);
         let transfers = member.peers.shutdown.clone();
@@ -147,7 +154,7 @@ impl Parts {
             let node = async {
                 let (ended, driven) =
                     tokio::join!(cluster.run(), driver.run(called, || stopper.stop()));
-                remember(at, &folder, &driven).await;
+                store_if_contradicted(at, &folder, &driven).await;
                 let background = background.stop().await;
                 drop(shutdown);
                 jobs.progress.is_cancelled.store(true, Ordering::Relaxed);
@@ -157,14 +164,15 @@ impl Parts {
             let applier = async {
                 let ended = applier.await.unwrap_or(Err(Failure::Panicked));
                 stopper.stop();
-                remember(at, &folder, &ended).await;
+                store_if_contradicted(at, &folder, &ended).await;
                 ended
             };
             let (node, applier) = tokio::join!(node, applier);
             transfers.join().await;
             let ended = match applier {
-                // The applier gives up its wait for a file only because the node has ended.
-                Err(failure) if failure.is_shortage() => node.and(Err(failure)),
+                // The applier stops waiting for a file descriptor only when the node has ended, so
+                // the node's error comes first.
+                Err(failure) if failure.is_file_shortage() => node.and(Err(failure)),
                 applier => applier.and(node),
             };
             let ended = ended.inspect_err(|error| error!("{at}: stops: {error}"));
@@ -174,16 +182,17 @@ impl Parts {
     }
 }
 
-/// Stores a contradiction as soon as one part has ended with it, because another part may hang.
-async fn remember(at: Loc, folder: &Path, ended: &Result<(), Failure>) {
+/// Records on disk that the member is contradicted, if `ended` is that failure. Each task calls
+/// this as soon as it ends, because another task may hang.
+async fn store_if_contradicted(at: Loc, folder: &Path, ended: &Result<(), Failure>) {
     if matches!(ended, Err(Failure::Contradicted))
-        && let Err(failure) = outlast_shortage(|| store_contradiction(folder)).await
+        && let Err(failure) = retry_during_shortage(|| store_contradiction(folder)).await
     {
         error!("{at}: cannot store that it is contradicted: {failure}");
     }
 }
 
-/// The tasks beside the node and the driver.
+/// The background tasks that run alongside the node and the driver.
 struct Background {
     services: JoinSet<()>,
     /// The tasks whose failure stops the member.
@@ -191,18 +200,26 @@ struct Background {
 }
 
 impl Background {
+    /// Spawns the transfer server, the scrubber, the audit and the other background tasks of
+    /// `member`.
     fn start(
         member: &Arc<Handle>,
         cluster: &Cluster<Node, Messages>,
+        config: &Config,
         incoming: Incoming,
         audit: Audit,
         settings: &Settings,
     ) -> Self {
         let Handle { at, server, status, peers, .. } = &**member;
         let mut services = JoinSet::new();
-        services.spawn(Arc::clone(server).run(incoming, peers.shutdown.clone()));
+        services.spawn(Arc::clone(server).serve_connections(incoming, peers.shutdown.clone()));
         let suspicion = Arc::clone(&server.suspicion);
-        services.spawn(scrub::run(*at, server.jobs.clone(), settings.scrub_interval, suspicion));
+        services.spawn(scrub::scrub_periodically(
+            *at,
+            server.jobs.clone(),
+            settings.scrub_interval,
+            suspicion,
+        ));
         let negotiation = Negotiation {
             own: server.command_version,
             status: status.clone(),
@@ -210,14 +227,22 @@ impl Background {
             member: Arc::downgrade(member),
         };
         services.spawn(negotiation.run());
-        services.spawn(abdication::run(Arc::downgrade(member), settings.election_timeout));
+        services.spawn(locator::run(*at, Arc::clone(&member.hosts), peers.clone()));
+        services.spawn(abdication::step_down_on_file_shortage(
+            Arc::downgrade(member),
+            settings.election_timeout,
+        ));
         let counters = Arc::clone(&member.counters);
-        services.spawn(probe::run(Arc::downgrade(member), counters, settings.stall_timeout()));
+        services.spawn(probe::probe_readiness(
+            Arc::downgrade(member),
+            counters,
+            settings.stall_timeout(),
+        ));
 
         let mut checks = JoinSet::new();
         let stopper = cluster.stopper();
         checks.spawn(async move { audit.run().await.inspect_err(|_| stopper.stop()) });
-        let guard = founding::guard(Arc::clone(server));
+        let guard = founding::guard_against_second_cluster(Arc::clone(server));
         let stopper = cluster.stopper();
         checks.spawn(async move { guard.await.inspect_err(|_| stopper.stop()) });
         let identity = server.identity().clone();
@@ -225,13 +250,12 @@ impl Background {
             // An operator may have removed a founder that never started from the configuration.
             let is_peer =
                 |loc: &Loc| loc != at && identity.founders.iter().any(|name| name == loc.name());
-            let runs =
-                cluster.runs(host::lock(&member.config).internal().filter(is_peer).collect());
+            let runs = cluster.runs(config.internal().filter(is_peer).collect());
             let server = Arc::clone(server);
             let stopper = cluster.stopper();
             checks.spawn(async move {
                 let cluster = Identity::cluster_id(&runs.await);
-                let stored = outlast_shortage(|| server.store_cluster_id(cluster)).await;
+                let stored = retry_during_shortage(|| server.store_cluster_id(cluster)).await;
                 stored.inspect_err(|_| stopper.stop())
             });
         }

@@ -1,12 +1,13 @@
 //! Transfers between members, on [bulk connections](evc_net::bulk). Each end is a thread.
 //!
-//! A connection carries a request and its response. Each is a [record](crate::segment) with the key
-//! 0 that contains MessagePack. The response to a fetch is followed by the records of the archive's
-//! files, unchanged.
+//! A connection carries a request and its response. Each is a [record](crate::storage::segment)
+//! with the key 0 that contains MessagePack. The response to a fetch is followed by the records of
+//! the archive's files, unchanged.
 //!
 //! The encoding contains the names of fields and variants, so these must not change.
 
 pub(crate) mod fetch;
+pub(crate) mod locator;
 pub(crate) mod serve;
 #[cfg(test)]
 mod tests;
@@ -23,31 +24,32 @@ use tokio::runtime::Handle;
 use tokio::sync::watch;
 use tokio::time::timeout;
 
-use crate::files::damaged;
-use crate::segment::{read_record, write_record};
-use crate::snapshot::Cursor;
+use crate::base::files::corruption_error;
+use crate::storage::segment::{read_record, write_record};
+use crate::storage::snapshot::Cursor;
 
-/// How long a transfer waits for its peer at most.
+/// The maximum time that a transfer waits for a silent peer.
 const SILENCE_MAX: Duration = Duration::from_secs(10);
 
-/// A request of the client.
+/// A request from the client of a transfer.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum Request {
     /// Gives a joining server its cluster ID. The response is the server's full name.
     #[serde(rename = "Enlist")]
     AssignCluster { cluster: u64 },
-    /// Asks for the data after a position. The response is a [`FetchResponse`]. `resume` is the end
-    /// of a partly fetched snapshot.
+    /// Requests the data after position `after`. The response is a [`FetchResponse`]. `resume` is
+    /// the end of a partly fetched snapshot.
     Fetch { after: u64, resume: Option<Cursor> },
-    /// Asks for the checkpoint of the hash chain at a position, or at its end if that comes first.
-    /// The response is `None` if the position is too old.
+    /// Requests the checkpoint of the hash chain at `position`, or at the chain's end if that comes
+    /// first. The response is `None` if the position is too old.
     Checkpoint { position: u64, sender: Option<Whereabouts> },
-    /// Asks for the newest version of commands that the server knows.
+    /// Requests the newest command version that the server supports.
     CommandVersion,
 }
 
-/// The address of a member in its roster at a commit index. A peer that has missed the member's
-/// move needs it: its answers would go to the old address, so it might never get that roster.
+/// A member's address in the membership as of the index `commit`. A peer that has missed a change
+/// of this address needs it: the peer's answers would go to the old address, so it might never
+/// receive the new membership.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct Whereabouts {
     pub address: String,
@@ -57,15 +59,16 @@ pub(crate) struct Whereabouts {
 /// The response to a fetch. It announces the data that follow.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) enum FetchResponse {
-    /// The batches up to this position.
+    /// The batches up to position `last` follow.
     Batches { last: u64 },
-    /// The chunks of a snapshot from this cursor on.
+    /// The chunks of a snapshot follow, starting at this cursor.
     Snapshot(Cursor),
-    /// No data, for this reason. Version 0.1.1 cannot decode it, so its fetch fails, too.
+    /// The server sends no data, and gives the reason. Version 0.1.1 cannot decode this variant, so
+    /// its fetch also fails.
     Refused(String),
 }
 
-/// The shutdown of a member's transfers.
+/// A handle for stopping a member's transfer threads and waiting for them.
 #[derive(Clone)]
 pub(crate) struct Shutdown {
     /// The signal, whose sender is dropped when the member stops.
@@ -79,7 +82,8 @@ impl Shutdown {
         Self { signal, threads: watch::Sender::new(()) }
     }
 
-    /// Waits for the threads, which must not write to the folder when the next start opens it.
+    /// Waits until all transfer threads have ended, so that none writes to the folder when the next
+    /// start opens it.
     pub async fn join(&self) {
         self.threads.closed().await;
     }
@@ -93,19 +97,23 @@ struct Blocking {
     timer: Timer,
 }
 
-/// The ends of a thread's wait for its peer.
+/// The timeout and the signals that end a thread's wait for its peer.
 struct Timer {
     runtime: Handle,
     /// How long the peer may be silent.
     patience: Duration,
     shutdown: Shutdown,
-    /// The signal whose sender is dropped with the future of the thread's result.
+    /// A signal that fires when the future for the thread's result is dropped.
     cancellation: watch::Receiver<()>,
 }
 
 impl Timer {
-    /// Blocks on an operation of a connection.
-    fn wait<T>(&mut self, operation: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    /// Blocks until the I/O `operation` completes. Fails on a timeout, on cancellation, or when the
+    /// member stops.
+    fn block_on_operation<T>(
+        &mut self,
+        operation: impl Future<Output = io::Result<T>>,
+    ) -> io::Result<T> {
         let _timers = self.runtime.enter();
         host::block_on(async {
             tokio::select! {
@@ -120,7 +128,7 @@ impl Timer {
 
 impl Read for Blocking {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.timer.wait(self.stream.read(buffer))
+        self.timer.block_on_operation(self.stream.read(buffer))
     }
 }
 
@@ -133,19 +141,20 @@ impl Read for Connection {
 impl Write for Connection {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let Blocking { stream, timer } = self.0.get_mut();
-        timer.wait(stream.write(bytes))
+        timer.block_on_operation(stream.write(bytes))
     }
 
     fn flush(&mut self) -> io::Result<()> {
         let Blocking { stream, timer } = self.0.get_mut();
-        timer.wait(stream.flush())
+        timer.block_on_operation(stream.flush())
     }
 }
 
 impl Connection {
-    /// Runs a function with a connection on a new thread, and waits for its result. The connection
-    /// fails if the peer is silent for longer than `patience`, or if this future is dropped.
-    pub async fn run<T: Send + 'static>(
+    /// Runs `work` on a new thread with a blocking connection over `stream`, and waits for its
+    /// result. The connection fails if the peer is silent for longer than `patience`, or if this
+    /// future is dropped.
+    pub async fn run_on_thread<T: Send + 'static>(
         stream: Box<dyn Stream>,
         shutdown: Shutdown,
         patience: Duration,
@@ -163,6 +172,7 @@ impl Connection {
         result.await.map_err(|_| io::Error::other("the thread of the transfer has panicked"))?
     }
 
+    /// Sends `message` as one record of MessagePack, and flushes the connection.
     pub fn send(&mut self, message: &impl Serialize) -> io::Result<()> {
         let mut record = Vec::new();
         write_record(&mut record, 0, &rmp_serde::to_vec_named(message).map_err(io::Error::other)?)?;
@@ -170,9 +180,10 @@ impl Connection {
         self.flush()
     }
 
+    /// Reads one record, and decodes it from MessagePack.
     pub fn receive<T: DeserializeOwned>(&mut self) -> io::Result<T> {
         let mut content = Vec::new();
         read_record(self, 0, &mut content)?;
-        rmp_serde::from_slice(&content).map_err(|error| damaged(error.to_string()))
+        rmp_serde::from_slice(&content).map_err(|error| corruption_error(error.to_string()))
     }
 }

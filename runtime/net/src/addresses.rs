@@ -1,14 +1,15 @@
-//! The addresses of locations. The [directory](crate::directory) has the current ones.
+//! Network addresses of locations. The [directory](crate::directory) stores the current addresses.
 
 use std::net::IpAddr;
 
-use evc_config::unix_socket;
+use evc_config::unix_socket_path;
 
 pub use crate::directory::{Directory as Addresses, Moves};
 
-/// Whether an address always refers to the machine on which it is used.
+/// Returns whether `address` always refers to the local machine: it is a Unix socket, `localhost`
+/// or a loopback IP address.
 pub fn is_of_this_machine(address: &str) -> bool {
-    if unix_socket(address).is_some() {
+    if unix_socket_path(address).is_some() {
         return true;
     }
     let Some((host, _)) = address.rsplit_once(':') else { return false };

@@ -6,6 +6,5 @@ pub mod companion;
 pub mod drive;
 pub mod embedded;
 pub mod gateway;
-pub mod inputs;
-pub(crate) mod types;
+pub mod switch;
 mod value;

@@ -1,6 +1,5 @@
 //! Runs some nodes of a configuration in this program, until they are stopped.
 
-pub(crate) mod background;
 mod builder;
 mod error;
 mod foreground;
@@ -9,7 +8,6 @@ mod reload;
 mod shorthands;
 mod signals;
 mod start;
-pub(crate) mod stop;
 mod upgrade;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -26,24 +24,24 @@ use tracing::{info, warn};
 use self::reload::Check;
 use self::signals::survive_file_size_limit;
 use self::start::{ClientRecovery, Start};
+use crate::admission::Admission;
+use crate::background::Background;
 use crate::clients::client::{ClientError, client_security};
 use crate::clients::companion::{Companion, Outbound};
 use crate::clients::embedded::{ClientSetup, EmbeddedClient, Sender};
 use crate::clients::gateway::{self, Gateways};
-use crate::clients::inputs::InputRule;
-use crate::cluster::background::Background;
-use crate::cluster::stop::{Stopper, Stopping};
 use crate::config::{Config, ConfigError, Problem};
-use crate::directory::destination::{Destinations, LocalChannel};
-use crate::directory::routes::Routes;
+use crate::connection::LocalDialer;
 use crate::directory::{Address, Directory};
-use crate::journal::admission::Admission;
-use crate::journal::inquiry::inquire;
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
+use crate::inbox::{Inbox, InboxSender, LocalSender, inbox};
+use crate::inputs::InputRule;
+use crate::journal::inquiry::confirm_folder_with_peers;
 use crate::journal::restart_notes::RestartNotes;
 use crate::journal::restore::Restorer;
 use crate::journal::{CompanionHandle, DataError, Predecessor};
 use crate::node::actions::Actions;
-use crate::node::inbox::{Inbox, InboxSender, LocalSender, inbox};
+use crate::node::destination::{Destinations, LocalChannel};
 use crate::node::{Durability, Node};
 use crate::report::counters::Counters;
 use crate::report::inspect::{self, Inspector};
@@ -53,13 +51,13 @@ use crate::report::recorder::Recorder;
 use crate::report::streams;
 use crate::signing::unverified::ProcessCopier;
 use crate::signing::{self, PublicKeys, Signer, Verifier};
+use crate::socket::{Acceptor, bind_tcp};
+use crate::stop::{Stopper, Stopping};
 use crate::transport::certificates::Certificates;
-use crate::transport::connection::LocalDialer;
-use crate::transport::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
 use crate::transport::link::LinkContext;
 use crate::transport::listener::{ConnectionSource, Listener};
+use crate::transport::routes::Routes;
 use crate::transport::security::Security;
-use crate::transport::socket::{Acceptor, bind_tcp};
 use crate::versions::Versions;
 
 pub use builder::ClusterBuilder;
@@ -69,8 +67,8 @@ pub use open::{Application, OpenNode};
 pub use shorthands::{run, run_from, run_with_gateways, run_with_liars};
 pub use signals::{Signal, Signals};
 
-/// Six settings of a run, for [`Cluster::bind`] and [`run`]. [`Cluster::builder`] has a method for
-/// each of these, and for all other settings.
+/// The basic settings of a run, for [`Cluster::bind`] and [`run`]. [`Cluster::builder`] has a
+/// method for each of these, and for all other settings.
 #[derive(Clone)]
 pub struct Options {
     /// Stops the run when one of its nodes has sent an output with this header.
@@ -90,7 +88,7 @@ pub struct Options {
 }
 
 impl Options {
-    /// The options with an observer and no other setting.
+    /// Returns options with `observer` and no other setting.
     pub fn watched(observer: Arc<dyn Observer>) -> Self {
         Self { until: None, observer, listen: None, metrics: None, trace: None, data: None }
     }
@@ -101,15 +99,16 @@ impl Options {
 pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     stopper: Stopper,
     directory: Directory,
-    /// Whether a new folder needs the confirmation of all peers.
+    /// Whether the nodes are founding members, so that a new data folder needs the confirmation of
+    /// all peers.
     is_founder: bool,
-    /// The condition on a configuration that SIGHUP reloads.
+    /// The check that a configuration must pass when SIGHUP reloads it.
     check_reload: Check,
     certificates: Certificates,
     nodes: Vec<Prepared<P, S>>,
     schema: Arc<S>,
     keys: Arc<PublicKeys>,
-    /// The version that the nodes take over from, and its messages.
+    /// The previous version, whose state the nodes take over. `old` holds its message types.
     predecessor: Option<Predecessor>,
     old: Option<Table>,
     observer: Arc<dyn Observer>,
@@ -118,11 +117,11 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     /// The metrics of all clients in this program.
     client_metrics: BTreeMap<Loc, MetricSources>,
     gateways: Vec<(Loc, gateway::Server<S>)>,
-    /// The number of this run, for the numbers of messages.
+    /// The first message ID, which contains the number of this run.
     first: MessageId,
     metrics: Option<metrics::Server>,
     inspector: Inspector<P>,
-    /// The thread that serves the states of the nodes, if one does.
+    /// The thread that serves the states of the nodes over HTTP, if inspection is enabled.
     inspection: Option<Background>,
     recorder: Option<Arc<Recorder>>,
 }
@@ -139,7 +138,7 @@ struct Prepared<P: Process, S: Schema<Msg = P::Msg>> {
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Prepared<P, S> {
     /// Makes the external location `at` the companion of the node.
-    fn attach(
+    fn attach_companion(
         &mut self,
         at: Loc,
         outbound: Outbound<S>,
@@ -172,7 +171,7 @@ struct Setup<'l> {
     directory: Directory,
     is_founder: bool,
     predecessor: Option<Predecessor>,
-    /// The nodes that lie.
+    /// The Byzantine nodes.
     liars: &'l [Loc],
     check_reload: Check,
 }
@@ -189,7 +188,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         if nodes.is_empty() {
             return Err(RunError::NoNodes { file: config.file.clone() });
         }
-        if let Some(address) = options.listen.as_ref().filter(|_| nodes.len() > 1) {
+        if nodes.len() > 1
+            && let Some(address) = options.listen.as_ref()
+        {
             return Err(RunError::Listen(address.clone()));
         }
         if options.trace.is_some() && options.data.is_some() {
@@ -216,7 +217,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             certificates: Certificates::default(),
             nodes: Vec::new(),
             schema: Arc::clone(&schema),
-            keys: PublicKeys::of(config, &*schema)?,
+            keys: PublicKeys::from_config(config, &*schema)?,
             predecessor,
             old: None,
             observer: Arc::clone(&options.observer),
@@ -230,20 +231,21 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             recorder,
         };
         let here: Vec<Loc> = nodes.iter().map(|(loc, _)| *loc).collect();
-        let initial = initial(config, &*schema, &here)?;
+        let initial = load_initial_messages(config, &*schema, &here)?;
         for (loc, process) in nodes {
             let boot = config.boot.then(|| schema.boot());
             let posted = initial.iter().filter(|(to, _)| *to == loc).map(|(_, msg)| msg.clone());
             let first = boot.into_iter().chain(posted).collect();
-            let prepared = cluster.prepare(config, &schema, loc, process, first, &options);
+            let prepared = cluster.prepare_node(config, &schema, loc, process, first, &options);
             let prepared = prepared.await?;
             cluster.nodes.push(prepared);
         }
         Ok(cluster)
     }
 
-    /// The initial state of a node, from its folder if it has one, and its versions.
-    fn start(
+    /// Returns the starting state of the node `at` and the versions that it works with. The state
+    /// is restored from the data folder, if there is one.
+    fn load_start_state(
         &mut self,
         config: &Config,
         schema: &S,
@@ -256,19 +258,21 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let mut start = match (options.data.as_deref(), process) {
             (Some(folder), Some(process)) => {
                 let restorer = Restorer { at, config, schema, process, predecessor };
-                let stopping = self.stopper.stopping();
+                let stopping = self.stopper.stop_signal();
                 Start::open(folder, restorer, first, &self.directory, self.is_founder, stopping)?
             }
             (_, process) => Start::new(process, first, self.first),
         };
         let directory = &self.directory;
         let node = upgrade::Node { at, config, directory, table: Table::of(schema), predecessor };
-        let versions = Arc::new(node.versions(&mut start, &self.keys)?);
+        let versions = Arc::new(node.resolve_versions(&mut start, &self.keys)?);
         self.old = versions.old.as_deref().cloned();
         Ok((start, versions))
     }
 
-    async fn prepare(
+    /// Binds the address of the node `loc`, loads its state, and builds the node and its listener
+    /// without running them.
+    async fn prepare_node(
         &mut self,
         config: &Config,
         schema: &Arc<S>,
@@ -280,29 +284,29 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         if config.named(loc.name())?.external {
             return Err(RunError::External(loc));
         }
-        let security = Security::of(config, self.directory.machine(loc))?;
+        let security = Security::from_config(config, self.directory.certificate_owner(loc))?;
         let fingerprint = schema.fingerprint();
         let verifier = Arc::new(Verifier::new(loc, Arc::clone(&self.keys)));
-        let signer = Signer::of(config, loc, fingerprint)?.map(Arc::new);
-        let own = self.directory.follow(loc).ok_or(RunError::Retired(loc))?;
+        let signer = Signer::load(config, loc, fingerprint)?.map(Arc::new);
+        let own = self.directory.watch_address(loc).ok_or(RunError::Retired(loc))?;
         let address = options.listen.as_deref().map_or(own, Address::fixed);
-        let socket = listen(loc, address.now()).await?;
-        let reporter = self.reporter(config, loc, options);
+        let socket = bind_node_address(loc, address.current()).await?;
+        let reporter = self.create_reporter(config, loc, options);
         self.certificates.add(&security, &reporter.counters);
         let (sender, inbox) = inbox();
         let (local_dialer, local) = LocalDialer::new();
-        let started = self.start(config, schema, loc, process, first, options);
+        let started = self.load_start_state(config, schema, loc, process, first, options);
         let (mut start, versions) = started.map_err(|source| RunError::Data { loc, source })?;
         if let Some(journal) = &start.journal {
-            journal.register(&reporter.counters);
+            journal.register_metrics(&reporter.counters);
         }
         let keys = Arc::clone(&self.keys);
         let link_context =
             LinkContext { versions: Arc::clone(&versions), keys, signer: signer.clone() };
-        let (admission, restart_guard) = guards(config, &reporter, &mut start);
-        let policy = self.policy(config, loc, restart_guard);
-        let hello = policy.hello(start.message_id);
-        // Logs and traces contain every message, and need all signatures.
+        let (admission, restart_guard) = admission_and_restart_guard(config, &reporter, &mut start);
+        let policy = self.accept_policy(config, loc, restart_guard);
+        let hello = policy.outgoing_hello(start.message_id);
+        // Journals and traces contain every message, so all signatures must be verified at once.
         let keeps_all = start.journal.is_some() || reporter.wants_events();
         let listener = Listener {
             connection_source: ConnectionSource::Socket(socket, address),
@@ -315,10 +319,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             security: security.clone(),
             verifier: Arc::clone(&verifier),
             schema: Arc::clone(schema),
-            input_rule: Arc::new(InputRule::of(config, &**schema)?),
+            input_rule: Arc::new(InputRule::from_config(config, &**schema)?),
             inbox: sender,
             reporter: reporter.clone(),
-            stopping: self.stopper.stopping(),
+            stopping: self.stopper.stop_signal(),
             defers_verification: schema.has_signed_values() && !keeps_all,
         };
         let routes = Routes {
@@ -348,12 +352,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             destinations: Destinations::new(),
             routes,
             guest_links: Arc::clone(&listener.guest_links),
-            inspections: self.inspector.add(loc),
-            changes: self.directory.changes(),
+            inspections: self.inspector.add_node(loc),
+            changes: self.directory.subscribe_to_changes(),
             link_queues: Arc::default(),
             links: JoinSet::new(),
             stopper: self.stopper.clone(),
-            stopping: self.stopper.stopping(),
+            stopping: self.stopper.stop_signal(),
             admission,
             actions: Actions::new(loc, start.message_id.run),
             postponed: None,
@@ -375,17 +379,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(Prepared { node, listener, local_dialer, first, recovery })
     }
 
-    /// The conditions on which the node at `at` accepts its peers.
-    fn policy(&self, config: &Config, at: Loc, restart_guard: RestartGuard) -> AcceptPolicy {
+    /// Returns the conditions under which the node `at` accepts connections from peers.
+    fn accept_policy(&self, config: &Config, at: Loc, restart_guard: RestartGuard) -> AcceptPolicy {
         let version = handshake::version(self.schema.has_signed_values());
         let fingerprint = self.schema.fingerprint();
         let known = config.locations();
         AcceptPolicy { version, fingerprint, at, known, restart_guard }
     }
 
-    /// The reporter of the node at `at`.
-    fn reporter(&self, config: &Config, at: Loc, options: &Options) -> Reporter {
-        let from_zero = || Counters::from_zero(self.schema.headers(), config.others(at));
+    /// Creates the reporter for the node `at`.
+    fn create_reporter(&self, config: &Config, at: Loc, options: &Options) -> Reporter {
+        let from_zero = || Counters::with_zeroed_series(self.schema.headers(), config.others(at));
         let counters = options.metrics.as_ref().map_or_else(Counters::default, |_| from_zero());
         let observer = Arc::clone(&options.observer);
         let recorder = self.recorder.clone();
@@ -397,7 +401,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         self.stopper.clone()
     }
 
-    /// The locations with their addresses, which can be changed while the nodes run.
+    /// Returns the directory of locations and their addresses, which can be changed while the nodes
+    /// run.
     pub fn directory(&self) -> Directory {
         self.directory.clone()
     }
@@ -407,7 +412,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         self.directory()
     }
 
-    /// The certificates of the nodes and clients, which can be replaced while the nodes run.
+    /// Returns the certificates of the nodes and clients, which can be replaced while the nodes
+    /// run.
     pub fn certificates(&self) -> Certificates {
         self.certificates.clone()
     }
@@ -417,7 +423,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         self.inspector.clone()
     }
 
-    /// Acts as the external location `at` in this program while the nodes run.
+    /// Creates a client that acts as the external location `at` in this program while the nodes
+    /// run.
     ///
     /// # Errors
     /// If `at` is not an external location of the configuration, or its address cannot be bound.
@@ -435,7 +442,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(client)
     }
 
-    /// Binds the addresses of gateways and of the inspection, which serve while the nodes run.
+    /// Binds the addresses of the gateways and of the inspection endpoint, which serve while the
+    /// nodes run.
     async fn bind_gateways(
         &mut self,
         config: &Config,
@@ -447,7 +455,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             // The system has chosen the port if the address has port 0.
             info!("states are at http://{}/state", socket.local_addr().map_err(failed)?);
             let socket = socket.into_std().map_err(failed)?;
-            self.inspection = Some(inspect::serve(socket, self.inspector()).map_err(failed)?);
+            self.inspection =
+                Some(inspect::serve_state_endpoints(socket, self.inspector()).map_err(failed)?);
         }
         for (&at, &address) in &gateways.addresses {
             let client = self.client(config, at).await.map_err(|error| match error {
@@ -465,8 +474,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(())
     }
 
-    /// Acts as the external location `at` in this program, as a part of the node `of`: it keeps its
-    /// state with that node, and receives messages only from there.
+    /// Creates a companion that acts as the external location `at` and belongs to the node `of`. It
+    /// stores its state with that node, and receives messages only from that node.
     ///
     /// # Errors
     /// If `at` is not an external location of the configuration, or `of` does not run here.
@@ -481,24 +490,24 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let (sender, metric_sources) = {
             let client_setup = self.client_setup(config, at, security.clone());
             let sender = Sender::open(&client_setup)?;
-            let metric_sources = sender.metric_sources(&client_setup, inbox_sender.waiting());
+            let metric_sources = sender.metric_sources(&client_setup, inbox_sender.length_gauge());
             (sender, metric_sources)
         };
         let prepared = self.nodes.iter_mut().find(|prepared| prepared.node.reporter.at == of);
         let prepared = prepared.ok_or(ClientError::NotHere(of))?;
         self.certificates.add(&security, &metric_sources.counters);
         self.client_metrics.insert(at, metric_sources);
-        Ok(prepared.attach(at, Outbound::Links(Box::new(sender)), inbox_sender, inbox))
+        Ok(prepared.attach_companion(at, Outbound::Links(Box::new(sender)), inbox_sender, inbox))
     }
 
-    /// The data that a client at that location needs to reach the nodes.
+    /// Returns the data that a client at location `at` needs to reach the nodes.
     fn client_setup<'a>(
         &'a self,
         config: &'a Config,
         at: Loc,
         security: Security,
     ) -> ClientSetup<'a, S, impl Fn(Loc) -> (Hello, Option<LocalDialer>) + use<P, S>> {
-        let counters = Arc::new(Counters::of_client(config.others(at)));
+        let counters = Arc::new(Counters::for_client(config.others(at)));
         let observer = Arc::clone(&self.observer);
         let reporter = Reporter { at, counters, observer, recorder: None };
         let local_dialers = self.local_dialers();
@@ -508,20 +517,20 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let hello = move |to| Hello { version, fingerprint, from: at, to, first };
         let route = move |to| (hello(to), local_dialers.get(&to).cloned());
         let schema = &self.schema;
-        let stopping = self.stopper.stopping();
+        let stopping = self.stopper.stop_signal();
         let directory = &self.directory;
         let keys = &self.keys;
         let old = self.old.as_ref();
         ClientSetup { config, schema, keys, old, reporter, security, stopping, directory, route }
     }
 
-    /// How nodes of this program reach each node.
+    /// Returns the in-memory dialer of each node in this program.
     fn local_dialers(&self) -> BTreeMap<Loc, LocalDialer> {
         let nodes = self.nodes.iter();
         nodes.map(|prepared| (prepared.node.reporter.at, prepared.local_dialer.clone())).collect()
     }
 
-    /// The counters of each node.
+    /// Returns the counters of each node.
     pub fn tallies(&self) -> BTreeMap<Loc, Arc<Counters>> {
         let reporters = self.nodes.iter().map(|prepared| &prepared.node.reporter);
         reporters.map(|reporter| (reporter.at, Arc::clone(&reporter.counters))).collect()
@@ -564,20 +573,20 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             let companion = node
                 .companion
                 .as_ref()
-                .map(|(handle, inbox_sender)| (handle.at, inbox_sender.local()));
-            node.connect(|to| {
+                .map(|(handle, inbox_sender)| (handle.at, inbox_sender.local_sender()));
+            node.update_links(|to| {
                 let companion = companion.as_ref().filter(|(at, _)| *at == to);
                 let client = companion.map(|(_, client)| client).or(self.clients.get(&to));
                 let node_sender = node_senders.get(&to).cloned().map(LocalChannel::Node);
                 client.cloned().map(LocalChannel::Client).or(node_sender)
             });
-            let peers = node.routes.all().into_iter().filter(|(peer, _)| !peer.external);
+            let peers = node.routes.to_all_peers().into_iter().filter(|(peer, _)| !peer.external);
             let peers = peers.map(|(_, route)| route).collect();
             let directory = self.directory.clone();
             let queues = Arc::clone(&node.link_queues);
             let counters = Arc::clone(&node.reporter.counters);
-            let inbox = listener.waiting();
-            let expiries = listener.security.expiries();
+            let inbox = listener.inbox_gauge();
+            let expiries = listener.security.expiry_source();
             metric_sources.push(MetricSources { at: loc, counters, inbox, queues, expiries });
             let admission = Arc::clone(&node.admission);
             note_writers.extend(admission.folder().map(|folder| folder.note_writer.clone()));
@@ -587,12 +596,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
                 let listening = async {
                     tokio::select! {
                         biased;
-                        () = admission.exclusion() => {}
+                        () = admission.wait_until_excluded() => {}
                         () = listener.run() => {}
                     }
                 };
-                let keeping = keep_directory(loc, &directory, &admission, stopping.clone());
-                tokio::join!(listening, keeping, inquire(&admission, peers, stopping));
+                let keeping =
+                    persist_directory_changes(loc, &directory, &admission, stopping.clone());
+                tokio::join!(
+                    listening,
+                    keeping,
+                    confirm_folder_with_peers(&admission, peers, stopping)
+                );
                 Ok(())
             };
             places.insert(tasks.spawn(listening).id(), loc);
@@ -605,10 +619,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             };
             places.insert(tasks.spawn(serving).id(), loc);
         }
-        let _monitor = self.certificates.monitor();
+        let _monitor = self.certificates.monitor_expiry();
         metric_sources.extend(self.client_metrics.into_values());
         if let Some(server) = &self.metrics {
-            server.show(metric_sources);
+            server.set_running_nodes(metric_sources);
         }
         let mut result = Ok(());
         while let Some(ended) = tasks.join_next_with_id().await {
@@ -625,7 +639,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             self.stopper.stop();
             result = result.and(Err(error));
         }
-        streams::flush();
+        streams::flush_output();
         if let (Some(recorder), Ok(())) = (&self.recorder, &result) {
             recorder.drain();
         }
@@ -636,16 +650,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     }
 }
 
-/// The initial messages, signed for the nodes `here`. Warns about messages that have no effect, and
-/// about missing keys.
-fn initial<S: Schema>(
+/// Returns the initial messages of `config`, and signs the signed values in those that go to the
+/// nodes in `here`. Warns about messages that have no effect, and about missing keys.
+fn load_initial_messages<S: Schema>(
     config: &Config,
     schema: &S,
     here: &[Loc],
 ) -> Result<Vec<(Loc, S::Msg)>, ConfigError> {
     let file = &config.file;
     let mut initial = config.messages(schema)?;
-    let input_rule = InputRule::of(config, schema)?;
+    let input_rule = InputRule::from_config(config, schema)?;
     for ((_, msg), written) in initial.iter().zip(&config.messages) {
         let refused = |error| config.at(written.line, Problem::Negative(format!("{error}")));
         input_rule.enforce_initial(schema, msg).map_err(refused)?;
@@ -664,7 +678,7 @@ fn initial<S: Schema>(
         );
     } else if schema.has_signed_values() {
         for (_, msg) in initial.iter().filter(|(to, _)| here.contains(to)) {
-            signing::sign_initial(config, schema, msg)?;
+            signing::sign_initial_message(config, schema, msg)?;
         }
     }
     for (to, msg) in &initial {
@@ -676,8 +690,9 @@ fn initial<S: Schema>(
     Ok(initial)
 }
 
-/// The admission state of a starting node, and its guard against their restarts.
-fn guards<P: Process>(
+/// Creates the admission state of a starting node, and the guard that detects restarts of its
+/// peers.
+fn admission_and_restart_guard<P: Process>(
     config: &Config,
     reporter: &Reporter,
     start: &mut Start<P>,
@@ -688,19 +703,29 @@ fn guards<P: Process>(
     };
     let note_writer = folder.note_writer.clone();
     let admission = Admission::new(config, reporter, Some(folder));
-    let guard =
-        guard.durable(&start.counts.next_received, peers, note_writer, admission.admitted());
+    let guard = guard.into_durable(
+        &start.counts.next_received,
+        peers,
+        note_writer,
+        admission.admission_signal(),
+    );
     (Arc::new(admission), guard)
 }
 
-/// Writes the changes of the directory to the data folder of the node `at`, if it has one.
-async fn keep_directory(at: Loc, directory: &Directory, admission: &Admission, mut stop: Stopping) {
+/// Writes each change of `directory` to the data folder of the node `at`, if it has one, until the
+/// run stops.
+async fn persist_directory_changes(
+    at: Loc,
+    directory: &Directory,
+    admission: &Admission,
+    mut stop: Stopping,
+) {
     let Some(folder) = admission.folder() else { return };
-    let mut changes = directory.changes();
+    let mut changes = directory.subscribe_to_changes();
     let mut written = None;
     let mut is_last = false;
     loop {
-        if let Some(note) = directory.note().filter(|note| written.as_ref() != Some(note)) {
+        if let Some(note) = directory.encode_note().filter(|note| written.as_ref() != Some(note)) {
             match folder.note_writer.write(Note::Directory, note.clone()).await {
                 Ok(()) => written = Some(note),
                 Err(error) => {
@@ -718,8 +743,8 @@ async fn keep_directory(at: Loc, directory: &Directory, admission: &Admission, m
     }
 }
 
-/// Listens for the peers of a node.
-async fn listen(loc: Loc, address: String) -> Result<Acceptor, RunError> {
+/// Binds `address`, at which the node `loc` accepts connections from its peers.
+async fn bind_node_address(loc: Loc, address: String) -> Result<Acceptor, RunError> {
     let bound = Acceptor::bind(&address).await;
     let failed = |source| RunError::Bind { loc, address: address.clone(), source };
     let socket = bound.map_err(failed)?;
@@ -727,13 +752,14 @@ async fn listen(loc: Loc, address: String) -> Result<Acceptor, RunError> {
     Ok(socket)
 }
 
+/// Binds `address` and starts the HTTP server for metrics on it.
 async fn serve_metrics(address: &str, stopper: &Stopper) -> Result<metrics::Server, RunError> {
     let failed = |source| RunError::Metrics { address: address.to_owned(), source };
     let socket = bind_tcp(address).await.map_err(failed)?;
     // The system has chosen the port if the address has port 0.
     let bound = socket.local_addr().map_err(failed)?;
     let socket = socket.into_std().map_err(failed)?;
-    let server = metrics::Server::start(socket, stopper.stopping()).map_err(failed)?;
+    let server = metrics::Server::start(socket, stopper.stop_signal()).map_err(failed)?;
     info!("metrics are at http://{bound}/metrics");
     Ok(server)
 }

@@ -1,12 +1,13 @@
-//! The directory: the locations that nodes know, with their addresses. It changes while they run.
+//! The directory lists the locations that nodes know, with their addresses. It can change while the
+//! nodes run.
 //!
 //! The name of a location is its identity, so a connection outlives the address at which it was
 //! made: links use a new address for their next connection, and a node listens at its new address
 //! without closing the connections that it has. Links, the restart guard and metrics follow the
 //! directory. No process sees it: a protocol learns of members from its own inputs.
 //!
-//! A *retired* location is refused permanently. A node with a data folder keeps the locations that
-//! were added or retired there.
+//! A *retired* location is rejected permanently. A node with a data folder stores the added and
+//! retired locations in that folder.
 //!
 //! A *guest* is a client that the configuration admits by a pattern. It has no entry and no
 //! address.
@@ -17,10 +18,6 @@
 //! name such as `s3+7f3a` is a location of its own with the certificate of `s3`, its *machine*.
 
 mod address;
-pub(crate) mod destination;
-pub(crate) mod guest_links;
-mod outbox;
-pub(crate) mod routes;
 mod strangers;
 #[cfg(test)]
 mod tests;
@@ -28,7 +25,7 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use evc_config::guests::pattern_of;
+use evc_config::guests::matching_pattern;
 use evc_config::{NAME_BYTES_MAX, address_hint};
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Datum, Loc};
@@ -45,7 +42,12 @@ const LEARNED_MAX: usize = 1024;
 /// The separator between the name of a machine and the rest of a location's name.
 pub const INCARNATION: char = '+';
 
-/// The locations of a running program, with their addresses. Clones share them.
+/// Returns the name of the machine in the name of a location: `s3` for both `s3` and `s3+7f3a`.
+pub fn machine_name(name: &str) -> &str {
+    name.split_once(INCARNATION).map_or(name, |(machine, _)| machine)
+}
+
+/// The known locations of a running program, with their addresses. Clones share the same entries.
 #[derive(Clone, Debug)]
 pub struct Directory(Arc<Shared>);
 
@@ -65,10 +67,10 @@ struct Entries {
     retired: BTreeSet<Loc>,
     /// The patterns of the names of guests.
     guests: Vec<String>,
-    /// The number of the cluster; 0 while it is unknown.
+    /// The cluster ID; 0 while it is unknown.
     cluster: u64,
-    /// The provisional number of the cluster, with which founders recognise each other; `None` if
-    /// the node is no founder.
+    /// The provisional cluster ID, by which founders recognise each other; `None` if the node is
+    /// not a founder.
     founding: Option<u64>,
 }
 
@@ -89,7 +91,7 @@ pub(crate) struct Peer {
 /// The source of an address. A later variant overrides an earlier one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Source {
-    /// The hello of the location.
+    /// The location announced the address in its hello.
     Hello,
     /// A call of [`Directory::add`].
     Added,
@@ -106,7 +108,7 @@ pub enum DirectoryError {
     /// The address is malformed.
     #[error("{address:?} is no address: {hint}")]
     Address {
-        /// The text.
+        /// The malformed address.
         address: String,
         /// How to correct it.
         hint: &'static str,
@@ -138,7 +140,9 @@ impl Entries {
         self.places.iter().find(|entry| entry.peer.loc == loc)
     }
 
-    fn put(&mut self, peer: Peer, address: &str) -> Effect {
+    /// Adds `peer` or updates its address, unless it is retired or its address comes from a source
+    /// of higher precedence.
+    fn add_or_update(&mut self, peer: Peer, address: &str) -> Effect {
         if self.retired.contains(&peer.loc) {
             return Effect::Nothing;
         }
@@ -157,13 +161,13 @@ impl Entries {
         Effect::Moved
     }
 
-    /// The pattern that admits a location, if it is a guest.
+    /// Returns the name pattern that admits `loc`, if `loc` is a guest.
     fn guest_pattern(&self, loc: Loc) -> Option<&str> {
         let is_known = self.get(loc).is_some() || self.retired.contains(&loc);
-        pattern_of(&self.guests, loc.name()).filter(|_| !is_known)
+        if is_known { None } else { matching_pattern(&self.guests, loc.name()) }
     }
 
-    /// Returns whether the location was not retired before.
+    /// Retires `loc`, and returns whether it was not retired before.
     fn retire(&mut self, loc: Loc) -> bool {
         self.places.retain(|entry| entry.peer.loc != loc);
         self.retired.insert(loc)
@@ -171,26 +175,29 @@ impl Entries {
 }
 
 impl Directory {
-    /// The locations of a configuration.
-    pub(crate) fn of(config: &Config) -> Self {
+    /// Creates a closed directory with the locations of `config`.
+    pub(crate) fn from_config(config: &Config) -> Self {
         let directory = Self::new(false);
         directory.change(config);
         directory
     }
 
-    /// An open directory with the locations of a configuration.
-    pub(crate) fn open(config: &Config, cluster: u64) -> Self {
+    /// Creates an open directory with the locations of `config` and the ID `cluster`.
+    pub(crate) fn new_open(config: &Config, cluster: u64) -> Self {
         let directory = Self::new(true);
         directory.change(config);
         directory.join(cluster);
         directory
     }
 
-    /// Nodes without addresses, for a side that only accepts connections.
-    pub(crate) fn of_names(locs: &[Loc]) -> Self {
+    /// Creates a directory of nodes without addresses, for an endpoint that only accepts
+    /// connections.
+    pub(crate) fn from_names(locs: &[Loc]) -> Self {
         let directory = Self::new(false);
         for &loc in locs {
-            directory.lock().put(Peer { loc, external: false, source: Source::Listed }, "");
+            directory
+                .lock()
+                .add_or_update(Peer { loc, external: false, source: Source::Listed }, "");
         }
         directory
     }
@@ -206,7 +213,8 @@ impl Directory {
         self.0.entries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Adds a node, or moves one that was added. An address in the configuration has precedence.
+    /// Adds a node, or changes the address of a node that was added before. An address in the
+    /// configuration takes precedence.
     ///
     /// # Errors
     /// If the name or the address is malformed, or the location is retired.
@@ -217,14 +225,29 @@ impl Directory {
             return Err(DirectoryError::Retired(loc));
         }
         let was_learned = entries.get(loc).is_some_and(|entry| entry.peer.source == Source::Hello);
-        let effect = entries.put(Peer { loc, external: false, source: Source::Added }, address);
+        let effect =
+            entries.add_or_update(Peer { loc, external: false, source: Source::Added }, address);
         if was_learned || effect != Effect::Nothing {
             self.0.changes.send_replace(());
         }
         Ok(loc)
     }
 
-    /// The location with a name, if the name and an address are well-formed.
+    /// Does the same as [`add`](Self::add), but also moves a node that the configuration lists. The
+    /// next [`change`](Self::change) gives such a node its listed address again.
+    ///
+    /// # Errors
+    /// As for [`add`](Self::add).
+    pub fn add_or_move(&self, name: &str, address: &str) -> Result<Loc, DirectoryError> {
+        let loc = self.add(name, address)?;
+        let mut entries = self.lock();
+        if let Some(peer) = entries.get(loc).map(|entry| entry.peer) {
+            entries.add_or_update(peer, address);
+        }
+        Ok(loc)
+    }
+
+    /// Checks that `name` and `address` are well-formed, and returns the location called `name`.
     ///
     /// # Errors
     /// If one of them is malformed.
@@ -238,7 +261,8 @@ impl Directory {
         }
     }
 
-    /// Refuses a location permanently: its connections are closed, and messages to it are lost.
+    /// Rejects the location `name` permanently: its connections are closed, and messages to it are
+    /// lost.
     pub fn retire(&self, name: &str) {
         if self.lock().retire(Loc::new(name)) {
             self.0.changes.send_replace(());
@@ -251,10 +275,12 @@ impl Directory {
         let mut moves = Moves::default();
         let mut entries = self.lock();
         entries.guests.clone_from(&config.guests);
-        config.retired.iter().for_each(|loc| _ = entries.retire(*loc));
+        for loc in &config.retired {
+            _ = entries.retire(*loc);
+        }
         for place in &config.places {
             let peer = Peer { loc: place.loc, external: place.external, source: Source::Listed };
-            match entries.put(peer, &place.address) {
+            match entries.add_or_update(peer, &place.address) {
                 Effect::Nothing => {}
                 Effect::Moved => moves.moved.push(place.loc),
                 Effect::New => moves.unknown.push(place.loc),
@@ -264,7 +290,7 @@ impl Directory {
         moves
     }
 
-    /// The address of a location, unless it is unknown or retired.
+    /// Returns the address of `loc`, unless `loc` is unknown or retired.
     pub fn address(&self, loc: Loc) -> Option<String> {
         self.lock().get(loc).map(|entry| entry.address.borrow().clone())
     }
@@ -274,38 +300,39 @@ impl Directory {
         self.lock().retired.contains(&loc)
     }
 
-    /// Sets the number of the cluster. An open directory refuses peers that have another one;
-    /// with 0 it refuses none.
+    /// Sets the cluster ID. An open directory rejects peers with a different ID, unless its own ID
+    /// is 0.
     pub fn join(&self, cluster: u64) {
         self.lock().cluster = cluster;
         self.0.changes.send_replace(());
     }
 
-    /// Declares that the node is a founder. Until it [joins](Self::join) a cluster, whose number
-    /// may depend on the [runs](crate::Cluster::runs) of all founders, it only exchanges inquiries
-    /// with them, under this number. Other connections wait.
+    /// Declares that the node is a founder, with the provisional cluster ID `founding`. The final
+    /// ID may depend on the [runs](crate::Cluster::runs) of all founders. Until the node
+    /// [joins](Self::join) a cluster, it only exchanges inquiries with the founders, and other
+    /// connections wait.
     pub fn found(&self, founding: u64) {
         self.lock().founding = Some(founding);
     }
 
-    /// The provisional number of the cluster, with which founders recognise each other; `None` if
-    /// the node is no founder.
-    pub(crate) fn founding(&self) -> Option<u64> {
+    /// Returns the provisional cluster ID, by which founders recognise each other; `None` if the
+    /// node is not a founder.
+    pub(crate) fn provisional_cluster_id(&self) -> Option<u64> {
         self.lock().founding
     }
 
-    /// Whether the node is a founder that does not know the number of its cluster yet.
+    /// Returns whether the node is a founder that does not know its cluster ID yet.
     pub(crate) fn is_founding(&self) -> bool {
         let entries = self.lock();
         entries.founding.is_some() && entries.cluster == 0
     }
 
-    /// The number of the cluster, if the directory is open.
-    pub(crate) fn cluster(&self) -> Option<u64> {
+    /// Returns the cluster ID, if the directory is open.
+    pub(crate) fn cluster_id(&self) -> Option<u64> {
         self.0.is_open.then(|| self.lock().cluster)
     }
 
-    /// Records a peer that connects, if its cluster is known to be another one.
+    /// Records a connection attempt by `loc`, if it is known to belong to a different cluster.
     pub(crate) fn record_stranger(&self, loc: Loc, cluster: u64, has_messages: bool) {
         let own = self.lock().cluster;
         if own != 0 && ![0, own].contains(&cluster) {
@@ -313,12 +340,13 @@ impl Directory {
         }
     }
 
-    /// Waits until another cluster takes this machine for one of its own: at least `count` of its
-    /// nodes have tried to connect, one of them with messages. Returns that node.
+    /// Waits until another cluster treats this machine as one of its members, which means that at
+    /// least `count` of its nodes have tried to connect, one of them with messages. Returns the
+    /// node with messages.
     pub async fn claimant(&self, count: usize) -> Loc {
         let mut strangers = self.0.strangers.subscribe();
         loop {
-            if let Some(claimant) = strangers.borrow_and_update().sender_among(count) {
+            if let Some(claimant) = strangers.borrow_and_update().find_claimant(count) {
                 return claimant;
             }
             strangers.changed().await.expect("the directory has the sender");
@@ -329,12 +357,13 @@ impl Directory {
         self.0.is_open
     }
 
-    /// The location whose certificate a location uses.
-    pub(crate) fn machine(&self, loc: Loc) -> Loc {
-        match loc.name().split_once(INCARNATION) {
-            Some((machine, _)) if self.0.is_open => Loc::new(machine),
-            _ => self.lock().guest_pattern(loc).map_or(loc, Loc::new),
+    /// Returns the location whose certificate `loc` uses: `s3` for `s3+7f3a` in an open directory,
+    /// the name pattern for a guest, and otherwise `loc` itself.
+    pub(crate) fn certificate_owner(&self, loc: Loc) -> Loc {
+        if self.0.is_open && loc.name().contains(INCARNATION) {
+            return Loc::new(machine_name(loc.name()));
         }
+        self.lock().guest_pattern(loc).map_or(loc, Loc::new)
     }
 
     /// Whether the configuration admits any guests, whose names messages may then mention.
@@ -342,9 +371,9 @@ impl Directory {
         !self.lock().guests.is_empty()
     }
 
-    /// Whether a name matches a pattern of guests.
+    /// Returns whether `name` matches one of the patterns for guests.
     pub(crate) fn admits_guest(&self, name: &str) -> bool {
-        pattern_of(&self.lock().guests, name).is_some()
+        matching_pattern(&self.lock().guests, name).is_some()
     }
 
     /// Whether a location is a guest.
@@ -352,21 +381,23 @@ impl Directory {
         self.lock().guest_pattern(loc).is_some()
     }
 
-    /// Adds a node that has given its address in a hello; `false` if there are too many.
-    pub(crate) fn learn(&self, loc: Loc, address: &str) -> bool {
+    /// Adds the node `loc` with the `address` from its hello. Returns `false` if too many nodes
+    /// have been learned this way.
+    pub(crate) fn learn_from_hello(&self, loc: Loc, address: &str) -> bool {
         let mut entries = self.lock();
         let learned = entries.places.iter().filter(|entry| entry.peer.source == Source::Hello);
         if entries.get(loc).is_none() && learned.count() >= LEARNED_MAX {
             return false;
         }
-        if entries.put(Peer { loc, external: false, source: Source::Hello }, address) == Effect::New
+        if entries.add_or_update(Peer { loc, external: false, source: Source::Hello }, address)
+            == Effect::New
         {
             self.0.changes.send_replace(());
         }
         true
     }
 
-    /// A location, unless it is unknown or retired.
+    /// Returns the entry for `loc`, unless `loc` is unknown or retired.
     pub(crate) fn peer(&self, loc: Loc) -> Option<Peer> {
         self.lock().get(loc).map(|entry| entry.peer)
     }
@@ -382,26 +413,28 @@ impl Directory {
         entries.get(loc).map_or(entries.retired.contains(&loc), |entry| !entry.peer.external)
     }
 
-    /// A handle to the current address of a location, unless it is unknown or retired.
-    pub(crate) fn follow(&self, loc: Loc) -> Option<Address> {
+    /// Returns a handle that tracks the current address of `loc`, unless `loc` is unknown or
+    /// retired.
+    pub(crate) fn watch_address(&self, loc: Loc) -> Option<Address> {
         self.lock().get(loc).map(|entry| Address(entry.address.subscribe()))
     }
 
-    /// The signal of later changes.
-    pub(crate) fn changes(&self) -> watch::Receiver<()> {
+    /// Returns a receiver that is notified of later changes to the directory.
+    pub(crate) fn subscribe_to_changes(&self) -> watch::Receiver<()> {
         self.0.changes.subscribe()
     }
 
     /// Waits until a location is retired.
-    pub(crate) async fn retirement(&self, loc: Loc) {
-        let mut changes = self.changes();
+    pub(crate) async fn wait_until_retired(&self, loc: Loc) {
+        let mut changes = self.subscribe_to_changes();
         while !self.is_retired(loc) {
             changes.changed().await.expect("the directory has the sender");
         }
     }
 
-    /// The added and the retired locations as the bytes of a note, if there are any.
-    pub(crate) fn note(&self) -> Option<Vec<u8>> {
+    /// Encodes the added and the retired locations for the data folder; returns `None` if there are
+    /// none.
+    pub(crate) fn encode_note(&self) -> Option<Vec<u8>> {
         let entries = self.lock();
         let added = entries.places.iter().filter(|entry| entry.peer.source == Source::Added);
         let added: BTreeMap<Loc, String> =
@@ -412,15 +445,17 @@ impl Directory {
         (!is_empty).then_some(bytes)
     }
 
-    /// Restores the added and the retired locations from a note.
-    pub(crate) fn restore(&self, note: &[u8]) -> Result<(), WireError> {
+    /// Restores the added and the retired locations from `note`, a file in the data folder.
+    pub(crate) fn restore_from_note(&self, note: &[u8]) -> Result<(), WireError> {
         let mut input = Reader::trusting(note);
         let (added, retired) = <(Vec<(Loc, String)>, Vec<Loc>)>::decode(&mut input)?;
         input.finish()?;
         let mut entries = self.lock();
-        retired.into_iter().for_each(|loc| _ = entries.retire(loc));
+        for loc in retired {
+            _ = entries.retire(loc);
+        }
         for (loc, address) in added {
-            entries.put(Peer { loc, external: false, source: Source::Added }, &address);
+            entries.add_or_update(Peer { loc, external: false, source: Source::Added }, &address);
         }
         Ok(())
     }

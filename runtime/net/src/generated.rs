@@ -1,4 +1,4 @@
-//! A generated module as a specification.
+//! Adapts a generated module to the trait `Specification`.
 
 use std::marker::PhantomData;
 
@@ -9,7 +9,7 @@ use evc_runtime::specification::{Program, Specification};
 pub(crate) struct Generated<P>(PhantomData<fn() -> P>);
 
 impl<P> Generated<P> {
-    /// The only value.
+    /// The only value of this type.
     pub const MODULE: Self = Self(PhantomData);
 }
 

@@ -1,6 +1,6 @@
-//! The machine on which nodes run: the real one, or the one that a simulation has given to this
-//! thread. It has threads, sockets and random numbers. [`evc_store::fs`] has its files, and tokio
-//! its clock.
+//! Abstracts the machine on which nodes run, which is either real or simulated for the current
+//! thread. This module provides threads, sockets and random numbers; [`evc_store::fs`] provides
+//! files, and tokio the clock.
 //!
 //! A simulation runs one thread at a time. So a thread of a node or a log may wait only through
 //! this module, and may hold a lock across a sync only if all threads take it with [`lock`].
@@ -22,7 +22,7 @@ use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 use tracing::warn;
 
-use crate::transport::connection::Stream;
+use crate::connection::Stream;
 
 /// The pause between two attempts of a simulated thread to take a lock.
 const LOCK_PAUSE: Duration = Duration::from_millis(1);
@@ -33,28 +33,28 @@ pub const SHORTAGE_PAUSE: Duration = Duration::from_millis(20);
 /// The connections that arrive at a simulated address.
 pub type Incoming = mpsc::UnboundedReceiver<Box<dyn Stream>>;
 
-/// A future that is compiled with this crate. Without the box, rustc would compile it again in each
-/// crate that polls it, also if it is not generic.
+/// A boxed future, which is compiled with this crate. Without the box, rustc would compile the
+/// future again in each crate that polls it, even if it is not generic.
 pub(crate) type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
 /// A simulated connection that is being opened.
 pub type Connecting = Pin<Box<dyn Future<Output = io::Result<Box<dyn Stream>>> + Send>>;
 
-/// A simulation of machines.
+/// A simulated machine, which provides random numbers, threads and sockets.
 pub trait Host: Send + Sync {
     /// A random number.
     fn random(&self) -> u64;
 
-    /// Starts a thread that has this host, too.
+    /// Starts a thread that uses this host, too.
     fn spawn(&self, work: Box<dyn FnOnce() + Send>);
 
-    /// Blocks such a thread until a future is ready.
+    /// Blocks a thread of this host until `future` is ready.
     fn block_on(&self, future: Pin<&mut dyn Future<Output = ()>>);
 
-    /// Binds an address, until the result is dropped.
+    /// Listens at `address` until the returned receiver is dropped.
     fn listen(&self, address: &str) -> io::Result<Incoming>;
 
-    /// Connects a location to an address.
+    /// Opens a connection from the location `from` to `address`.
     fn connect(&self, from: Loc, address: &str) -> Connecting;
 }
 
@@ -62,22 +62,24 @@ thread_local! {
     static SIMULATED: RefCell<Option<Arc<dyn Host>>> = const { RefCell::new(None) };
 }
 
-/// Gives this thread a simulated host, or the real one again.
+/// Makes this thread use the simulated `host`, or the real machine again if `host` is `None`.
 pub fn simulate(host: Option<Arc<dyn Host>>) {
     SIMULATED.set(host);
 }
 
-pub(crate) fn simulated() -> Option<Arc<dyn Host>> {
+pub(crate) fn simulated_host() -> Option<Arc<dyn Host>> {
     SIMULATED.with_borrow(Clone::clone)
 }
 
-/// A random number.
-pub(crate) fn random() -> u64 {
+/// Returns a random number, from the simulated host if there is one.
+pub(crate) fn random_u64() -> u64 {
     // The keys of a hash map are the standard library's source of randomness.
-    simulated().map_or_else(|| RandomState::new().build_hasher().finish(), |host| host.random())
+    simulated_host()
+        .map_or_else(|| RandomState::new().build_hasher().finish(), |host| host.random())
 }
 
-/// Starts a thread. The result gets its value, or is closed if it panics.
+/// Starts a thread that runs `work`. The returned channel receives the result, or is closed if
+/// `work` panics.
 ///
 /// # Errors
 /// If the system provides no thread.
@@ -93,16 +95,16 @@ pub fn spawn<T: Send + 'static>(
 
 /// The part of [`spawn`] that is not generic, and so is compiled only once.
 fn spawn_boxed(name: &str, work: Box<dyn FnOnce() + Send>) -> io::Result<()> {
-    match simulated() {
+    match simulated_host() {
         Some(host) => host.spawn(work),
         None => drop(thread::Builder::new().name(name.to_owned()).spawn(work)?),
     }
     Ok(())
 }
 
-/// Does short work that blocks on another thread; `None` if it panics.
+/// Runs short, blocking `work` on another thread and returns its result, or `None` if it panics.
 pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Option<T> {
-    if simulated().is_none() {
+    if simulated_host().is_none() {
         return spawn_blocking(work).await.ok();
     }
     spawn("blocking", work).expect("a simulation has threads").await.ok()
@@ -110,14 +112,15 @@ pub async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'stat
 
 /// Blocks a thread of [`spawn`] or [`blocking`] until a future is ready.
 pub fn block_on<T>(future: impl Future<Output = T>) -> T {
-    let Some(host) = simulated() else { return pollster::block_on(future) };
+    let Some(host) = simulated_host() else { return pollster::block_on(future) };
     let mut result = None;
     host.block_on(pin!(async { result = Some(future.await) }));
     result.expect("the future is ready")
 }
 
-/// Does work on a thread of [`spawn`] or [`blocking`]. If the program has too many open files, the
-/// operations of [`evc_store::fs`] in this work wait, and fail only when `is_stopping` holds.
+/// Runs `work` on the current thread, which must come from [`spawn`] or [`blocking`]. If the
+/// program has too many open files, the operations of [`evc_store::fs`] in `work` wait and retry,
+/// and fail only when `is_stopping` returns `true`.
 pub fn waiting_for_files<T>(
     at: Loc,
     is_stopping: impl Fn() -> bool + 'static,
@@ -127,7 +130,7 @@ pub fn waiting_for_files<T>(
         if attempts == 0 {
             warn!("{at}: waits until it can open a file; raise `ulimit -n`: {error}");
         }
-        match simulated() {
+        match simulated_host() {
             Some(_) => block_on(sleep(SHORTAGE_PAUSE)),
             None => thread::sleep(SHORTAGE_PAUSE),
         }
@@ -136,13 +139,15 @@ pub fn waiting_for_files<T>(
     work()
 }
 
-/// Takes a lock, also after a panic of the last thread that had it.
+/// Locks `mutex`, even if it is poisoned.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     loop {
         match mutex.try_lock() {
             Ok(guard) => return guard,
             Err(TryLockError::Poisoned(error)) => return error.into_inner(),
-            Err(TryLockError::WouldBlock) if simulated().is_some() => block_on(sleep(LOCK_PAUSE)),
+            Err(TryLockError::WouldBlock) if simulated_host().is_some() => {
+                block_on(sleep(LOCK_PAUSE))
+            }
             Err(TryLockError::WouldBlock) => {
                 return mutex.lock().unwrap_or_else(PoisonError::into_inner);
             }
@@ -160,7 +165,7 @@ pub(crate) struct Condvar {
 impl Condvar {
     /// Releases the guard of a mutex, waits for a notification, and takes the lock again.
     pub fn wait<'m, T>(&self, mutex: &'m Mutex<T>, guard: MutexGuard<'m, T>) -> MutexGuard<'m, T> {
-        if simulated().is_none() {
+        if simulated_host().is_none() {
             return self.real.wait(guard).unwrap_or_else(PoisonError::into_inner);
         }
         // No other thread runs before this one waits.

@@ -6,23 +6,20 @@
 //! messages to itself need not wait. When the log has become long, a `snapshot` of the node's state
 //! replaces it. After a restart, `restore` reads the snapshot, and `replay` lets the process handle
 //! the events since then. Each log begins with a `head`, which describes the log to another version
-//! for a `takeover`. If a restart makes up for some events, messages wait only for `barriers`,
-//! and a kill leaves an `owed_restart`.
+//! for a `takeover`. If the specification's handling of a restart compensates for the loss of some
+//! events, messages wait only for `barriers`, and a kill leaves an `owed_restart`.
 
-pub(crate) mod admission;
 mod barriers;
 pub(crate) mod entry;
 mod error;
 mod head;
 pub mod history;
 pub(crate) mod inquiry;
-pub(crate) mod note_writer;
 mod owed_restart;
 mod replay;
 pub(crate) mod restart_notes;
 pub(crate) mod restore;
 pub(crate) mod snapshot;
-pub(crate) mod starts;
 mod takeover;
 mod writer;
 
@@ -37,12 +34,12 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tracing::{info, warn};
 
-use crate::cluster::stop::Stopping;
 use crate::config::file_name;
 use crate::directory::Directory;
+use crate::handshake::MessageId;
 use crate::report::counters::Counters;
 use crate::report::instruments::Instrument;
-use crate::transport::handshake::MessageId;
+use crate::stop::Stopping;
 use crate::versions::lineage::Lineage;
 use barriers::{Barrier, Offsets};
 use entry::Entry;
@@ -55,7 +52,7 @@ pub use error::DataError;
 pub use restore::Predecessor;
 pub use takeover::Report;
 
-/// How many bytes of entries may wait when no message waits for them.
+/// The number of bytes of entries that may stay unwritten while no message waits for them.
 const LAZY_BYTES_MAX: usize = 1 << 16;
 
 /// How many bytes of entries a busy node collects before it gives them to the writer.
@@ -63,15 +60,16 @@ const BUFFER_BYTES_MAX: usize = 1 << 20;
 
 /// How long the entry of a received message may stay unwritten if no outgoing message waits for it.
 /// Syncing it at once would delay the next entry that a message does wait for. A log with barriers
-/// has no such limit, because a restart makes up for the entries after the last barrier.
+/// has no such limit, because a restart compensates for the loss of entries after the last barrier.
 const LAZY_TIME_MAX: Duration = Duration::from_millis(20);
 
-/// A log that has this many events and is longer than the last state is replaced by a state.
+/// A snapshot replaces the log once the log has more than this many events and is longer than the
+/// last snapshot.
 const EVENTS_MAX: u64 = 20_000;
 
-/// The length in bytes at which a state replaces the log even after fewer events. While the state
-/// is written, the next log can become as long; then the node waits. So the time in which a node
-/// starts does not depend on its age.
+/// The log length in bytes at which a snapshot replaces the log even if it has few events. If the
+/// next log reaches this length while the snapshot is being written, the node waits. So a node's
+/// start-up time does not depend on its age.
 pub(crate) const BYTES_MAX: usize = 16 << 20;
 
 /// How many messages may wait for the disk before the node waits, too.
@@ -81,9 +79,9 @@ const HELD_MAX: usize = 1 << 16;
 pub(crate) enum Held<M> {
     /// A message to another location.
     Message(Loc, M, Sent),
-    /// The link to a location skips so many numbers.
+    /// The link to the location skips this many sequence numbers.
     Gap(Loc, u64),
-    /// The node asks its client for the client's state, or shows its own.
+    /// A callback that requests the state of the node's companion, or shows the node's own state.
     Call(Box<dyn FnOnce() + Send>),
 }
 
@@ -92,15 +90,15 @@ pub(crate) struct Journal<M> {
     writer: Writer,
     /// The encoded entries that the writer does not have yet.
     buffer: Vec<u8>,
-    /// The number of all entries.
+    /// The total number of entries recorded.
     entries: u64,
-    /// The number of the entries that the writer has.
+    /// The number of entries that have been handed to the writer.
     appended: u64,
     /// The length of the entries that the writer has received since it was last fully synced.
     backlog_bytes: usize,
-    /// Whether the writer lacks a barrier, or entries for which a message waits.
+    /// Whether `buffer` holds a barrier, or entries that a message waits for.
     is_urgent: bool,
-    /// When the entries have to be written in any case.
+    /// The deadline by which the buffered entries must be written.
     due: Option<Instant>,
     /// The waiting messages, each with the number of the last entry before it.
     held: VecDeque<(u64, Held<M>)>,
@@ -108,28 +106,28 @@ pub(crate) struct Journal<M> {
     /// The last barrier; `None` if messages wait for all events before them.
     barrier: Option<Barrier>,
     offsets: Offsets,
-    /// When the node started, and how long it had run before.
+    /// When the node started. `age_before` is its running time before that, in milliseconds.
     began: Instant,
     age_before: u64,
     /// The node's total running time when it was last recorded.
     age: u64,
-    /// Whether states can be stored.
+    /// Whether the node's state can be stored as a snapshot.
     is_stored: bool,
-    /// Whether the messages in the entries have lengths.
+    /// Whether the messages in the entries are prefixed with their lengths.
     has_lengths: bool,
-    /// The entries since the last state, and their length.
+    /// The number of entries since the last snapshot. `bytes` is their total length.
     since: u64,
     bytes: usize,
 }
 
-/// A node that continues from its data folder.
+/// The journal and the state of a node, as recovered from its data folder.
 pub(crate) struct Reopened<P: Process> {
     pub journal: Journal<P::Msg>,
     pub snapshot: Snapshot<P, P::Msg>,
-    /// The number by which others recognise the node.
+    /// The run ID, by which peers recognise the node.
     pub run: u64,
     pub is_new: bool,
-    /// Whether it has taken over from another version, or from other parameters.
+    /// Whether the node has migrated its state from another version or other parameters.
     pub has_taken_over: bool,
     pub lineage: Lineage,
     /// The writer of the [`Lineage::agreement`].
@@ -137,12 +135,12 @@ pub(crate) struct Reopened<P: Process> {
     pub restart_notes: RestartNotes,
 }
 
-/// Opens the folder of a node, and recovers its state. If the state does not fit, nothing in the
-/// folder changes.
+/// Opens the data folder of a node, recovers its state, and starts its journal. If the state does
+/// not fit the specification, the folder is left unchanged.
 ///
 /// # Errors
 /// If the folder cannot be used, is damaged, or does not fit the specification.
-pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
+pub(crate) fn open_and_recover<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Path,
     restorer: Restorer<'_, P, S>,
     directory: &Directory,
@@ -164,28 +162,37 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         restorer.restore(&shown, &kept, None)?;
     let has_barriers = schema::restart(schema).is_some();
     if takeover.is_some() || !has_barriers {
-        // The state of a takeover owes no restart, and only a log with barriers can lack events.
+        // Close the epoch, since no restart event is owed: a migrated state needs none, and only a
+        // log with barriers can have lost events.
         snapshot.counts.epoch = snapshot.counts.epoch.closed();
     }
     let stored = restart_notes::Stored::read(&kept);
     let stored = stored.map_err(|error| DataError::unreadable(&shown, error))?;
-    let restored = kept.notes.get(&Note::Directory).map(|note| directory.restore(note));
+    let restored = kept.notes.get(&Note::Directory).map(|note| directory.restore_from_note(note));
     restored.transpose().map_err(|error| DataError::unreadable(&shown, error))?;
     let mut store = untouched.open(MessageId::restart_guard().run)?;
-    kept.notices.iter().for_each(|notice| warn!("{at}: {notice}"));
+    for notice in &kept.notices {
+        warn!("{at}: {notice}");
+    }
     let has_lengths = head.rust_types().is_some();
-    let head = head.bytes();
-    let log = store.begin(&head)?;
+    let head = head.to_bytes();
+    let log = store.begin_log(&head)?;
     if let Some(takeover) = &takeover {
-        store.states().keep(log, &snapshot.save(schema))?;
+        store.state_writer().store_state(log, &snapshot.to_bytes(schema))?;
         info!("{at}: {takeover}");
         takeover.warnings().for_each(|warning| warn!("{at}: {warning}"));
     }
     let numbers = snapshot.counts.next_numbers();
     // A node that has handled an event was admitted, even if its folder has lost the note about it.
     let is_founding = is_founder && snapshot.events == 0;
-    let restart_notes =
-        stored.renew(at, &folder, &numbers, store.notes(), is_founding, stopping.clone())?;
+    let restart_notes = stored.record_start(
+        at,
+        &folder,
+        &numbers,
+        store.note_writer(),
+        is_founding,
+        stopping.clone(),
+    )?;
     let is_new = kept.run.is_none();
     if is_new {
         info!("{at}: keeps its state in `{shown}`");
@@ -202,12 +209,12 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
              each event makes its next start slower"
         );
     }
-    store.notices().iter().for_each(|notice| warn!("{at}: {notice}"));
+    store.take_notices().iter().for_each(|notice| warn!("{at}: {notice}"));
     let run = store.run();
-    let notes = store.notes();
+    let notes = store.note_writer();
     let writer = Writer::start(at, head, store, stopping)
         .map_err(|source| DataError::Folder { folder: shown, source })?;
-    let batches = kept.logs.iter().flat_map(|log| &log.batches).filter(|_| takeover.is_none());
+    let batches = kept.logs.iter().flat_map(|log| &log.batches);
     let mut journal = Journal {
         writer,
         buffer: Vec::new(),
@@ -226,27 +233,27 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         is_stored: storage.shape.is_ok(),
         has_lengths,
         since: if takeover.is_some() { 0 } else { repeated },
-        bytes: batches.map(Vec::len).sum(),
+        bytes: if takeover.is_some() { 0 } else { batches.map(Vec::len).sum() },
     };
-    journal.barrier();
+    journal.append_barrier();
     let has_taken_over = takeover.is_some();
     Ok(Reopened { journal, snapshot, run, is_new, has_taken_over, lineage, notes, restart_notes })
 }
 
 impl<M> Journal<M> {
-    /// Adds the times of its syncs to the metrics of the node.
-    pub fn register(&self, counters: &Counters) {
+    /// Registers the histogram of the journal's sync times with the node's `counters`.
+    pub fn register_metrics(&self, counters: &Counters) {
         let help = "Time to write and sync a batch of events.";
-        counters.register("sync", help, Instrument::Histogram(self.writer.syncs()));
+        counters.register("sync", help, Instrument::Histogram(self.writer.sync_times()));
     }
 
-    /// How long the node has run, in milliseconds.
+    /// Returns the node's total running time over all starts, in milliseconds.
     fn age(&self) -> u64 {
         let age = u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX);
         self.age_before.saturating_add(age)
     }
 
-    /// Its age at a later time.
+    /// Returns the total running time, in milliseconds, that the node will have at `time`.
     pub fn age_at(&self, time: Instant) -> u64 {
         let age = time.saturating_duration_since(self.began).as_millis();
         self.age_before.saturating_add(u64::try_from(age).unwrap_or(u64::MAX))
@@ -255,7 +262,7 @@ impl<M> Journal<M> {
     /// Records an event, before the process handles it.
     pub fn record<S: Schema<Msg = M>>(&mut self, schema: &S, entry: &Entry<&M>) {
         let age = self.age();
-        entry::put(schema, self.has_lengths, age - self.age, entry, &mut self.buffer);
+        entry::put_entry(schema, self.has_lengths, age - self.age, entry, &mut self.buffer);
         self.age = age;
         self.entries += 1;
         self.since += 1;
@@ -271,13 +278,14 @@ impl<M> Journal<M> {
             self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
         }
         if self.buffer.len() > BUFFER_BYTES_MAX {
-            self.write();
+            self.flush_buffer();
         }
     }
 
-    /// Lets later messages wait for all events so far. Without barriers, they do so anyway. The
-    /// sync begins at once, so that it can overlap with the answers to earlier messages.
-    pub fn barrier(&mut self) {
+    /// Appends a barrier, so that later messages wait until all events so far are durable. Does
+    /// nothing in a log without barriers, where messages always wait. The sync begins at once, so
+    /// that it can overlap with the answers to earlier messages.
+    pub fn append_barrier(&mut self) {
         let Some(barrier) = &mut self.barrier else { return };
         entry::put_barrier(&mut self.buffer);
         self.entries += 1;
@@ -286,19 +294,20 @@ impl<M> Journal<M> {
         self.is_urgent = true;
     }
 
-    /// Records that the node sends no more messages, so that its next state lacks no event.
+    /// Records that the node will send no more messages, so that its next snapshot counts as
+    /// complete.
     pub fn close_epoch(&mut self) {
         self.counts.epoch = self.counts.epoch.closed();
     }
 
-    /// Holds a message to another location back until the events that it needs are durable: those
-    /// before the last barrier, or else all so far.
-    pub fn hold(&mut self, to: Loc, msg: M, sent: Sent) {
+    /// Holds back `msg` for the location `to` until the events that it depends on are durable:
+    /// those before the last barrier or, without barriers, all events so far.
+    pub fn hold_message(&mut self, to: Loc, msg: M, sent: Sent) {
         // The log accounts only for the numbers of messages to locations that it knows.
         let is_accounted =
             |barrier: &Barrier| barrier.has_room() && self.counts.sent.contains_key(&to);
         if !self.barrier.as_ref().is_none_or(is_accounted) {
-            self.barrier();
+            self.append_barrier();
         }
         let needed = self.barrier.as_mut().map_or(self.entries, |barrier| {
             barrier.messages += 1;
@@ -306,48 +315,49 @@ impl<M> Journal<M> {
         });
         self.is_urgent |= needed > self.appended;
         *self.counts.sent.entry(to).or_default() += 1;
-        match self.offsets.gap(to, self.counts.epoch) {
+        match self.offsets.advance_to_epoch(to, self.counts.epoch) {
             0 => {}
             gap => self.held.push_back((needed, Held::Gap(to, gap))),
         }
         self.held.push_back((needed, Held::Message(to, msg, sent)));
     }
 
-    /// Holds a call back until all events so far are durable.
-    pub fn when_durable(&mut self, call: Box<dyn FnOnce() + Send>) {
+    /// Holds back `call` until all events so far are durable.
+    pub fn call_when_durable(&mut self, call: Box<dyn FnOnce() + Send>) {
         self.is_urgent = true;
         self.held.push_back((self.entries, Held::Call(call)));
     }
 
     /// Takes the next held item, if the events before it are durable.
-    pub fn release(&mut self) -> Option<Held<M>> {
+    pub fn release_next(&mut self) -> Option<Held<M>> {
         let (entry, _) = self.held.front()?;
-        if *entry > self.writer.synced() {
+        if *entry > self.writer.synced_entries() {
             None
         } else {
             self.held.pop_front().map(|(_, held)| held)
         }
     }
 
-    /// Whether the writer lacks a barrier, or entries for which a message waits.
+    /// Returns whether the buffer holds a barrier, or entries that a message waits for.
     pub fn is_urgent(&self) -> bool {
         self.is_urgent
     }
 
-    /// Gives the entries to the writer if they are urgent, long, or have waited long enough.
-    pub fn flush(&mut self) {
+    /// Hands the buffered entries to the writer if they are urgent, large or overdue.
+    pub fn flush_if_needed(&mut self) {
         let is_due = || self.due.is_some_and(|due| due <= Instant::now());
         if self.is_urgent || self.buffer.len() > LAZY_BYTES_MAX || is_due() {
-            self.write();
+            self.flush_buffer();
         }
     }
 
-    /// When the entries have to be written in any case.
-    pub fn next_due(&self) -> Option<Instant> {
+    /// Returns the deadline by which the buffered entries must be written, if there is one.
+    pub fn flush_deadline(&self) -> Option<Instant> {
         self.due
     }
 
-    fn write(&mut self) {
+    /// Hands all buffered entries to the writer.
+    fn flush_buffer(&mut self) {
         if !self.buffer.is_empty() {
             self.bytes += self.buffer.len();
             if self.is_synced() {
@@ -361,22 +371,22 @@ impl<M> Journal<M> {
         (self.is_urgent, self.due) = (false, None);
     }
 
-    /// Whether the state of the node should replace the log now.
+    /// Returns whether a snapshot should replace the log now.
     pub fn needs_snapshot(&self) -> bool {
         if !self.is_stored || self.since <= EVENTS_MAX && self.bytes <= BYTES_MAX {
             return false;
         }
-        let (progress, last) = self.writer.state();
+        let (progress, last) = self.writer.snapshot_status();
         progress == Progress::Written && self.bytes > last
     }
 
-    /// Whether all entries that the writer has are durable.
+    /// Returns whether all entries that were handed to the writer are durable.
     fn is_synced(&self) -> bool {
-        self.writer.synced() >= self.appended
+        self.writer.synced_entries() >= self.appended
     }
 
-    /// Whether the node has to wait for the disk: too many messages or entries wait for it, or its
-    /// state is being written and the log that follows has become long, too.
+    /// Returns whether the node must wait for the disk. It must if too many messages or entries are
+    /// pending, or if a snapshot is still being written and the new log has become long, too.
     pub fn is_full(&self) -> bool {
         if self.held.len() > HELD_MAX || self.backlog_bytes > BYTES_MAX && !self.is_synced() {
             return true;
@@ -384,21 +394,21 @@ impl<M> Journal<M> {
         if self.bytes <= BYTES_MAX {
             return false;
         }
-        let (progress, last) = self.writer.state();
+        let (progress, last) = self.writer.snapshot_status();
         progress == Progress::Writing && self.bytes > last
     }
 
-    /// Replaces the log by the state of the node after all events so far. `state` computes it from
-    /// the states of clients. If a client keeps its state with the node, the node asks the client
-    /// after sending the messages that are held now.
-    pub fn save(
+    /// Starts to replace the log by a snapshot of the node after all events so far. `state` encodes
+    /// the snapshot, given the states of the clients. If there is a companion `client`, its state
+    /// is requested after the messages that are now held have been sent.
+    pub fn save_snapshot(
         &mut self,
         client: Option<&CompanionHandle>,
         state: impl FnOnce(BTreeMap<Loc, Vec<u8>>) -> Vec<u8> + Send + 'static,
     ) {
-        self.write();
+        self.flush_buffer();
         (self.since, self.bytes) = (0, 0);
-        let saving = self.writer.save();
+        let saving = self.writer.begin_snapshot();
         let Some(CompanionHandle { at, ask }) = client else {
             saving.finish(|| state(BTreeMap::new()));
             return;
@@ -413,42 +423,43 @@ impl<M> Journal<M> {
         self.held.push_back((self.entries, Held::Call(Box::new(tell))));
     }
 
-    /// Whether the log contains events or barriers, and a state could replace them.
+    /// Returns whether the log contains events or barriers that a snapshot could replace.
     pub fn has_events(&self) -> bool {
         self.is_stored && (self.since > 0 || self.barrier.is_some())
     }
 
     /// Whether a snapshot has been started but is not yet written.
     pub fn is_saving(&self) -> bool {
-        self.writer.state().0 != Progress::Written
+        self.writer.snapshot_status().0 != Progress::Written
     }
 
-    /// Whether storing the node's state waits for the state of its client.
+    /// Returns whether the snapshot in progress is waiting for the state of the node's companion.
     pub fn awaits_client(&self) -> bool {
-        self.writer.state().0 == Progress::Expected
+        self.writer.snapshot_status().0 == Progress::Expected
     }
 
-    /// Waits until more messages may leave, or the writer has failed.
+    /// Waits until more held messages may be released, or the writer has failed.
     pub fn changed(&self) -> impl Future<Output = ()> + Send + use<M> {
         self.writer.changed()
     }
 
-    /// Whether nothing can be written any more.
+    /// Returns whether the writer has ended, so that nothing more can be written.
     pub fn has_ended(&self) -> bool {
         self.writer.has_ended()
     }
 
-    /// Writes everything and ends. Returns the held items, which may now be released.
+    /// Writes all entries and closes the journal. Returns the held items, which may now be
+    /// released.
     ///
     /// # Errors
     /// If not everything could be written; then no message may leave.
     pub async fn close(mut self) -> Result<impl Iterator<Item = Held<M>>, StoreError> {
-        self.write();
+        self.flush_buffer();
         self.writer.close().await?;
         Ok(self.held.into_iter().map(|(_, held)| held))
     }
 
-    /// Ends like a drop, but returns only when the folder is unlocked.
+    /// Closes the journal as dropping it would, but returns only when the data folder is unlocked.
     ///
     /// # Errors
     /// If a write has failed.
@@ -465,7 +476,8 @@ pub(crate) struct CompanionHandle {
 
 /// A node's request for the state of its client.
 pub(crate) struct Request {
-    /// How many messages from the node the client has received in that state.
+    /// The number of messages from the node that the client must have received before it reports
+    /// its state.
     pub after: u64,
     pub finish: Box<dyn FnOnce(Vec<u8>) + Send>,
 }

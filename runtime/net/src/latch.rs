@@ -1,4 +1,4 @@
-//! A latch: a rare event, such as a stop, for which a busy task waits beside its work.
+//! A latch lets a busy task wait cheaply for a rare event, such as a stop, while it does its work.
 //!
 //! `select!` polls all its branches whenever one of them wakes the task, and most of tokio's
 //! futures take a lock for that. A latch gives its event a waker of its own, and polls the event
@@ -22,7 +22,7 @@ pub(crate) struct Latch {
     relay: Option<Arc<Relay>>,
 }
 
-/// A waker that records its use, and wakes a task.
+/// A waker that records that it was woken, and then wakes the task.
 struct Relay {
     is_woken: AtomicBool,
     task: Waker,

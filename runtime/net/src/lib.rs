@@ -1,10 +1,10 @@
-//! evml processes as nodes on a TCP network.
+//! Runs evml processes as nodes on a TCP network.
 //!
 //! A node steps the same [`Process`](evc_runtime::Process) as the simulator and the model checker;
 //! only the source of its messages differs. This crate does not depend on the specification: a
 //! [`Schema`](evc_runtime::Schema) encodes the messages.
 //!
-//! [`Cluster::builder`] starts nodes. [`NodeMain`] puts a command line in front of it.
+//! [`Cluster::builder`] starts nodes. [`NodeMain`] adds a command-line interface to it.
 //!
 //! Reading order: [`config`] describes a deployment; [`frame`] and [`handshake`] are the protocol
 //! of a connection; [`link`] and [`listener`] are its two ends; `inbox` and `node` connect them to
@@ -46,18 +46,25 @@
 //!
 //! # Where things happen
 //!
-//! | folder | has |
+//! The modules are layers, and each uses only those in its own row or in earlier rows.
+//!
+//! | module | has |
 //! |---|---|
-//! | `transport` | sockets, TLS, handshakes; links that reconnect; listeners that keep the order |
-//! | `directory` | the addition and retirement of locations, and the routes to peers and guests |
-//! | `node` | the loop of a node, with its inbox, timers and actions |
-//! | `journal` | the log of events, takeovers, and the exclusion of a node with a stale folder |
-//! | `versions` | the versions that a node works with, and the translation of their messages |
-//! | `signing` | signatures, which are verified only if their message has an effect |
-//! | `clients` | all kinds of clients, calls with replies, what they must not send, their tests |
-//! | `report` | outputs, logs, traces, metrics and states, none of which blocks a node |
-//! | `cluster` | starts, stops and signals |
+//! | `connection`, `socket`, `frame` | streams of bytes, and the frames of messages in them |
+//! | `stop`, `background` | the stop signal, and the threads that work beside the nodes |
 //! | `erased` | the types with which the node is compiled once for all specifications |
+//! | `signing` | signatures, which are verified only if their message has an effect |
+//! | `inputs`, `queue` | what clients must not send, and the messages that wait for a link |
+//! | `directory` | the addition and retirement of locations |
+//! | `versions` | the versions that a node works with, and the translation of their messages |
+//! | `starts`, `note_writer`, `handshake` | the starts of a node, and their check by its peers |
+//! | `report` | outputs, logs, traces, metrics and states, none of which blocks a node |
+//! | `inbox`, `admission` | the messages that wait for a node, and the exclusion of a stale node |
+//! | `transport` | TLS, routes, links that reconnect, and listeners that keep the order |
+//! | `journal` | the log of events, and takeovers |
+//! | `node` | the loop of a node, with its timers, actions and destinations |
+//! | `clients` | all kinds of clients, calls with replies, the switch, and tests of clients |
+//! | `cluster` | starts, stops and signals |
 //!
 //! The nodes of a program step on one thread, which never waits for a file. A process is a
 //! deterministic function of its events, so a data folder needs only a log of the events. The
@@ -65,26 +72,40 @@
 //! received.
 
 pub mod addresses;
+mod admission;
+mod background;
 mod clients;
 pub mod cluster;
+mod connection;
 pub mod directory;
 mod erased;
+#[doc(hidden)]
+pub mod frame;
 mod generated;
 #[doc(hidden)]
+pub mod handshake;
+#[doc(hidden)]
 pub mod host;
+mod inbox;
+pub mod inputs;
 pub mod journal;
 mod latch;
 mod node;
+mod note_writer;
 pub mod program;
+mod queue;
 mod report;
 pub mod signing;
+mod socket;
+mod starts;
+mod stop;
 mod transport;
 mod versions;
 
 #[cfg(test)]
 mod tests;
 
-/// For [`program!`].
+/// Re-exported for the code that [`program!`] expands to.
 #[doc(hidden)]
 pub use evc_runtime as runtime;
 
@@ -94,9 +115,9 @@ pub use clients::companion;
 pub use clients::drive;
 pub use clients::embedded;
 pub use clients::gateway;
-pub use clients::inputs;
+pub use clients::switch;
 pub use report::counters;
-/// For `evc verify --explore`.
+/// Exported for `evc verify --explore`.
 #[doc(hidden)]
 pub use report::http::serve_pages;
 pub use report::inspect;
@@ -105,21 +126,15 @@ pub use report::metrics;
 pub use report::observe;
 pub use transport::bulk;
 #[doc(hidden)]
-pub use transport::frame;
-#[doc(hidden)]
-pub use transport::handshake;
-#[doc(hidden)]
 pub use transport::link;
 #[doc(hidden)]
 pub use transport::listener;
 #[cfg(feature = "tls")]
 pub use transport::tls;
-pub use versions::switch;
 
 pub use addresses::Addresses;
 pub use calls::{CallError, Calls, Limits};
 pub use client::{Client, ClientError};
-pub use cluster::stop::Stopper;
 pub use cluster::{
     Cluster, ClusterBuilder, Options, RunError, Signal, Signals, block_on, run, run_from,
     run_with_gateways, run_with_liars,
@@ -134,15 +149,17 @@ pub use evc_config::node as config;
 #[doc(hidden)]
 pub use evc_runtime::remote;
 pub use gateway::{GatewayError, Gateways};
+pub use inbox::INBOX_MAX;
 pub use inputs::InputError;
 pub use inspect::{InspectError, Inspector};
 pub use journal::{DataError, Predecessor};
-pub use node::inbox::INBOX_MAX;
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};
 pub use program::{
     LOG_LEVELS, Log, NodeMain, Program, node_main, node_main_from, node_main_with, start_log,
 };
 pub use report::printable::{printable, printable_lines};
 pub use report::readiness::{Readiness, Unready};
+pub use socket::bind_tcp;
+pub use stop::Stopper;
 pub use tracing::level_filters::LevelFilter;
 pub use transport::certificates::Certificates;

@@ -9,15 +9,17 @@
 //! queue grow. If no message waits, the node takes an action that the process offers (`actions`); a
 //! busy node does so after each [`EVENTS_IN_A_ROW`] events.
 //!
-//! A deadline that is due precedes every other event. If it faults, the node handles nothing more.
+//! A deadline that is due precedes every other event. If handling it causes a run-time error, the
+//! node handles nothing more.
 //!
-//! Any other fault is reported, and the node continues with the state before the step. A process
-//! that has halted, or a location without one, consumes its messages without effect.
+//! Any other run-time error is reported, and the node continues with the state before the step. A
+//! process that has halted, or a location without one, consumes its messages without effect.
 
 pub(crate) mod actions;
+pub(crate) mod destination;
 mod durability;
 mod events;
-pub(crate) mod inbox;
+mod outbox;
 mod peers;
 mod post;
 mod record;
@@ -36,25 +38,25 @@ use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, timeout_at};
 use tracing::warn;
 
-use crate::cluster::stop::{Stopper, Stopping};
-use crate::directory::destination::Destinations;
-use crate::directory::guest_links::GuestLinks;
-use crate::directory::routes::Routes;
-use crate::journal::admission::Admission;
+use crate::admission::Admission;
+use crate::handshake::MessageId;
+use crate::inbox::{Delivery, Inbox, InboxSender, LOCAL_MESSAGES_MAX};
 use crate::journal::entry::Entry;
 use crate::journal::snapshot::{Snapshot, Timer};
 use crate::journal::{CompanionHandle, Held, Journal};
 use crate::latch::Latch;
 use crate::node::actions::Actions;
-use crate::node::inbox::{Delivery, Inbox, InboxSender, LOCAL_MESSAGES_MAX};
 use crate::node::timers::{Delayed, Queues};
 use crate::report::inspect::Inspections;
 use crate::report::metrics;
 use crate::report::observe::Reporter;
 use crate::signing::unverified::{ProcessCopier, Unverified};
 use crate::signing::{Signer, Verifier};
-use crate::transport::handshake::MessageId;
+use crate::stop::{Stopper, Stopping};
+use crate::transport::guest_links::GuestLinks;
 use crate::transport::link::FLUSH_TIME_MAX;
+use crate::transport::routes::Routes;
+use destination::Destinations;
 
 pub(crate) use durability::Durability;
 
@@ -66,20 +68,20 @@ const EVENTS_IN_A_ROW: u32 = 64;
 /// system calls.
 const EVENTS_IN_A_TURN: u32 = 4 * EVENTS_IN_A_ROW;
 
-/// How often other tasks may run before a message for a node of this program is lost. This many
-/// yields let the receiver handle all the messages that it has taken from its inbox.
+/// How many times a node yields to a full inbox in the same program before it drops the message.
+/// This many yields let the receiver handle all the messages that it has taken from its inbox.
 const TURNS_WHEN_FULL: u32 = 4 * LOCAL_MESSAGES_MAX as u32 / EVENTS_IN_A_TURN;
 
-/// The number of waiting messages to itself at which a node prefers them to its inbox.
+/// When this many of a node's messages to itself are queued, it handles them before its inbox.
 pub(crate) const OWN_MAX: usize = 1024;
 
-/// One node.
+/// A running node, with its process, inbox, links, timers and journal.
 pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub reporter: Reporter,
     /// `None` where the specification places no process.
     pub process: Option<P>,
     pub schema: Arc<S>,
-    /// Its private key, if it signs.
+    /// The node's private key, if it signs.
     pub signer: Option<Arc<Signer>>,
     /// The public keys of all signers; `None` if the node's messages contain no signed values.
     pub verifier: Option<Arc<Verifier>>,
@@ -88,7 +90,7 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub destinations: Destinations<P::Msg>,
     pub routes: Routes,
     pub guest_links: Arc<GuestLinks>,
-    /// The requests for a copy of its process.
+    /// Requests from inspectors for a copy of the process.
     pub inspections: Inspections<P>,
     /// The signal that the directory has changed.
     pub changes: watch::Receiver<()>,
@@ -99,37 +101,39 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub stopper: Stopper,
     pub stopping: Stopping,
     pub admission: Arc<Admission>,
-    /// The next message that the node receives from itself.
+    /// The ID of the next message that the node receives from itself.
     pub message_id: MessageId,
-    /// How many events there have been.
+    /// The number of events that the node has handled.
     pub events: u64,
-    /// Whether it takes the fast path, because it has no log, trace or signatures.
+    /// Whether the node takes the fast path, because it has no log, trace or signatures.
     pub has_fast_path: bool,
     /// The output after which the run stops.
     pub until: Option<Header>,
-    /// Whether that output is being sent.
+    /// Whether the output `until` is being sent.
     pub last: bool,
     pub queues: Queues<P::Msg>,
     pub actions: Actions<P::Msg>,
-    /// A message from the inbox that waits for a deadline.
+    /// A message from the inbox that is held back until all due deadlines have been handled.
     pub postponed: Option<Delivery<P::Msg>>,
-    /// Whether a deadline has faulted.
+    /// Whether a deadline has failed with a run-time error, so that the node handles nothing more.
     pub is_stuck: bool,
     /// The last frame that was written; the next one reuses its memory.
     pub frame: Vec<u8>,
-    /// Whether messages may wait in outboxes, because the node handles events in a row.
+    /// Whether messages may be buffered in outboxes, because the node is handling a batch of
+    /// events.
     pub is_buffering: bool,
     /// The locations whose outboxes have messages.
     pub unflushed: VecDeque<Loc>,
     /// Its journal, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
-    /// The durable part of its process, if it has a data folder and notices its restarts.
+    /// The tracker of events that must be durable, if the node has a data folder and its
+    /// specification handles restarts.
     pub durability: Option<Durability<P>>,
-    /// The message of its restart, until it has handled that.
+    /// The restart message, until the node has handled it.
     pub restart: Option<P::Msg>,
-    /// Its companion, whose inbox ends with the node.
+    /// The node's companion, whose inbox is closed when the node ends.
     pub companion: Option<(CompanionHandle, InboxSender<P::Msg>)>,
-    /// Whether that client wants the node to wait.
+    /// Whether the companion has paused the node.
     pub pause: Option<watch::Receiver<bool>>,
 }
 
@@ -142,8 +146,8 @@ enum Cause {
     Action(usize),
 }
 
-/// The entry of an event in the log of the node `at`.
-fn entry<M>(at: Loc, cause: Cause, msg: &M) -> Entry<&M> {
+/// Returns the log entry for an event in which the node `at` handles `msg`.
+fn log_entry_for<M>(at: Loc, cause: Cause, msg: &M) -> Entry<&M> {
     match cause {
         Cause::Message(None) => Entry::Initial(msg),
         Cause::Message(Some((from, _))) if from == at => Entry::Own,
@@ -174,7 +178,7 @@ impl<M> From<Delivery<M>> for Input<M> {
 
 /// The result of an event.
 enum Step {
-    /// The process has changed. Contains the fault, if computing its new offers faulted.
+    /// The step succeeded. Contains the run-time error, if computing the new offers failed.
     Done(Option<Fault>),
     /// The message was consumed without effect.
     Halted,
@@ -183,15 +187,15 @@ enum Step {
     Faulted(Fault),
 }
 
-/// A message whose queue is full.
+/// A message that cannot be sent yet, because its destination's queue is full.
 struct Blocked<M> {
     to: Loc,
     sent: Sent,
-    /// The message, if it is handed over. Its encoding is in [`Node::frame`].
+    /// The message itself, if it is handed over in memory. Its encoding is in [`Node::frame`].
     msg: Option<M>,
 }
 
-/// The sends of an event, from the first one that is blocked.
+/// The unsent messages of an event, starting with the first that met a full queue.
 struct Backlog<M> {
     first: Blocked<M>,
     rest: Vec<(Sent, Send<M>)>,
@@ -206,11 +210,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     pub async fn run(mut self, first: Vec<P::Msg>) -> Result<(), StoreError> {
         let is_admitted = self.admission.wait_until_admitted(&mut self.stopping).await;
         if is_admitted {
-            self.handle_all(first).await;
+            self.run_event_loop(first).await;
         }
         let has_folder = self.journal.is_some();
         let kept = if !is_admitted && self.durability.is_some() {
-            self.leave_log().await
+            self.keep_log_and_wait().await
         } else if self.admission.is_excluded() {
             self.wait_as_excluded().await
         } else {
@@ -223,37 +227,37 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             // These messages will still be handled or sent when the node is started again.
             self.queues = Queues::new();
         }
-        self.finish().await;
+        self.shut_down().await;
         kept
     }
 
     /// Handles `first`, then arriving messages, until the run stops or the node is excluded.
-    async fn handle_all(&mut self, first: Vec<P::Msg>) {
+    async fn run_event_loop(&mut self, first: Vec<P::Msg>) {
         let mut fx = Effects::new();
-        if let (Some(fault), Some(recorder)) = (self.offer(), &self.reporter.recorder) {
-            recorder.offer_fault(self.reporter.at, &fault);
+        if let (Some(fault), Some(recorder)) = (self.refresh_offers(), &self.reporter.recorder) {
+            recorder.record_offer_fault(self.reporter.at, &fault);
         }
         if self.events > 0 {
-            self.actions.expire();
+            self.actions.expire_deadlines();
         }
         if self.queues.own.front().is_some_and(|msg| *self.schema.header(msg) == Header::upgraded())
         {
             self.queues.own_first = 1;
-            let input = self.own().expect("the message waits");
-            let backlog = self.handle(input, &mut fx);
+            let input = self.take_own_message().expect("the message waits");
+            let backlog = self.handle_input(input, &mut fx);
             self.send_backlog(backlog).await;
         }
         if let Some(restart) = self.restart.take() {
-            let backlog = self.handle(Input::new(Cause::Message(None), restart), &mut fx);
+            let backlog = self.handle_input(Input::new(Cause::Message(None), restart), &mut fx);
             // An event that the log has lost may have begun a deadline long ago.
-            self.actions.expire();
+            self.actions.expire_deadlines();
             self.send_backlog(backlog).await;
         }
         for msg in first {
             while self.events > 0
-                && let Some(deadline) = self.deadline()
+                && let Some(deadline) = self.take_due_deadline()
             {
-                let backlog = self.handle(deadline, &mut fx);
+                let backlog = self.handle_input(deadline, &mut fx);
                 self.send_backlog(backlog).await;
                 yield_now().await;
                 if self.stopping.is_set() {
@@ -263,22 +267,23 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             if self.is_stuck {
                 break;
             }
-            let backlog = self.handle(Input::new(Cause::Message(None), msg), &mut fx);
+            let backlog = self.handle_input(Input::new(Cause::Message(None), msg), &mut fx);
             self.send_backlog(backlog).await;
         }
-        let mut interruption = self.interruption();
-        while let Some(input) = self.next(&mut interruption).await {
+        let mut interruption = self.stop_or_change_latch();
+        while let Some(input) = self.next_input(&mut interruption).await {
             self.is_buffering = self.has_fast_path;
-            let backlog = self.handle_in_a_row(input, &mut fx);
+            let backlog = self.handle_input_batch(input, &mut fx);
             self.is_buffering = false;
             self.flush_outboxes();
             self.send_backlog(backlog).await;
         }
     }
 
-    /// Leaves the log as the node has found it, and waits until the run stops. A state in its place
-    /// would hide from a takeover that the node owes a restart.
-    async fn leave_log(&mut self) -> Result<(), StoreError> {
+    /// Closes the journal without changing the log, and waits until the run stops. A snapshot in
+    /// place of the log would hide from a later migration that the node has not handled its restart
+    /// yet.
+    async fn keep_log_and_wait(&mut self) -> Result<(), StoreError> {
         if let Some(journal) = self.journal.take() {
             journal.discard().await?;
         }
@@ -298,28 +303,29 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Writes the events that the node has handled to its log, and sends the messages held for
     /// them.
     async fn close_journal(&mut self) -> Result<(), StoreError> {
-        let _storing = self.stopper.storing();
-        if self.saved().await && self.journal.as_ref().is_some_and(Journal::has_events) {
+        let _storing = self.stopper.begin_storing();
+        if self.wait_for_snapshot().await && self.journal.as_ref().is_some_and(Journal::has_events)
+        {
             self.journal.iter_mut().for_each(Journal::close_epoch);
             // With a snapshot, another version of the specification can start without replaying
             // events.
-            self.save();
-            self.saved().await;
+            self.save_snapshot();
+            self.wait_for_snapshot().await;
         }
         if let Some(journal) = self.journal.take() {
             for held in journal.close().await? {
-                self.release_one(held).await;
+                self.carry_out_held(held).await;
             }
         }
         Ok(())
     }
 
-    /// Waits until the state that is being stored is on disk, however long that takes. `false` if
-    /// the log has ended, or the client of the node does not give its state.
-    async fn saved(&mut self) -> bool {
+    /// Waits until the snapshot in progress is on disk, however long that takes. Returns `false` if
+    /// logging has ended, or the node's companion does not deliver its state in time.
+    async fn wait_for_snapshot(&mut self) -> bool {
         let deadline = Instant::now() + FLUSH_TIME_MAX;
         loop {
-            self.release().await;
+            self.send_durable_messages().await;
             let Some(journal) = self.journal.as_ref().filter(|journal| !journal.has_ended()) else {
                 return false;
             };
@@ -342,8 +348,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Replaces the log of the node by its state.
-    fn save(&mut self) {
+    /// Starts to replace the node's log by a snapshot of its current state.
+    fn save_snapshot(&mut self) {
         let (Some(journal), Some(process)) = (&mut self.journal, &self.process) else { return };
         let timers = self.queues.delayed.iter().map(|Reverse(delayed)| {
             let Delayed { due, number, to, msg, sent } = delayed;
@@ -363,46 +369,51 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             outputs: BTreeMap::new(),
         };
         let schema = Arc::clone(&self.schema);
-        journal.save(self.companion.as_ref().map(|(handle, _)| handle), move |clients| {
-            Snapshot { clients, ..snapshot }.save(&*schema)
+        journal.save_snapshot(self.companion.as_ref().map(|(handle, _)| handle), move |clients| {
+            Snapshot { clients, ..snapshot }.to_bytes(&*schema)
         });
     }
 
     /// Sends the held messages whose events are durable.
-    async fn release(&mut self) {
-        while let Some(held) = self.journal.as_mut().and_then(Journal::release) {
-            self.release_one(held).await;
+    async fn send_durable_messages(&mut self) {
+        while let Some(held) = self.journal.as_mut().and_then(Journal::release_next) {
+            self.carry_out_held(held).await;
         }
     }
 
-    async fn release_one(&mut self, held: Held<P::Msg>) {
+    /// Carries out one item that the journal has held back: a message, a gap in the sequence
+    /// numbers, or a callback.
+    async fn carry_out_held(&mut self, held: Held<P::Msg>) {
         match held {
             Held::Message(to, msg, sent) => {
-                if let Err(blocked) = self.post(to, msg, sent) {
-                    self.retry(*blocked).await;
+                if let Err(blocked) = self.send_now(to, msg, sent) {
+                    self.retry_blocked(*blocked).await;
                 }
             }
-            Held::Gap(to, count) => self.skip(to, count),
+            Held::Gap(to, count) => self.skip_sequence_numbers(to, count),
             Held::Call(call) => call(),
         }
     }
 
-    /// Sends the messages of an event that have met a full queue, or were behind such a message.
+    /// Sends the remaining messages of an event that met a full queue, waiting for room where
+    /// necessary.
     async fn send_backlog(&mut self, backlog: Option<Box<Backlog<P::Msg>>>) {
         let Some(backlog) = backlog else { return };
         let Backlog { first, rest } = *backlog;
-        self.retry(first).await;
+        self.retry_blocked(first).await;
         for (sent, Send { delay_ms, to, msg }) in rest {
             if delay_ms > 0 {
-                self.queues.delay(delay_ms, to, msg, sent);
-            } else if let Err(blocked) = self.send(to, msg, sent) {
-                self.retry(*blocked).await;
+                self.queues.push_delayed(delay_ms, to, msg, sent);
+            } else if let Err(blocked) = self.send_when_durable(to, msg, sent) {
+                self.retry_blocked(*blocked).await;
             }
         }
     }
 
-    /// The next message or action to handle; `None` when the run stops or the node is excluded.
-    async fn next(&mut self, interruption: &mut Latch) -> Option<Input<P::Msg>> {
+    /// Waits for the next message or action to handle, and meanwhile sends due messages, flushes
+    /// the log and serves inspections. Returns `None` when the run stops, the node is excluded, or
+    /// logging has failed.
+    async fn next_input(&mut self, interruption: &mut Latch) -> Option<Input<P::Msg>> {
         self.queues.events_in_a_row += 1;
         let mut is_busy = false;
         if self.queues.events_in_a_row.is_multiple_of(EVENTS_IN_A_ROW) {
@@ -411,13 +422,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 if journal.has_ended() {
                     return None;
                 }
-                journal.flush();
+                journal.flush_if_needed();
             }
             if !self.has_fast_path || self.queues.events_in_a_row >= EVENTS_IN_A_TURN {
                 self.queues.events_in_a_row = 0;
-                self.follow_directory();
+                self.apply_directory_changes();
                 if let Ok(reply) = self.inspections.try_recv() {
-                    self.show(reply);
+                    self.answer_inspection(reply);
                 }
                 yield_now().await;
             }
@@ -427,12 +438,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             if self.stopping.is_set() || self.admission.is_excluded() {
                 return None;
             }
-            self.release().await;
-            self.send_due().await;
+            self.send_durable_messages().await;
+            self.send_due_timers().await;
             if self.journal.as_ref().is_some_and(Journal::needs_snapshot) {
-                self.save();
-                // With an empty log, a successor would take the node for one that was stopped.
-                self.journal.iter_mut().for_each(Journal::barrier);
+                self.save_snapshot();
+                // With an empty log, a later version would assume that the node was stopped
+                // cleanly.
+                self.journal.iter_mut().for_each(Journal::append_barrier);
             }
             // A client that has ended does not keep the node waiting.
             let is_set = |pause: &mut watch::Receiver<bool>| {
@@ -444,9 +456,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             let next = if is_full {
                 None
             } else if is_busy {
-                self.action().or_else(|| self.waiting())
+                self.take_action().or_else(|| self.take_waiting_input())
             } else {
-                self.waiting().or_else(|| self.action())
+                self.take_waiting_input().or_else(|| self.take_action())
             };
             if next.is_some() {
                 return next;
@@ -457,10 +469,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 yield_now().await;
                 continue;
             }
-            // Only now is the node idle: a message after each yield must not postpone the log.
+            // Reset the count only when the node is idle, so that a message after each yield cannot
+            // postpone writing the log.
             self.queues.events_in_a_row = 0;
             let changed = self.journal.as_mut().map(|journal| {
-                journal.flush();
+                journal.flush_if_needed();
                 journal.changed()
             });
             let kept = async {
@@ -469,29 +482,32 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                     None => std::future::pending().await,
                 }
             };
-            let flush = self.journal.as_ref().and_then(Journal::next_due);
-            let action = self.actions.next_due().filter(|_| !is_full);
+            let flush = self.journal.as_ref().and_then(Journal::flush_deadline);
+            let action = if is_full { None } else { self.actions.next_due() };
             let due = [self.queues.next_due(), action, flush];
             let due = due.into_iter().flatten().min();
             let resumed = async {
-                match self.pause.as_mut().filter(|_| is_paused) {
-                    Some(pause) => drop(pause.changed().await),
-                    None => std::future::pending().await,
+                match self.pause.as_mut() {
+                    Some(pause) if is_paused => drop(pause.changed().await),
+                    _ => std::future::pending().await,
                 }
             };
             tokio::select! {
                 () = &mut *interruption => {
-                    self.follow_directory();
-                    *interruption = self.interruption();
+                    self.apply_directory_changes();
+                    *interruption = self.stop_or_change_latch();
                 }
                 () = resumed => {}
-                Some(reply) = self.inspections.recv() => self.show(reply),
-                () = self.queues.wakeup.wait(due) => {}
+                Some(reply) = self.inspections.recv() => self.answer_inspection(reply),
+                () = self.queues.wakeup.wait_until(due) => {}
                 () = kept => if self.journal.as_ref().is_some_and(Journal::has_ended) {
                     return None;
                 },
                 delivery = self.inbox.next(), if !is_full => {
-                    let delivery = delivery.filter(|_| !self.admission.is_excluded())?;
+                    let delivery = delivery?;
+                    if self.admission.is_excluded() {
+                        return None;
+                    }
                     if !self.actions.has_deadlines() {
                         return Some(delivery.into());
                     }
@@ -501,50 +517,54 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Sends a copy of the process, as soon as the events so far are durable.
-    fn show(&mut self, reply: oneshot::Sender<Option<P>>) {
+    /// Sends a copy of the process to the inspector's `reply` channel, as soon as all events so far
+    /// are durable.
+    fn answer_inspection(&mut self, reply: oneshot::Sender<Option<P>>) {
         let process = self.process.clone();
         // The caller may have given up.
         let show = move || drop(reply.send(process));
         match &mut self.journal {
-            Some(journal) => journal.when_durable(Box::new(show)),
+            Some(journal) => journal.call_when_durable(Box::new(show)),
             None => show(),
         }
     }
 
-    /// An action that can happen now.
-    fn action(&mut self) -> Option<Input<P::Msg>> {
-        self.actions.take().map(|(index, msg)| Input::new(Cause::Action(index), msg))
+    /// Takes an action that can happen now, if there is one.
+    fn take_action(&mut self) -> Option<Input<P::Msg>> {
+        self.actions.take_ready().map(|(index, msg)| Input::new(Cause::Action(index), msg))
     }
 
-    /// A deadline that is due.
-    fn deadline(&mut self) -> Option<Input<P::Msg>> {
+    /// Takes a deadline that is due, if there is one.
+    fn take_due_deadline(&mut self) -> Option<Input<P::Msg>> {
         let deadline = self.actions.has_deadlines().then(|| self.actions.take_deadline())?;
         deadline.map(|(index, msg)| Input::new(Cause::Action(index), msg))
     }
 
-    /// A message that can be handled now: alternates between the node's own messages and others.
+    /// Takes a due deadline or a waiting message, alternating between the node's messages to itself
+    /// and its inbox.
     #[inline(always)]
-    fn waiting(&mut self) -> Option<Input<P::Msg>> {
+    fn take_waiting_input(&mut self) -> Option<Input<P::Msg>> {
         if self.actions.has_deadlines() {
-            return self.deadline_or_waiting();
+            return self.take_deadline_or_message();
         }
-        self.alternating(|node| node.inbox.take())
+        self.take_alternating(|node| node.inbox.take())
     }
 
-    /// A deadline that is due after a message has arrived, or else a message that can be handled.
+    /// Takes a due deadline, or else a waiting message. The deadlines are checked after the message
+    /// has been taken from the inbox.
     #[inline(never)]
-    fn deadline_or_waiting(&mut self) -> Option<Input<P::Msg>> {
+    fn take_deadline_or_message(&mut self) -> Option<Input<P::Msg>> {
         if self.is_stuck {
             return None;
         }
         self.postponed = self.postponed.take().or_else(|| self.inbox.take());
-        self.deadline().or_else(|| self.alternating(|node| node.postponed.take()))
+        self.take_due_deadline().or_else(|| self.take_alternating(|node| node.postponed.take()))
     }
 
-    /// A message of the node itself or one from `others`, whichever has its turn.
+    /// Takes a message either from the node's queue to itself or from `others`, depending on whose
+    /// turn it is.
     #[inline(always)]
-    fn alternating(
+    fn take_alternating(
         &mut self,
         others: impl FnOnce(&mut Self) -> Option<Delivery<P::Msg>>,
     ) -> Option<Input<P::Msg>> {
@@ -555,12 +575,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             *own_first = if own.len() < OWN_MAX { 1 } else { own.len() };
             return Some(delivery.into());
         }
-        self.own()
+        self.take_own_message()
     }
 
-    /// The oldest message that the node has sent to itself.
+    /// Takes the oldest message that the node has sent to itself.
     #[inline(always)]
-    fn own(&mut self) -> Option<Input<P::Msg>> {
+    fn take_own_message(&mut self) -> Option<Input<P::Msg>> {
         let Queues { own, own_first, .. } = &mut self.queues;
         let msg = own.pop_front()?;
         *own_first = own_first.saturating_sub(1);
@@ -569,28 +589,29 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         Some(Input::new(Cause::Message(from), msg))
     }
 
-    async fn send_due(&mut self) {
+    /// Sends the delayed messages that are due, and records each in the journal and the trace.
+    async fn send_due_timers(&mut self) {
         if self.queues.delayed.is_empty() {
             return;
         }
         let now = Instant::now();
-        while let Some(Delayed { to, msg, sent, number, .. }) = self.queues.due(now) {
+        while let Some(Delayed { to, msg, sent, number, .. }) = self.queues.pop_due(now) {
             if let Some(journal) = &mut self.journal {
                 journal.record(&*self.schema, &Entry::Due(number));
-                journal.barrier();
+                journal.append_barrier();
             }
             if let Some(recorder) = &self.reporter.recorder {
-                recorder.departed(self.reporter.at, sent);
+                recorder.record_departure(self.reporter.at, sent);
             }
-            if let Err(blocked) = self.send(to, msg, sent) {
-                self.retry(*blocked).await;
+            if let Err(blocked) = self.send_when_durable(to, msg, sent) {
+                self.retry_blocked(*blocked).await;
             }
         }
     }
 
     /// Stops accepting messages, and waits until the links have written queued messages or given
     /// up.
-    async fn finish(self) {
+    async fn shut_down(self) {
         let Self { reporter, mut inbox, destinations, mut links, queues, postponed, .. } = self;
         drop(destinations);
         inbox.close();
@@ -602,7 +623,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             *left.entry(delayed.to).or_default() += 1;
         }
         for (to, messages) in left {
-            reporter.left(to, messages);
+            reporter.report_unsent_at_stop(to, messages);
         }
         while let Some(ended) = links.join_next().await {
             if let Err(error) = ended {

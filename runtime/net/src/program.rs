@@ -24,18 +24,18 @@ use crate::cluster::{Cluster, RunError};
 use crate::config::{Config, ConfigError};
 #[cfg(any(feature = "precompiled", debug_assertions))]
 use crate::erased::AnySpecification;
+use crate::handshake::VERSION;
 use crate::journal::Predecessor;
 use crate::remote;
 use crate::report::observe::Console;
 use crate::report::printable::{printable, printable_lines};
 use crate::report::streams::LogWriter;
-use crate::transport::handshake::VERSION;
 
 pub use builder::NodeMain;
 pub use evc_runtime::specification::{Instance, Program, Specification};
 
-/// The default for a module that lists no constructors, either because there are none or because an
-/// older evc has generated the module.
+/// Provides an empty `CONSTRUCTORS` for a module that lists none, either because there are none or
+/// because an older evc generated the module.
 #[doc(hidden)]
 pub trait WithoutConstructors {
     /// The names that values in a configuration may use besides those of locations.
@@ -162,7 +162,9 @@ pub fn node_main_of<S>(specification: &S, old: Option<Arc<S>>) -> ExitCode
 where
     S: Specification + Send + Sync + 'static,
 {
-    run(specification, None, &|config| Some(Predecessor::of_specification(old.clone()?, config)))
+    run_main(specification, None, &|config| {
+        Some(Predecessor::from_specification(old.clone()?, config))
+    })
 }
 
 /// A shorthand for [`NodeMain::of_specification`], [`NodeMain::predecessor_specification`] and
@@ -174,11 +176,12 @@ where
     NodeMain::of_specification(Arc::clone(specification)).predecessor_specification(old).run()
 }
 
-/// A function from a program's configuration to the versions that the program takes over from.
+/// A function that returns, for a configuration, the earlier versions whose state the program can
+/// take over.
 type Predecessors<'f> = &'f (dyn Fn(&Config) -> Option<Predecessor> + Sync);
 
-/// Runs the command line, and returns the exit status.
-fn run(
+/// Runs the node program's command line on a large stack, and returns the exit status.
+fn run_main(
     specification: &(impl Specification + Sync),
     default_config: Option<&str>,
     predecessors: Predecessors<'_>,
@@ -189,12 +192,12 @@ fn run(
             any(feature = "precompiled", debug_assertions) => {
                 run_precompiled(&AnySpecification::new(specification), default_config, predecessors)
             }
-            _ => { run_on_this_stack(specification, default_config, predecessors) }
+            _ => { execute_command_line(specification, default_config, predecessors) }
         }
     })
 }
 
-/// The one instance of the node that is compiled with this crate.
+/// Runs the command line with type-erased nodes, whose code is compiled once with this crate.
 #[cfg(any(feature = "precompiled", debug_assertions))]
 #[inline(never)]
 fn run_precompiled(
@@ -202,33 +205,35 @@ fn run_precompiled(
     default_config: Option<&str>,
     predecessors: Predecessors<'_>,
 ) -> ExitCode {
-    run_on_this_stack(specification, default_config, predecessors)
+    execute_command_line(specification, default_config, predecessors)
 }
 
-fn run_on_this_stack(
+/// Parses the command line, executes it, and returns the exit status.
+fn execute_command_line(
     specification: &impl Specification,
     default_config: Option<&str>,
     predecessors: Predecessors<'_>,
 ) -> ExitCode {
     let name = specification.name();
-    let code = match parse(std::env::args_os(), default_config) {
-        Ok(Command::Help) => print(&help(name, default_config)),
-        Ok(Command::Version) => print(&version_text(name)),
+    let code = match parse_command_line(std::env::args_os(), default_config) {
+        Ok(Command::Help) => print_to_stdout(&help_text(name, default_config)),
+        Ok(Command::Version) => print_to_stdout(&version_text(name)),
         Ok(Command::Run(request)) => {
             request.log.start();
-            exit_status(name, serve(specification, &request, predecessors))
+            exit_status(name, run_nodes(specification, &request, predecessors))
         }
         Ok(Command::Step(config)) => exit_status(name, serve_steps(specification, &config)),
-        Err(error) => fail(name, &format!("{error}; try `--help`"), 2),
+        Err(error) => report_failure(name, &format!("{error}; try `--help`"), 2),
     };
     ExitCode::from(code)
 }
 
-/// The exit status for the result of a program. Also prints the error, if there is one.
+/// Returns the exit status for the `result` of the program `name`, and prints the error if there is
+/// one.
 fn exit_status(name: &str, result: Result<(), ProgramError>) -> u8 {
     match result {
         Ok(()) => 0,
-        Err(error) => fail(name, &error.to_string(), error.exit_code()),
+        Err(error) => report_failure(name, &error.to_string(), error.exit_code()),
     }
 }
 
@@ -247,11 +252,16 @@ pub struct Log {
 }
 
 impl Log {
-    /// A log of that level and above, without the time. It uses colours on a terminal that supports
-    /// them, unless `NO_COLOR` is set, and always if `CLICOLOR_FORCE` is set.
+    /// Creates log settings for `level` and above, without timestamps. Colours are used on a
+    /// terminal that supports them, unless `NO_COLOR` is set, and always if `CLICOLOR_FORCE` is
+    /// set.
     pub fn new(level: LevelFilter) -> Self {
         let variable = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty());
-        Self { level, time: false, colours: has_colours(variable, std::io::stderr().is_terminal()) }
+        Self {
+            level,
+            time: false,
+            colours: should_use_colours(variable, std::io::stderr().is_terminal()),
+        }
     }
 
     /// Writes log lines to standard error from now on, each of them [`printable`]. Does nothing if
@@ -279,14 +289,15 @@ impl Log {
     }
 }
 
-/// Whether the log uses colours, according to environment variables that are not empty.
-fn has_colours(variable: impl Fn(&str) -> Option<OsString>, is_terminal: bool) -> bool {
+/// Returns whether the log should use colours. `variable` looks up an environment variable, and
+/// returns `None` for an empty one.
+fn should_use_colours(variable: impl Fn(&str) -> Option<OsString>, is_terminal: bool) -> bool {
     let is_forced = variable("CLICOLOR_FORCE").is_some_and(|value| value != "0");
     let shows_them = is_terminal && variable("TERM").is_none_or(|term| term != "dumb");
     variable("NO_COLOR").is_none() && (is_forced || shows_them)
 }
 
-/// Starts a [`Log::new`] of that level.
+/// Starts logging at `level`, with the settings of [`Log::new`].
 pub fn start_log(level: LevelFilter) {
     Log::new(level).start();
 }
@@ -297,7 +308,7 @@ enum Command {
     Help,
     Version,
     Run(Box<Request>),
-    /// Let another program step the processes.
+    /// Let another program step the processes, with this configuration file.
     Step(PathBuf),
 }
 
@@ -306,7 +317,7 @@ struct Request {
     config: PathBuf,
     /// The nodes to run; all if empty.
     nodes: Vec<String>,
-    /// The number of a further node to run.
+    /// The index in the configuration of a further node to run.
     number: Option<usize>,
     until: Option<Header>,
     log: Log,
@@ -353,7 +364,7 @@ impl ProgramError {
 }
 
 /// Parses a command line. It may omit the configuration if there is a `default_config`.
-fn parse(
+fn parse_command_line(
     arguments: impl Iterator<Item = OsString>,
     default_config: Option<&str>,
 ) -> Result<Command, lexopt::Error> {
@@ -383,9 +394,9 @@ fn parse(
             }
             Long("node-number") => number = Some(parser.value()?.parse()?),
             Long("listen") => listen = Some(parser.value()?.string()?),
-            Long("until") => until = Some(header(&parser.value()?.string()?)?),
+            Long("until") => until = Some(parse_until_header(&parser.value()?.string()?)?),
             Long("quiet") | Short('q') => log.level = LevelFilter::ERROR,
-            Long("log") => log.level = level(&parser.value()?.string()?)?,
+            Long("log") => log.level = parse_log_level(&parser.value()?.string()?)?,
             Long("log-time") => log.time = true,
             Long("trace") => trace = Some(PathBuf::from(parser.value()?)),
             Long("data") => data = Some(PathBuf::from(parser.value()?)),
@@ -440,25 +451,27 @@ fn parse(
     })))
 }
 
-fn header(text: &str) -> Result<Header, lexopt::Error> {
+fn parse_until_header(text: &str) -> Result<Header, lexopt::Error> {
     let header = Header::new(text.split_whitespace());
     if header.tokens().is_empty() { Err("`--until` needs a header".into()) } else { Ok(header) }
 }
 
-fn level(text: &str) -> Result<LevelFilter, lexopt::Error> {
+fn parse_log_level(text: &str) -> Result<LevelFilter, lexopt::Error> {
     let known = LOG_LEVELS.contains(&text).then(|| text.parse().ok()).flatten();
     known.ok_or_else(|| format!("`--log` is one of {}", LOG_LEVELS.join(", ")).into())
 }
 
-/// Creates the specification with the values of a configuration.
-fn configured<S: Specification>(
+/// Instantiates `specification` with the parameter values in `config`. Also returns `config`,
+/// reduced to the specification's parameters.
+fn instantiate_specification<S: Specification>(
     specification: &S,
     mut config: Config,
 ) -> Result<(Config, S::Instance), ProgramError> {
     let parameters = specification.parameters();
     config.constructors = specification.constructors();
     let values = config.values(&parameters)?;
-    // The compiled program has types instead of the type parameters that a file may set.
+    // A configuration file may also set type parameters, but a compiled program has fixed types for
+    // them.
     config.parameters.retain(|parameter| parameters.contains(&parameter.name.as_str()));
     match specification.instance(values) {
         Ok(program) => Ok((config, program)),
@@ -466,15 +479,16 @@ fn configured<S: Specification>(
     }
 }
 
-/// Lets the program at standard input and output step the processes.
+/// Lets another program step the processes over standard input and output.
 fn serve_steps(specification: &impl Specification, config: &Path) -> Result<(), ProgramError> {
-    let (_, program) = configured(specification, Config::read(config)?)?;
+    let (_, program) = instantiate_specification(specification, Config::read(config)?)?;
     let input = std::io::stdin().lock();
     let output = std::io::stdout().lock();
     remote::serve(&program, input, output).map_err(ProgramError::Stepped)
 }
 
-fn serve(
+/// Runs the nodes that `request` selects, until they stop.
+fn run_nodes(
     specification: &impl Specification,
     request: &Request,
     predecessors: Predecessors<'_>,
@@ -489,7 +503,7 @@ fn serve(
     let types = types.map(|given| (given.name.clone(), given.text.clone())).collect();
     let gateways = Gateways::parse(&request.gateways, &config, types)?;
     let gateways = gateways.inspecting(request.inspect.as_deref())?;
-    let (config, program) = configured(specification, config)?;
+    let (config, program) = instantiate_specification(specification, config)?;
     let places = request.nodes.iter().map(|name| config.named(name));
     let mut locs: Vec<Loc> =
         places.map(|place| place.map(|place| place.loc)).collect::<Result<_, _>>()?;
@@ -519,7 +533,7 @@ fn serve(
     Ok(builder.run()?)
 }
 
-fn help(name: &str, default_config: Option<&str>) -> String {
+fn help_text(name: &str, default_config: Option<&str>) -> String {
     let (config, note) = match default_config {
         None => ("--config FILE", String::new()),
         Some(default_config) => {
@@ -565,7 +579,8 @@ fn version_text(name: &str) -> String {
     format!("{name} (evc-net {}, protocol {VERSION})\n", env!("CARGO_PKG_VERSION"))
 }
 
-fn print(text: &str) -> u8 {
+/// Prints `text` to standard output, and returns the exit status.
+fn print_to_stdout(text: &str) -> u8 {
     match std::io::stdout().write_all(text.as_bytes()) {
         Ok(()) => 0,
         // Standard output is closed.
@@ -573,7 +588,8 @@ fn print(text: &str) -> u8 {
     }
 }
 
-fn fail(name: &str, problem: &str, code: u8) -> u8 {
+/// Prints `problem` as an error of the program `name`, and returns the exit status `code`.
+fn report_failure(name: &str, problem: &str, code: u8) -> u8 {
     let problem = printable_lines(problem);
     // If standard error is closed, only the exit status reports the error.
     drop(writeln!(std::io::stderr(), "{name}: error: {problem}"));

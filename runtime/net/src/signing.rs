@@ -53,7 +53,7 @@ use evc_runtime::signed_types::SignedTypes;
 use evc_runtime::{Loc, Schema};
 
 use crate::config::{self, Config, ConfigError, Problem, PublicKey, file_name};
-use crate::transport::handshake::push_name;
+use crate::frame::push_name;
 use keys::{PreparedKey, PrivateKey};
 use scopes::{EVERY_VERSION, Scopes};
 use values::ValueVerification;
@@ -64,13 +64,14 @@ const MARK: [u8; 2] = [0x80, 0];
 /// A prefix of the signed bytes, so that signatures for other purposes are not valid here.
 const PURPOSE: &[u8; 22] = b"evml signed message v1";
 
-/// Why a signed message is refused.
+/// The reason why a signed message is rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SignatureError {
     /// The configuration has no key of the sender.
     #[error("a message is signed as from `{0}`, which has no key in [signers]")]
     Unknown(Loc),
-    /// The signature is not by its sender, or for another location or specification.
+    /// The signature was not made by the sender, or was made for another destination or
+    /// specification.
     #[error("a message has an invalid signature: `{0}` did not sign it")]
     False(Loc),
     /// The configuration has no key of the location that signed a value.
@@ -79,13 +80,14 @@ pub enum SignatureError {
     /// A signed value comes without a signature.
     #[error("a value of `{0}` has no signature")]
     Unproven(Loc),
-    /// The signature of a value is not by its signer, or for another value, type or specification.
+    /// The signature of a value was not made by its signer, or was made for another value, type or
+    /// specification.
     #[error("a value has an invalid signature: `{0}` did not sign it")]
     Forged(Loc),
 }
 
-/// The bytes that are signed.
-fn signed(fingerprint: u128, from: Loc, to: Loc, message: &[u8]) -> Vec<u8> {
+/// Returns the bytes that the signature of `message` from `from` to `to` covers.
+fn message_bytes_to_sign(fingerprint: u128, from: Loc, to: Loc, message: &[u8]) -> Vec<u8> {
     let mut bytes = PURPOSE.to_vec();
     bytes.extend(fingerprint.to_be_bytes());
     push_name(&mut bytes, from);
@@ -102,30 +104,32 @@ pub(crate) struct Signer {
 }
 
 impl Signer {
-    /// The signing key of the location `at` for messages of that fingerprint; `None` if it does not
-    /// sign.
+    /// Loads the signing key of the location `at`, for messages with this `fingerprint`. Returns
+    /// `None` if `at` does not sign.
     ///
     /// # Errors
     /// If its private key cannot be read, or is not that of the public key in the configuration.
-    pub fn of(config: &Config, at: Loc, fingerprint: u128) -> Result<Option<Self>, ConfigError> {
+    pub fn load(config: &Config, at: Loc, fingerprint: u128) -> Result<Option<Self>, ConfigError> {
         let Some(public) = config.signers.iter().find(|signer| signer.loc == at) else {
             return Ok(None);
         };
         let path = config::of(&config.keys, &file_name(at));
-        let private_key = read(&path)?;
-        if private_key.public() != public.bytes {
+        let private_key = read_private_key(&path)?;
+        if private_key.public_key_bytes() != public.bytes {
             let problem = format!("its public key is not the one of `{at}` in [signers]");
             return Err(ConfigError::Key { path: path.display().to_string(), problem });
         }
         Ok(Some(Self { at, fingerprint, private_key }))
     }
 
-    /// Appends the payload of a signed message to `to`, where `encode` appends the message.
+    /// Appends to `out` the payload of a signed message for the location `to`. `encode` appends the
+    /// message itself.
     pub fn sign_message(&self, to: Loc, out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
         self.sign_message_for(self.fingerprint, to, out, encode);
     }
 
-    /// Signs for the messages of another version, which have that fingerprint.
+    /// Appends to `out` the payload of a signed message for `to`, signed for the version whose
+    /// messages have this `fingerprint`.
     pub fn sign_message_for(
         &self,
         fingerprint: u128,
@@ -137,12 +141,13 @@ impl Signer {
         let start = out.len();
         encode(out);
         let message = out.get(start..).unwrap_or_default();
-        let signature = self.private_key.sign(&signed(fingerprint, self.at, to, message));
+        let signature =
+            self.private_key.sign(&message_bytes_to_sign(fingerprint, self.at, to, message));
         out.extend(signature);
     }
 }
 
-/// The message and the signature in a payload, if it is signed.
+/// Splits `payload` into the message and its signature, if it is signed.
 #[inline]
 pub(crate) fn split_signed(payload: &[u8]) -> Option<(&[u8], &[u8; SIGNATURE_BYTES])> {
     payload.strip_prefix(&MARK)?.split_last_chunk()
@@ -157,12 +162,13 @@ pub(crate) struct LazySigner {
 }
 
 impl LazySigner {
-    /// The key of the location `at` for messages of that fingerprint.
-    pub fn of(config: &Config, at: Loc, fingerprint: u128) -> Self {
+    /// Creates a handle to the key of the location `at` for messages with this `fingerprint`,
+    /// without reading the key yet.
+    pub fn new(config: &Config, at: Loc, fingerprint: u128) -> Self {
         Self { config: config.clone(), at, fingerprint, signer: OnceLock::new() }
     }
 
-    /// The key.
+    /// Returns the key, and reads it on first use.
     ///
     /// # Errors
     /// If the location does not sign, or its key cannot be used.
@@ -170,18 +176,19 @@ impl LazySigner {
         if let Some(signer) = self.signer.get() {
             return Ok(signer);
         }
-        let signer = Signer::of(&self.config, self.at, self.fingerprint)?;
+        let signer = Signer::load(&self.config, self.at, self.fingerprint)?;
         let missing_key = || ConfigError::NoSigner { file: self.config.file.clone(), loc: self.at };
         let signer = signer.ok_or_else(missing_key)?;
         Ok(self.signer.get_or_init(|| signer))
     }
 }
 
-/// Signs the values in an initial message with the keys of the clients that are their signers.
+/// Signs the signed values in the initial message `msg`, each with the key of the client that is
+/// its signer.
 ///
 /// # Errors
 /// If a client does not sign, or its private key cannot be used here.
-pub(crate) fn sign_initial<S: Schema>(
+pub(crate) fn sign_initial_message<S: Schema>(
     config: &Config,
     schema: &S,
     msg: &S::Msg,
@@ -191,36 +198,36 @@ pub(crate) fn sign_initial<S: Schema>(
         signers.insert(*value.signer());
     });
     for at in signers {
-        let signer = LazySigner::of(config, at, schema.fingerprint());
+        let signer = LazySigner::new(config, at, schema.fingerprint());
         signer.get()?.sign_own_values(EVERY_VERSION, schema, msg);
     }
     Ok(())
 }
 
-fn read(path: &Path) -> Result<PrivateKey, ConfigError> {
+fn read_private_key(path: &Path) -> Result<PrivateKey, ConfigError> {
     let failed = |problem| ConfigError::Key { path: path.display().to_string(), problem };
     let text = config::read_text(path).map_err(|error| failed(error.to_string()))?;
-    PrivateKey::read(&text).map_err(failed)
+    PrivateKey::from_pem(&text).map_err(failed)
 }
 
-/// The public key of the private key in a file.
+/// Reads the private key in the file at `path`, and returns its public key.
 ///
 /// # Errors
 /// If the file cannot be read or contains no Ed25519 private key.
 pub fn public_key(path: &Path) -> Result<[u8; 32], ConfigError> {
-    read(path).map(|private_key| private_key.public())
+    read_private_key(path).map(|private_key| private_key.public_key_bytes())
 }
 
-/// A new Ed25519 private key in PEM format, in a form that all common tools read.
+/// Re-encodes the Ed25519 private key in the PEM `text` in a form that all common tools can read.
 ///
 /// # Errors
 /// If the text contains no such key.
 pub fn portable(text: &str) -> Result<String, String> {
-    PrivateKey::read(text)?.write()
+    PrivateKey::from_pem(text)?.to_pem()
 }
 
-/// The public keys of all locations, and the signatures of values that were found valid. The nodes
-/// of a program share them.
+/// The public keys of all locations, and a cache of the value signatures that were found valid. The
+/// nodes of a program share them.
 pub(crate) struct PublicKeys {
     pub scopes: Scopes,
     known: BTreeMap<Loc, PreparedKey>,
@@ -229,11 +236,11 @@ pub(crate) struct PublicKeys {
 }
 
 impl PublicKeys {
-    /// The keys of a configuration, for the messages of a schema.
+    /// Loads the public keys of `config`, for the messages of `schema`.
     ///
     /// # Errors
     /// If a public key is invalid, or this program was built without signatures.
-    pub fn of(config: &Config, schema: &impl Schema) -> Result<Arc<Self>, ConfigError> {
+    pub fn from_config(config: &Config, schema: &impl Schema) -> Result<Arc<Self>, ConfigError> {
         if cfg!(not(feature = "signing")) && !config.signers.is_empty() {
             return Err(ConfigError::WithoutSigning { file: config.file.clone() });
         }
@@ -259,12 +266,13 @@ pub(crate) struct Verifier {
 }
 
 impl Verifier {
-    /// Verifies signatures at the location `at`.
+    /// Creates a verifier for the location `at`.
     pub fn new(at: Loc, keys: Arc<PublicKeys>) -> Self {
         Self { at, keys }
     }
 
-    /// Checks the signature of a message from `from` on a connection with that fingerprint.
+    /// Checks the `signature` of a `message` that `from` sent on a connection with this
+    /// `fingerprint`.
     ///
     /// # Errors
     /// If `from` did not make the signature.
@@ -276,7 +284,10 @@ impl Verifier {
         signature: &[u8; SIGNATURE_BYTES],
     ) -> Result<(), SignatureError> {
         let key = self.keys.known.get(&from).ok_or(SignatureError::Unknown(from))?;
-        if key.accepts(&signed(fingerprint, from, self.at, message), signature) {
+        if key.is_valid_signature(
+            &message_bytes_to_sign(fingerprint, from, self.at, message),
+            signature,
+        ) {
             Ok(())
         } else {
             Err(SignatureError::False(from))

@@ -2,17 +2,12 @@
 
 pub mod bulk;
 pub(crate) mod certificates;
-pub(crate) mod connection;
-#[doc(hidden)]
-pub mod frame;
-#[doc(hidden)]
-pub mod handshake;
+pub(crate) mod guest_links;
 #[doc(hidden)]
 pub mod link;
 #[doc(hidden)]
 pub mod listener;
-pub(crate) mod queue;
+pub(crate) mod routes;
 pub(crate) mod security;
-pub(crate) mod socket;
 #[cfg(feature = "tls")]
 pub mod tls;

@@ -2,12 +2,11 @@
 //!
 //! A node works with every version whose messages fit its own, with two exceptions. If `--from`
 //! names its predecessor, it accepts only that predecessor, its own version and its successor. And
-//! once it has agreed to a [switch](crate::switch), it refuses older versions. Clients are never
-//! refused for their version.
+//! once it has agreed to a [switch](crate::switch), it rejects older versions. Clients are never
+//! rejected for their version.
 
 pub(crate) mod lineage;
 pub(crate) mod renumbering;
-pub mod switch;
 pub(crate) mod translator;
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -19,11 +18,12 @@ use evc_store::{Note, Notes};
 use crate::directory::Directory;
 use crate::versions::lineage::{ANY, Agreement, Stage, UNKNOWN};
 
-/// The description that one side of a connection gives of its specification.
+/// The version of its specification that one side of a connection announces in the handshake.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct VersionInfo {
     pub stage: Stage,
-    /// The digests of its version and of the one before it, or [`UNKNOWN`].
+    /// The digest of this side's version, or [`UNKNOWN`]. `predecessor` is the same for the
+    /// previous version.
     pub version: u128,
     pub predecessor: u128,
 }
@@ -32,23 +32,24 @@ pub(crate) struct VersionInfo {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Purpose {
     Messages,
-    /// The node shall refuse older versions.
+    /// Asks the node to reject older versions.
     Agree,
-    /// It shall accept them again, unless it has switched.
+    /// Asks the node to accept older versions again, unless it has switched.
     Withdraw,
-    /// It shall refuse them permanently, before it receives the messages of this connection.
+    /// Asks the node to reject older versions permanently, before it receives the messages of this
+    /// connection.
     Switch,
-    /// It shall only challenge the node that connects.
+    /// Asks the node only to test whether the connecting node's data folder is stale.
     Inquiry,
-    /// It shall give the connection to its application.
+    /// Asks the node to hand the connection to its application.
     Bulk,
-    /// It shall send its outputs for the guest that connects.
+    /// Asks the node to send its outputs for the connecting guest.
     Outputs,
 }
 
 impl Purpose {
-    /// The purpose with this number.
-    pub fn numbered(number: u8) -> Option<Self> {
+    /// Returns the purpose that `number` encodes in a hello.
+    pub fn from_number(number: u8) -> Option<Self> {
         use Purpose::{Agree, Bulk, Inquiry, Messages, Outputs, Switch, Withdraw};
         [Messages, Agree, Withdraw, Switch, Inquiry, Bulk, Outputs]
             .get(usize::from(number))
@@ -59,26 +60,26 @@ impl Purpose {
 /// The versions that a node or a client knows.
 #[derive(Debug)]
 pub(crate) struct Versions {
-    /// Its messages.
+    /// The message types of this side's version.
     pub table: Arc<Table>,
-    /// The messages of its predecessor, if one is named.
+    /// The message types of the previous version, if one is named.
     pub old: Option<Arc<Table>>,
     /// The directory, if this is a node. Only the versions of the nodes in it are checked.
     pub directory: Option<Directory>,
-    /// Whether `--from` names its predecessor.
+    /// Whether `--from` names the previous version.
     has_named_predecessor: bool,
-    /// Whether it only asks for the messages of its peers, and sends none.
+    /// Whether this side only queries the message types of its peers, and sends no messages.
     is_probe: bool,
     agreement: Mutex<Agreement>,
-    /// The writer that keeps the agreement in a data folder. Changes of the agreement hold its
-    /// lock.
+    /// The writer that stores the agreement in a data folder. Its lock is held while the agreement
+    /// is changed.
     notes: Arc<tokio::sync::Mutex<Option<Notes>>>,
 }
 
 /// The versions that a node knows when it starts.
 pub(crate) struct VersionSettings {
     pub table: Table,
-    /// The messages of the version after `--from`.
+    /// The message types of the version that `--from` names.
     pub old: Option<Table>,
     pub has_named_predecessor: bool,
     pub directory: Option<Directory>,
@@ -87,7 +88,7 @@ pub(crate) struct VersionSettings {
 }
 
 impl Versions {
-    /// The versions of a node.
+    /// Creates the version state of a node from `settings`.
     pub fn new(settings: VersionSettings) -> Self {
         let VersionSettings { table, old, has_named_predecessor, directory, agreement, notes } =
             settings;
@@ -105,8 +106,9 @@ impl Versions {
         }
     }
 
-    /// The versions of a client, which may know the messages of the version before.
-    pub fn of_client(table: Table, old: Option<Table>) -> Self {
+    /// Creates the version state of a client, which may know the message types `old` of the
+    /// previous version.
+    pub fn for_client(table: Table, old: Option<Table>) -> Self {
         let agreement = Agreement::default();
         Self::new(VersionSettings {
             table,
@@ -118,21 +120,22 @@ impl Versions {
         })
     }
 
-    /// The versions of a client that asks nodes to agree on a version.
-    pub fn of_coordinator(table: Table, version: u128) -> Self {
-        let versions = Self::of_client(table, None);
-        versions.agreement().version = version;
+    /// Creates the version state of a client that asks nodes to agree on `version`.
+    pub fn for_coordinator(table: Table, version: u128) -> Self {
+        let versions = Self::for_client(table, None);
+        versions.lock_agreement().version = version;
         versions
     }
 
-    /// The versions of a probe: a client that only asks nodes for their messages.
-    pub fn of_probe(table: Table) -> Self {
-        Self { is_probe: true, ..Self::of_client(table, None) }
+    /// Creates the version state of a probe, which is a client that only queries nodes for their
+    /// message types.
+    pub fn for_probe(table: Table) -> Self {
+        Self { is_probe: true, ..Self::for_client(table, None) }
     }
 
-    /// The table that it sends in reply to a peer's table. A probe echoes the peer's, so that every
-    /// peer accepts it.
-    pub fn answer_to<'t>(&'t self, theirs: &'t Table) -> &'t Table {
+    /// Returns the message table to send in reply to the peer's table `theirs`. A probe echoes the
+    /// peer's table, so that every peer accepts it.
+    pub fn table_to_answer_with<'t>(&'t self, theirs: &'t Table) -> &'t Table {
         if self.is_probe { theirs } else { &self.table }
     }
 
@@ -140,20 +143,20 @@ impl Versions {
         self.directory.as_ref().is_some_and(|directory| directory.is_node(loc))
     }
 
-    fn agreement(&self) -> MutexGuard<'_, Agreement> {
+    fn lock_agreement(&self) -> MutexGuard<'_, Agreement> {
         // No code under the lock can panic.
         self.agreement.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Its version info for a handshake.
+    /// Returns this side's version info for a handshake.
     pub fn version_info(&self) -> VersionInfo {
-        let Agreement { stage, version, predecessor, .. } = *self.agreement();
+        let Agreement { stage, version, predecessor, .. } = *self.lock_agreement();
         VersionInfo { stage, version, predecessor }
     }
 
-    /// Checks that it may exchange messages with a peer now.
-    pub fn admit(&self, loc: Loc, peer: VersionInfo) -> Result<(), String> {
-        let own = self.agreement();
+    /// Checks that this side may exchange messages now with `loc`, which runs the version `peer`.
+    pub fn check_peer_version(&self, loc: Loc, peer: VersionInfo) -> Result<(), String> {
+        let own = self.lock_agreement();
         if peer.version == own.version || [own.version, peer.version].contains(&ANY) {
             return Ok(());
         }
@@ -161,7 +164,7 @@ impl Versions {
         let is_adjacent = is_successor || [own.predecessor, UNKNOWN].contains(&peer.version);
         let why = match () {
             () if !self.is_node(loc) => return Ok(()),
-            () if own.refused().contains(&peer.version) => {
+            () if own.rejected_versions().contains(&peer.version) => {
                 "runs an old version of the specification, which the nodes have agreed to refuse"
             }
             () if own.stage > Stage::Open && !is_successor => {
@@ -177,9 +180,9 @@ impl Versions {
         Err(format!("`{loc}` {why}"))
     }
 
-    /// Carries out the purpose of a peer's connection. Once this returns, the effect survives a
-    /// crash.
-    pub async fn serve(
+    /// Applies the step of a version switch that `purpose` requests, if any. Once this returns, the
+    /// effect survives a crash.
+    pub async fn apply_switch_request(
         &self,
         purpose: Purpose,
         from: Loc,
@@ -197,20 +200,20 @@ impl Versions {
             return Err("only a client can ask for a switch".to_owned());
         }
         let mut notes = Arc::clone(&self.notes).lock_owned().await;
-        let before = self.agreement().clone();
+        let before = self.lock_agreement().clone();
         if ![peer.version, ANY].contains(&before.version) || before.version == UNKNOWN {
             return Err("it runs another version of the specification".to_owned());
         }
         let stage = if before.stage == Stage::Switched { Stage::Switched } else { wanted };
         let after = Agreement { stage, ..before };
-        let bytes = after.bytes();
+        let bytes = after.to_bytes();
         let write = move || {
             (notes.as_mut().map(|notes| notes.write(Note::Agreement, &bytes)).transpose(), notes)
         };
         let (written, _notes) =
             tokio::task::spawn_blocking(write).await.expect("it does not panic");
         written.map_err(|error| error.to_string())?;
-        *self.agreement() = after;
+        *self.lock_agreement() = after;
         Ok(())
     }
 }

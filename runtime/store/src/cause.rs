@@ -1,4 +1,4 @@
-//! The classification of the errors of files. The cause decides how a caller reacts.
+//! Classifies file errors by their cause, which decides how a caller reacts.
 
 use std::io::{self, ErrorKind};
 
@@ -16,7 +16,7 @@ pub const UNREADABLE_CODES: &[i32] = if cfg!(windows) {
 /// `ERROR_TOO_MANY_OPEN_FILES`.
 pub const SHORTAGE_CODES: &[i32] = if cfg!(windows) { &[4] } else { &[23, 24] };
 
-/// The cause of an error of a file.
+/// The cause of a file error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cause {
     /// The bytes are wrong, or end early. A crash can leave such bytes at the end of a file.
@@ -26,8 +26,8 @@ pub enum Cause {
     Unreadable,
     /// There is no such file.
     Missing,
-    /// The program or the system has too many open files. That passes, and says nothing about this
-    /// file.
+    /// The program or the system has too many open files. This is temporary, and says nothing about
+    /// this file.
     Shortage,
     /// The disk is full.
     Full,
@@ -36,7 +36,7 @@ pub enum Cause {
 }
 
 impl Cause {
-    /// The cause of an error of [`fs`](crate::fs), or of a decoder.
+    /// Classifies an `error` of [`fs`](crate::fs) or of a decoder.
     pub fn of(error: &io::Error) -> Self {
         match error.kind() {
             _ if has_code(error, SHORTAGE_CODES) => Self::Shortage,
@@ -48,7 +48,7 @@ impl Cause {
         }
     }
 
-    /// Whether the file has to be replaced.
+    /// Returns whether the file is damaged, and so has to be replaced.
     pub fn is_damage(self) -> bool {
         matches!(self, Self::Corrupt | Self::Unreadable)
     }
@@ -62,8 +62,9 @@ fn has_code(error: &io::Error, codes: &[i32]) -> bool {
     error.raw_os_error().is_some_and(|code| codes.contains(&code))
 }
 
-/// Marks the error of a read. A failed write or sync has the same code, but is no damage: a new
+/// Marks the `error` of a read as `Cause::Unreadable`, if its code says that the disk cannot
+/// deliver the bytes. A failed write or sync has the same code but is not damage, because a new
 /// file on that disk would not help.
-pub(crate) fn of_read(error: io::Error) -> io::Error {
+pub(crate) fn mark_read_error(error: io::Error) -> io::Error {
     if has_code(&error, UNREADABLE_CODES) { io::Error::other(Unreadable(error)) } else { error }
 }

@@ -9,7 +9,7 @@ use std::path::Path;
 
 use crate::fs::{BLOCK, File};
 
-/// How much memory is kept for later writes.
+/// The maximum buffer size that is kept for later writes.
 const KEPT_BYTES_MAX: usize = 1 << 18;
 
 /// A file that is written in whole blocks.
@@ -21,19 +21,19 @@ pub(crate) struct Direct {
 }
 
 impl Direct {
-    /// Opens a file.
+    /// Opens the file at `path` for direct writes.
     ///
     /// # Errors
     /// If the file cannot be opened, or the file system does not support direct writes.
     pub fn open(path: &Path) -> io::Result<Self> {
-        Ok(Self { file: File::direct(path)?, buffer: Vec::new() })
+        Ok(Self { file: File::open_direct(path)?, buffer: Vec::new() })
     }
 
-    /// Writes blocks, and waits until they would survive a crash.
+    /// Writes `blocks` at the offset `place`, and waits until they would survive a crash.
     ///
     /// # Errors
-    /// [`io::ErrorKind::InvalidInput`] if the disk has longer blocks, otherwise what the system
-    /// says.
+    /// [`io::ErrorKind::InvalidInput`] if the disk has longer blocks, and otherwise the operating
+    /// system's error.
     pub fn write(&mut self, place: u64, blocks: &[u8]) -> io::Result<()> {
         let room = blocks.len() + BLOCK;
         if self.buffer.len() < room {

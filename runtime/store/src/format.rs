@@ -63,22 +63,22 @@ const MAGIC: [u8; 7] = *b"evcdata";
 /// The number of bytes before the first frame.
 pub const START_BYTES: usize = 16;
 
-/// The first byte of a frame.
+/// The first byte of an uncompressed frame.
 const PLAIN: u8 = b'f';
 
-/// The mark of a frame if its content is compressed.
+/// The first byte of a frame whose content is compressed.
 const COMPRESSED: u8 = b'z';
 
 /// The number of bytes before the content of a frame.
 pub const HEAD_BYTES: usize = 29;
 
-/// The number of bytes of the digest, the last ones before the content.
+/// The length in bytes of the digest, which directly precedes the content.
 const DIGEST_BYTES: usize = 8;
 
-/// The greatest length of a frame's content.
+/// The maximum length of a frame's content.
 pub const CONTENT_BYTES_MAX: usize = u32::MAX as usize;
 
-/// The greatest number of damaged frames after which an intact frame is still found.
+/// The maximum number of damaged frames after which an intact frame is still found.
 const DAMAGED_MAX: u64 = 1 << 16;
 
 /// The header of an intact file.
@@ -86,32 +86,32 @@ const DAMAGED_MAX: u64 = 1 << 16;
 pub struct Start {
     /// The version of the format, which this program reads.
     pub version: u8,
-    /// The node's run.
+    /// The node's run ID.
     pub run: u64,
 }
 
-/// Why the start of a file cannot be used.
+/// The reason why the header of a file cannot be used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unusable {
-    /// It has a version of the format that this program does not read.
+    /// The file has a format version that this program cannot read.
     Version(u8),
-    /// It is incomplete, or none of our files.
+    /// The header is incomplete, or the file is not one of evc's data files.
     Broken,
 }
 
-/// A frame that was found.
+/// An intact frame that was read from a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Frame<'b> {
-    /// Its content.
+    /// The content of the frame, decompressed.
     pub content: Cow<'b, [u8]>,
-    /// All frames before this number were synced when it was written.
+    /// All frames before this number were synced when this frame was written.
     pub synced: u64,
-    /// The bytes behind it.
+    /// The bytes after the frame.
     pub rest: &'b [u8],
 }
 
 impl Start {
-    /// Reads the start of a file.
+    /// Reads the header at the start of `file`.
     ///
     /// # Errors
     /// If the file cannot be used.
@@ -126,21 +126,21 @@ impl Start {
         }
     }
 
-    /// Its bytes in a new file.
-    pub fn bytes(run: u64) -> Vec<u8> {
+    /// Returns the header of a new file for the run ID `run`.
+    pub fn encode_for_run(run: u64) -> Vec<u8> {
         let mut bytes = MAGIC.to_vec();
         bytes.push(VERSION);
         bytes.extend(run.to_be_bytes());
         bytes
     }
 
-    /// The frame of that number at the start of `bytes`, perhaps behind zeros; `None` if it is
-    /// incomplete or damaged.
-    pub fn take(self, number: u64, bytes: &[u8]) -> Option<Frame<'_>> {
+    /// Reads the frame with this `number` at the start of `bytes`, skipping leading zeros. Returns
+    /// `None` if it is incomplete or damaged.
+    pub fn read_frame(self, number: u64, bytes: &[u8]) -> Option<Frame<'_>> {
         // Version 1 has no mark.
         let (mark_bytes, head_bytes, bytes) = match self.version {
             1 => (0, 12, bytes),
-            _ => (1, HEAD_BYTES - DIGEST_BYTES, without_zeros(bytes)),
+            _ => (1, HEAD_BYTES - DIGEST_BYTES, trim_leading_zeros(bytes)),
         };
         let (head, rest) = bytes.split_at_checked(head_bytes)?;
         let (sum, rest) = rest.split_at_checked(DIGEST_BYTES)?;
@@ -152,7 +152,7 @@ impl Start {
         }
         let synced = synced.first_chunk().map_or(number, |synced| u64::from_be_bytes(*synced));
         let (content, rest) = rest.split_at_checked(u32::from_be_bytes(*length) as usize)?;
-        if digest(self.run, head, content) != sum {
+        if frame_checksum(self.run, head, content) != sum {
             return None;
         }
         let content = match mark {
@@ -162,9 +162,10 @@ impl Start {
         Some(Frame { content, synced, rest })
     }
 
-    /// Whether an intact frame anywhere in `bytes` says that the frame of that number was synced.
-    pub fn knows(self, number: u64, bytes: &[u8]) -> bool {
-        // Where the number of a frame is.
+    /// Returns whether an intact frame anywhere in `bytes` says that the frame with this `number`
+    /// was synced.
+    pub fn has_proof_of_sync(self, number: u64, bytes: &[u8]) -> bool {
+        // The offset of the frame number within a frame.
         let place = if self.version == 1 { 4 } else { 5 };
         (0..bytes.len()).any(|start| {
             let rest = bytes.get(start..).unwrap_or_default();
@@ -172,13 +173,13 @@ impl Start {
             let found = found.map(|found| u64::from_be_bytes(*found));
             let later = number + 1..number + DAMAGED_MAX;
             let found = found.filter(|found| later.contains(found));
-            let frame = found.and_then(|found| self.take(found, rest));
+            let frame = found.and_then(|found| self.read_frame(found, rest));
             frame.is_some_and(|frame| frame.synced > number)
         })
     }
 }
 
-fn digest(run: u64, head: &[u8], content: &[u8]) -> [u8; DIGEST_BYTES] {
+fn frame_checksum(run: u64, head: &[u8], content: &[u8]) -> [u8; DIGEST_BYTES] {
     let digest = Sha256::new().chain_update(run.to_be_bytes()).chain_update(head);
     let digest = digest.chain_update(content).finalize();
     *digest.first_chunk().expect("a digest has 32 bytes")
@@ -189,14 +190,15 @@ fn decompress(content: &[u8]) -> Option<Vec<u8>> {
     block::decompress(block, u32::from_be_bytes(*length) as usize).ok()
 }
 
-/// Appends a frame. All frames before the number `synced` are synced. The content is compressed if
-/// that makes it shorter.
+/// Appends to `out` the frame with this `number` and `content`, and records in it that all frames
+/// before `synced` are synced. The content is compressed if that makes it shorter.
 pub fn put(run: u64, number: u64, synced: u64, content: &[u8], out: &mut Vec<u8>) {
     let length = u32::try_from(content.len()).expect("callers check the length");
     let compressed = [&length.to_be_bytes(), &*block::compress(content)].concat();
-    let (mark, content) = match compressed.len() < content.len() {
-        true => (COMPRESSED, &*compressed),
-        false => (PLAIN, content),
+    let (mark, content) = if compressed.len() < content.len() {
+        (COMPRESSED, &*compressed)
+    } else {
+        (PLAIN, content)
     };
     let length = content.len() as u32;
     let head = out.len();
@@ -204,18 +206,18 @@ pub fn put(run: u64, number: u64, synced: u64, content: &[u8], out: &mut Vec<u8>
     out.extend(length.to_be_bytes());
     out.extend(number.to_be_bytes());
     out.extend(synced.to_be_bytes());
-    let sum = digest(run, out.get(head..).unwrap_or_default(), content);
+    let sum = frame_checksum(run, out.get(head..).unwrap_or_default(), content);
     out.extend(sum);
     out.extend(content);
 }
 
-fn without_zeros(bytes: &[u8]) -> &[u8] {
+fn trim_leading_zeros(bytes: &[u8]) -> &[u8] {
     let start = bytes.iter().position(|byte| *byte != 0).unwrap_or(bytes.len());
     bytes.get(start..).unwrap_or_default()
 }
 
-/// The bytes without the zeros at their end.
-pub fn without_space(bytes: &[u8]) -> &[u8] {
+/// Returns `bytes` without the trailing zeros, which are preallocated space.
+pub fn trim_trailing_zeros(bytes: &[u8]) -> &[u8] {
     let end = bytes.iter().rposition(|byte| *byte != 0).map_or(0, |last| last + 1);
     bytes.get(..end).unwrap_or_default()
 }

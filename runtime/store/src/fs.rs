@@ -1,16 +1,17 @@
-//! The file system: the real one, or the one that a simulation has given to this thread.
+//! Abstracts the file system, which is either real or simulated for the current thread.
 //!
 //! The functions do what those of [`std::fs`] with the same names do. Those that need a file
-//! descriptor may [wait for one](crate::shortage).
+//! descriptor may [wait for one](crate::shortage). On Unix, new files and folders are private: only
+//! their owner can read them.
 
 use std::cell::RefCell;
 use std::fmt::Debug;
-use std::fs::{self, OpenOptions};
+use std::fs::{self, DirBuilder, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::cause::of_read;
+use crate::cause::mark_read_error;
 use crate::shortage::retry;
 
 /// The flags `O_DIRECT` and `O_DSYNC` of Linux.
@@ -21,7 +22,8 @@ const DIRECT_FLAGS: Option<i32> = Some(0o200_000 | 0o10_000);
 #[cfg(not(all(target_os = "linux", any(target_arch = "x86_64", target_arch = "aarch64"))))]
 const DIRECT_FLAGS: Option<i32> = None;
 
-/// The unit of the places, lengths and addresses of direct writes. It suffices for all usual disks.
+/// The alignment of the offsets, lengths and memory addresses of direct writes. It suffices for all
+/// usual disks.
 pub(crate) const BLOCK: usize = 4096;
 
 /// The sizes with which a store lays out its files.
@@ -29,7 +31,7 @@ pub(crate) const BLOCK: usize = 4096;
 pub struct Geometry {
     /// The length of a block. Writes in different blocks do not affect each other.
     pub block_bytes: usize,
-    /// The least and the greatest space that is preallocated for a log. Syncing bytes in
+    /// The minimum and the maximum space that is preallocated for a log. Syncing bytes in
     /// preallocated space is cheaper than syncing a file that has grown.
     pub space_bytes: (usize, usize),
     /// The length of the reserve: a file that is removed when the disk is full, so that this many
@@ -64,17 +66,17 @@ pub trait FileSystem: Send + Sync {
     fn names(&self, folder: &Path) -> io::Result<Vec<String>>;
     fn rename(&self, from: &Path, to: &Path) -> io::Result<()>;
     fn create_dir_all(&self, folder: &Path) -> io::Result<()>;
-    /// Removes a file, or a folder with all that it contains.
+    /// Removes a file, or a directory with all its contents.
     fn remove(&self, path: &Path) -> io::Result<()>;
     fn sync_folder(&self, folder: &Path) -> io::Result<()>;
 }
 
 /// An open file of a [`FileSystem`].
 pub trait SimulatedFile: Read + Write + Seek + Debug + Send {
-    /// Shortens or extends it.
+    /// Truncates or extends the file to `length` bytes.
     fn set_len(&mut self, length: u64) -> io::Result<()>;
 
-    /// Waits until its bytes would survive a crash.
+    /// Waits until the file's bytes would survive a crash.
     fn sync(&mut self) -> io::Result<()>;
 }
 
@@ -82,23 +84,33 @@ thread_local! {
     static SIMULATED: RefCell<Option<Arc<dyn FileSystem>>> = const { RefCell::new(None) };
 }
 
-/// Gives this thread a simulated file system, or the real one again.
+/// Makes this thread use the simulated file system `files`, or the real one again if `files` is
+/// `None`.
 pub fn simulate(files: Option<Arc<dyn FileSystem>>) {
     SIMULATED.set(files);
 }
 
-fn simulated() -> Option<Arc<dyn FileSystem>> {
+fn simulated_file_system() -> Option<Arc<dyn FileSystem>> {
     SIMULATED.with_borrow(Clone::clone)
 }
 
 /// Whether this thread has a simulated file system, which has no locks or times.
 pub fn is_simulated() -> bool {
-    simulated().is_some()
+    simulated_file_system().is_some()
 }
 
-/// The sizes for the file system of this thread.
+/// Returns the block, preallocation and reserve sizes for this thread's file system.
 pub(crate) fn geometry() -> Geometry {
-    simulated().map_or(Geometry::REAL, |files| files.geometry())
+    simulated_file_system().map_or(Geometry::REAL, |files| files.geometry())
+}
+
+/// Returns the options that open a file for writing, and create it as a private one if necessary.
+pub(crate) fn private_options() -> OpenOptions {
+    let mut options = OpenOptions::new();
+    options.write(true).create(true);
+    #[cfg(unix)]
+    std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
+    options
 }
 
 /// An open file.
@@ -112,8 +124,9 @@ enum Handle {
 }
 
 impl File {
-    fn with(path: &Path, options: &OpenOptions, mode: Mode) -> io::Result<Self> {
-        Ok(Self(match simulated() {
+    /// Opens `path` with `options` on the real file system, or with `mode` on a simulated one.
+    fn open_with(path: &Path, options: &OpenOptions, mode: Mode) -> io::Result<Self> {
+        Ok(Self(match simulated_file_system() {
             Some(files) => Handle::Simulated(retry(|| files.open(path, mode))?),
             None => Handle::Real(retry(|| options.open(path))?),
         }))
@@ -121,21 +134,22 @@ impl File {
 
     /// Opens a file for reading.
     pub fn open(path: &Path) -> io::Result<Self> {
-        Self::with(path, OpenOptions::new().read(true), Mode::Existing).map_err(of_read)
+        Self::open_with(path, OpenOptions::new().read(true), Mode::Existing)
+            .map_err(mark_read_error)
     }
 
-    /// Opens a file for writing, at its beginning.
-    pub fn edit(path: &Path) -> io::Result<Self> {
-        Self::with(path, OpenOptions::new().write(true), Mode::Existing)
+    /// Opens an existing file for writing, positioned at its beginning.
+    pub fn open_for_writing(path: &Path) -> io::Result<Self> {
+        Self::open_with(path, OpenOptions::new().write(true), Mode::Existing)
     }
 
-    /// Creates an empty file for writing, in place of an older one.
+    /// Creates an empty file for writing, replacing any existing file.
     pub fn create(path: &Path) -> io::Result<Self> {
-        Self::with(path, OpenOptions::new().write(true).create(true).truncate(true), Mode::Create)
+        Self::open_with(path, private_options().truncate(true), Mode::Create)
     }
 
     /// Opens a file for writes of whole blocks, which bypass the system's cache.
-    pub(crate) fn direct(path: &Path) -> io::Result<Self> {
+    pub(crate) fn open_direct(path: &Path) -> io::Result<Self> {
         let mut options = OpenOptions::new();
         match DIRECT_FLAGS {
             _ if is_simulated() => {}
@@ -145,10 +159,10 @@ impl File {
             }
             _ => return Err(io::ErrorKind::Unsupported.into()),
         }
-        Self::with(path, options.write(true), Mode::Direct)
+        Self::open_with(path, options.write(true), Mode::Direct)
     }
 
-    /// Shortens or extends it.
+    /// Truncates or extends the file to `length` bytes.
     pub fn set_len(&mut self, length: u64) -> io::Result<()> {
         match &mut self.0 {
             Handle::Real(file) => file.set_len(length),
@@ -156,7 +170,7 @@ impl File {
         }
     }
 
-    /// Waits until its bytes and its length would survive a crash.
+    /// Waits until the file's bytes and length would survive a crash.
     pub fn sync(&mut self) -> io::Result<()> {
         match &mut self.0 {
             Handle::Real(file) => file.sync_data(),
@@ -171,7 +185,7 @@ impl Read for File {
             Handle::Real(file) => file.read(buffer),
             Handle::Simulated(file) => file.read(buffer),
         };
-        read.map_err(of_read)
+        read.map_err(mark_read_error)
     }
 }
 
@@ -183,7 +197,7 @@ impl Write for File {
         }
     }
 
-    /// A file has no buffer.
+    /// Does nothing, because a file has no buffer.
     fn flush(&mut self) -> io::Result<()> {
         Ok(())
     }
@@ -198,30 +212,30 @@ impl Seek for File {
     }
 }
 
-/// The bytes of a file.
+/// Reads the whole file at `path`.
 pub fn read(path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     let read = match File::open(path)?.0 {
         Handle::Real(mut file) => file.read_to_end(&mut bytes),
         Handle::Simulated(mut file) => file.read_to_end(&mut bytes),
     };
-    read.map_err(of_read)?;
+    read.map_err(mark_read_error)?;
     Ok(bytes)
 }
 
-/// The length of a file.
+/// Returns the length of the file at `path` in bytes.
 pub fn length(path: &Path) -> io::Result<u64> {
     File::open(path)?.seek(SeekFrom::End(0))
 }
 
-/// Whether there is a file or a folder.
+/// Returns whether a file or a directory exists at `path`.
 pub fn exists(path: &Path) -> bool {
-    simulated().map_or_else(|| path.exists(), |files| files.exists(path))
+    simulated_file_system().map_or_else(|| path.exists(), |files| files.exists(path))
 }
 
-/// The names in a folder, without those that are not text.
+/// Returns the names of the entries in `folder`, except those that are not valid UTF-8.
 pub fn names(folder: &Path) -> io::Result<Vec<String>> {
-    if let Some(files) = simulated() {
+    if let Some(files) = simulated_file_system() {
         return retry(|| files.names(folder));
     }
     let entries = retry(|| fs::read_dir(folder))?;
@@ -229,32 +243,38 @@ pub fn names(folder: &Path) -> io::Result<Vec<String>> {
     names.filter_map(Result::transpose).collect()
 }
 
-/// Renames a file, in place of an older one.
+/// Renames a file, replacing any existing file at `to`.
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
-    simulated().map_or_else(|| fs::rename(from, to), |files| files.rename(from, to))
+    simulated_file_system().map_or_else(|| fs::rename(from, to), |files| files.rename(from, to))
 }
 
-/// Creates a folder and its parents, unless they exist.
+/// Creates the directory `folder` and its parents, unless they exist.
 pub fn create_dir_all(folder: &Path) -> io::Result<()> {
-    simulated().map_or_else(|| fs::create_dir_all(folder), |files| files.create_dir_all(folder))
+    let mut builder = DirBuilder::new();
+    builder.recursive(true);
+    #[cfg(unix)]
+    std::os::unix::fs::DirBuilderExt::mode(&mut builder, 0o700);
+    simulated_file_system()
+        .map_or_else(|| builder.create(folder), |files| files.create_dir_all(folder))
 }
 
 /// Removes a file.
 pub fn remove_file(path: &Path) -> io::Result<()> {
-    simulated().map_or_else(|| fs::remove_file(path), |files| files.remove(path))
+    simulated_file_system().map_or_else(|| fs::remove_file(path), |files| files.remove(path))
 }
 
-/// Removes a folder with all that it contains.
+/// Removes the directory `folder` with all its contents.
 pub fn remove_dir_all(folder: &Path) -> io::Result<()> {
-    simulated().map_or_else(|| retry(|| fs::remove_dir_all(folder)), |files| files.remove(folder))
+    simulated_file_system()
+        .map_or_else(|| retry(|| fs::remove_dir_all(folder)), |files| files.remove(folder))
 }
 
-/// Waits until the names in a folder would survive a crash.
+/// Waits until the entries of the directory `folder` would survive a crash.
 pub fn sync_folder(folder: &Path) -> io::Result<()> {
-    match simulated() {
+    match simulated_file_system() {
         Some(files) => retry(|| files.sync_folder(folder)),
         None if cfg!(unix) => retry(|| fs::File::open(folder))?.sync_all(),
-        // Other systems write names in order, and cannot open a folder.
+        // Other systems write directory entries in order, and cannot open a directory.
         None => Ok(()),
     }
 }

@@ -9,7 +9,7 @@
 //! - batches come back whole and in order, and none is missing before another one;
 //! - any other batch comes back only if no earlier batch is missing;
 //! - a damaged, shortened, missing or older log or state is an error, never an omission. Only
-//!   batches behind the `watermark` are cut off, and [reported](Notice): a crash may have
+//!   batches after the `watermark` are cut off, and [reported](Notice): a crash may have
 //!   interrupted them.
 //!
 //! A [`Disk`] is the store's folder in the [`fs`]. Tests and simulations replace that file system

@@ -1,26 +1,26 @@
-//! Notes: a few bytes each, which are independent of logs and states.
+//! Notes are small metadata files in a data folder, independent of logs and states.
 
-/// The subject of a note. Each has a file of its own.
+/// The kinds of small metadata files (notes) in a data folder. Each kind has its own file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Note {
-    /// The versions of its specification that the node refuses.
+    /// The versions of its specification that the node rejects.
     Agreement,
     /// The starts of the node.
     Starts,
     /// The last start of each of its peers.
     Peers,
-    /// The same again, in case a disk goes back to an older file.
+    /// A second copy of `Peers`, in case the disk reverts one file to an older version.
     PeersMirror,
     /// The time at which the folder was created, which a copy does not share.
     Origin,
     /// The reason for which the node must not use this folder.
     Refusal,
-    /// The locations that were added or retired while it ran.
+    /// The locations that were added or retired while the node ran.
     Directory,
 }
 
 impl Note {
-    /// All subjects.
+    /// All kinds of notes.
     pub const ALL: [Self; 7] = [
         Self::Agreement,
         Self::Starts,
@@ -31,7 +31,7 @@ impl Note {
         Self::Directory,
     ];
 
-    /// The name of its file.
+    /// Returns the name of the note's file.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {

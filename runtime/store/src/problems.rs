@@ -1,13 +1,14 @@
-//! Why a folder cannot be used, and what the user should know.
+//! The errors and warnings of a data folder.
 
 use std::io;
 
 use crate::format;
 
-/// Why a folder cannot be used. Nothing in it has been changed, except after a failed write.
+/// The reason why a data folder cannot be used. Nothing in it has been changed, except after a
+/// failed write.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreError {
-    /// The system refuses something.
+    /// An operating-system call failed.
     #[error("cannot {action} `{path}`: {source}")]
     System {
         /// The operation that failed.
@@ -17,7 +18,7 @@ pub enum StoreError {
         /// The operating system's error.
         source: io::Error,
     },
-    /// A file contains something else than was written.
+    /// The contents of a file differ from what was written.
     #[error(
         "`{path}` is damaged at byte {place}. Something other than evc has changed it, or the disk \
          is failing: restore exactly this file if you can. Without it, remove the folder; the node \
@@ -26,7 +27,7 @@ pub enum StoreError {
     Damaged {
         /// The file.
         path: String,
-        /// The first damaged byte.
+        /// The offset of the first damaged byte.
         place: usize,
     },
     /// A file is not there.
@@ -55,7 +56,7 @@ pub enum StoreError {
     TooLong(usize, String),
 }
 
-/// Something that the user should know, although the store can be used.
+/// A warning for the user about a store that can still be used.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Notice {
     /// The last batches were incomplete, and were cut off.
@@ -65,16 +66,17 @@ pub enum Notice {
         /// How many bytes were removed.
         bytes: usize,
     },
-    /// The disk is full. The reserve was given up, and the store goes on in its place.
+    /// The disk is full. The reserve file was deleted, and the store continues in the space that
+    /// this freed.
     Full {
-        /// The reserve.
+        /// The path of the reserve file.
         path: String,
         /// Its length in MiB.
         megabytes: usize,
     },
     /// There is no space for the reserve.
     NoReserve {
-        /// The reserve.
+        /// The path of the reserve file.
         path: String,
         /// Its length in MiB.
         megabytes: usize,
@@ -103,7 +105,10 @@ impl std::fmt::Display for Notice {
     }
 }
 
-/// An error of the system while it did something to a file.
-pub(crate) fn system(action: &'static str, path: String) -> impl FnOnce(io::Error) -> StoreError {
+/// Returns a function that wraps an I/O error as a failure of `action` on `path`.
+pub(crate) fn system_error(
+    action: &'static str,
+    path: String,
+) -> impl FnOnce(io::Error) -> StoreError {
     move |source| StoreError::System { action, path, source }
 }

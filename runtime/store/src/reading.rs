@@ -1,4 +1,4 @@
-//! Reads a folder.
+//! Reads and validates the contents of a data folder.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -6,21 +6,22 @@ use std::io::ErrorKind;
 use crate::disk::Disk;
 use crate::format::{self, Frame, START_BYTES, Start, Unusable};
 use crate::note::Note;
-use crate::problems::{Notice, StoreError, system};
+use crate::problems::{Notice, StoreError, system_error};
 use crate::watermark::{self, Watermark};
 
-/// The name of the log from the frame of that number on.
-pub(crate) fn log(number: u64) -> String {
+/// Returns the file name of the log that begins with the frame `number`.
+pub(crate) fn log_file_name(number: u64) -> String {
     format!("log-{number:020}")
 }
 
-/// The name of the state before the frame of that number.
-pub(crate) fn state(number: u64) -> String {
+/// Returns the file name of the state that replaces all frames before `number`.
+pub(crate) fn state_file_name(number: u64) -> String {
     format!("state-{number:020}")
 }
 
-/// The numbers in the names that start with `kind`, in order.
-pub(crate) fn numbers(names: &[String], kind: &str) -> Vec<u64> {
+/// Returns the sorted numbers of those file `names` that consist of the prefix `kind` and 20
+/// digits.
+pub(crate) fn file_numbers(names: &[String], kind: &str) -> Vec<u64> {
     let number = |name: &String| {
         let digits = name.strip_prefix(kind)?;
         (digits.len() == 20).then(|| digits.parse().ok()).flatten()
@@ -30,10 +31,10 @@ pub(crate) fn numbers(names: &[String], kind: &str) -> Vec<u64> {
     numbers
 }
 
-/// A log, as it comes back.
+/// A log as read from disk.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Log {
-    /// The argument of [`Store::begin`](crate::Store::begin).
+    /// The header that was passed to [`Store::begin_log`](crate::Store::begin_log).
     pub head: Vec<u8>,
     /// The batches, in order.
     pub batches: Vec<Vec<u8>>,
@@ -42,11 +43,11 @@ pub struct Log {
 /// The contents of a folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Kept {
-    /// The run of the node; `None` if the folder is new.
+    /// The node's run ID; `None` if the folder is new.
     pub run: Option<u64>,
     /// The newest state.
     pub state: Option<Vec<u8>>,
-    /// The logs since then, or since the beginning.
+    /// The logs since the newest state, or since the beginning if there is none.
     pub logs: Vec<Log>,
     /// The last content of each [note](crate::Notes::write).
     pub notes: BTreeMap<Note, Vec<u8>>,
@@ -54,12 +55,12 @@ pub struct Kept {
     pub notices: Vec<Notice>,
 }
 
-/// Reads the contents of a folder and changes nothing, so another program may be writing there. In
-/// that case, files may disappear or be incomplete while they are read. So a problem only counts if
-/// it is still there when the folder is read again.
+/// Reads the contents of a data folder without changing it, so another program may be writing
+/// there. In that case, files may disappear or be incomplete while they are read, so a problem
+/// counts only if it is still there when the folder is read again.
 ///
 /// # Errors
-/// If something is damaged or missing, or the system refuses something.
+/// If a file is damaged or missing, or an operating-system call fails.
 pub fn read(files: &Disk) -> Result<Kept, StoreError> {
     Ok(read_until_stable(files, Extent::SinceState)?.kept)
 }
@@ -68,13 +69,14 @@ pub fn read(files: &Disk) -> Result<Kept, StoreError> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct History {
-    /// The contents of the folder. Its logs begin with the very first one.
+    /// The contents of the folder, with all logs from the very first one.
     pub kept: Kept,
-    /// How many of these logs the state comprises.
+    /// The number of logs that precede the stored state.
     pub logs_before_state: usize,
 }
 
-/// Like [`read`], also with the logs that a folder has [kept](crate::keep_history).
+/// Reads a data folder like [`read`], including the replaced logs that it has
+/// [kept](crate::keep_history).
 ///
 /// # Errors
 /// As [`read`]. A log that is missing because it was not kept is an error, too.
@@ -83,10 +85,12 @@ pub fn read_history(files: &Disk) -> Result<History, StoreError> {
     Ok(History { kept, logs_before_state })
 }
 
+/// Reads the folder repeatedly, until there is no problem or the same problem appears twice in a
+/// row.
 fn read_until_stable(files: &Disk, extent: Extent) -> Result<Reading, StoreError> {
     let mut before = None;
     loop {
-        let found = Reading::of(files, extent);
+        let found = Reading::read_folder(files, extent);
         let problem = match &found {
             Ok(reading) if reading.kept.notices.is_empty() => return found,
             Ok(reading) => format!("{:?}", reading.kept.notices),
@@ -106,24 +110,26 @@ pub(crate) enum Extent {
     Whole,
 }
 
-/// The contents of a folder.
+/// The contents of a data folder, with the details that are needed to continue its log.
 pub(crate) struct Reading {
     pub kept: Kept,
-    /// The last log, and the length of its intact part.
+    /// The number of the last log, and the length of its intact part.
     pub last: Option<(u64, usize)>,
-    /// The end of that part which the watermark does not cover.
+    /// The bytes at the end of the intact part that the watermark does not cover.
     pub unsynced: Vec<u8>,
     pub next: u64,
-    /// The watermark; folders of the versions 1 to 4 have none.
+    /// The watermark; folders of format versions 1 to 4 have none.
     pub watermark: Option<Watermark>,
-    /// How many of the logs the state comprises.
+    /// The number of logs that precede the stored state.
     logs_before_state: usize,
     /// The newest version of the format among the files.
     version: u8,
 }
 
 impl Reading {
-    pub fn of(files: &Disk, extent: Extent) -> Result<Self, StoreError> {
+    /// Reads the state, notes and logs of a folder once, and checks that nothing is damaged or
+    /// missing.
+    pub fn read_folder(files: &Disk, extent: Extent) -> Result<Self, StoreError> {
         let mut found = Self {
             kept: Kept::default(),
             last: None,
@@ -134,22 +140,23 @@ impl Reading {
             version: 0,
         };
         // The watermark comes first, because another program may make the log longer.
-        found.watermark = found.watermark(files)?;
-        let names = files.names().map_err(system("read", files.path("")))?;
-        let newest = numbers(&names, "state-").last().copied();
-        let first = newest.filter(|_| extent == Extent::SinceState).unwrap_or(0);
-        let mut logs = numbers(&names, "log-");
+        found.watermark = found.read_watermark(files)?;
+        let names = files.file_names().map_err(system_error("read", files.display_path("")))?;
+        let newest = file_numbers(&names, "state-").last().copied();
+        let first = if extent == Extent::SinceState { newest.unwrap_or(0) } else { 0 };
+        let mut logs = file_numbers(&names, "log-");
         logs.retain(|number| *number >= first);
         found.logs_before_state = logs.partition_point(|number| Some(*number) < newest);
         found.next = first;
         if let Some(number) = newest {
-            found.kept.state = Some(found.single(files, &state(number), number)?);
+            found.kept.state =
+                Some(found.read_single_frame_file(files, &state_file_name(number), number)?);
         }
         for note in Note::ALL.into_iter().filter(|note| names.iter().any(|it| it == note.name())) {
-            let content = found.single(files, note.name(), 0)?;
+            let content = found.read_single_frame_file(files, note.name(), 0)?;
             found.kept.notes.insert(note, content);
         }
-        let missing = |name: &str| StoreError::Missing { path: files.path(name) };
+        let missing = |name: &str| StoreError::Missing { path: files.display_path(name) };
         let Watermark { log: newest_log, synced } = found.watermark.unwrap_or_default();
         // Notes are written only after a log has begun.
         if logs.is_empty() && newest.is_none() && found.kept.notes.is_empty() && synced == 0 {
@@ -158,22 +165,28 @@ impl Reading {
         }
         if logs.first() != Some(&first) {
             // A state, which has the number of its log, may have replaced the first logs.
-            let replaced = logs.first().filter(|_| newest.is_none());
-            return Err(missing(&replaced.map_or_else(|| log(first), |number| state(*number))));
+            let name = match logs.first() {
+                Some(number) if newest.is_none() => state_file_name(*number),
+                _ => log_file_name(first),
+            };
+            return Err(missing(&name));
         }
         let last = logs.last().copied();
         for number in logs {
             if number != found.next {
-                return Err(missing(&log(found.next)));
+                return Err(missing(&log_file_name(found.next)));
             }
-            found.log(files, number, last == Some(number))?;
+            found.read_log(files, number, last == Some(number))?;
         }
         let (last, place) = found.last.expect("a log was read");
         if last < newest_log {
-            return Err(missing(&log(newest_log)));
+            return Err(missing(&log_file_name(newest_log)));
         }
         if found.next < synced {
-            return Err(StoreError::Damaged { path: files.path(&log(last)), place });
+            return Err(StoreError::Damaged {
+                path: files.display_path(&log_file_name(last)),
+                place,
+            });
         }
         if found.watermark.is_none() && found.version >= watermark::SINCE_VERSION {
             return Err(missing(watermark::NAME));
@@ -181,23 +194,24 @@ impl Reading {
         Ok(found)
     }
 
-    /// The watermark of a folder, if it has one.
-    fn watermark(&mut self, files: &Disk) -> Result<Option<Watermark>, StoreError> {
-        let (start, frames) = match self.open(files, watermark::NAME) {
+    /// Reads the watermark of the folder, if it has one.
+    fn read_watermark(&mut self, files: &Disk) -> Result<Option<Watermark>, StoreError> {
+        let (start, frames) = match self.read_file(files, watermark::NAME) {
             Err(StoreError::System { source, .. }) if source.kind() == ErrorKind::NotFound => {
                 return Ok(None);
             }
             opened => opened?,
         };
-        let damaged = StoreError::Damaged { path: files.path(watermark::NAME), place: START_BYTES };
+        let damaged =
+            StoreError::Damaged { path: files.display_path(watermark::NAME), place: START_BYTES };
         Watermark::read(start, &frames).map(Some).ok_or(damaged)
     }
 
-    /// The start of a file, and the bytes behind it. The file must have the same run as the other
-    /// files.
-    fn open(&mut self, files: &Disk, name: &str) -> Result<(Start, Vec<u8>), StoreError> {
-        let path = files.path(name);
-        let mut bytes = files.read(name).map_err(system("read", path.clone()))?;
+    /// Reads the file `name`, and returns its header and the bytes after it. The file must have the
+    /// same run ID as the other files.
+    fn read_file(&mut self, files: &Disk, name: &str) -> Result<(Start, Vec<u8>), StoreError> {
+        let path = files.display_path(name);
+        let mut bytes = files.read(name).map_err(system_error("read", path.clone()))?;
         let start = match Start::read(&bytes) {
             Ok(start) if *self.kept.run.get_or_insert(start.run) == start.run => start,
             Err(Unusable::Version(found)) => return Err(StoreError::Version { path, found }),
@@ -208,22 +222,30 @@ impl Reading {
         Ok((start, bytes))
     }
 
-    /// The content of a file with one frame of that number.
-    fn single(&mut self, files: &Disk, name: &str, number: u64) -> Result<Vec<u8>, StoreError> {
-        let (start, bytes) = self.open(files, name)?;
-        match start.take(number, &bytes) {
+    /// Returns the content of the file `name`, which must consist of a single frame with this
+    /// `number`.
+    fn read_single_frame_file(
+        &mut self,
+        files: &Disk,
+        name: &str,
+        number: u64,
+    ) -> Result<Vec<u8>, StoreError> {
+        let (start, bytes) = self.read_file(files, name)?;
+        match start.read_frame(number, &bytes) {
             Some(Frame { content, rest: [], .. }) => Ok(content.into_owned()),
-            _ => Err(StoreError::Damaged { path: files.path(name), place: START_BYTES }),
+            _ => Err(StoreError::Damaged { path: files.display_path(name), place: START_BYTES }),
         }
     }
 
-    fn log(&mut self, files: &Disk, number: u64, is_last: bool) -> Result<(), StoreError> {
-        let name = log(number);
-        let (start, bytes) = self.open(files, &name)?;
+    /// Reads the log `number` and adds it to the result. Only the last log may end in a torn write,
+    /// which is cut off.
+    fn read_log(&mut self, files: &Disk, number: u64, is_last: bool) -> Result<(), StoreError> {
+        let name = log_file_name(number);
+        let (start, bytes) = self.read_file(files, &name)?;
         let mut rest = &bytes[..];
         let mut unsynced = rest;
         let mut contents = Vec::new();
-        while let Some(frame) = start.take(self.next, rest) {
+        while let Some(frame) = start.read_frame(self.next, rest) {
             contents.push(frame.content.into_owned());
             rest = frame.rest;
             self.next += 1;
@@ -232,11 +254,11 @@ impl Reading {
             }
         }
         self.unsynced = unsynced.split_at(unsynced.len() - rest.len()).0.to_vec();
-        let path = files.path(&name);
+        let path = files.display_path(&name);
         let place = START_BYTES + bytes.len() - rest.len();
-        let rest = format::without_space(rest);
+        let rest = format::trim_trailing_zeros(rest);
         let is_whole = rest.is_empty();
-        let is_torn = is_last && !contents.is_empty() && !start.knows(self.next, rest);
+        let is_torn = is_last && !contents.is_empty() && !start.has_proof_of_sync(self.next, rest);
         if !is_whole && !is_torn || contents.is_empty() {
             return Err(StoreError::Damaged { path, place });
         }

@@ -1,4 +1,4 @@
-//! The wait for a free file descriptor.
+//! Waits for a free file descriptor when the program has too many open files.
 //!
 //! The clients of a program can use up its open files. A thread that writes a data folder cannot
 //! give up in the middle of a change, so it repeats the one step that needs a descriptor. On other
@@ -10,8 +10,8 @@ use std::rc::Rc;
 
 use crate::cause::Cause;
 
-/// A pause after a failed attempt. It gets the error and the number of earlier attempts, and
-/// returns whether to try again.
+/// A callback that pauses after a failed attempt. It receives the error and the number of earlier
+/// attempts, and returns whether to try again.
 pub type Pause = Rc<dyn Fn(&io::Error, u64) -> bool>;
 
 thread_local! {
@@ -26,7 +26,7 @@ pub struct Patience {
 }
 
 impl Patience {
-    /// Gives this thread a pause.
+    /// Installs `pause` for this thread, until the guard is dropped.
     pub fn new(pause: Pause) -> Self {
         Self { outer: PAUSE.replace(Some(pause)) }
     }
@@ -38,7 +38,8 @@ impl Drop for Patience {
     }
 }
 
-/// Repeats an operation while it lacks a descriptor and this thread has [`Patience`].
+/// Runs `operation`, and repeats it while it fails for lack of a file descriptor and this thread
+/// has [`Patience`].
 pub fn retry<T>(mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
     let mut attempts = 0;
     loop {

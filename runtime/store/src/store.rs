@@ -1,4 +1,4 @@
-//! A log with states in a folder.
+//! The store, which keeps an append-only log and the states that replace it in a data folder.
 
 use std::collections::BTreeSet;
 
@@ -9,21 +9,21 @@ use crate::format::{self, CONTENT_BYTES_MAX};
 use crate::fs::Geometry;
 use crate::history;
 use crate::note::Note;
-use crate::problems::{Notice, StoreError, system};
-use crate::reading::{Extent, Kept, Reading, log, numbers, state};
+use crate::problems::{Notice, StoreError, system_error};
+use crate::reading::{Extent, Kept, Reading, file_numbers, log_file_name, state_file_name};
 use crate::watermark::{self, Watermark};
 
-/// A folder to which batches are appended. The store gives each batch its place, and a
-/// [`BatchWriter`] writes the batch. Several writers can write at the same time.
+/// A data folder to whose log batches are appended. The store assigns each batch its position, and
+/// a [`BatchWriter`] writes the batch. Several writers can write at the same time.
 #[derive(Debug)]
 pub struct Store {
     folder: Folder,
-    /// The log that is being written, and its length.
+    /// The file name of the log that is being written. `length` is the log's length.
     log: String,
     length: u64,
-    /// Its bytes since the start of the last block.
+    /// The bytes of the log since the start of its last block.
     last_block: Vec<u8>,
-    /// The length of its file, which contains zeros behind the log.
+    /// The length of the log's file, which is padded with zeros after the log.
     space: u64,
     /// The number of the next frame.
     next: u64,
@@ -31,7 +31,7 @@ pub struct Store {
     under_way: BTreeSet<u64>,
 }
 
-/// A batch with its place in the log.
+/// A batch that has been assigned its position in the log.
 #[derive(Debug)]
 pub struct Placed {
     log: String,
@@ -42,20 +42,20 @@ pub struct Placed {
 }
 
 impl Placed {
-    /// Its number, which is greater than those of the batches before it.
+    /// Returns the batch's number, which is greater than those of all earlier batches.
     pub fn number(&self) -> u64 {
         self.number
     }
 }
 
-/// A folder that has been read, and is still as it was.
+/// A data folder that has been read but not changed yet.
 #[derive(Debug)]
 pub struct Untouched {
     files: Disk,
     run: Option<u64>,
-    /// The last log, and the length of its intact part.
+    /// The number of the last log, and the length of its intact part.
     last: Option<(u64, usize)>,
-    /// The end of that part which may not be synced.
+    /// The bytes at the end of the intact part that may not be synced.
     unsynced: Vec<u8>,
     /// The number of the next frame.
     next: u64,
@@ -66,29 +66,30 @@ impl Untouched {
     /// Reads a folder that no other program writes, and returns what it contains.
     ///
     /// # Errors
-    /// If something is damaged or missing, or the system refuses something.
+    /// If a file is damaged or missing, or an operating-system call fails.
     pub fn read(files: Disk) -> Result<(Self, Kept), StoreError> {
         let Reading { kept, last, unsynced, next, watermark, .. } =
-            Reading::of(&files, Extent::SinceState)?;
-        // A new folder gets a new run, so a watermark that a crash has left there is void.
+            Reading::read_folder(&files, Extent::SinceState)?;
+        // A new folder gets a new run ID, so a watermark that a crash has left there is void.
         let has_watermark = watermark.is_some() && kept.run.is_some();
         Ok((Self { files, run: kept.run, last, unsynced, next, has_watermark }, kept))
     }
 
-    /// Opens the folder for writing. A new folder gets the run `run`. Incomplete writes at the end
-    /// of the log are cut off. [`Store::begin`] has to follow.
+    /// Opens the folder for writing, and cuts off incomplete writes at the end of the log. A new
+    /// folder gets the run ID `run`. [`Store::begin_log`] must be called next.
     ///
     /// # Errors
-    /// If the system refuses something.
+    /// If an operating-system call fails.
     pub fn open(self, run: u64) -> Result<Store, StoreError> {
         let Self { mut files, run: stored_run, last, unsynced, next, has_watermark } = self;
         // A program that was killed may have created or written more than it had synced.
-        files.sync_folder().map_err(system("sync", files.path("")))?;
+        files.sync_folder().map_err(system_error("sync", files.display_path("")))?;
         let mut folder = Folder::new(files, stored_run.unwrap_or(run));
-        for name in folder.names()?.iter().filter(|name| name.ends_with(NEW)) {
+        for name in folder.file_names()?.iter().filter(|name| name.ends_with(NEW)) {
             folder.remove(name)?;
         }
-        let (name, length) = last.map_or((String::new(), 0), |(number, end)| (log(number), end));
+        let (name, length) =
+            last.map_or((String::new(), 0), |(number, end)| (log_file_name(number), end));
         if !unsynced.is_empty() {
             // After a failed sync, Linux keeps the bytes in its cache, but no later sync writes
             // them.
@@ -105,9 +106,9 @@ impl Untouched {
             under_way: BTreeSet::new(),
         };
         if last.is_some() {
-            store.end()?;
+            store.truncate_and_sync_log()?;
         }
-        // A folder with a log of this version always has a watermark, also after a crash.
+        // A folder with a log of this version must always have a watermark, even after a crash.
         if !has_watermark {
             store.renew_watermark(last.map_or(0, |(number, _)| number))?;
         }
@@ -125,29 +126,29 @@ impl Store {
         Ok((folder.open(run)?, kept))
     }
 
-    /// The number by which others recognise the node.
+    /// Returns the run ID, by which peers recognise the node.
     pub fn run(&self) -> u64 {
         self.folder.run
     }
 
-    /// The notices for the user since the last call.
-    pub fn notices(&mut self) -> Vec<Notice> {
+    /// Takes the notices for the user that have accumulated since the last call.
+    pub fn take_notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.folder.notices)
     }
 
-    /// A writer of states, which works while this one continues the log.
-    pub fn states(&self) -> States {
-        States(self.folder.another())
+    /// Returns a writer of states, which can be used while this store continues the log.
+    pub fn state_writer(&self) -> States {
+        States(self.folder.new_handle())
     }
 
-    /// A writer of notes, which works while this one continues the log.
-    pub fn notes(&self) -> Notes {
-        Notes(self.folder.another())
+    /// Returns a writer of notes, which can be used while this store continues the log.
+    pub fn note_writer(&self) -> Notes {
+        Notes(self.folder.new_handle())
     }
 
-    /// A writer of batches that have a place. Each thread needs its own.
+    /// Returns a writer for batches that have been assigned a position. Each thread needs its own.
     pub fn batch_writer(&self) -> BatchWriter {
-        BatchWriter(self.folder.another())
+        BatchWriter(self.folder.new_handle())
     }
 
     /// Whether no batch is being written. Only then can another log begin.
@@ -155,58 +156,58 @@ impl Store {
         self.under_way.is_empty()
     }
 
-    /// Every batch with a number before this one would survive a crash.
-    pub fn synced(&self) -> u64 {
+    /// Returns the number before which every batch would survive a crash.
+    pub fn synced_up_to(&self) -> u64 {
         self.under_way.first().copied().unwrap_or(self.next)
     }
 
     /// Truncates the file to the length of the log, and syncs the file.
-    fn end(&mut self) -> Result<(), StoreError> {
+    fn truncate_and_sync_log(&mut self) -> Result<(), StoreError> {
         let Self { folder: Folder { files, .. }, log, length, .. } = self;
-        let path = files.path(log);
-        files.cut(log, *length).map_err(system("shorten", path.clone()))?;
-        files.sync(log).map_err(system("sync", path))
+        let path = files.display_path(log);
+        files.truncate(log, *length).map_err(system_error("shorten", path.clone()))?;
+        files.sync(log).map_err(system_error("sync", path))
     }
 
     /// Replaces the watermark by a synced one. `log` is the number of the newest log.
     fn renew_watermark(&mut self, log: u64) -> Result<(), StoreError> {
-        let file = Watermark { log, synced: self.synced() }.file(self.folder.run);
-        self.folder.replace(watermark::NAME, &file)
+        let file = Watermark { log, synced: self.synced_up_to() }.encode_file(self.folder.run);
+        self.folder.replace_atomically(watermark::NAME, &file)
     }
 
-    /// Begins another log, and returns its number; `head` describes who writes it. The store must
-    /// be [idle](Self::is_idle).
+    /// Begins a new log with the header `head`, which describes its writer, and returns its number.
+    /// The store must be [idle](Self::is_idle).
     ///
     /// # Errors
-    /// If the system refuses something.
-    pub fn begin(&mut self, head: &[u8]) -> Result<u64, StoreError> {
+    /// If an operating-system call fails.
+    pub fn begin_log(&mut self, head: &[u8]) -> Result<u64, StoreError> {
         assert!(self.is_idle(), "a log ends when everything in it is written");
-        self.folder.reserve()?;
+        self.folder.ensure_reserve()?;
         if self.space > self.length {
-            self.end()?;
+            self.truncate_and_sync_log()?;
         }
         let number = self.next;
-        let name = log(self.next);
-        let bytes = self.folder.place(&name, number, head)?;
+        let name = log_file_name(self.next);
+        let bytes = self.folder.write_single_frame_file(&name, number, head)?;
         self.length = bytes.len() as u64;
         (self.log, self.space) = (name, self.length);
-        self.last_block = last_block(&bytes, self.folder.files.geometry.block_bytes);
+        self.last_block = partial_last_block(&bytes, self.folder.files.geometry.block_bytes);
         self.next += 1;
         self.renew_watermark(number)?;
         Ok(number)
     }
 
-    /// Gives a batch its place behind all others. It has to be [written](BatchWriter::write), and
-    /// the store has to be [told](Self::written).
+    /// Assigns `batch` its position after all other batches. The caller must then
+    /// [write](BatchWriter::write) the batch, and [tell](Self::mark_written) the store.
     ///
-    /// Returns nothing if the file has to grow first, for which the store must be
+    /// Returns `None` if the file has to grow first, for which the store must be
     /// [idle](Self::is_idle).
     ///
     /// # Errors
-    /// If the system refuses something.
-    pub fn place(&mut self, batch: &[u8]) -> Result<Option<Placed>, StoreError> {
+    /// If the batch is too long, or an operating-system call fails.
+    pub fn place_batch(&mut self, batch: &[u8]) -> Result<Option<Placed>, StoreError> {
         if batch.len() > CONTENT_BYTES_MAX {
-            let path = self.folder.files.path(&self.log);
+            let path = self.folder.files.display_path(&self.log);
             return Err(StoreError::TooLong(batch.len(), path));
         }
         let block_bytes = self.folder.files.geometry.block_bytes;
@@ -216,16 +217,16 @@ impl Store {
         let place = self.length.next_multiple_of(block_bytes as u64);
         let place = if begun > 0 { self.length - begun as u64 } else { place };
         let mut blocks = self.last_block.get(..begun).unwrap_or_default().to_vec();
-        format::put(self.folder.run, self.next, self.synced(), batch, &mut blocks);
+        format::put(self.folder.run, self.next, self.synced_up_to(), batch, &mut blocks);
         let length = blocks.len();
-        let last_block = last_block(&blocks, block_bytes);
+        let last_block = partial_last_block(&blocks, block_bytes);
         blocks.resize(length.next_multiple_of(block_bytes), 0);
         let end = place + blocks.len() as u64;
         if end > self.space {
             if !is_alone {
                 return Ok(None);
             }
-            self.grow(end)?;
+            self.preallocate(end)?;
         }
         (self.length, self.last_block) = (place + length as u64, last_block);
         let number = self.next;
@@ -234,19 +235,20 @@ impl Store {
         Ok(Some(Placed { log: self.log.clone(), number, place, blocks }))
     }
 
-    /// Notes that a batch is written, and raises the watermark.
+    /// Records that the batch `placed` is written, and raises the watermark.
     ///
     /// # Errors
-    /// If the system refuses something.
-    pub fn written(&mut self, placed: &Placed) -> Result<(), StoreError> {
+    /// If an operating-system call fails.
+    pub fn mark_written(&mut self, placed: &Placed) -> Result<(), StoreError> {
         self.under_way.remove(&placed.number);
-        let update = Watermark::update(self.folder.run, self.synced());
+        let update = Watermark::encode_update(self.folder.run, self.synced_up_to());
         self.folder.overwrite(watermark::NAME, watermark::PLACE as u64, &update)
     }
 
-    /// Provides space up to that place of the file, and more if the disk has it.
-    fn grow(&mut self, least: u64) -> Result<(), StoreError> {
-        let path = self.folder.files.path(&self.log);
+    /// Extends the log's file with zeros to at least `least` bytes, and further if the disk has
+    /// space.
+    fn preallocate(&mut self, least: u64) -> Result<(), StoreError> {
+        let path = self.folder.files.display_path(&self.log);
         let Geometry { block_bytes, space_bytes: (shortest, longest), .. } =
             self.folder.files.geometry;
         let more = usize::try_from(self.length).map_or(longest, |log| log.clamp(shortest, longest));
@@ -260,18 +262,18 @@ impl Store {
                 return Ok(());
             };
             let may_fit = Cause::of(&error) == Cause::Full && end > least;
-            if !may_fit && !self.folder.makes_room(&error)? {
-                return Err(system("write to", path)(error));
+            if !may_fit && !self.folder.try_free_reserve(&error)? {
+                return Err(system_error("write to", path)(error));
             }
             end = least;
-            let cut = self.folder.files.cut(&self.log, self.space);
-            cut.map_err(system("shorten", path.clone()))?;
+            let cut = self.folder.files.truncate(&self.log, self.space);
+            cut.map_err(system_error("shorten", path.clone()))?;
         }
     }
 }
 
-/// The bytes since the start of the last block, if it is not whole.
-fn last_block(bytes: &[u8], block_bytes: usize) -> Vec<u8> {
+/// Returns the incomplete block at the end of `bytes`, which is empty if the last block is whole.
+fn partial_last_block(bytes: &[u8], block_bytes: usize) -> Vec<u8> {
     let start = bytes.len() - bytes.len() % block_bytes;
     bytes.get(start..).unwrap_or_default().to_vec()
 }
@@ -281,24 +283,25 @@ fn last_block(bytes: &[u8], block_bytes: usize) -> Vec<u8> {
 pub struct BatchWriter(Folder);
 
 impl BatchWriter {
-    /// Writes a batch. It would survive a crash as soon as all before it are written, too.
+    /// Writes the batch `placed`. It survives a crash as soon as all earlier batches are written,
+    /// too.
     ///
     /// # Errors
-    /// If the system refuses something. The store must then not be used any more, because it is
-    /// unknown what the file contains.
+    /// If an operating-system call fails. The store must then not be used any more, because the
+    /// contents of the file are unknown.
     pub fn write(&mut self, placed: &Placed) -> Result<(), StoreError> {
         let Placed { log, place, blocks, .. } = placed;
-        while let Err(error) = self.0.files.fill(log, *place, blocks) {
+        while let Err(error) = self.0.files.write_blocks_durably(log, *place, blocks) {
             // Some file systems need free space even to overwrite bytes.
-            if !self.0.makes_room(&error)? {
-                return Err(system("write to", self.0.files.path(log))(error));
+            if !self.0.try_free_reserve(&error)? {
+                return Err(system_error("write to", self.0.files.display_path(log))(error));
             }
         }
         Ok(())
     }
 
-    /// The notices for the user since the last call.
-    pub fn notices(&mut self) -> Vec<Notice> {
+    /// Takes the notices for the user that have accumulated since the last call.
+    pub fn take_notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.0.notices)
     }
 }
@@ -308,12 +311,13 @@ impl BatchWriter {
 pub struct Notes(Folder);
 
 impl Notes {
-    /// Replaces a note. After a crash, the folder has the old one or the new one.
+    /// Replaces `note` with `content`. After a crash, the folder has either the old or the new
+    /// content.
     ///
     /// # Errors
-    /// If the system refuses something.
+    /// If an operating-system call fails.
     pub fn write(&mut self, note: Note, content: &[u8]) -> Result<(), StoreError> {
-        self.0.place(note.name(), 0, content).map(drop)
+        self.0.write_single_frame_file(note.name(), 0, content).map(drop)
     }
 }
 
@@ -322,25 +326,26 @@ impl Notes {
 pub struct States(Folder);
 
 impl States {
-    /// Replaces everything before the log of that number by a state. The log must have begun.
+    /// Stores `content` as the state that replaces everything before the log `number`, and removes
+    /// the replaced files. That log must have begun.
     ///
     /// # Errors
-    /// If the system refuses something. Everything that the store contains is still there.
-    pub fn keep(&mut self, number: u64, content: &[u8]) -> Result<(), StoreError> {
-        self.0.place(&state(number), number, content)?;
-        let names = self.0.names()?;
+    /// If an operating-system call fails. Everything that the store contains is still there.
+    pub fn store_state(&mut self, number: u64, content: &[u8]) -> Result<(), StoreError> {
+        self.0.write_single_frame_file(&state_file_name(number), number, content)?;
+        let names = self.0.file_names()?;
         let keeps_history = names.iter().any(|name| name == history::MARKER);
         let is_dropped = |log: &u64| *log < number && !keeps_history;
-        let logs = numbers(&names, "log-").into_iter().filter(is_dropped).map(log);
-        let states = numbers(&names, "state-").into_iter().filter(|state| *state < number);
-        for name in states.map(state).chain(logs) {
+        let logs = file_numbers(&names, "log-").into_iter().filter(is_dropped).map(log_file_name);
+        let states = file_numbers(&names, "state-").into_iter().filter(|state| *state < number);
+        for name in states.map(state_file_name).chain(logs) {
             self.0.remove(&name)?;
         }
         Ok(())
     }
 
-    /// The notices for the user since the last call.
-    pub fn notices(&mut self) -> Vec<Notice> {
+    /// Takes the notices for the user that have accumulated since the last call.
+    pub fn take_notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.0.notices)
     }
 }

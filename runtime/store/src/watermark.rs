@@ -1,4 +1,4 @@
-//! The watermark: how far the log is synced, in a file of its own.
+//! The watermark is a separate file that records how far the log is synced.
 //!
 //! A log alone cannot show that its end is lost: a damaged last frame looks like a write that a
 //! crash has interrupted, and a missing last log like one that was never begun. The watermark is a
@@ -13,10 +13,10 @@ use crate::format::{self, Frame, HEAD_BYTES, START_BYTES, Start};
 /// The name of the file.
 pub(crate) const NAME: &str = "watermark";
 
-/// The first version of the format in which each folder has the file.
+/// The first format version in which every folder has a watermark.
 pub(crate) const SINCE_VERSION: u8 = 5;
 
-/// The place of the second frame.
+/// The offset of the second frame in the file.
 pub(crate) const PLACE: usize = START_BYTES + HEAD_BYTES + size_of::<u64>();
 
 /// A lower bound for the end of the log.
@@ -29,27 +29,28 @@ pub(crate) struct Watermark {
 }
 
 impl Watermark {
-    /// The whole file.
-    pub fn file(self, run: u64) -> Vec<u8> {
-        let mut bytes = Start::bytes(run);
+    /// Encodes the whole watermark file for the run ID `run`.
+    pub fn encode_file(self, run: u64) -> Vec<u8> {
+        let mut bytes = Start::encode_for_run(run);
         format::put(run, 0, self.synced, &self.log.to_be_bytes(), &mut bytes);
         assert_eq!(bytes.len(), PLACE, "compression does not shorten 8 bytes");
-        bytes.extend(Self::update(run, self.synced));
+        bytes.extend(Self::encode_update(run, self.synced));
         bytes
     }
 
-    /// The second frame.
-    pub fn update(run: u64, synced: u64) -> Vec<u8> {
+    /// Encodes the file's second frame, which says that all frames before `synced` are synced.
+    pub fn encode_update(run: u64, synced: u64) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(HEAD_BYTES);
         format::put(run, 1, synced, &[], &mut bytes);
         bytes
     }
 
-    /// Reads the frames of the file; `None` if the first one is damaged.
+    /// Decodes the watermark from the `frames` of its file; returns `None` if the first frame is
+    /// damaged.
     pub fn read(start: Start, frames: &[u8]) -> Option<Self> {
-        let Frame { content, synced, rest } = start.take(0, frames)?;
+        let Frame { content, synced, rest } = start.read_frame(0, frames)?;
         let log = u64::from_be_bytes((*content).try_into().ok()?);
-        let synced = start.take(1, rest).map_or(synced, |update| update.synced);
+        let synced = start.read_frame(1, rest).map_or(synced, |update| update.synced);
         Some(Self { log, synced })
     }
 }

@@ -49,7 +49,7 @@ fn module(path: &str) -> String {
     let system = evc_driver::lower(&analysis).expect("the specification is sound");
     evc_codegen::generate(&system, &analysis.sources)
         .expect("it becomes Rust")
-        .in_place(|usual| evc_driver::as_written(&analysis, usual))
+        .in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual))
         .module()
 }
 

@@ -126,7 +126,9 @@ fn main() -> ExitCode {
     } else if !is_comparable {
         println!("SKIPPED: the recorded counts are those of another compiler or processor");
     } else if !above.is_empty() {
-        above.iter().for_each(|(name, _)| eprintln!("more than 3 % above the record: {name}"));
+        for (name, _) in above.iter() {
+            eprintln!("more than 3 % above the record: {name}");
+        }
         eprintln!("if that is intended, run this with EVC_COUNTS=write, and say why in the commit");
         return ExitCode::FAILURE;
     }
@@ -141,7 +143,9 @@ fn compare_with_release(recorded: &Recorded) -> ExitCode {
         return ExitCode::SUCCESS;
     }
     let above = recorded.above(&released, TOLERANCE);
-    above.iter().for_each(|name| eprintln!("more than 3 % above the last release: {name}"));
+    for name in above.iter() {
+        eprintln!("more than 3 % above the last release: {name}");
+    }
     if above.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 

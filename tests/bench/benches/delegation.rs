@@ -120,7 +120,9 @@ fn compared<P: Process, S: Schema<Msg = P::Msg>>(at: &dyn Fn() -> P, schema: &S)
     let call = Header::new(["call"]);
     let with = |count: i64| {
         let mut desk = Desk::new(at(), schema);
-        (0..count).for_each(|number| assert_eq!(desk.receive(&watch, number), 0));
+        for number in 0..count {
+            assert_eq!(desk.receive(&watch, number), 0);
+        }
         desk
     };
     let mut few = with(FEW);

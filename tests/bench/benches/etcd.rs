@@ -5,6 +5,9 @@
 //! Slow disks and failovers need strace and user namespaces. With the argument `failovers`, only
 //! those are measured.
 //!
+//! If `KV_BEFORE` names another build of `kv`, that takes the place of etcd. The speed of etcd
+//! varies too much between runs to compare two builds by their ratios to it.
+//!
 //! ```text
 //! cargo build --release -p kv
 //! cargo bench -p evc-bench --features etcd --bench etcd
@@ -131,7 +134,9 @@ async fn compare(clusters: &[Cluster; 2], clients: usize, call: Call) -> [[f64; 
     for first in 0..3 {
         for (cluster, figures) in clusters.iter().zip(&mut rounds) {
             let measured = cluster.measure(first..first + clients, call).await;
-            figures.iter_mut().zip(measured).for_each(|(all, time)| all.push(time));
+            for (all, time) in figures.iter_mut().zip(measured) {
+                all.push(time);
+            }
         }
     }
     rounds.map(|figures| figures.map(|mut all| all.select_nth_unstable(1).1.as_secs_f64() * 1e6))
@@ -140,7 +145,7 @@ async fn compare(clusters: &[Cluster; 2], clients: usize, call: Call) -> [[f64; 
 /// Measures clusters without faults. `row` takes a name, a unit, and the figures of both systems.
 async fn compare_healthy(folder: &Path, mut row: impl FnMut(&str, &str, f64, f64)) {
     let start = |hardware| {
-        [System::Kv, System::Etcd]
+        System::compared()
             .map(|system| Cluster { system, servers: Servers::start(system, hardware, folder) })
     };
     let clusters = start(Hardware::Native);
@@ -181,7 +186,8 @@ async fn run(folder: &Path) {
         let [ours, theirs] = failover::compare(fault, folder).await;
         row(&format!("{name}: time without answers"), "ms", ours, theirs);
     }
-    println!("{}", table(["three servers", "kv and etcd", "ratio"], &rows));
+    let systems = System::compared().map(System::name).join(" and ");
+    println!("{}", table(["three servers", &systems, "ratio"], &rows));
 }
 
 fn main() {

@@ -37,14 +37,18 @@ fn main() {
 }
 
 fn print_builds(root: &Path) {
-    let earlier = earlier_program().map(|evc| builds::times(&evc, root));
-    let mut earlier = earlier.into_iter().flatten();
-    let rows = builds::times(&program(), root).map(|(what, time)| {
-        let ratio = earlier.next().map(|(_, earlier)| time.div_duration_f64(earlier));
-        let ratio = ratio.map_or_else(String::new, |ratio| format!("{ratio:.3}"));
-        [what.to_owned(), format!("{:.1} s", time.as_secs_f64()), ratio]
-    });
-    println!("{}", table(["`evc build`", "processor time", "of `EVC_BEFORE`"], &rows));
+    let times = builds::times(&program(), root);
+    let mut head = vec!["`evc build`", "processor time"];
+    let mut rows =
+        times.map(|(what, time)| vec![what.to_owned(), format!("{:.1} s", time.as_secs_f64())]);
+    if let Some(earlier) = earlier_program() {
+        head.push("of `EVC_BEFORE`");
+        let pairs = times.into_iter().zip(builds::times(&earlier, root));
+        for (row, ((_, time), (_, earlier_time))) in rows.iter_mut().zip(pairs) {
+            row.push(format!("{:.3}", time.div_duration_f64(earlier_time)));
+        }
+    }
+    println!("{}", table(head, &rows));
 }
 
 /// Runs a command of cargo with an empty folder for all that it builds and installs.

@@ -92,7 +92,7 @@ fn analyse(text: &str) {
     let mut texts = Memory::default();
     texts.insert("large.evml", text);
     let analysis = evc_driver::analyse(&texts, "large.evml").expect("the text is there");
-    assert!(analysis.is_sound(), "{:?}", analysis.diagnostics.first());
+    assert!(analysis.has_no_errors(), "{:?}", analysis.diagnostics.first());
     black_box(analysis);
 }
 

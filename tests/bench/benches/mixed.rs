@@ -11,7 +11,7 @@ use std::process::{Command, Stdio};
 use std::thread;
 use std::time::Duration;
 
-use evc_bench::{children_time, program};
+use evc_bench::{children_time, own_folder, program};
 use serde_json::Value as Json;
 
 /// The usual number of searches for a mistake.
@@ -41,7 +41,8 @@ fn main() {
         speed("Paxos", &folder, "examples/paxos/paxos.evml -c examples/paxos/lossy.toml");
         speed("Raft", &folder, "examples/raft-server/raft-server.evml -c raft-five.toml");
     }
-    println!("\n| name | mistake | found | median | slowest |\n|---|---|---:|---:|---:|");
+    println!("\n| name | mistake | found | fastest | median | slowest |");
+    println!("|---|---|---:|---:|---:|---:|");
     let table = fs::read_to_string(folder.join("mistakes.txt")).expect("it was copied");
     for (comment, line) in table.lines().zip(table.lines().skip(1)) {
         if line.is_empty() || line.starts_with('#') {
@@ -53,13 +54,14 @@ fn main() {
             mistake.measure(description, &folder, seeds);
         }
     }
+    fs::remove_dir_all(folder).expect("this process has created the folder");
 }
 
 /// A folder with the configurations, the examples, and in `released` and `e2fec022` those of
 /// earlier versions.
 fn copies() -> PathBuf {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("mixed");
+    let folder = own_folder(env!("CARGO_TARGET_TMPDIR"), "mixed");
     let run = |command: &mut Command| {
         assert!(command.status().is_ok_and(|status| status.success()), "{command:?}");
     };
@@ -142,11 +144,15 @@ impl<'a> Mistake<'a> {
             Some(time) => format!("{:.1} s", time.as_secs_f64()),
             None => "not found".to_owned(),
         };
+        // The mistakes of real systems have texts of their own, with the name of the mistake.
+        let example = file.file_stem().expect("it names a file");
+        let label =
+            if example == self.name { String::new() } else { format!("{}: ", example.display()) };
         println!(
-            "| `{}` | {}: {description} | {} of {seeds} | {} | {} |",
+            "| `{}` | {label}{description} | {} of {seeds} | {} | {} | {} |",
             self.name,
-            file.file_stem().expect("it names a file").display(),
             times.len(),
+            seconds(0),
             seconds(seeds / 2),
             seconds(seeds - 1)
         );

@@ -2,6 +2,9 @@
 //!
 //! It takes the examples, the cases of `tests/verdicts` and random protocols, or else the folders
 //! that the arguments name. A system counts if `--plain` decides it within a few seconds.
+//!
+//! A small system with very slow steps can exceed its limit, because the analysis of single
+//! processes and the search each compute these steps.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -28,7 +31,9 @@ fn main() {
     let named: Vec<String> = std::env::args().skip(1).filter(|it| !it.starts_with('-')).collect();
     println!("| systems | decided | over the limit | default | `--plain` |");
     println!("|---|---:|---:|---:|---:|");
-    named.iter().for_each(|folder| compare(folder, &systems_in(Path::new(folder))));
+    for folder in named.iter() {
+        compare(folder, &systems_in(Path::new(folder)));
+    }
     if named.is_empty() {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         for folder in ["examples", "tests/verdicts"] {

@@ -4,6 +4,10 @@
 //! the machine, and must give the same report with any number of threads. The serial share follows
 //! from Amdahl's law: two threads take the serial time plus half of the other. So it needs two idle
 //! cores. With `EVC_BEFORE`, it compares the processor times with those of that evc instead.
+//!
+//! The column `states` is for the round that gives the verdict. "Of that of two searches" divides
+//! the speed-up of two threads by that of two independent searches at once, which is the most that
+//! the machine gives. The last column is relative to the processor time with one thread.
 
 use std::path::Path;
 use std::process::Command;

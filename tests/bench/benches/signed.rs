@@ -62,7 +62,9 @@ impl Process for Node {
         if let Msg::Make(first, count) = msg {
             let client = Loc::new("client");
             let numbers = first..first + count;
-            numbers.for_each(|n| fx.send(client, Msg::Passed(Signed::new(self.0, n))));
+            for n in numbers {
+                fx.send(client, Msg::Passed(Signed::new(self.0, n)));
+            }
         }
         Ok(())
     }

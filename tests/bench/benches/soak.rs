@@ -80,7 +80,9 @@ async fn soak(duration: Duration) -> Vec<[u64; 3]> {
     println!("| time | decisions | {} |\n|---:|---:|---:|---:|---:|", NODES.join(" | "));
     let start = Instant::now();
     let mut looks = Vec::new();
-    (1..=OUTSTANDING).for_each(|number| write(&mut client, number));
+    for number in 1..=OUTSTANDING {
+        write(&mut client, number);
+    }
     let mut asked = OUTSTANDING;
     let mut written = 0_u64;
     while looks.len() < LOOKS as usize {

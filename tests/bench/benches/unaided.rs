@@ -6,13 +6,15 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use evc_bench::{children_time, earlier_program, program};
+use evc_bench::{children_time, earlier_program, own_folder, program, table};
 
 fn main() {
     let chosen: Vec<String> = std::env::args().skip(1).filter(|it| !it.starts_with('-')).collect();
     let specs = Path::new(env!("CARGO_MANIFEST_DIR")).join("specs/unaided");
     let read = |name: &str| fs::read_to_string(specs.join(name)).expect("the file is there");
-    println!("| protocol | evc | `EVC_BEFORE` | evc, with the mistake |\n|---|---:|---:|---:|");
+    let mut head = vec!["protocol", "as written", "with its mistake"];
+    head.extend(earlier_program().map(|_| "as written, with `EVC_BEFORE`"));
+    let mut rows = Vec::new();
     for line in read("mistakes.txt").lines().filter(|line| line.contains('¦')) {
         let [name, right, wrong] = line.split(" ¦ ").collect::<Vec<_>>()[..] else {
             panic!("this line does not have three columns: {line}");
@@ -21,13 +23,14 @@ fn main() {
             continue;
         }
         let text = read(&format!("{name}.evml"));
-        let now = Attempt::to_prove(&program(), &text);
-        let before = earlier_program().map(|earlier| Attempt::to_prove(&earlier, &text).cell());
-        let before = before.unwrap_or_else(|| "not run".to_owned());
+        let as_written = Attempt::to_prove(&program(), &text);
         let mistaken = Attempt::to_prove(&program(), &text.replace(right, wrong));
         assert!(!mistaken.is_proved, "`{name}` is proved with its mistake");
-        println!("| `{name}` | {} | {before} | {} |", now.cell(), mistaken.cell());
+        let mut row = vec![format!("`{name}`"), as_written.cell(), mistaken.cell()];
+        row.extend(earlier_program().map(|earlier| Attempt::to_prove(&earlier, &text).cell()));
+        rows.push(row);
     }
+    print!("{}", table(head, &rows));
 }
 
 /// The result of `evc prove`.
@@ -39,8 +42,7 @@ struct Attempt {
 impl Attempt {
     /// Runs `evc prove` in an empty folder, so without a proof file or stored answers.
     fn to_prove(program: &Path, text: &str) -> Self {
-        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("unaided");
-        fs::create_dir_all(&folder).expect("the folder for temporary files can be written");
+        let folder = own_folder(env!("CARGO_TARGET_TMPDIR"), "unaided");
         fs::write(folder.join("p.evml"), text).expect("the folder is there");
         let mut command = Command::new(program);
         command.args(["prove", "p.evml"]).current_dir(&folder).env("XDG_CACHE_HOME", &folder);

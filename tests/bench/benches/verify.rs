@@ -5,7 +5,7 @@
 //!
 //! One thread each, no reductions, and the same claim. Before anything is printed all must have
 //! found the same number of states. How much memory a state takes is what a process of its own has
-//! used at the most.
+//! used at the most. With the argument `stateright`, only the speeds are compared.
 
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -17,7 +17,9 @@ use evc_driver::Disk;
 use evc_interp::Program;
 use evc_net::Config;
 use evc_runtime::{Fault, Fixed, Loc, Process, Schema, Value};
-use evc_search::{Limit, Model, Network, Options, Reduction, Report, System, Verdict, watch};
+use evc_search::{
+    Limit, Model, Network, Options, Reduction, Report, System, Verdict, explore_with_observer,
+};
 use stateright::Checker;
 
 use agreement::Agreement;
@@ -92,6 +94,9 @@ fn main() {
         ),
     ];
     println!("{}", table(["different states", "per CPU second", "ratio"], &rows.concat()));
+    if std::env::args().any(|argument| argument == "stateright") {
+        return;
+    }
     println!("{}", table(["ring of 7", "bytes a state", "ratio"], &weights()));
     println!("{}", table(["ring of 7", "median", "speed-up"], &on_threads()));
     println!(
@@ -250,7 +255,8 @@ impl Example {
         let system = System::new(model).expect("the model makes sense");
         let mut agreement = Agreement::new(self.config.external().collect());
         let mut go_on = |_: &_| ControlFlow::Continue(());
-        let report = watch(&system, &mut agreement, Reduction::NONE, options, &mut go_on);
+        let report =
+            explore_with_observer(&system, &mut agreement, Reduction::NONE, options, &mut go_on);
         let Report { verdict, coverage } = report.expect("processes do the same again");
         assert!(verdict != Verdict::Verified || agreement.applies(), "the claim is vacuous");
         (verdict, coverage.states)

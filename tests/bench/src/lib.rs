@@ -120,11 +120,23 @@ pub fn earlier_program() -> Option<PathBuf> {
     std::env::var_os("EVC_BEFORE").map(PathBuf::from)
 }
 
-/// A table in Markdown, with a row for each entry.
-pub fn table(head: [&str; 3], rows: &[[String; 3]]) -> String {
-    let mut text = format!("| {} |\n|---|---:|---:|\n", head.join(" | "));
+/// Creates a folder that only this process uses, so that a benchmark can run on each core at once.
+///
+/// # Panics
+/// If the folder cannot be created.
+pub fn own_folder(parent: &str, name: &str) -> PathBuf {
+    let folder = Path::new(parent).join(format!("{name}-{}", std::process::id()));
+    std::fs::create_dir_all(&folder).expect("the folder for temporary files can be written");
+    folder
+}
+
+/// A table in Markdown. All columns but the first have figures, and are aligned to the right.
+pub fn table<'a>(head: impl AsRef<[&'a str]>, rows: &[impl AsRef<[String]>]) -> String {
+    let head = head.as_ref();
+    let alignments = "---:|".repeat(head.len() - 1);
+    let mut text = format!("| {} |\n|---|{alignments}\n", head.join(" | "));
     for row in rows {
-        text.push_str(&format!("| {} |\n", row.join(" | ")));
+        text.push_str(&format!("| {} |\n", row.as_ref().join(" | ")));
     }
     text
 }

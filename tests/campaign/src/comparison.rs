@@ -128,7 +128,7 @@ impl Subject {
         let program = Program::new(&self.system, values.clone(), sources);
         let program = program.expect("the parameters have their types");
         let program =
-            if installer.is_some() { program.stored(&self.system, sources) } else { program };
+            if installer.is_some() { program.with_storage(&self.system, sources) } else { program };
         Engines { values, reference, program, installer }
     }
 
@@ -191,7 +191,7 @@ impl Subject {
         }
         let others = [(RUST, generated), ("the cache", Some(memoized))].into_iter();
         let others = others.filter_map(|(engine, process)| Some((engine, process?.ok()??)));
-        let is_in_place = !evc_ir::in_place::variables(&self.system).is_empty();
+        let is_in_place = !evc_ir::in_place::in_place_variables(&self.system).is_empty();
         Ok(Some(Processes { defined, interpreted, others: others.collect(), is_in_place }))
     }
 

@@ -67,7 +67,7 @@ fn printed(text: &str) -> Result<String, Failure> {
     let generate = |system| {
         evc_codegen::generate(system, &analysis.sources).map_err(|found| refused(&analysis, &found))
     };
-    let written = evc_driver::as_written(&analysis, &system);
+    let written = evc_driver::lower_keeping_functions(&analysis, &system);
     // The generator would answer a refusal of this system by inlining its functions.
     generate(&written)?;
     let rust = generate(&system)?.in_place(|_| written.clone()).with_declared_names("");

@@ -41,7 +41,7 @@ pub fn shrink(text: &str, mut attempts: usize, fails: &mut dyn FnMut(&str) -> bo
             }
             let mut smaller = text.clone();
             smaller.replace_range(bytes, &new);
-            if analyse(&smaller).is_sound() {
+            if analyse(&smaller).has_no_errors() {
                 attempts -= 1;
                 if fails(&smaller) {
                     text = smaller;
@@ -66,7 +66,7 @@ fn edits(text: &str) -> Vec<Edit> {
     let mut last = Vec::new();
     let mut left: Vec<Part<'_>> = program.parts().collect();
     while let Some(part) = left.pop() {
-        part.each_child(&mut |child| left.push(child));
+        part.for_each_child(&mut |child| left.push(child));
         let mut replace = |span: Span, new: &str| edits.push(Edit::new(span, new));
         match part {
             Part::Item(item) => match &item.kind {
@@ -84,7 +84,9 @@ fn edits(text: &str) -> Vec<Edit> {
                 _ => replace(item.span, ""),
             },
             Part::Expr(expr) if !matches!(expr.kind, ExprKind::Lit(_) | ExprKind::Name(_)) => {
-                SMALL.iter().for_each(|small| replace(expr.span, small));
+                for small in SMALL.iter() {
+                    replace(expr.span, small);
+                }
                 for inner in inner(part, 2) {
                     let inner = text.get(inner.start as usize..inner.end as usize);
                     replace(expr.span, &format!("({})", inner.expect("a span is in its text")));
@@ -104,7 +106,7 @@ fn edits(text: &str) -> Vec<Edit> {
 /// The expressions in a part, down to a depth.
 fn inner(part: Part<'_>, depth: u32) -> Vec<Span> {
     let mut spans = Vec::new();
-    part.each_child(&mut |child| match child {
+    part.for_each_child(&mut |child| match child {
         Part::Expr(expr) if depth > 0 => {
             spans.push(expr.span);
             spans.extend(inner(child, depth - 1));

@@ -133,9 +133,10 @@ impl Drop for Server {
 /// The same command, whose program the system kills when the thread that starts it ends. Asking for
 /// that takes code in the new process, which `setpriv` of util-linux has.
 fn bound(command: &Command) -> Command {
-    let mut bound = match cfg!(target_os = "linux") {
-        true => Command::new("setpriv"),
-        false => Command::new(command.get_program()),
+    let mut bound = if cfg!(target_os = "linux") {
+        Command::new("setpriv")
+    } else {
+        Command::new(command.get_program())
     };
     if cfg!(target_os = "linux") {
         bound.args(["--pdeathsig", "KILL", "--"]).arg(command.get_program());

@@ -111,7 +111,9 @@ impl Disk {
                 names.get(&path).filter(|_| has_parent).map(|inode| (path.clone(), inode.clone())),
             );
         }
-        found.values().flatten().for_each(|content| lock(content).lose_power(dice));
+        for content in found.values().flatten() {
+            lock(content).lose_power(dice);
+        }
         self.synced_names.clone_from(&found);
         self.names = found;
     }
@@ -311,7 +313,9 @@ impl FileSystem for Disks {
             disk.step()?;
             let empty = || Some(Arc::new(Mutex::new(Content::new(self.sector_bytes))));
             let inode = disk.names.entry(path.to_owned()).or_insert_with(empty);
-            inode.iter().for_each(|content| lock(content).set_len(0));
+            for content in inode.iter() {
+                lock(content).set_len(0);
+            }
         }
         let content = disk.names.get(path).cloned().flatten().ok_or(ErrorKind::NotFound)?;
         let failures = lock(&content).failures;

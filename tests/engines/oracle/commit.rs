@@ -141,7 +141,9 @@ impl Model for Single {
     fn next_state(&self, state: &Self::State, action: Self::Action) -> Option<Self::State> {
         let mut next = self.0.next_state(state, action)?;
         if let Network::UnorderedNonDuplicating(messages) = &mut next.network {
-            messages.values_mut().for_each(|count| *count = 1);
+            for count in messages.values_mut() {
+                *count = 1;
+            }
         }
         Some(next)
     }

@@ -88,9 +88,10 @@ pub fn ring(uids: &[u8], is_ordered: bool) -> ActorModel<Candidate> {
     let begin = configs.chain(chooses);
     ActorModel::new((), ())
         .actors(uids.iter().map(|uid| Candidate { uid: *uid }))
-        .init_network(match is_ordered {
-            true => Network::new_ordered(begin),
-            false => Network::new_unordered_nonduplicating(begin),
+        .init_network(if is_ordered {
+            Network::new_ordered(begin)
+        } else {
+            Network::new_unordered_nonduplicating(begin)
         })
         .property(Expectation::Always, "one leader", |_, state| {
             state.actor_states.iter().filter(|ring| ring.elected).count() <= 1

@@ -139,9 +139,10 @@ pub fn synod(
     ActorModel::new((), ())
         .actors((0..acceptors).map(|_| Member::Acceptor))
         .actors(members)
-        .init_network(match is_ordered {
-            true => Network::new_ordered(wishes),
-            false => Network::new_unordered_nonduplicating(wishes),
+        .init_network(if is_ordered {
+            Network::new_ordered(wishes)
+        } else {
+            Network::new_unordered_nonduplicating(wishes)
         })
         .property(Expectation::Always, "one decision", |_, state| {
             let decided = state.actor_states.iter().filter_map(|state| match &**state {

@@ -38,15 +38,17 @@ struct Measures {
 impl Measures {
     fn of(subject: &Subject, passes: impl Iterator<Item = Pass>) -> Self {
         let mut system = subject.lowered.clone();
-        passes.for_each(|pass| pass.run(&mut system));
+        for pass in passes {
+            pass.run(&mut system);
+        }
         let sources = &subject.analysis.sources;
         // Some examples are only models, with types that have no form in Rust.
         let rust =
             evc_codegen::generate(&system, sources).map(|it| it.module()).unwrap_or_default();
         let copies = [".clone()", ".cloned()", ".to_vec()", ".collect"];
         Self {
-            text: evc_ir::text::print(&system),
-            shape: Storage::of(&system, sources).shape,
+            text: evc_ir::text::print_system(&system),
+            shape: Storage::describe(&system, sources).shape,
             nodes: nodes(&system),
             lines: rust.lines().count() as i64,
             copies: copies.iter().map(|call| rust.matches(call).count() as i64).sum(),
@@ -56,7 +58,9 @@ impl Measures {
 
 fn nodes(system: &System) -> i64 {
     let mut count = 0;
-    system.functions.iter().for_each(|function| visit::each(&function.body, &mut |_| count += 1));
+    for function in &system.functions {
+        visit::each_subexpr(&function.body, &mut |_| count += 1);
+    }
     for action in system.machines.iter().flat_map(|machine| &machine.actions) {
         visit::each_stmt(&action.body, &mut |_| count += 1);
         visit::each_expr(&action.body, &mut |_| count += 1);

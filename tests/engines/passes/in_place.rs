@@ -30,9 +30,10 @@ impl Stages {
         let texts = [(PROGRAM.to_owned(), text.to_owned())];
         let subject = Subject::of_texts(text.to_owned(), &texts).expect("it can run");
         let usual = evc_driver::lower(&subject.analysis).expect("it can run");
-        let written = normalised(evc_spec::as_written(&subject.analysis, &usual), Reach::All);
-        let changed = in_place::transform(&written, Reach::All);
-        assert_eq!(verify::in_place(&written, &changed), Ok(()), "{text}");
+        let written =
+            normalised(evc_spec::lower_keeping_functions(&subject.analysis, &usual), Reach::All);
+        let changed = in_place::with_in_place_updates(&written, Reach::All);
+        assert_eq!(verify::check_in_place_updates(&written, &changed), Ok(()), "{text}");
         Self { subject, usual, written, changed }
     }
 }
@@ -51,8 +52,9 @@ fn random_records_are_updated_in_place() {
         let changed = evc_runtime::stack::ample(|| {
             let Stages { subject, usual, written, changed } = Stages::of(&text);
             for reach in [Reach::DataTypes, Reach::Entries] {
-                let older = normalised(evc_spec::as_written(&subject.analysis, &usual), reach);
-                evc_ir::validated::in_place(&older, reach);
+                let older =
+                    normalised(evc_spec::lower_keeping_functions(&subject.analysis, &usual), reach);
+                evc_ir::validated::updating_in_place(&older, reach);
             }
             let params = evc_random::parameters(&usual, rng);
             let [before, after] = [&usual, &written]
@@ -71,11 +73,11 @@ fn random_records_are_updated_in_place() {
         let targets = changed.procedures.iter().flat_map(|procedure| &procedure.target);
         residents += targets.filter(|target| target.resident.is_some()).count();
         for action in &changed[changed.root].actions {
-            visit::each_stmt_run(&changed, &action.body, &mut |stmt, owner| {
+            visit::each_stmt_with_procedures(&changed, &action.body, &mut |stmt, owner| {
                 if let StmtKind::InPlace(write @ InPlace::Write { edit, save, .. }) = &stmt.kind {
                     edits.insert(*edit);
                     saves.insert(*save);
-                    let path = write.home(&changed, owner).unwrap().path;
+                    let path = write.changed_state_place(&changed, owner).unwrap().path;
                     payloads +=
                         usize::from(path.iter().any(|it| matches!(it, Selector::Payload(_))));
                     entries += usize::from(path.contains(&Selector::Entry));
@@ -164,7 +166,11 @@ fn refusals(text: &str, mistake: Mistake) -> usize {
             let mut wrong = changed.clone();
             wrong.procedures[index].body = body;
             assert_eq!(verify::verify(&wrong), Ok(()), "the mistake is well typed");
-            assert!(verify::in_place(&written, &wrong).is_err(), "{}", evc_ir::text::print(&wrong));
+            assert!(
+                verify::check_in_place_updates(&written, &wrong).is_err(),
+                "{}",
+                evc_ir::text::print_system(&wrong)
+            );
             count += 1;
         }
     }
@@ -274,6 +280,6 @@ fn a_write_that_its_procedure_does_not_declare_is_refused() {
     for index in 0..changed.procedures.len() {
         let mut wrong = changed.clone();
         wrong.procedures[index].target.as_mut().unwrap().writes.pop_last();
-        assert!(verify::in_place(&written, &wrong).is_err());
+        assert!(verify::check_in_place_updates(&written, &wrong).is_err());
     }
 }

@@ -16,7 +16,9 @@ pub const COUNTED: [&str; 1] = ["index"];
 fn module(subject: &Subject, without: Option<&str>) -> String {
     let mut system = subject.lowered.clone();
     let passes = Passes::ALL.sequence().into_iter().filter(|pass| Some(pass.name) != without);
-    passes.for_each(|pass| pass.run(&mut system));
+    for pass in passes {
+        pass.run(&mut system);
+    }
     let rust = evc_codegen::generate(&system, &subject.analysis.sources);
     rust.expect("the example has a form in Rust").module()
 }

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use evc_interp::{Message, Program};
 use evc_ir::simplify::{GATHER, OWN_LOCATION, Pass, Passes, TEMPORARIES};
-use evc_ir::text::print;
+use evc_ir::text::print_system;
 use evc_ir::{StmtKind, System};
 use evc_runtime::Loc;
 use evc_runtime::rng::Rng;
@@ -73,7 +73,8 @@ impl Tally {
                 continue;
             }
             let report = |what: String| {
-                let texts = format!("before:\n{}\nafter:\n{}", print(&before), print(&after));
+                let texts =
+                    format!("before:\n{}\nafter:\n{}", print_system(&before), print_system(&after));
                 format!("{name}: the pass `{}` {what}\n\n{texts}", pass.name)
             };
             evc_ir::verify::verify(&after).map_err(|it| report(format!("breaks rules: {it:?}")))?;
@@ -124,7 +125,9 @@ fn moderate(system: &System, rng: &mut Rng) -> Message {
 
 fn check_all(subjects: impl Iterator<Item = Subject>) -> Tally {
     let mut tally = Tally::default();
-    subjects.for_each(|subject| tally.check(&subject, moderate, &mut Rng::new(0)));
+    for subject in subjects {
+        tally.check(&subject, moderate, &mut Rng::new(0));
+    }
     println!("{tally:?}");
     tally
 }

@@ -22,8 +22,8 @@ pub struct Subject {
 impl Subject {
     /// Lowers a specification; `None` if it cannot run, for example because it is only included.
     fn new(name: String, analysis: Analysis) -> Option<Self> {
-        assert!(analysis.is_sound(), "{name}: {:#?}", analysis.diagnostics);
-        evc_driver::runnable(&analysis).ok()?;
+        assert!(analysis.has_no_errors(), "{name}: {:#?}", analysis.diagnostics);
+        evc_driver::check_runnable(&analysis).ok()?;
         let passes = Passes { simplify: simplify::Passes::NONE, ..Passes::ALL };
         match evc_lower::lower_with(&analysis.hir, PROGRAM, &passes) {
             Ok(lowered) => Some(Self { name, analysis, lowered }),
@@ -35,7 +35,9 @@ impl Subject {
     /// The specification of some texts, each with its path. Its own is [`PROGRAM`].
     pub fn of_texts(name: String, texts: &[(String, String)]) -> Option<Self> {
         let mut memory = Memory::default();
-        texts.iter().for_each(|(path, text)| memory.insert(path, text));
+        for (path, text) in texts {
+            memory.insert(path, text);
+        }
         Self::new(name, evc_driver::analyse(&memory, PROGRAM).expect("its text is there"))
     }
 

@@ -32,17 +32,17 @@ fuzz_target!(|text: &str| {
         let findings = |of: &Analysis| format!("{:?}", of.diagnostics);
         assert_eq!(findings(&analysis), findings(&again), "other findings the second time");
     }
-    if analysis.is_sound() {
+    if analysis.has_no_errors() {
         let formatted = evc_syntax::format(analysis.file, text).expect("a sound text is formatted");
         let formatted = read(&formatted);
-        assert!(formatted.is_sound(), "formatting makes errors: {:?}", formatted.diagnostics);
+        assert!(formatted.has_no_errors(), "formatting makes errors: {:?}", formatted.diagnostics);
         assert_eq!(said, self::said(&formatted), "formatting changes types or statements");
     }
 });
 
 /// The types of a text, and if it is sound its statements.
 fn said(analysis: &Analysis) -> (String, Option<String>) {
-    (dump::types(analysis), analysis.is_sound().then(|| dump::semantics(analysis)))
+    (dump::types(analysis), analysis.has_no_errors().then(|| dump::semantics(analysis)))
 }
 
 fn read(text: &str) -> Analysis {

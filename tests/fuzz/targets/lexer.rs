@@ -7,7 +7,7 @@ use evc_base::FileId;
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|text: &str| {
-    let (tokens, findings) = evc_syntax::tokens(FileId(0), text);
+    let (tokens, findings) = evc_syntax::classify_tokens(FileId(0), text);
     let mut at = 0;
     for (span, _) in &tokens {
         let start = span.start as usize;

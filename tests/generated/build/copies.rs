@@ -42,8 +42,9 @@ fn module(name: &str, specification: &Handlers, fit: fn(Rust<'_>) -> Rust<'_>) -
     let analysis = analyse(&[("handlers.evml".to_owned(), text.clone())]);
     let system = evc_driver::lower(&analysis).unwrap_or_else(|found| panic!("{found:#?}\n{text}"));
     let rust = evc_codegen::generate(&system, &analysis.sources).expect("it becomes Rust");
-    let module =
-        fit(rust).in_place(|usual| evc_driver::as_written(&analysis, usual)).noted_module();
+    let module = fit(rust)
+        .in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual))
+        .noted_module();
     let noted_lines =
         module.copies.iter().map(|note| analysis.sources.position(note.primary.span).line);
     let noted_lines: Vec<u32> = noted_lines.collect();

@@ -40,12 +40,15 @@ fn variants(case: &Case) -> [(&'static str, String); 2] {
     let analysis = evc_driver::analyse(&memory, PROGRAM).expect("its text is there");
     let refused = |found| format!("{}: {found:#?}", case.name);
     let usual = evc_driver::lower(&analysis).map_err(refused).expect("it compiles");
-    let FewerPasses { system: plain, .. } = FewerPasses::of(&analysis, &usual);
+    let FewerPasses { system: plain, .. } = FewerPasses::lower(&analysis, &usual);
     let [usual, plain] = [&usual, &plain].map(|system| {
         evc_codegen::generate(system, &analysis.sources).map_err(refused).expect("it becomes Rust")
     });
     [
-        ("default", usual.in_place(|usual| evc_driver::as_written(&analysis, usual)).module()),
+        (
+            "default",
+            usual.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).module(),
+        ),
         // This variant also has the code for an older runtime.
         ("no_passes", plain.unsimplified().without_revision_3().without_shorthands().module()),
     ]

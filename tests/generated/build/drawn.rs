@@ -153,22 +153,23 @@ pub fn analyse(texts: &[(String, String)]) -> Analysis {
 
 /// Whether a specification has a main class, and a value for every name.
 fn can_run(texts: &[(String, String)]) -> bool {
-    evc_driver::runnable(&analyse(texts)).is_ok()
+    evc_driver::check_runnable(&analyse(texts)).is_ok()
 }
 
 /// The module of a specification, whose own text is the first.
 pub fn compile(texts: &[(String, String)]) -> Result<String, Vec<Diagnostic>> {
     let analysis = analyse(texts);
     let system = evc_driver::lower(&analysis)?;
-    evc_codegen::generate(&system, &analysis.sources)
-        .map(|rust| rust.in_place(|usual| evc_driver::as_written(&analysis, usual)).module())
+    evc_codegen::generate(&system, &analysis.sources).map(|rust| {
+        rust.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).module()
+    })
 }
 
 /// The module of the variant `no-passes`, for a specification that becomes Rust.
 fn without_passes(texts: &[(String, String)]) -> String {
     let analysis = analyse(texts);
     let usual = evc_driver::lower(&analysis).expect("it has been compiled");
-    let FewerPasses { system, .. } = FewerPasses::of(&analysis, &usual);
+    let FewerPasses { system, .. } = FewerPasses::lower(&analysis, &usual);
     let rust = evc_codegen::generate(&system, &analysis.sources);
     let rust = rust.unwrap_or_else(|found| panic!("only with passes: {found:#?}\n{texts:#?}"));
     rust.unsimplified().module()

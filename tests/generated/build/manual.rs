@@ -88,13 +88,13 @@ fn modules(texts: &[(&str, &str)], name: &str) -> Option<[String; 2]> {
     }
     let analysis = evc_driver::analyse(&memory, name).expect("the text is there");
     let usual = evc_driver::lower(&analysis).ok()?;
-    let FewerPasses { system: plain, .. } = FewerPasses::of(&analysis, &usual);
+    let FewerPasses { system: plain, .. } = FewerPasses::lower(&analysis, &usual);
     let [usual, plain] = [&usual, &plain].map(|system| {
         let rust = evc_codegen::generate(system, &analysis.sources);
         rust.unwrap_or_else(|found| panic!("{name} of the manual becomes no Rust: {found:#?}"))
     });
     Some([
-        usual.in_place(|usual| evc_driver::as_written(&analysis, usual)).module(),
+        usual.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).module(),
         plain.unsimplified().module(),
     ])
 }

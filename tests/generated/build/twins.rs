@@ -17,7 +17,8 @@ pub fn text() -> String {
         let (sources, system) = systems::system(name);
         let rust = evc_codegen::generate(&system, &sources).expect("nothing in it is refused");
         let analysis = systems::analysis(name);
-        let module = rust.in_place(|usual| evc_driver::as_written(&analysis, usual)).module();
+        let module =
+            rust.in_place(|usual| evc_driver::lower_keeping_functions(&analysis, usual)).module();
         modules.push(format!("pub mod {name} {{\n{module}}}\n"));
     }
     modules.concat()

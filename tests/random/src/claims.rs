@@ -192,9 +192,10 @@ impl<'r> Claims<'r> {
         let other = if self.rng.below(6) == 0 { self.word(&["forall", "exists"]) } else { kind };
         let mut inner = known.clone();
         inner.events.push(event.clone());
-        match is_record {
-            true => inner.numbers.extend([format!("{value}.one"), format!("{value}.other")]),
-            false => inner.numbers.push(value.clone()),
+        if is_record {
+            inner.numbers.extend([format!("{value}.one"), format!("{value}.other")])
+        } else {
+            inner.numbers.push(value.clone())
         }
         let body = self.proposition(depth - 1, &inner);
         let quantifiers = match self.rng.below(3) {

@@ -58,7 +58,9 @@ pub fn formulas(rng: &mut Rng) -> Protocol {
     let guards = guards::DECLARATIONS;
     let text = format!("{DECLARATIONS}{HELPERS}{guards}let is_77 n = n = {UNOBSERVED} ;;\n");
     let mut writer = Generator { rng, text, names: 0, main_ty: Ty::Int, classes: Vec::new() };
-    Ty::OF_CLASSES.into_iter().for_each(|ty| writer.declare_class(ty));
+    for ty in Ty::OF_CLASSES {
+        writer.declare_class(ty);
+    }
     let mut configuration = String::from(CONFIGURATION);
     // Quantifiers try the values that occur in parameters.
     if writer.once_in(2) {
@@ -249,9 +251,10 @@ impl Generator<'_> {
             _ => self.once_in(3).then(|| self.atom(&inner)),
         };
         if let Some(guard) = guard {
-            body = match is_universal {
-                true => guard.zip(body, "($1 => $2)", |guard, body| !guard || body),
-                false => guard.zip(body, "($1 /\\ $2)", |guard, body| guard && body),
+            body = if is_universal {
+                guard.zip(body, "($1 => $2)", |guard, body| !guard || body)
+            } else {
+                guard.zip(body, "($1 /\\ $2)", |guard, body| guard && body)
             };
         }
         let (quantifier, helper) =

@@ -184,10 +184,8 @@ impl Writer<'_> {
     /// A class with a number as its state.
     fn state(&mut self, argument: Option<&str>) -> String {
         let kind = self.pick(&["State", "Memory"]);
-        let begin = match self.has_home {
-            true => self.pick(&["0", "0", "if slf = home then 1 else 0"]),
-            false => "0",
-        };
+        let begin =
+            if self.has_home { self.pick(&["0", "0", "if slf = home then 1 else 0"]) } else { "0" };
         let mut transitions = String::new();
         let first = self.rng.below(MESSAGES.len() as u64) as usize;
         for at in 0..1 + self.rng.below(2) as usize {
@@ -203,9 +201,10 @@ impl Writer<'_> {
     }
 
     fn place(&mut self) -> &'static str {
-        match self.has_home {
-            true => self.pick(&["slf", "home", "(next slf)", "(next home)"]),
-            false => self.pick(&["slf", "(next slf)", "(next slf)"]),
+        if self.has_home {
+            self.pick(&["slf", "home", "(next slf)", "(next home)"])
+        } else {
+            self.pick(&["slf", "(next slf)", "(next slf)"])
         }
     }
 

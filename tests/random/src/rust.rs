@@ -9,7 +9,7 @@ const MEMBERS: &str = "add base broadcast bsign empty eqKey find inDom isEmpty m
 /// Returns a call of `event_class!` with the tokens of a text. The tokens keep their lines and the
 /// spaces between them, and the comments are left out.
 pub fn macro_call(text: &str) -> String {
-    let (tokens, _) = evc_syntax::tokens(FileId(0), text);
+    let (tokens, _) = evc_syntax::classify_tokens(FileId(0), text);
     let mut rust = String::from("evc_macros::event_class! { ");
     let mut end = 0;
     let mut depth = 0_usize;

@@ -85,7 +85,7 @@ impl Signatures {
         let functions = names.iter().zip(copies).filter_map(|(name, copy)| {
             let (params, result) = signature(&hir, &copy.scheme)?.uncurried();
             let is_partial = is_partial(&hir, &copy.body);
-            let is_primitive = hir.definitions_in([&copy.body]).is_empty();
+            let is_primitive = hir.definitions_used_by([&copy.body]).is_empty();
             let source = if is_primitive { Source::Primitive } else { Source::Shared };
             Some(Function { name: (*name).to_owned(), params, result, is_partial, source })
         });
@@ -114,9 +114,9 @@ fn analyse(text: &str) -> Hir {
 fn is_partial(hir: &Hir, expr: &Expr) -> bool {
     use Builtin::{Add, Divide, Multiply, Negate, Subtract};
     let mut found = false;
-    let definitions = hir.definitions_in([expr]);
+    let definitions = hir.definitions_used_by([expr]);
     for body in definitions.into_iter().map(|id| &hir[id].body).chain([expr]) {
-        body.each(&mut |part| {
+        body.for_each_subexpr(&mut |part| {
             found |= match &part.kind {
                 ExprKind::Constant(id, _) => hir[*id].name == "fault",
                 ExprKind::Builtin(Add | Subtract | Multiply | Divide | Negate)

@@ -215,7 +215,7 @@ fn uses(program: &Program) -> BTreeSet<&str> {
     let mut used = BTreeSet::new();
     let mut left: Vec<Part<'_>> = program.parts().collect();
     while let Some(part) = left.pop() {
-        part.each_child(&mut |child| left.push(child));
+        part.for_each_child(&mut |child| left.push(child));
         used.extend(match part {
             Part::Item(node) => Some(item(&node.kind)),
             Part::Expr(node) => Some(expr(&node.kind)),

@@ -101,11 +101,11 @@ fn value(system: &System, ty: &Ty, rng: &mut Rng, depth: u32) -> Value {
 /// Whether a type occurs in the keys of a map in some state.
 fn is_in_keys(system: &System, ty: &Ty) -> bool {
     let mut has_such_keys = |part: &Ty| match part {
-        Ty::Map(key, _) => system.any_type(key, &mut |inner| inner == ty),
+        Ty::Map(key, _) => system.any_nested_type(key, &mut |inner| inner == ty),
         _ => false,
     };
     let mut vars = system.machines.iter().flat_map(|machine| &machine.vars);
-    vars.any(|var| system.any_type(&var.ty, &mut has_such_keys))
+    vars.any(|var| system.any_nested_type(&var.ty, &mut has_such_keys))
 }
 
 /// One of three bags, each of which has two orders.
@@ -123,7 +123,7 @@ fn one_of(words: [&'static str; 4], rng: &mut Rng) -> &'static str {
 fn carried(system: &System, rng: &mut Rng, depth: u32) -> Value {
     let index = rng.below(system.messages.len() as u64 + 1) as usize;
     let declared = system.messages.get(index).filter(|_| depth > 0);
-    let tokens = declared.and_then(|message| message.header.literal());
+    let tokens = declared.and_then(|message| message.header.literal_tokens());
     let (header, body) = match (declared, tokens) {
         (Some(message), Some(tokens)) => (
             Header::new(tokens.iter().map(|token| token.as_str())),

@@ -72,11 +72,12 @@ pub fn with_other_state(text: &str, rng: &mut Rng) -> String {
         1 => ("class T = ", "\\s. "),
         _ => ("process P = ", "on go slf n s = "),
     };
-    let change = |line: &str| match line.starts_with(start) {
-        true => {
+    let change = |line: &str| {
+        if line.starts_with(start) {
             line.replacen(update, &format!("{update}if n = 1 then wrap (s + 1) else "), 1) + "\n"
+        } else {
+            format!("{line}\n")
         }
-        false => format!("{line}\n"),
     };
     text.lines().map(change).collect()
 }
@@ -180,9 +181,12 @@ pub fn silenced(text: &str) -> String {
 fn rename(text: &str, classes: &[&str], rng: &mut Rng) -> String {
     let chosen: Vec<&str> = classes.iter().copied().filter(|_| rng.below(4) > 0).collect();
     let is_separator = |character: char| !character.is_alphanumeric();
-    let rename = |piece: &str| match chosen.contains(&piece.trim_end_matches(is_separator)) {
-        true => format!("Other{piece}"),
-        false => piece.to_owned(),
+    let rename = |piece: &str| {
+        if chosen.contains(&piece.trim_end_matches(is_separator)) {
+            format!("Other{piece}")
+        } else {
+            piece.to_owned()
+        }
     };
     text.split_inclusive(is_separator).map(rename).collect()
 }

@@ -5,11 +5,12 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::time::Duration;
 
+use evc_net::directory::machine_name;
+
 use crate::health::{Group, Health};
 use crate::load::Load;
 use crate::servers::Cluster;
 use crate::threads::elapsed;
-use crate::world::machine_of;
 
 /// The limit after a fault, and between two answers.
 const FAILOVER: u32 = 8;
@@ -93,7 +94,7 @@ impl Availability {
                 let cut_off = health.servers.iter().filter(|it| !health.connects(it, server.name));
                 self.cut_off.extend(cut_off.map(|other| (*other, now)));
             } else if let Some(leader) = &status.leader
-                && cluster.world.network.links().link(machine_of(leader), server.name).is_busy()
+                && cluster.world.network.links().link(machine_name(leader), server.name).is_busy()
             {
                 self.misled.insert(server.name, now);
             }

@@ -105,7 +105,9 @@ pub async fn cause(cluster: Arc<Cluster>, kinds: Vec<Fault>, weather: Weather) {
         if dice.one_in(3) {
             info!("== disks and links work");
             weather.restore(&cluster);
-            cluster.servers.iter().for_each(|it| cluster.world.disks.of(it.name).copy_files(dice));
+            for it in &cluster.servers {
+                cluster.world.disks.of(it.name).copy_files(dice);
+            }
             continue;
         }
         strike(&cluster, dice.pick(&kinds), &victim(&cluster));
@@ -126,7 +128,11 @@ pub fn strike(cluster: &Cluster, fault: Fault, victim: &Server) {
     info!("== {fault:?} at {}, towards {}", victim.name, other.name);
     match fault {
         Fault::End(end) => cluster.end(victim, end),
-        Fault::Blackout => cluster.servers.iter().for_each(|it| cluster.end(it, End::PowerLoss)),
+        Fault::Blackout => {
+            for it in &cluster.servers {
+                cluster.end(it, End::PowerLoss);
+            }
+        }
         Fault::Cut => world.network.links().link(victim.name, other.name).is_cut = true,
         Fault::Isolation => cluster.set_isolated(victim, true),
         Fault::Reset => world.network.links().reset(victim.name),

@@ -67,7 +67,9 @@ impl Health {
         for server in &self.servers {
             let mut larger = groups.clone();
             larger.retain(|group| group.iter().all(|other| self.connects(server, other)));
-            larger.iter_mut().for_each(|group| group.extend([*server]));
+            for group in &mut larger {
+                group.extend([*server]);
+            }
             groups.append(&mut larger);
         }
         groups.retain(|group| group.len() == size / 2 + 1);

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use tokio::time::{Instant, sleep};
 use tracing::error;
 
-use crate::kv::replica::{Replica, Tables};
+use crate::kv_replica::{Replica, Tables};
 
 /// A command of the state machine.
 #[derive(Clone, Serialize, Deserialize)]
@@ -35,7 +35,9 @@ pub struct Coverage(BTreeMap<&'static str, u64>);
 
 impl Coverage {
     pub fn add(&mut self, other: &Self) {
-        other.0.iter().for_each(|(event, count)| *self.0.entry(event).or_default() += count);
+        for (event, count) in &other.0 {
+            *self.0.entry(event).or_default() += count;
+        }
     }
 }
 
@@ -213,7 +215,9 @@ impl StateMachine for List {
         let ids: Vec<u32> = bytes.as_chunks().0.iter().copied().map(u32::from_be_bytes).collect();
         let length = ids.len() as u64;
         self.judge.require(length == index, format_args!("snapshot {index} has {length} commands"));
-        ids.iter().zip(1..).for_each(|(id, index)| self.judge.placed(*id, index));
+        for (id, index) in ids.iter().zip(1..) {
+            self.judge.placed(*id, index);
+        }
         self.judge.count("snapshots restored");
         *lock(&self.ids) = ids;
         Ok(())

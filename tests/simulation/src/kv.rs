@@ -1,14 +1,11 @@
 //! The server `kv` in a run, with the code of `kv-core`.
 //!
 //! Its scripts share the log with the other commands, so they meet all faults. Each list has a
-//! `replica` of its state machine, and each server runs the `service` on `clocks` of its own.
+//! `kv_replica` of its state machine, and each server runs the `kv_service` on clocks of its own.
 //! Clients take `locks`, and `leases` judges their replies.
 
-mod clocks;
 mod leases;
 mod locks;
-pub mod replica;
-pub mod service;
 
 use std::sync::Arc;
 use std::sync::atomic::AtomicU32;
@@ -21,9 +18,9 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tracing::info;
 
-use self::clocks::Clocks;
 use self::locks::{LENGTH_MAX, Locks};
-use self::service::Installation;
+use crate::kv_service::Installation;
+use crate::kv_service::clocks::Clocks;
 use crate::servers::{Cluster, POLL};
 
 /// The identifier of the first script. Those of other commands are smaller.

@@ -76,9 +76,13 @@ impl Links {
     /// Ends the connections of a machine, and loses their bytes.
     pub fn reset(&mut self, machine: &str) {
         let gone = self.connections.extract_if(.., |it| it.ends.iter().any(|end| end == machine));
-        gone.for_each(|connection| connection.task.abort());
+        for connection in gone {
+            connection.task.abort();
+        }
         let own = self.links.iter_mut().filter(|((from, to), _)| from == machine || to == machine);
-        own.for_each(|(_, link)| link.free = None);
+        for (_, link) in own {
+            link.free = None;
+        }
     }
 
     /// Lets a machine neither make nor accept connections, or lets it do so again.

@@ -4,12 +4,13 @@ use std::path::Path;
 use std::sync::Arc;
 
 use evc_log::{ChangeError, Config, Log, Start, StateMachine};
+use evc_net::directory::machine_name;
 use evc_store::fs;
 use tokio::time::{sleep, timeout};
 
 use crate::judge::List;
 use crate::servers::{Cluster, End, Mishap, POLL, Server};
-use crate::world::{OFFICE, machine_of};
+use crate::world::OFFICE;
 
 /// Adds each server that has a new disk or a new address.
 pub async fn keep_members(cluster: Arc<Cluster>) {
@@ -40,7 +41,7 @@ async fn add(cluster: &Cluster, server: &Server, helper: &Server) -> Option<Stri
     // A status follows a commit after a fraction of a second.
     sleep(5 * POLL).await;
     for member in log.status().members {
-        if machine_of(&member.name) == server.name && member.name != name {
+        if machine_name(&member.name) == server.name && member.name != name {
             cluster.world.dice.may_cancel(log.remove(&member.name)).await?.ok()?;
         }
     }

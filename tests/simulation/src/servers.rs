@@ -14,7 +14,7 @@ use tokio::time::sleep;
 use tracing::info;
 
 use crate::judge::{Judge, List};
-use crate::kv::service::Service;
+use crate::kv_service::Service;
 use crate::world::World;
 
 /// The port of each founder.
@@ -245,7 +245,9 @@ impl Cluster {
             if mishap == Some(Mishap::LostDisk) || !has_own_disk {
                 list = List::new(&self.judge, &server.effort);
             }
-            mishap.into_iter().for_each(|mishap| self.suffer(&server, mishap));
+            if let Some(mishap) = mishap {
+                self.suffer(&server, mishap);
+            }
             server.state().is_down = false;
             let is_intact = !server.is_impaired();
             let program = list.with_version(server.state().version);
@@ -307,6 +309,10 @@ impl Cluster {
         self.judge.require(!server.state().has_diverged, "a diverged member starts again");
         let applied = log.status().applied;
         let loss = format!("{} opens with {applied} of its {kept} commands", server.name);
+        // `kept` is 0 for a server that was damaged before this start, so this excuses only damage
+        // during the start. A member cannot tell a damaged end of its archive from a torn write,
+        // and cuts it off. Its node still has those entries, but may not know yet that they are
+        // committed. The member applies them again when it hears from a leader.
         self.judge.require(applied >= kept || server.state().has_rot, loss);
         // A start repairs what a later one needs.
         let is_irreparable = server.state().is_irreparable;

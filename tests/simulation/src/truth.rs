@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use evc_log::{Log, Status};
+use evc_net::directory::machine_name;
 use tokio::time::{sleep, timeout};
 
 use crate::health::Health;
@@ -14,7 +15,6 @@ use crate::judge::List;
 use crate::load::{Load, PAUSE, last_answer};
 use crate::servers::{Cluster, POLL, Server};
 use crate::threads::elapsed;
-use crate::world::machine_of;
 
 /// The limit on the age of a leader's status.
 const AT_LEADER: u32 = 6;
@@ -76,7 +76,7 @@ impl Truth {
         let (term, since) = self.claims.entry(server).or_insert((status.term, now));
         if *term != status.term
             || health.hears_late(server)
-            || health.hears_late(machine_of(leader))
+            || health.hears_late(machine_name(leader))
         {
             *term = status.term;
             *since = now;
@@ -98,8 +98,8 @@ impl Truth {
         let age = AT_LEADER * cluster.settings.election_timeout;
         for member in &status.members {
             let Some(lag) = member.lag else { continue };
-            let Some(down) = self.running.get(machine_of(&member.name)) else { continue };
-            let calls = load.at(machine_of(&status.name));
+            let Some(down) = self.running.get(machine_name(&member.name)) else { continue };
+            let calls = load.at(machine_name(&status.name));
             let later = calls.writes.iter().rev().take_while(|write| write.start > *down + POLL);
             let missed = later.filter(|write| write.end + age < elapsed()).count() as u64;
             let name = &member.name;

@@ -5,7 +5,7 @@ use std::pin::Pin;
 use std::sync::Arc;
 
 use evc_disk::Disks;
-use evc_net::directory::INCARNATION;
+use evc_net::directory::machine_name;
 use evc_net::host::{self, Connecting, Host, Incoming};
 use evc_runtime::Loc;
 use evc_store::fs;
@@ -19,11 +19,6 @@ pub const MACHINES: [&str; 5] = ["s1", "s2", "s3", "s4", "s5"];
 
 /// The machine of the operator, which keeps and restores backups.
 pub const OFFICE: &str = "office";
-
-/// The machine of a member.
-pub fn machine_of(member: &str) -> &str {
-    member.split_once(INCARNATION).map_or(member, |(machine, _)| machine)
-}
 
 /// The disks and links of a run. Clones share them.
 #[derive(Clone)]
@@ -75,7 +70,7 @@ impl Host for World {
     }
 
     fn connect(&self, from: Loc, address: &str) -> Connecting {
-        let from = machine_of(from.name()).to_owned();
+        let from = machine_name(from.name()).to_owned();
         Box::pin(self.network.clone().connect(from, address.to_owned()))
     }
 }

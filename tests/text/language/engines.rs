@@ -19,7 +19,7 @@ pub fn outcomes(analysis: &Analysis) -> String {
 }
 
 fn outcomes_with(analysis: &Analysis, params: Vec<Value>) -> String {
-    assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{:#?}", analysis.diagnostics);
     let Analysis { hir, sources, .. } = analysis;
     let here = Loc::new(HERE);
     let reference = Reference::new(hir, sources, &params).expect("parameters are locations");

@@ -169,7 +169,9 @@ impl Constructs {
     /// Adds what a specification uses.
     pub fn program(&mut self, program: &Program) {
         self.found.extend(program.name.as_ref().map(|_| "specification"));
-        program.items.iter().chain(&program.properties).for_each(|item| self.item(item));
+        for item in program.items.iter().chain(&program.properties) {
+            self.item(item);
+        }
         if let Some(main) = &program.main {
             self.found.insert("main");
             self.expr(main);
@@ -203,14 +205,22 @@ impl Constructs {
                 self.exprs(header);
                 self.ty(ty);
             }
-            ItemKind::Include { args, .. } => args.iter().for_each(|arg| self.include_arg(arg)),
+            ItemKind::Include { args, .. } => {
+                for arg in args {
+                    self.include_arg(arg);
+                }
+            }
             ItemKind::Carry { part, by, .. } => {
                 self.expr(part);
                 self.exprs(by);
             }
             ItemKind::Refines { args, steps, .. } => {
-                args.iter().for_each(|arg| self.include_arg(arg));
-                steps.iter().for_each(|(_, class)| self.expr(class));
+                for arg in args {
+                    self.include_arg(arg);
+                }
+                for (_, class) in steps {
+                    self.expr(class);
+                }
             }
             ItemKind::Let(b)
             | ItemKind::LetRec(b)
@@ -218,7 +228,9 @@ impl Constructs {
             | ItemKind::Class { binding: b, .. } => self.binding(b),
             ItemKind::AbsType { ty, bindings, .. } => {
                 self.ty(ty);
-                bindings.iter().for_each(|b| self.binding(b));
+                for b in bindings {
+                    self.binding(b);
+                }
             }
             ItemKind::Property(p) => self.property(p),
             ItemKind::Process(process) => self.process(process),
@@ -304,7 +316,9 @@ impl Constructs {
                 }
                 PatternKind::Tuple(parts) | PatternKind::List(parts) => self.patterns(parts),
                 PatternKind::Record(fields) => {
-                    fields.iter().for_each(|field| self.patterns([&field.value]));
+                    for field in fields {
+                        self.patterns([&field.value]);
+                    }
                 }
                 PatternKind::Cons(head, tail) => self.patterns([&**head, &**tail]),
                 PatternKind::Constructor(_, inner) => self.patterns([&**inner]),
@@ -317,7 +331,9 @@ impl Constructs {
     }
 
     fn types<'a>(&mut self, types: impl IntoIterator<Item = &'a Type>) {
-        types.into_iter().for_each(|ty| self.ty(ty));
+        for ty in types {
+            self.ty(ty);
+        }
     }
 
     fn ty(&mut self, ty: &Type) {
@@ -358,7 +374,9 @@ impl Constructs {
     }
 
     fn exprs<'a>(&mut self, exprs: impl IntoIterator<Item = &'a Expr>) {
-        exprs.into_iter().for_each(|e| self.expr(e));
+        for e in exprs {
+            self.expr(e);
+        }
     }
 
     fn expr(&mut self, e: &Expr) {
@@ -375,7 +393,9 @@ impl Constructs {
             | ExprKind::Bag(parts)
             | ExprKind::Set(parts) => self.exprs(parts),
             ExprKind::Map(entries) => {
-                entries.iter().for_each(|(key, value)| self.exprs([key, value]));
+                for (key, value) in entries {
+                    self.exprs([key, value]);
+                }
             }
             ExprKind::Negate(e) | ExprKind::ToBag(e) | ExprKind::ToInt(e) | ExprKind::Any(e) => {
                 self.expr(e);
@@ -418,7 +438,7 @@ impl Constructs {
 
     /// The forms that consist only of expressions and patterns.
     fn parts(&mut self, e: &Expr) {
-        Part::Expr(e).each_child(&mut |part| match part {
+        Part::Expr(e).for_each_child(&mut |part| match part {
             Part::Expr(inner) => self.expr(inner),
             Part::Pattern(pattern) => self.patterns([pattern]),
             _ => unreachable!("another form"),

@@ -1,4 +1,4 @@
-//! The verdicts on the claims of a specification for the run that explains a log.
+//! Helpers for evaluating a specification's claims on the run that explains a log.
 
 use std::sync::Arc;
 
@@ -9,7 +9,8 @@ use evc_reference::partial::{Gap, PartialOrder};
 
 use crate::answer::Answer;
 
-/// The precedence in a log, as the order on which claims are judged.
+/// The order of events that a log establishes, wrapped as the partial order on which claims are
+/// evaluated.
 #[derive(Debug)]
 struct Logged(Precedence);
 
@@ -23,33 +24,32 @@ impl PartialOrder for Logged {
     }
 }
 
-/// The order on which claims are judged.
-pub fn order(precedence: Precedence) -> Arc<dyn PartialOrder> {
+/// Wraps a log's `precedence` as the partial order on which claims are evaluated.
+pub fn to_partial_order(precedence: Precedence) -> Arc<dyn PartialOrder> {
     Arc::new(Logged(precedence))
 }
 
-/// Whether a log fulfils a claim with this verdict.
-pub fn answer(verdict: &Verdict) -> Answer {
+/// Converts the `verdict` for a claim on a log into an [`Answer`].
+pub fn answer_for_verdict(verdict: &Verdict) -> Answer {
     match verdict {
         Verdict::Violated(_) => Answer::No,
         Verdict::NotEvaluated(_) if verdict.is_refusal() => Answer::Unknown,
-        // The program may go on after its log, and then fulfil a claim that is not evaluated yet.
+        // The program may continue after the end of its log, and then satisfy a claim that cannot
+        // be evaluated yet.
         Verdict::Held(_) | Verdict::Vacuous(_) | Verdict::NotEvaluated(_) => Answer::Yes,
     }
 }
 
-/// A line with a fix for each part of the order that keeps a claim from being evaluated.
-pub fn help(verdicts: &[Verdict], has_time: bool) -> String {
+/// Returns a `help:` line for each kind of missing order information (time or causality) that
+/// prevents a claim from being evaluated. `has_time` says whether the mapping reads timestamps.
+pub fn missing_order_help(verdicts: &[Verdict], has_time: bool) -> String {
     let has = |gap| verdicts.contains(&Verdict::NotEvaluated(Obstacle::Open(gap)));
-    let time = match has_time {
-        true => {
-            "help: the times of these events are missing or within the `tolerance`, or a message \
-                 is received earlier than it is sent\n"
-        }
-        false => {
-            "help: give `--map` a mapping with a key such as `time = \"$time\"`, or write the \
+    let time = if has_time {
+        "help: timestamps do not settle the order: they are missing, differ by no more than the \
+         mapping's `tolerance`, or put a receipt before its send\n"
+    } else {
+        "help: give `--map` a mapping with a key such as `time = \"$time\"`, or write the \
                   lines to one file as they happen\n"
-        }
     };
     let cause = "help: log the sender of each receipt, or make the messages differ\n";
     let fixes = [(Gap::Time, time), (Gap::Cause, cause)];

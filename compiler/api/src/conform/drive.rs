@@ -1,7 +1,7 @@
-//! A program in the place of a node.
+//! Tests a program that replaces one node of a specification.
 //!
-//! [`test_program`] simulates random runs around the program. [`searched`] gives it each step that
-//! the node takes in a search.
+//! [`test_program`] runs the program inside random simulations. [`verify_and_test_program`] makes
+//! the program take each step that the node takes in a state-space search.
 
 mod difference;
 mod histories;
@@ -10,7 +10,7 @@ mod searched;
 
 use std::fmt;
 
-use evc_base::counted;
+use evc_base::count_with_noun;
 use evc_config::Failures;
 use evc_conform::drive::{Coverage, Driver, Environment, Outcome};
 use evc_runtime::rng::Probability;
@@ -19,9 +19,9 @@ use evc_sim::REQUESTS_MAX;
 use serde::Serialize;
 
 pub use difference::Difference;
-use difference::{Schedule, broken, verdict};
-use questions::{Questions, parameters};
-pub use searched::{Searched, searched};
+use difference::{Schedule, json_verdict, protocol_error};
+use questions::{Questions, json_parameters};
+pub use searched::{Searched, verify_and_test_program};
 
 use super::subject::Subject;
 use crate::answer::Answer;
@@ -30,13 +30,13 @@ use crate::error::{Error, Result};
 use crate::host::Host;
 use crate::json;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
-use crate::sim::omissions::{further_requests, later_steps};
+use crate::sim::omissions::{request_limit_omission, step_limit_omission};
 use crate::style::Style;
 
-/// The default for the greatest number of steps of a run.
+/// The default maximum number of steps in a run.
 pub const STEPS: usize = 200;
 
-/// The runs in which a program is tested.
+/// The settings for the random runs in which a program is tested.
 #[derive(Clone, Debug)]
 pub struct Settings {
     /// The node that the program replaces.
@@ -49,11 +49,12 @@ pub struct Settings {
     pub steps: usize,
     /// The probability that a message between nodes is lost.
     pub drop_rate: Probability,
-    /// The probability that such a message arrives twice.
+    /// The probability that a message between nodes arrives twice.
     pub dup_rate: Probability,
-    /// The crashes and recoveries that take precedence over `[environment]`.
+    /// The crash and recovery settings that override `[environment]`.
     pub failures: Failures,
-    /// The time that passes for the program each time that it may take an action.
+    /// How far the program's clock advances each time the program is given a chance to take an
+    /// action.
     pub tick_ms: u64,
     /// Whether the states of the processes are recorded, for a chart in HTML.
     pub keeps_states: bool,
@@ -61,9 +62,9 @@ pub struct Settings {
 
 /// The result of testing a program.
 pub enum Report {
-    /// The program follows the specification in all runs, as this line says.
+    /// The program followed the specification in all runs. The string is the summary line.
     Followed(String),
-    /// An answer of the program has no explanation.
+    /// No run of the specification explains one of the program's answers.
     Differed(Box<Difference>),
 }
 
@@ -74,11 +75,12 @@ pub struct Tested {
     pub report: Report,
     /// What was not tested. It decides the answer unless the program is known to differ.
     pub left_out: LeftOut,
-    /// The numbers of the questions, if the program has followed the specification.
+    /// The numbers of questions sent to the program, if it followed the specification.
     questions: Option<Questions>,
 }
 
-/// Like [`test_program`], without the list of what was left out.
+/// Tests a program that replaces one node, like [`test_program`], but does not return the list of
+/// what was left out.
 ///
 /// # Errors
 /// Those of [`test_program`].
@@ -91,8 +93,8 @@ pub fn drive(
     Ok(test_program(deployment, settings, host, ask)?.report)
 }
 
-/// Tests a program in the place of a node. `ask` passes a line of JSON to the program, and returns
-/// its answer or the reason why there is none.
+/// Tests a program that replaces one node, in random runs. `ask` passes a line of JSON to the
+/// program, and returns its answer or the reason why there is none.
 ///
 /// # Errors
 /// If the settings do not fit the deployment, or the program does not answer as it has to.
@@ -106,11 +108,11 @@ pub fn test_program(
         let subject = &Subject::new(deployment, host)?;
         let model = &subject.model;
         let node = model.node(&settings.node).map_err(Error::input)?;
-        let surroundings = surroundings(settings, subject)?;
+        let surroundings = build_environment(settings, subject)?;
         let mut driver = Driver {
             model,
             node,
-            parameters: &parameters(deployment),
+            parameters: &json_parameters(deployment),
             tick_ms: settings.tick_ms,
             ask: &mut ask,
             coverage: Coverage::default(),
@@ -118,14 +120,14 @@ pub fn test_program(
         let mut cut_runs = 0;
         for seed in (0..settings.runs).map(|run| settings.seed.wrapping_add(run)) {
             let schedule = Schedule::Random { seed };
-            let broken = |error| broken(error, schedule);
+            let broken = |error| protocol_error(error, schedule);
             match driver.run(&surroundings, seed, settings.steps).map_err(broken)? {
                 Outcome::Followed { is_cut } => cut_runs += u64::from(is_cut),
                 Outcome::Differed(found) => {
                     let found = driver.shrink(found).map_err(broken)?;
                     let keeps_states = settings.keeps_states;
                     let difference = Difference::new(&found, schedule, subject, keeps_states);
-                    return Ok(Tested::differing(difference));
+                    return Ok(Tested::from_difference(difference));
                 }
             }
         }
@@ -136,32 +138,39 @@ pub fn test_program(
             return Err(Error::input(format!("`{node}` has had no event in any run")).help(help));
         }
         let report = Report::Followed(format!(
-            "{}: the program follows it as {node} in {}, with {}\n",
+            "{}: the program matches the specification of node {node} in {}, with {}\n",
             deployment.name(),
-            counted(settings.runs, "run"),
-            counted(coverage.questions(), "answer")
+            count_with_noun(settings.runs, "run"),
+            count_with_noun(coverage.questions(), "answer")
         ));
-        let mut left_out = beyond_default_limits(deployment, settings, cut_runs);
+        let mut left_out = left_out_by_default_limits(deployment, settings, cut_runs);
         let absent = coverage.absent_messages(model);
-        let reason = "no run has such a message";
+        let reason = "no run included such a message";
         left_out.add(Omission::named(OmissionKind::Message, absent, reason).accepted());
-        Ok(Tested { report, left_out, questions: Some(Questions::of(&coverage)) })
+        Ok(Tested { report, left_out, questions: Some(Questions::from_coverage(&coverage)) })
     })
 }
 
-/// Lists what the limits that the user has not set have kept out of the runs.
-fn beyond_default_limits(deployment: &Deployment, settings: &Settings, cut_runs: u64) -> LeftOut {
+/// Lists what the runs did not cover because of default limits, which the user has not chosen:
+/// later steps and further client requests.
+fn left_out_by_default_limits(
+    deployment: &Deployment,
+    settings: &Settings,
+    cut_runs: u64,
+) -> LeftOut {
     let mut left_out = LeftOut::default();
     if cut_runs > 0 && settings.steps == STEPS {
-        left_out.add(later_steps(cut_runs, STEPS as u64));
+        left_out.add(step_limit_omission(cut_runs, STEPS as u64));
     }
     if deployment.configuration.clients.iter().any(|client| client.times.is_none()) {
-        left_out.add(further_requests());
+        left_out.add(request_limit_omission());
     }
     left_out
 }
 
-fn surroundings(settings: &Settings, subject: &Subject) -> Result<Environment> {
+/// Builds the simulated environment of the tested program: message loss and duplication, restarts,
+/// and client requests.
+fn build_environment(settings: &Settings, subject: &Subject) -> Result<Environment> {
     let mut deployment = (*subject.deployment).clone();
     deployment.allow(settings.failures.clone())?;
     let failures = &deployment.environment;
@@ -182,24 +191,24 @@ fn surroundings(settings: &Settings, subject: &Subject) -> Result<Environment> {
 }
 
 impl Tested {
-    fn differing(difference: Difference) -> Self {
+    fn from_difference(difference: Difference) -> Self {
         let left_out = difference.left_out();
         Self { report: Report::Differed(difference.into()), left_out, questions: None }
     }
 
-    /// [`Answer::No`] if the program differs from the specification. Otherwise the list of what was
-    /// left out decides.
+    /// Returns [`Answer::No`] if the program differs from the specification. Otherwise the list of
+    /// what was left out determines the answer.
     pub fn answer(&self) -> Answer {
         if self.report.answer() == Answer::No { Answer::No } else { self.left_out.answer() }
     }
 
-    /// Returns the text of the report, with the list above its last line.
+    /// Renders the report as text, with the list of what was left out above its last line.
     pub fn text(&self, style: &Style) -> String {
         let questions = self.questions.as_ref().map(Questions::text).unwrap_or_default();
         questions + &self.left_out.above_last_line(&self.report.text(style), style)
     }
 
-    /// Returns the report as one line of JSON. The manual describes the members.
+    /// Returns the report as one line of JSON. The manual describes the fields.
     pub fn json(&self) -> String {
         #[derive(Serialize)]
         struct Details<'a> {
@@ -214,18 +223,18 @@ impl Tested {
             Report::Differed(difference) => (difference.summary(), Some(difference)),
         };
         let details = Details {
-            verdict: verdict(self.answer()),
+            verdict: json_verdict(self.answer()),
             summary,
             seed: difference.and_then(|difference| difference.seed()),
             reason: difference.map(|difference| difference.reason()),
             questions: self.questions.as_ref(),
         };
-        json::line("drive", self.answer(), &self.left_out, &details)
+        json::report_line("drive", self.answer(), &self.left_out, &details)
     }
 }
 
 impl Report {
-    /// [`Answer::Yes`] if the program follows the specification in all runs.
+    /// Returns [`Answer::Yes`] if the program followed the specification in all runs.
     pub fn answer(&self) -> Answer {
         match self {
             Self::Followed(_) => Answer::Yes,
@@ -233,7 +242,8 @@ impl Report {
         }
     }
 
-    /// The totals, or the run with the difference.
+    /// Renders the report as text: either the summary line, or the run in which the program
+    /// differed.
     pub fn text(&self, style: &Style) -> String {
         match self {
             Self::Followed(line) => line.clone(),

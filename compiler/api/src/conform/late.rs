@@ -1,4 +1,4 @@
-//! The consequences of sends that a program has logged after later events.
+//! Handles sends that a program logged late, that is, after events that happened later.
 
 use evc_conform::LoggedLate;
 use evc_runtime::Header;
@@ -7,16 +7,19 @@ use evc_sim::Run;
 
 use crate::left_out::{Omission, OmissionKind};
 
-/// Names the messages that are logged late, although some of their sends have no line. Their lines
-/// prove too little: a stale answer may stand where the missing one was due.
-pub(super) fn unlogged_sends(logged_late: &[LoggedLate]) -> Omission {
+/// Returns the omission that names each message with some sends logged late and others not logged
+/// at all. The lines of such a message prove too little: a stale answer may appear where the
+/// missing answer was due.
+pub(super) fn unlogged_sends_omission(logged_late: &[LoggedLate]) -> Omission {
     let incomplete = logged_late.iter().filter(|late| late.lacks_line);
-    let reason = "some sends are logged late and others not at all, so a stale one could pass";
+    let reason = "some sends are logged late and others not at all, so a stale message \
+                  could be mistaken for an unlogged one";
     Omission::named(OmissionKind::Message, incomplete.map(|late| &late.name), reason)
 }
 
-/// Returns the run on which claims are judged, if sends with some headers may be logged late. Such
-/// outputs have a delay there, because the times of their events do not say when a client got them.
+/// Returns a copy of `trace` for evaluating claims, in which each output with a header in `late`
+/// has a delay. The delay is needed because the time of such an event does not say when a client
+/// received the output. Returns `None` if `late` is empty.
 pub(super) fn with_delayed_outputs(trace: &Trace, late: &[&Header]) -> Option<Run> {
     if late.is_empty() {
         return None;

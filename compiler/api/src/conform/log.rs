@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use evc_base::{counted, listed};
+use evc_base::{count_with_noun, quoted_list};
 use evc_conform::{FileEnd, Line, LogError, Mapping, Merged, Origin, Reader, Unread};
 use evc_driver::Files;
 
@@ -11,7 +11,7 @@ use crate::host::Host;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 use crate::source;
 
-/// The number of lines with errors that are reported.
+/// The maximum number of unreadable lines that are reported.
 const ERRORS_MAX: usize = 10;
 
 /// The files of a log, with their reader.
@@ -27,20 +27,21 @@ impl Log<'_> {
         self.paths.get(file).expect("a line comes from one of the files")
     }
 
-    /// The file and the number of a line.
+    /// Formats the position of a log line as `file:line`.
     pub fn place(&self, origin: Origin) -> String {
-        format!("{}:{}", self.path(origin.file).display(), number(origin))
+        format!("{}:{}", self.path(origin.file).display(), line_number_text(origin))
     }
 
-    /// The statements of the records that are complete with a line of text.
+    /// Parses the line `text`, and returns the statements of the records that this line completes.
     pub fn line(&mut self, file: usize, number: usize, text: &str) -> Result<Vec<Line>, Unread> {
-        self.reader.line(file, &self.stem(file), number, text)
+        self.reader.line(file, &self.file_stem(file), number, text)
     }
 
-    /// Ends a file, and returns the statements of the lines that have waited for later ones. Tells
-    /// the host if the last line is ignored, because a killed program may leave half a line.
+    /// Finishes a file, and returns the statements of the lines that were waiting for later lines.
+    /// An unreadable last line may be ignored, because a killed program can leave half a line;
+    /// `host` then receives a note.
     pub fn end(&mut self, file: usize, host: &dyn Host) -> Result<Vec<Line>, Unread> {
-        let FileEnd { lines, ignored, .. } = self.reader.end(file, &self.stem(file))?;
+        let FileEnd { lines, ignored, .. } = self.reader.end(file, &self.file_stem(file))?;
         if let Some(error) = ignored {
             host.note(&format!("{}; it is the last one, and is ignored", self.told(file, &error)));
         }
@@ -53,7 +54,7 @@ impl Log<'_> {
         let skipped = self.reader.totals().skipped;
         if skipped > 0 {
             let reason = "evc has found no event or state there";
-            let lines = counted(skipped, "line");
+            let lines = count_with_noun(skipped, "line");
             left_out.add(Omission::described(OmissionKind::Line, lines, reason).accepted());
         }
         for file in self.reader.truncated_files() {
@@ -64,25 +65,27 @@ impl Log<'_> {
         left_out
     }
 
-    /// The name of a file without its extensions.
-    fn stem(&self, file: usize) -> String {
+    /// Returns the name of a log file without `.gz` and without its extension.
+    fn file_stem(&self, file: usize) -> String {
         let name = self.path(file).file_name().unwrap_or_default().to_string_lossy();
         let name = Path::new(name.strip_suffix(".gz").unwrap_or(&name));
         name.file_stem().unwrap_or_default().to_string_lossy().into_owned()
     }
 
-    fn error(&self, error: LogError) -> Error {
+    /// Converts `error` into an input error that begins with the file and line.
+    fn positioned_error(&self, error: LogError) -> Error {
         Error::input(format!("{}: {}", self.place(error.origin), error.reason))
     }
 
-    /// The place of a line, followed by the reason why it cannot be read.
+    /// Formats an unreadable line as `file:line: reason`.
     pub fn told(&self, file: usize, Unread { number, reason }: &Unread) -> String {
         format!("{}:{number}: {reason}", self.path(file).display())
     }
 
-    /// Fails if any specification would explain the log, or one of its files.
+    /// Fails if the log, or one of its files, says nothing about the specification. Any
+    /// specification would explain such a log.
     pub(super) fn check_understood(&self, mapping: &Mapping) -> Result {
-        self.reader.check_nested().map_err(|error| self.error(error))?;
+        self.reader.check_nested().map_err(|error| self.positioned_error(error))?;
         let files = self.reader.files();
         let unread = files.iter().find(|(_, content)| !content.is_understood);
         let subject = match unread {
@@ -97,21 +100,32 @@ impl Log<'_> {
             }
             _ if mapping.is_native() => {
                 let line = r#"{"node":"a","receives":"ask","value":1}"#;
-                format!("a line is like {line}; for other lines, `--propose` writes a mapping")
+                format!(
+                    "evc expects lines like {line}; for another format, `--propose` drafts a \
+                     mapping"
+                )
             }
             [] => "compare `event`, `name` and `skip` of the mapping with the lines".to_owned(),
-            names => format!("the lines are named {}: list them under `[lines]`", listed(names)),
+            names => {
+                format!(
+                    "the log has lines named {}: add entries for them under `[lines]` in the \
+                     mapping",
+                    quoted_list(names)
+                )
+            }
         };
         let first = unread.map(|(file, content)| {
             let (number, text) = &content.first;
             format!("\n       {}:{number}: {text}", self.path(*file).display())
         });
-        let message = format!("no line of {subject} says anything about the specification");
+        let message =
+            format!("no line of {subject} describes an event or state of the specification");
         Err(Error::input(message + first.as_deref().unwrap_or("")).help(help))
     }
 
-    /// Reads all files.
-    pub(super) fn read(&mut self, files: &dyn Files, host: &dyn Host) -> Result<Merged> {
+    /// Reads all files of the log and merges their statements. The error lists the first unreadable
+    /// lines.
+    pub(super) fn read_and_merge(&mut self, files: &dyn Files, host: &dyn Host) -> Result<Merged> {
         let mut statements = Vec::new();
         let mut errors = Vec::new();
         let mut count = 0;
@@ -123,22 +137,23 @@ impl Log<'_> {
                     errors.extend((count <= ERRORS_MAX).then(|| log.told(file, &error)));
                 }
             };
-            source::lines(files, path, |number, line| {
+            source::for_each_line(files, path, |number, line| {
                 keep(self.line(file, number, line), self);
                 Ok(())
             })?;
             keep(self.end(file, host), self);
         }
         if errors.is_empty() {
-            return self.reader.merge(statements).map_err(|error| self.error(error));
+            return self.reader.merge(statements).map_err(|error| self.positioned_error(error));
         }
         errors.extend((count > ERRORS_MAX).then(|| format!("and {} more", count - ERRORS_MAX)));
         Err(Error::input(errors.join("\n       ")))
     }
 }
 
-/// The number of a line, and that of an object in it if it has several.
-pub(super) fn number(origin: Origin) -> String {
+/// Formats the line number of `origin`, with the item number if the line has several objects: `12`
+/// or `12 (item 2)`.
+pub(super) fn line_number_text(origin: Origin) -> String {
     match origin.item {
         0 => origin.number.to_string(),
         item => format!("{} (item {item})", origin.number),

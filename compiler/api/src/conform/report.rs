@@ -17,24 +17,24 @@ use crate::sim::omissions::unevaluated_claims;
 use crate::style::Style;
 use crate::verdicts;
 
-/// The result for a log.
+/// The result of checking a log against a specification.
 pub struct Report {
     /// The name of the specification.
     pub(super) name: String,
     pub(super) outcome: Outcome,
     pub(super) totals: Totals,
-    /// The lines about the run, or about the reason for a refusal.
+    /// The report lines that describe the run, or explain why a log line was rejected.
     pub(super) details: String,
     pub(super) guesses: Vec<PlacedGuess>,
     /// The number of events that the log omits.
     pub(super) inferred: usize,
     /// The verdicts on the claims, if the log is explained and there are any.
     pub verdicts: Option<Verdicts>,
-    /// The lines with fixes for claims that were not evaluated.
+    /// The `help:` lines for claims that were not evaluated.
     pub(super) help: String,
-    /// The run that explains the log, or its lines before the refused one.
+    /// The run that explains the log. If a line is rejected, the run explains the lines before it.
     pub run: Option<Replay>,
-    /// What was left out, apart from the claims whose verdicts say so.
+    /// What was left out, except for unevaluated claims, which `verdicts` records.
     pub(super) skipped: LeftOut,
 }
 
@@ -50,13 +50,13 @@ pub(super) struct PlacedGuess {
 /// Whether a run explains a log.
 pub(super) enum Outcome {
     Explained,
-    /// A run explains the lines so far, but one of its steps faults.
+    /// A run explains the lines so far, but one of its steps fails at run time.
     Faulty,
     /// The search has found no run for a line. The answer says whether that is certain.
     Refused {
         file: String,
         line: usize,
-        /// The number of the object in that line; 0 if it has only one.
+        /// The position of the object within the line, or 0 if the line has only one object.
         item: usize,
         answer: Answer,
     },
@@ -64,7 +64,7 @@ pub(super) enum Outcome {
 }
 
 impl Report {
-    /// A report without a run.
+    /// Creates a report on `log` that has no run and no verdicts.
     pub(super) fn new(name: String, log: &Log<'_>, outcome: Outcome, details: String) -> Self {
         let totals = log.reader.totals();
         let help = String::new();
@@ -96,14 +96,16 @@ impl Report {
         }
     }
 
-    /// [`Answer::Yes`] if a run without faults explains the log, and violates no claim.
+    /// Returns [`Answer::Yes`] if a run explains the log, has no run-time errors and violates no
+    /// claim.
     pub fn answer(&self) -> Answer {
         let is_refuted = match self.outcome {
             Outcome::Explained | Outcome::Interrupted => false,
             Outcome::Faulty => true,
             Outcome::Refused { answer, .. } => answer == Answer::No,
         };
-        if is_refuted || self.verdicts.as_ref().and_then(verdicts::violated).is_some() {
+        if is_refuted || self.verdicts.as_ref().and_then(verdicts::first_violation_marks).is_some()
+        {
             return Answer::No;
         }
         self.left_out().answer()
@@ -116,7 +118,7 @@ impl Report {
         left_out
     }
 
-    /// The steps of the [`run`](Self::run).
+    /// Returns the trace of the [`run`](Self::run).
     pub fn trace(&self) -> Option<&Trace> {
         self.run.as_ref().map(Replay::trace)
     }
@@ -126,7 +128,7 @@ impl Report {
         self.run.as_ref().map(Replay::chart)
     }
 
-    /// The run or the refused line, and the verdicts.
+    /// Renders the report as text: the run or the rejected line, followed by the verdicts.
     pub fn text(&self, style: &Style) -> String {
         let palette = &style.palette;
         let mut text = String::new();
@@ -134,21 +136,25 @@ impl Report {
             let name = &self.name;
             let item = if *item == 0 { String::new() } else { format!("item {item} of ") };
             let verdict = match answer {
-                Answer::No => format!("no run of `{name}` explains {item}this line"),
-                _ => format!("found no run of `{name}` that explains {item}this line"),
+                Answer::No => {
+                    format!("no run of the specification `{name}` explains {item}this line")
+                }
+                _ => format!(
+                    "found no run of the specification `{name}` that explains {item}this line"
+                ),
             };
             let bad = palette.bad;
             text += &format!("{file}:{line}: {bad}{verdict}{bad:#}\n");
         }
         text += &self.details;
         for PlacedGuess { file, line, text: guess, .. } in &self.guesses {
-            text += &format!("guess at {file}:{line}: {guess}\n");
+            text += &format!("guess by evc at {file}:{line}: {guess}\n");
         }
-        text.extend(self.verdicts.iter().map(|verdicts| verdicts::text(verdicts, palette)));
+        text.extend(self.verdicts.iter().map(|verdicts| verdicts::render_lines(verdicts, palette)));
         text + &self.help + &self.left_out().text(style)
     }
 
-    /// The report as one line of JSON. The manual describes the members.
+    /// Returns the report as one line of JSON. The manual describes the fields.
     pub fn json(&self) -> String {
         #[derive(Serialize)]
         struct Details<'a> {
@@ -187,9 +193,14 @@ impl Report {
             inferred: self.inferred,
             guesses: &self.guesses,
             refused,
-            claims: self.verdicts.iter().flat_map(verdicts::json).map(json::raw).collect(),
+            claims: self
+                .verdicts
+                .iter()
+                .flat_map(verdicts::json_objects)
+                .map(json::raw_json)
+                .collect(),
         };
-        json::line("conform", self.answer(), &self.left_out(), &details)
+        json::report_line("conform", self.answer(), &self.left_out(), &details)
     }
 }
 

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use evc_chart::sequence::{Chart, Violated};
 use evc_conform::{Certainty, Explanation, Model, Places, Probes, Refusal, Setting};
-use evc_deployment::machines;
+use evc_deployment::install_interpreted;
 use evc_driver::Silent;
 use evc_ir::System;
 use evc_lower::closed_type;
@@ -16,16 +16,17 @@ use crate::chart_format::ChartFormat;
 use crate::deployment::Deployment;
 use crate::drawing::Drawing;
 use crate::error::Result;
-use crate::host::{Host, diagnose};
-use crate::specification::lower;
+use crate::host::{Host, warn_or_fail};
+use crate::specification::lower_to_automata;
 
-/// A deployment in which processes that send nothing have their states, too.
+/// A deployment prepared for comparison with another program. Unlike in a normal deployment,
+/// processes that send nothing keep their states too.
 pub struct Subject {
     /// The deployment.
     pub deployment: Arc<evc_deployment::Deployment>,
     /// The specification as message automata.
     pub system: System,
-    /// The processes and messages, as the search for a run takes them.
+    /// The processes and messages, in the form that the search for an explaining run uses.
     pub model: Model,
 }
 
@@ -35,18 +36,18 @@ impl Subject {
     /// # Errors
     /// If the specification cannot run with its configuration.
     pub fn new(deployment: &Deployment, host: &dyn Host) -> Result<Self> {
-        let mut deployment = deployment.copy();
-        Silent::All.keep(&mut deployment.analysis.hir);
-        let system = lower(&deployment.analysis)?;
+        let mut deployment = deployment.clone_inner();
+        Silent::All.keep_states(&mut deployment.analysis.hir);
+        let system = lower_to_automata(&deployment.analysis)?;
         let warning = deployment.forgotten_clients(&system);
-        diagnose(host, &deployment.analysis.sources, Vec::from_iter(warning))?;
+        warn_or_fail(host, &deployment.analysis.sources, Vec::from_iter(warning))?;
         let (probed, probes) = Probes::add(&system);
         let program = deployment.program(&probed)?;
         let schema = program.schema();
         let hir = &deployment.configuration.hir;
         let types = deployment.configuration.types.iter();
         let setting = Setting {
-            nodes: machines(&program, deployment.config.internal())?,
+            nodes: install_interpreted(&program, deployment.config.internal())?,
             external: deployment.config.external().collect(),
             boot: deployment.config.boot,
             initial: deployment.messages(&schema)?,
@@ -59,7 +60,8 @@ impl Subject {
         Ok(Self { deployment: Arc::new(deployment), system, model })
     }
 
-    /// Lets the simulator repeat a run. The program may go on after its log, so the run is cut.
+    /// Replays `explanation` in the simulator. The run is marked as cut short, because the program
+    /// may continue after the end of its log.
     pub fn replay(&self, explanation: &Explanation, keeps_states: bool, places: Places) -> Replay {
         let remembered = keeps_states.then(|| self.deployment.remembered());
         let (trace, journal) = explanation.trace(&self.model, remembered, places);
@@ -72,12 +74,12 @@ impl Subject {
 pub struct Replay {
     deployment: Arc<evc_deployment::Deployment>,
     pub(super) run: Run,
-    /// The events that violate a claim, or precede a refused line.
+    /// The events to highlight, which violate a claim or precede a rejected line.
     pub(super) marked: Option<Violated>,
 }
 
 impl Replay {
-    /// Marks the latest event of the node that a refusal is about. `place` names the refused line.
+    /// Marks the latest event of the node that `refusal` concerns. `place` names the rejected line.
     #[must_use]
     pub fn refused(self, refusal: &Refusal, place: &str) -> Self {
         let latest =
@@ -87,7 +89,7 @@ impl Replay {
         Self { marked: Some(marked), ..self }
     }
 
-    /// The steps.
+    /// Returns the trace of the run.
     pub fn trace(&self) -> &Trace {
         &self.run.trace
     }
@@ -99,7 +101,8 @@ impl Replay {
             .chart()
     }
 
-    /// The chart as the text of a file. The picture of a long run ends at its last marked event.
+    /// Renders the chart in `format`. If the run is too long for the format, the picture ends at
+    /// the last marked event.
     pub fn picture(&self, format: ChartFormat) -> String {
         let chart = self.chart();
         let marked = self.marked.iter().flat_map(|marked| &marked.events);
@@ -112,8 +115,9 @@ impl Replay {
     }
 }
 
-/// Whether a program follows the specification, after a refusal.
-pub fn answer(refusal: &Refusal) -> Answer {
+/// Returns [`Answer::No`] if `refusal` is certain, and [`Answer::Unknown`] if an explaining run may
+/// still exist.
+pub fn answer_for_refusal(refusal: &Refusal) -> Answer {
     match refusal.certainty {
         Certainty::Certain => Answer::No,
         Certainty::Recent | Certainty::Limited | Certainty::Assumed(_) => Answer::Unknown,

@@ -1,16 +1,16 @@
-//! Tells configurations from the other TOML files in their folder.
+//! Distinguishes configurations from the other TOML files in their directory.
 
 use evc_base::FileId;
 use evc_config::SECTIONS;
 use evc_config::fields::File;
 
-/// What a TOML file is to `evc verify`.
+/// How `evc verify` classifies a TOML file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
     /// It has a section `[verify]`.
     Verified,
-    /// It is a configuration with a syntax error or an unknown table. The error may hide a section
-    /// `[verify]`, so the file has to be read, and its author gets the error.
+    /// The file is a configuration with a syntax error or an unknown table. The error may hide a
+    /// `[verify]` section, so the file must be loaded and the error reported.
     Damaged,
     /// It is a configuration without `[verify]`.
     Unverified,
@@ -21,13 +21,13 @@ pub(crate) enum Role {
 }
 
 impl Role {
-    /// Returns the role of a file with this text.
-    pub(crate) fn of(text: &str) -> Self {
+    /// Classifies a TOML file by its contents, `text`.
+    pub(crate) fn classify(text: &str) -> Self {
         let Ok(file) = File::parse(FileId(0), text, "") else {
             let is_configuration = text.contains("locations") || text.contains("verify");
             return if is_configuration { Self::Damaged } else { Self::Malformed };
         };
-        let table = file.table();
+        let table = file.root_table();
         if table.get("verify").is_some() {
             Self::Verified
         } else if table.get("locations").is_none() {

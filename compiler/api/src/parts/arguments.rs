@@ -1,19 +1,19 @@
-//! The command line of a part, reduced to what its results depend on.
+//! Normalises the command line of a part to the options that affect its results.
 
 use std::collections::BTreeMap;
 
-/// The options without a value. The word after one of them may name the specification.
+/// The options that take no value. The word after such an option may name the specification.
 const FLAGS: [&str; 5] = ["--allow-faults", "--json", "--no-claims", "--plain", "--progress"];
 
 /// The options in which the parts of a search may differ.
 const IGNORED: [&str; 17] = [
-    // The digest of a search covers the texts of these files, and the parameters.
+    // The digest of a search already covers the contents of these files, and the parameters.
     "-c",
     "--config",
     "--follow",
     "--network",
     "--with",
-    // These options suit a machine, like their defaults.
+    // These options depend on the machine, as do their defaults.
     "--engine",
     "--memory",
     "--threads",
@@ -29,7 +29,7 @@ const IGNORED: [&str; 17] = [
     "--trace",
 ];
 
-/// A command line, whatever the order of its options and the names of its files.
+/// A normalised command line, which does not depend on the order of the options or on file names.
 pub struct Arguments {
     command: String,
     /// The values of each option that is not ignored, except `--seed`.
@@ -39,8 +39,9 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    /// Reads the arguments of `evc`; `None` if they cannot be those of a part.
-    pub fn read(words: &[String]) -> Option<Self> {
+    /// Parses the command-line arguments of `evc`. Returns `None` if the value of `--seed` is not a
+    /// number.
+    pub fn parse(words: &[String]) -> Option<Self> {
         let mut command = None;
         let mut options: BTreeMap<String, Vec<String>> = BTreeMap::new();
         let mut words = words.iter().take_while(|word| *word != "--");
@@ -66,13 +67,16 @@ impl Arguments {
         Some(Self { command: command.cloned().unwrap_or_default(), options, seed })
     }
 
-    /// The number of runs of a simulation, whose seeds are consecutive.
+    /// Returns the value of `--runs` if the command is `sim`, whose runs use consecutive seeds.
     pub fn consecutive_runs(&self) -> Option<u64> {
-        self.options.get("--runs").filter(|_| self.command == "sim")?.concat().parse().ok()
+        if self.command != "sim" {
+            return None;
+        }
+        self.options.get("--runs")?.concat().parse().ok()
     }
 
-    /// The first difference from another command line, apart from the seed.
-    pub fn difference(&self, other: &Self) -> Option<String> {
+    /// Names the first difference from `other`: the command, or an option other than `--seed`.
+    pub fn first_difference(&self, other: &Self) -> Option<String> {
         if self.command != other.command {
             return Some("command".to_owned());
         }

@@ -1,10 +1,11 @@
-//! Adds up the results of the parts of a search.
+//! Combines the results of the parts of a search.
 //!
-//! A *job* is all parts with one `--seed`. Jobs add up if they differ in nothing else.
+//! A *job* consists of all parts with the same `--seed`. Jobs can be combined if they differ only
+//! in the seed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_base::counted;
+use evc_base::count_with_noun;
 use evc_deployment::reached::Reached;
 use evc_driver::Files;
 use evc_sim::{Counterexample, Survey};
@@ -17,28 +18,29 @@ use crate::answer::Answer;
 use crate::error::{Error, Result};
 use crate::json;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
-use crate::sim::omissions::of_survey_settings;
+use crate::sim::omissions::accepted_survey_omissions;
 use crate::style::Style;
 use crate::verify::Tally;
 
-/// The greatest number of missing parts that are named.
+/// The maximum number of missing parts that the report names.
 const MISSING_MAX: usize = 10;
 
-/// The sum of the results of some parts.
+/// The combined results of several parts of a search.
 pub struct Joined {
-    /// Without a violation, it is [`Answer::Unknown`] if a part is missing or a claim was not
-    /// evaluated.
+    /// The overall answer. Without a violation, it is [`Answer::Unknown`] if a part is missing or a
+    /// claim was not evaluated.
     pub answer: Answer,
     /// The numbers of parts, runs or states, and the verdicts.
     pub text: String,
-    /// The shortest run with a violation; otherwise one that seems to stall.
+    /// The shortest run with a violation, or else a run that seems to stall.
     pub worst: Option<Counterexample>,
 }
 
-/// The sum of the results of some parts, with the list of what they have left out.
+/// The combined results of several parts of a search, with the list of what they left out.
 #[non_exhaustive]
 pub struct Sum {
-    /// The answer, the text and the counterexample. The text includes the list.
+    /// The answer, the text and the counterexample. The text includes the list of what was left
+    /// out.
     pub joined: Joined,
     /// What the parts have not checked, and the parts that are missing.
     pub left_out: LeftOut,
@@ -48,7 +50,7 @@ pub struct Sum {
 }
 
 impl Sum {
-    /// Returns the report as one line of JSON. The manual describes the members.
+    /// Returns the report as one line of JSON. The manual describes the fields.
     pub fn json(&self) -> String {
         #[derive(Serialize)]
         struct Details<'a> {
@@ -68,7 +70,7 @@ impl Sum {
         let summary = text.lines().next().expect("the text begins with the number of parts");
         let seed = worst.as_ref().map(|run| run.seed);
         let details = Details { verdict, summary, parts: self.parts, seed, reached: &self.reached };
-        json::line("join", *answer, &self.left_out, &details)
+        json::report_line("join", *answer, &self.left_out, &details)
     }
 }
 
@@ -82,7 +84,8 @@ enum Results {
 }
 
 impl Results {
-    fn worst(&self) -> Option<&Counterexample> {
+    /// Returns the shortest run with a violation, if there is one.
+    fn worst_run(&self) -> Option<&Counterexample> {
         match self {
             Self::Runs(survey) => survey.worst.as_ref(),
             Self::Search(tally) => tally.worst.as_ref(),
@@ -90,16 +93,16 @@ impl Results {
         }
     }
 
-    /// Lists what the parts that have reported have left out.
+    /// Lists what these results leave unchecked. Missing parts are not included.
     fn left_out(&self) -> LeftOut {
         let mut left_out = LeftOut::default();
         let runs = |reason| Omission::described(OmissionKind::Run, "some runs", reason);
         match self {
             Self::Runs(survey) => {
-                let names = survey.unevaluated().into_iter().map(|claim| claim.name);
+                let names = survey.unevaluated_claims().into_iter().map(|claim| claim.name);
                 let reason = "some runs have the verdict `not evaluated`";
                 left_out.add(Omission::named(OmissionKind::Claim, names, reason));
-                left_out.add_all(&of_survey_settings(survey));
+                left_out.add_all(&accepted_survey_omissions(survey));
             }
             Self::Search(tally) if tally.worst.is_none() && !tally.is_complete => {
                 left_out.add(runs("no part has covered all states"));
@@ -110,7 +113,7 @@ impl Results {
                 let omission = Omission::described(OmissionKind::Claim, description, reason);
                 left_out.add(omission.accepted());
             }
-            Self::Mixed(tally) if tally.worst.is_none() && !tally.suffices() => {
+            Self::Mixed(tally) if tally.worst.is_none() && !tally.is_sufficient() => {
                 left_out.add(runs("a part is incomplete, as its output explains"));
             }
             Self::Search(_) | Self::Mixed(_) => {}
@@ -118,6 +121,7 @@ impl Results {
         left_out
     }
 
+    /// Merges `other` into these results. Fails if the two come from different kinds of search.
     fn join(&mut self, other: Self) -> Result {
         match (self, other) {
             (Self::Runs(survey), Self::Runs(other)) => survey.join(other),
@@ -129,7 +133,7 @@ impl Results {
     }
 }
 
-/// A report with its file and line.
+/// The report of one part, with the file and line from which it was read.
 struct Placed {
     place: String,
     report: Report<Results>,
@@ -137,26 +141,26 @@ struct Placed {
 }
 
 impl Placed {
-    /// The first difference from the search of another report.
-    fn difference(&self, other: &Self) -> Option<String> {
+    /// Names the first respect in which this report's search differs from the search of `other`.
+    fn first_difference(&self, other: &Self) -> Option<String> {
         if self.report.search.texts != other.report.search.texts {
             Some("texts, configuration and version of evc".to_owned())
         } else if self.report.part.count != other.report.part.count {
             Some("number of parts".to_owned())
         } else {
-            self.arguments.difference(&other.arguments)
+            self.arguments.first_difference(&other.arguments)
         }
     }
 
-    /// The number of consecutive seeds that its job uses, from `--seed` on.
-    fn seeds(&self) -> u64 {
+    /// Returns how many consecutive seeds this report's job uses, starting at `--seed`.
+    fn seed_count(&self) -> u64 {
         let Report { part, search, .. } = &self.report;
         let of_search = if search.hashes_seed { 1 } else { part.count.into() };
         self.arguments.consecutive_runs().unwrap_or(of_search)
     }
 }
 
-/// Like [`sum`], but the list of what was left out is only in the text.
+/// Combines the results of parts like [`sum`], but reports what was left out only in the text.
 ///
 /// # Errors
 /// Those of [`sum`].
@@ -164,20 +168,21 @@ pub fn join(files: &dyn Files, paths: &[String]) -> Result<Joined> {
     Ok(sum(files, paths)?.joined)
 }
 
-/// Adds up the lines of parts in some files.
+/// Reads the result lines of parts from the files `paths`, and combines them into one report.
 ///
 /// # Errors
 /// If a line is damaged, the parts belong to different searches, or two jobs have runs in common.
 pub fn sum(files: &dyn Files, paths: &[String]) -> Result<Sum> {
     let mut left_out = LeftOut::default();
-    let all = read(files, paths, &mut left_out)?;
+    let all = read_part_reports(files, paths, &mut left_out)?;
     let count = count_parts(&all)?;
-    check_seeds(&all)?;
-    // A part that was run again counts once. With a limit of time, its results may differ.
+    check_seeds_disjoint(&all)?;
+    // A part that was run again counts once. Under a time limit its results may differ, so a run
+    // with a violation is kept.
     let mut parts: BTreeMap<(u64, u32), Results> = BTreeMap::new();
     for Placed { report, arguments, .. } in all {
         let key = (arguments.seed, report.part.index);
-        if parts.get(&key).is_none_or(|known| known.worst().is_none()) {
+        if parts.get(&key).is_none_or(|known| known.worst_run().is_none()) {
             parts.insert(key, report.results);
         }
     }
@@ -193,13 +198,13 @@ pub fn sum(files: &dyn Files, paths: &[String]) -> Result<Sum> {
     let absent = total - parts.len() as u64;
     let jobs = if seeds.len() > 1 { format!(" of {} jobs", seeds.len()) } else { String::new() };
     let reported = parts.len();
-    let head = format!("{reported} of {}{jobs}\n", counted(total, "part"));
+    let head = format!("{reported} of {}{jobs}\n", count_with_noun(total, "part"));
 
     let mut results = parts.into_values();
     let mut sum = results.next().expect("a part has reported");
     results.try_for_each(|other| sum.join(other))?;
     if absent > 0 {
-        let reason = "no line has the results";
+        let reason = "the input files lack the results";
         let omission = if absent > missing.len() as u64 {
             let description = format!("the {absent} parts {}, …", missing.join(", "));
             Omission::described(OmissionKind::Part, description, reason)
@@ -217,9 +222,9 @@ pub fn sum(files: &dyn Files, paths: &[String]) -> Result<Sum> {
         Results::Search(tally) => left_out.above_last_line(&tally.text(), style),
         Results::Mixed(tally) => left_out.above_last_line(&tally.text(), style),
     };
-    let answer = if sum.worst().is_some() { Answer::No } else { left_out.answer() };
+    let answer = if sum.worst_run().is_some() { Answer::No } else { left_out.answer() };
     let stall = if let Results::Mixed(tally) = &sum { tally.stall.as_ref() } else { None };
-    let joined = Joined { answer, text: head + &body, worst: sum.worst().or(stall).cloned() };
+    let joined = Joined { answer, text: head + &body, worst: sum.worst_run().or(stall).cloned() };
     let reached = match sum {
         Results::Runs(survey) => survey.reached,
         Results::Search(_) => Reached::default(),
@@ -228,18 +233,22 @@ pub fn sum(files: &dyn Files, paths: &[String]) -> Result<Sum> {
     Ok(Sum { joined, left_out, parts: reported, reached })
 }
 
-/// Reads the reports in some files, whose other lines are ignored. A file without any report is
-/// added to `left_out`.
-fn read(files: &dyn Files, paths: &[String], left_out: &mut LeftOut) -> Result<Vec<Placed>> {
+/// Reads the reports of parts from the files `paths`, ignoring all other lines. A file without any
+/// report is added to `left_out`.
+fn read_part_reports(
+    files: &dyn Files,
+    paths: &[String],
+    left_out: &mut LeftOut,
+) -> Result<Vec<Placed>> {
     let mut all = Vec::new();
     for file in paths {
         let text = files.load(file)?;
         if !text.contains(REPORT_START) {
-            let reason = "the line of a part is missing";
+            let reason = "no result of a part was found there";
             left_out.add(Omission::named(OmissionKind::File, [file], reason).accepted());
         }
         for (line, number) in text.lines().zip(1..) {
-            // A log may have the name of a pod or a time before each line.
+            // In a log, each line may be prefixed with a pod name or a timestamp.
             let Some(json) = line.find(REPORT_START).and_then(|at| line.get(at..)) else {
                 continue;
             };
@@ -249,7 +258,7 @@ fn read(files: &dyn Files, paths: &[String], left_out: &mut LeftOut) -> Result<V
                 report.format == FORMAT && report.part.index < report.part.count
             };
             let report = report.filter(is_usable);
-            let arguments = report.as_ref().and_then(|it| Arguments::read(&it.search.arguments));
+            let arguments = report.as_ref().and_then(|it| Arguments::parse(&it.search.arguments));
             let (Some(report), Some(arguments)) = (report, arguments) else {
                 return Err(Error::input(format!(
                     "{place}: expected the report of a part, found a damaged one"
@@ -262,13 +271,14 @@ fn read(files: &dyn Files, paths: &[String], left_out: &mut LeftOut) -> Result<V
     Ok(all)
 }
 
-/// The number of parts of the one search that all reports belong to.
+/// Returns the number of parts into which the search was split. Fails if there is no report, or the
+/// reports belong to different searches.
 fn count_parts(all: &[Placed]) -> Result<u32> {
     let Some(first) = all.first() else {
         return Err(Error::input("no part has reported its results in these files")
             .help("name the output of `evc sim --part` or `evc verify --part`"));
     };
-    match all.iter().find_map(|other| Some((other, first.difference(other)?))) {
+    match all.iter().find_map(|other| Some((other, first.first_difference(other)?))) {
         Some((other, difference)) => Err(Error::input(format!(
             "{}: expected a part of the search at {}, found another search",
             other.place, first.place
@@ -278,14 +288,16 @@ fn count_parts(all: &[Placed]) -> Result<u32> {
     }
 }
 
-/// Fails if two jobs have a seed in common, whose runs would count twice.
-fn check_seeds(all: &[Placed]) -> Result {
-    let jobs: BTreeMap<_, _> = all.iter().map(|it| ((it.arguments.seed, it.seeds()), it)).collect();
+/// Fails if the seed ranges of two jobs overlap, because their common runs would count twice.
+fn check_seeds_disjoint(all: &[Placed]) -> Result {
+    let jobs: BTreeMap<_, _> =
+        all.iter().map(|it| ((it.arguments.seed, it.seed_count()), it)).collect();
     // The seeds of the last job may wrap around to those of the first.
     for (((seed, seeds), job), ((next, _), other)) in jobs.iter().zip(jobs.iter().cycle().skip(1)) {
         if (1..*seeds).contains(&next.wrapping_sub(*seed)) {
             return Err(Error::input(format!(
-                "{}: the job with `--seed {next}` repeats runs of that with `--seed {seed}` at {}",
+                "{}: the job with `--seed {next}` repeats runs of the job with `--seed {seed}` at \
+                 {}",
                 other.place, job.place
             ))
             .help(format!("give the jobs seeds that are at least {seeds} apart")));

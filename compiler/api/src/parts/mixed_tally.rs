@@ -1,6 +1,7 @@
-//! The results of mixed runs, in the form in which `evc join` adds them up.
+//! The results of mixed runs (randomised runs with injected failures), in the form that `evc join`
+//! combines.
 
-use evc_base::counted;
+use evc_base::count_with_noun;
 use evc_deployment::reached::Reached;
 use evc_runtime::trace::Trace;
 use evc_sim::Counterexample;
@@ -10,26 +11,28 @@ use serde::{Deserialize, Serialize};
 use crate::answer::Answer;
 use crate::verify::{Report, mixed_coverage};
 
-/// The results of some mixed runs of one system.
+/// The totals and counterexamples of a set of randomised runs with injected failures.
 #[derive(Default, Deserialize, Serialize)]
 pub struct MixedTally {
     mixed_runs: u64,
     steps: u64,
     calm: u64,
     judged: u64,
-    /// Whether the runs answer the question unless they find something, as those of `evc sim` do.
+    /// Whether finding nothing in these runs counts as success, as it does for `evc sim`.
     suffices: bool,
-    /// The conditions and the handlers that the runs have reached. Older parts lack them.
+    /// The conditions and handlers that the runs reached. Reports from older versions lack this
+    /// field.
     #[serde(default, skip_serializing_if = "Reached::is_empty")]
     pub(super) reached: Reached,
-    /// The shortest run with a violation or a fault.
+    /// The shortest run with a violation or a run-time error.
     pub worst: Option<Counterexample>,
     /// The beginning of the shortest run that seems to stall.
     pub stall: Option<Counterexample>,
 }
 
 impl MixedTally {
-    /// The results in a report on mixed runs, which has that answer.
+    /// Extracts the totals and counterexamples from a `report` on mixed runs whose overall answer
+    /// is `answer`.
     pub fn of(report: &Report, answer: Answer) -> Self {
         let mut sum = Self { suffices: answer == Answer::Yes, ..Self::default() };
         for case in report.cases() {
@@ -51,13 +54,14 @@ impl MixedTally {
                 stall: stall.as_ref().map(|stall| run(&stall.found.trace, stall.seed)),
             });
         }
-        // A part without runs leaves the answer to the others.
+        // A part without runs must not affect the combined answer.
         sum.suffices |= sum.mixed_runs == 0;
         sum
     }
 
-    /// Whether there are runs, and they answer the question unless they find something.
-    pub(crate) fn suffices(&self) -> bool {
+    /// Returns whether there is at least one run, and finding nothing in the runs counts as
+    /// success.
+    pub(crate) fn is_sufficient(&self) -> bool {
         self.suffices && self.mixed_runs > 0
     }
 
@@ -67,27 +71,27 @@ impl MixedTally {
         self.steps += other.steps;
         self.calm += other.calm;
         self.judged += other.judged;
-        self.reached.join(other.reached);
+        self.reached.merge(other.reached);
         self.suffices &= other.suffices;
         self.worst = Counterexample::shorter(self.worst.take(), other.worst);
         self.stall = Counterexample::shorter(self.stall.take(), other.stall);
     }
 
-    /// The results as text.
+    /// Renders the coverage and the verdict as text.
     pub fn text(&self) -> String {
         let &Self { mixed_runs: runs, steps, calm, judged, .. } = self;
         let verdict = match (&self.worst, &self.stall) {
             (Some(Counterexample { events, seed, .. }), _) => {
-                let events = counted(*events, "event");
+                let events = count_with_noun(*events, "event");
                 format!("the shortest run with a violation has {events}: --seed {seed}")
             }
             (None, Some(Counterexample { seed, .. })) => {
                 format!("incomplete: a stall is suspected: --seed {seed}")
             }
-            (None, None) if self.suffices() => "no mixed run has a violation".to_owned(),
+            (None, None) if self.is_sufficient() => "no mixed run has a violation".to_owned(),
             (None, None) => "incomplete: no mixed run has a violation".to_owned(),
         };
         let coverage = mixed_coverage(RunCounts { runs, steps, calm, judged });
-        format!("{coverage}\n{}{verdict}\n", self.reached.text())
+        format!("{coverage}\n{}{verdict}\n", self.reached.to_text())
     }
 }

@@ -6,7 +6,7 @@ use std::str::FromStr;
 use evc_deployment::Deployment;
 use serde::{Deserialize, Serialize};
 
-/// The text with which the line of a report begins.
+/// The prefix of the JSON line that contains a part's report.
 pub const REPORT_START: &str = r#"{"evc-part":"#;
 
 /// The version of the format of reports.
@@ -15,9 +15,9 @@ pub const FORMAT: u32 = 1;
 /// One of the parts of a search.
 #[derive(Clone, Copy, Debug, Deserialize, Serialize)]
 pub struct Part {
-    /// Its number, from 0.
+    /// The index of this part, starting at 0.
     pub index: u32,
-    /// The number of all parts.
+    /// The total number of parts.
     pub count: u32,
 }
 
@@ -34,37 +34,38 @@ impl FromStr for Part {
 }
 
 impl Part {
-    /// Its share of the numbers below a total. The shares differ in size by at most one.
+    /// Returns this part's subrange of `0..total`. The sizes of the subranges differ by at most
+    /// one.
     pub fn share(self, total: u64) -> Range<u64> {
         let bound =
             |index: u32| (u128::from(total) * u128::from(index) / u128::from(self.count)) as u64;
         bound(self.index)..bound(self.index + 1)
     }
 
-    /// The seed of its random search, if the whole search has that seed.
+    /// Derives the seed of this part's random search from the `seed` of the whole search.
     ///
-    /// The parts of one search get consecutive seeds, with which mixed runs have no run in common.
-    /// Fibonacci hashing puts those of different searches far apart, and keeps the seed 0. It
-    /// leaves 52 bits, so that every reader of JSON gets the exact number.
+    /// The parts of one search get consecutive seeds, so that their mixed runs do not overlap.
+    /// Fibonacci hashing puts the seeds of different searches far apart, and maps 0 to 0. The hash
+    /// has 52 bits, so that every JSON parser reads the number exactly.
     pub fn seed(self, seed: u64) -> u64 {
         (seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 12) + u64::from(self.index)
     }
 
-    /// The line with the results of this part: a [`Survey`](crate::sim::Survey), a
-    /// [`Tally`](crate::verify::Tally) or a [`MixedTally`](super::MixedTally).
+    /// Returns the JSON line that reports this part's `results`: a [`Survey`](crate::sim::Survey),
+    /// a [`Tally`](crate::verify::Tally) or a [`MixedTally`](super::MixedTally).
     pub fn line(self, origin: Origin<'_>, results: &impl Serialize) -> String {
         self.line_with_texts(origin, &[], results)
     }
 
-    /// Like [`Self::line`], for a search that has also read
-    /// [further texts](crate::verify::Report::further_texts).
+    /// Returns the report line like [`Self::line`], for a search that also read [further
+    /// files](crate::verify::Report::additional_input_texts).
     pub fn line_with_texts(
         self,
         origin: Origin<'_>,
         further_texts: &[String],
         results: &impl Serialize,
     ) -> String {
-        let search = Search::of(origin, further_texts);
+        let search = Search::from_origin(origin, further_texts);
         let report = Report { format: FORMAT, part: self, search, results };
         serde_json::to_string(&report).expect("a report has only texts as keys") + "\n"
     }
@@ -83,14 +84,14 @@ pub struct Origin<'a> {
 /// The results of a part.
 #[derive(Deserialize, Serialize)]
 pub struct Report<T> {
-    /// The version of its format. It comes first, so that a line of a log shows what it is.
+    /// The format version. It is the first field, so that the line can be recognised in a log.
     #[serde(rename = "evc-part")]
     pub format: u32,
     /// The part.
     pub part: Part,
-    /// The search that it belongs to.
+    /// The search to which the part belongs.
     pub search: Search,
-    /// What it has found.
+    /// What the part found.
     pub results: T,
 }
 
@@ -99,16 +100,20 @@ pub struct Report<T> {
 pub struct Search {
     /// The arguments of `evc`, without `--part`.
     pub arguments: Vec<String>,
-    /// The digest of the version of evc and of the texts that the search reads.
+    /// A digest of evc's version and of the files that the search reads.
     pub texts: String,
-    /// Whether a random search has used [`Part::seed`]. Up to version 0.1.1, it added the number of
-    /// the part to `--seed`.
+    /// Whether a random search used [`Part::seed`]. Versions up to 0.1.1 added the part's index to
+    /// `--seed` instead.
     #[serde(default)]
     pub hashes_seed: bool,
 }
 
 impl Search {
-    fn of(Origin { deployment, arguments, network }: Origin<'_>, further_texts: &[String]) -> Self {
+    /// Builds the identity of a search: its arguments without `--part`, and a digest of its inputs.
+    fn from_origin(
+        Origin { deployment, arguments, network }: Origin<'_>,
+        further_texts: &[String],
+    ) -> Self {
         let mut given = arguments.into_iter();
         let mut arguments = Vec::new();
         while let Some(argument) = given.next() {

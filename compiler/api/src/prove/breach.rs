@@ -9,21 +9,22 @@ use evc_reference::Run;
 use evc_runtime::Value;
 use evc_runtime::trace::{Summary, Trace};
 
-use crate::proof::{first_internal_output, truth};
+use crate::proof::{evaluate_on_run, first_internal_output};
 
 /// How a run relates to the assumptions of the proof.
 pub enum Breach {
-    /// It breaks these assumptions, so the proof is not about it.
+    /// The run breaks these assumptions, so the proof does not cover it.
     Certain(Vec<Assumption>),
-    /// It meets all assumptions but these, which cannot be evaluated on a run.
+    /// The run meets all assumptions except possibly these, which cannot be evaluated on a run.
     Possible(Vec<Assumption>),
-    /// It meets all assumptions.
+    /// The run meets all assumptions.
     Absent,
 }
 
-/// Checks each assumption on a run of a deployment. The propositions belong to `with_proof`.
-/// Without a trace, the run has no events, so only the configuration can break an assumption.
-pub fn breach(
+/// Checks which of the assumptions `assumed` the run `trace` of `deployment` breaks. Their
+/// propositions belong to the analysis `with_proof`. Without a trace, the run is empty, so only the
+/// configuration can break an assumption.
+pub fn find_broken_assumptions(
     assumed: &[Assumption],
     with_proof: &Analysis,
     files: &dyn Files,
@@ -37,24 +38,28 @@ pub fn breach(
     for assumption in assumed {
         let is_met = match assumption {
             Assumption::Declared { name, .. } if name == FAIR_DELIVERY => {
-                // If the text itself cannot fault, then a function of the configuration has.
+                // Unless the proof assumes that no step fails, the specification itself cannot fail
+                // at run time. An error then comes from a function in the configuration.
                 let has_own_fault = has_fault && !assumes_no_faults(assumed);
                 Some(trace.is_none_or(delivers_fairly) && !has_own_fault)
             }
             Assumption::Declared { name, .. } if name == NO_FAULTS => Some(!has_fault),
             Assumption::Constraint { proposition, .. }
             | Assumption::Declared { proposition, .. } => {
-                truth(proposition, with_proof, files, deployment, &run)
+                evaluate_on_run(proposition, with_proof, files, deployment, &run)
             }
-            // A configuration has no other decider than equality.
+            // Equality is the only decider that a configuration can supply.
             Assumption::Decider(_) => Some(true),
             Assumption::InternalToNodes => {
                 Some(trace.and_then(|trace| first_internal_output(deployment, trace)).is_none())
             }
-            Assumption::DistinctLocations => Some(!deployment.values.iter().any(repeats_location)),
-            Assumption::DistinctValues => Some(!deployment.values.iter().any(repeats_value)),
+            Assumption::DistinctLocations => {
+                Some(!deployment.values.iter().any(has_duplicate_location))
+            }
+            Assumption::DistinctValues => Some(!deployment.values.iter().any(has_duplicate_value)),
             Assumption::OneProcess => Some(deployment.config.internal().count() == 1),
-            // The search leaves such messages out, and the definition has confirmed the run.
+            // The search omits internal messages from outside, and the reference interpreter has
+            // confirmed the run.
             Assumption::Internal(_) | Assumption::CompiledAsDefined => Some(true),
         };
         match is_met {
@@ -70,7 +75,7 @@ pub fn breach(
     }
 }
 
-/// Whether one of some assumptions is that no step faults.
+/// Returns whether `assumed` includes the assumption that no step fails at run time.
 pub fn assumes_no_faults(assumed: &[Assumption]) -> bool {
     assumed.iter().any(|it| matches!(it, Assumption::Declared { name, .. } if name == NO_FAULTS))
 }
@@ -81,14 +86,15 @@ fn delivers_fairly(trace: &Trace) -> bool {
     lost == 0 && crashed == 0
 }
 
-fn repeats_location(value: &Value) -> bool {
+/// Returns whether `value` is a list or bag that contains some location twice.
+fn has_duplicate_location(value: &Value) -> bool {
     let (Value::List(elements) | Value::Bag(elements)) = value else { return false };
     let mut seen = BTreeSet::new();
     elements.iter().any(|element| matches!(element, Value::Loc(loc) if !seen.insert(*loc)))
 }
 
 /// Whether a value is a list or bag that has some element twice.
-fn repeats_value(value: &Value) -> bool {
+fn has_duplicate_value(value: &Value) -> bool {
     let (Value::List(elements) | Value::Bag(elements)) = value else { return false };
     BTreeSet::from_iter(elements.iter()).len() < elements.len()
 }

@@ -1,17 +1,19 @@
-//! Draws the step at which an induction fails: a column for each process, and the receipt between
-//! the states before and after it.
+//! Draws the step at which an induction fails. Each process has a column, and the received message
+//! appears between the states before and after the step.
 
 use evc_prove::{Change, Row};
 
-/// The width above which the processes stand below each other.
+/// The maximum width of the table. If it would be wider, the processes are drawn one below the
+/// other.
 const WIDTH_MAX: usize = 100;
 
-/// The chart of a step with a message of this name.
-pub fn chart(message: &str, change: &Change) -> String {
+/// Draws the step `change`, in which a process receives `message`, as a text table. Earlier sends
+/// and the values of variables follow the table.
+pub fn draw_failing_step(message: &str, change: &Change) -> String {
     let all: Vec<usize> = (0..change.processes.len()).collect();
-    let mut text = table(message, change, &all);
+    let mut text = render_step_table(message, change, &all);
     if text.lines().any(|line| line.chars().count() > WIDTH_MAX) {
-        let tables = all.iter().map(|column| table(message, change, &[*column]));
+        let tables = all.iter().map(|column| render_step_table(message, change, &[*column]));
         text = tables.collect::<Vec<_>>().join("\n");
     }
     if !change.earlier.is_empty() {
@@ -26,8 +28,8 @@ pub fn chart(message: &str, change: &Change) -> String {
     text
 }
 
-/// The lines for some of the processes. Only the first process takes the step.
-fn table(message: &str, change: &Change, columns: &[usize]) -> String {
+/// Renders the table for the processes with the indices `columns`. Only process 0 takes the step.
+fn render_step_table(message: &str, change: &Change, columns: &[usize]) -> String {
     let Change { processes, body, before, after, sends, .. } = change;
     let mut rows = vec![Row { name: String::new(), values: processes.clone() }];
     rows.extend(before.iter().cloned());

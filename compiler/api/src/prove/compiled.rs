@@ -1,9 +1,10 @@
-//! Whether a specification is compiled as defined.
+//! Checks that a specification is "compiled correctly": that its compiled automata do what its
+//! classes define.
 //!
-//! A specification is lowered once for each use of its automaton, each time with other passes. So
-//! each of these systems is compared with the classes.
+//! A specification is lowered once for each use of its automaton, each time with different passes.
+//! Each resulting system is therefore compared with the classes.
 
-use evc_base::{SourceMap, joined};
+use evc_base::{SourceMap, join_with_and};
 use evc_driver::{Analysis, FewerPasses};
 use evc_ir::System;
 use evc_lower::Passes;
@@ -14,7 +15,7 @@ use super::text;
 use crate::answer::Answer;
 use crate::error::{Error, Result};
 use crate::left_out::{Omission, OmissionKind};
-use crate::specification::lower;
+use crate::specification::lower_to_automata;
 
 /// The use for which a specification is lowered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,22 +27,23 @@ pub enum Lowering {
     Rust,
     /// The system becomes the Rust of `evc build --variant no-passes`.
     NoPasses,
-    /// A plain proof is about the system, which also has the classes that the claims observe.
+    /// The system that a plain proof reasons about. It includes the classes that the claims
+    /// observe.
     Proof,
 }
 
 impl Lowering {
-    /// Returns the words after `for`, as in `proved, for the interpreter`.
-    pub fn words(self) -> &'static str {
+    /// Returns the phrase that follows `for` in a verdict, as in `proved, for the interpreter`.
+    pub fn description(self) -> &'static str {
         match self {
             Self::Interpreter => "the interpreter",
-            Self::Rust => "Rust",
+            Self::Rust => "generated Rust",
             Self::NoPasses => "the variant `no-passes`",
-            Self::Proof => "the proof",
+            Self::Proof => "the prover",
         }
     }
 
-    /// Returns the name that stands for it in JSON.
+    /// Returns the name of this use in JSON reports.
     pub fn name(self) -> &'static str {
         match self {
             Self::Interpreter => "interpreter",
@@ -63,19 +65,23 @@ pub struct Compared {
 }
 
 impl Compared {
-    /// Compares the systems from which `evc build` generates Rust, and returns the first result
-    /// that is no proof, or else the last. `lowering` is [`Lowering::Rust`] or
-    /// [`Lowering::NoPasses`].
+    /// Compares the systems from which `evc build` generates Rust with the classes. Returns the
+    /// first result that is not a proof, or else the last result. `lowering` is [`Lowering::Rust`]
+    /// or [`Lowering::NoPasses`].
     ///
     /// # Errors
     /// If the specification cannot be lowered, or the solver fails.
-    pub fn of_build(analysis: &Analysis, lowering: Lowering, solver: &mut Solver) -> Result<Self> {
-        let usual = &lower(analysis)?;
+    pub fn check_build_systems(
+        analysis: &Analysis,
+        lowering: Lowering,
+        solver: &mut Solver,
+    ) -> Result<Self> {
+        let usual = &lower_to_automata(analysis)?;
         let compare = |solver: &mut Solver| match lowering {
-            Lowering::NoPasses => without_passes(analysis, usual, solver),
+            Lowering::NoPasses => compare_without_passes(analysis, usual, solver),
             // The generator falls back to the usual system if Rust cannot express a kept function.
             _ => match evc_prove::same(&analysis.hir, usual, &usual.file, solver)? {
-                Sameness::Equal => as_written(analysis, usual, &Sameness::Equal, solver),
+                Sameness::Equal => compare_as_written(analysis, usual, &Sameness::Equal, solver),
                 failure => Ok(failure),
             },
         };
@@ -90,22 +96,22 @@ impl Compared {
         }
     }
 
-    /// Compares the systems that run: that of the interpreter, which is `usual`, that of Rust, and
-    /// on request that of the variant without passes.
-    pub(super) fn of_programs(
+    /// Compares the executable systems with the classes: the interpreter's system `usual`, the
+    /// system for Rust and, if `with_variants` is set, the variant without passes.
+    pub(super) fn check_program_systems(
         analysis: &Analysis,
         usual: &System,
         with_variants: bool,
         solver: &mut Solver,
     ) -> Result<Vec<Self>, ProveError> {
         let of_usual = evc_prove::same(&analysis.hir, usual, &usual.file, solver)?;
-        let of_rust = as_written(analysis, usual, &of_usual, solver)?;
+        let of_rust = compare_as_written(analysis, usual, &of_usual, solver)?;
         let mut all = vec![
             Self { lowering: Lowering::Interpreter, sameness: of_usual },
             Self { lowering: Lowering::Rust, sameness: of_rust },
         ];
         if with_variants {
-            let sameness = without_passes(analysis, usual, solver)?;
+            let sameness = compare_without_passes(analysis, usual, solver)?;
             all.push(Self { lowering: Lowering::NoPasses, sameness });
         }
         Ok(all)
@@ -116,33 +122,36 @@ impl Compared {
         matches!(self.sameness, Sameness::Equal)
     }
 
-    /// Returns the answer, and the words after `compiled as defined:`.
+    /// Returns the answer for this system, and the text that follows `compiled correctly:` in the
+    /// report.
     pub fn verdict(&self, sources: &SourceMap) -> (Answer, String) {
-        verdict(std::slice::from_ref(self), sources)
+        combined_verdict(std::slice::from_ref(self), sources)
     }
 
-    /// Names the system if it is neither proved nor refuted. The answer of a command does not
-    /// depend on that.
-    pub(super) fn omission(&self, sources: &SourceMap) -> Option<Omission> {
-        let (Answer::Unknown, reason) = text::sameness(&self.sameness, sources) else {
+    /// Returns an omission if the comparison of this system is undecided. The omission is accepted,
+    /// so it does not change the command's answer.
+    pub(super) fn omission_if_undecided(&self, sources: &SourceMap) -> Option<Omission> {
+        let (Answer::Unknown, reason) = text::describe_sameness(&self.sameness, sources) else {
             return None;
         };
-        let claim =
-            format!("the claim that the system for {} is as defined", self.lowering.words());
+        let claim = format!(
+            "the claim that the system for {} is compiled correctly",
+            self.lowering.description()
+        );
         let reason = format!("it is {reason}");
         Some(Omission::described(OmissionKind::Claim, claim, reason).accepted())
     }
 }
 
-/// Compares the system that keeps the functions of the text. It may be the usual one, whose result
-/// is `of_usual`.
-fn as_written(
+/// Compares the system that keeps the specification's functions with the classes. If that system
+/// equals `usual`, the known result `of_usual` is reused.
+fn compare_as_written(
     analysis: &Analysis,
     usual: &System,
     of_usual: &Sameness,
     solver: &mut Solver,
 ) -> Result<Sameness, ProveError> {
-    let system = evc_driver::as_written(analysis, usual);
+    let system = evc_driver::lower_keeping_functions(analysis, usual);
     if system == *usual {
         return Ok(of_usual.clone());
     }
@@ -150,13 +159,13 @@ fn as_written(
     evc_prove::same_by_method(&analysis.hir, &system, method, &usual.file, solver)
 }
 
-/// Compares the system of the variant without the optional passes.
-fn without_passes(
+/// Compares the system that is lowered without the optional passes with the classes.
+fn compare_without_passes(
     analysis: &Analysis,
     usual: &System,
     solver: &mut Solver,
 ) -> Result<Sameness, ProveError> {
-    let FewerPasses { system, passes, .. } = FewerPasses::of(analysis, usual);
+    let FewerPasses { system, passes, .. } = FewerPasses::lower(analysis, usual);
     evc_prove::same_by_method(
         &analysis.hir,
         &system,
@@ -167,21 +176,25 @@ fn without_passes(
 }
 
 /// Returns the result that decides the verdict: a difference, or else the first result.
-pub(super) fn decisive(all: &[Compared]) -> Option<&Compared> {
+pub(super) fn decisive_result(all: &[Compared]) -> Option<&Compared> {
     all.iter().find(|it| matches!(it.sameness, Sameness::Differs(_))).or(all.first())
 }
 
-/// Returns the answer and the words for some results, with the systems that they cover.
+/// Returns the combined answer and verdict text for the results `all`. The text names the systems
+/// that it covers, as in `proved, for the interpreter and generated Rust`.
 ///
 /// # Panics
 /// If there is no result.
-pub(super) fn verdict(all: &[Compared], sources: &SourceMap) -> (Answer, String) {
-    let decisive = decisive(all).expect("a system has been compared");
-    let (answer, words) = text::sameness(&decisive.sameness, sources);
+pub(super) fn combined_verdict(all: &[Compared], sources: &SourceMap) -> (Answer, String) {
+    let decisive = decisive_result(all).expect("a system has been compared");
+    let (answer, words) = text::describe_sameness(&decisive.sameness, sources);
     if answer != Answer::Yes {
-        return (answer, format!("{words} (in the system for {})", decisive.lowering.words()));
+        return (
+            answer,
+            format!("{words} (in the system for {})", decisive.lowering.description()),
+        );
     }
     let proved = all.iter().filter(|it| it.is_proved());
-    let covered: Vec<String> = proved.map(|it| it.lowering.words().to_owned()).collect();
-    (answer, format!("{words}, for {}", joined(&covered)))
+    let covered: Vec<String> = proved.map(|it| it.lowering.description().to_owned()).collect();
+    (answer, format!("{words}, for {}", join_with_and(&covered)))
 }

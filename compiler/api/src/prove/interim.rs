@@ -1,4 +1,4 @@
-//! The results of a prover that are known before its verdicts.
+//! Collects the provisional results that a prover reports before its final verdicts.
 
 use std::cell::RefCell;
 
@@ -6,13 +6,13 @@ use evc_prove::Progress;
 
 use crate::host::Host;
 
-/// The words for a lemma that was tried while others were taken for granted.
+/// The result text for a lemma that was proved while the other lemmas were assumed.
 pub const HOLDS: &str = "it holds if the other lemmas do";
 
 /// The latest result for a lemma, a claim or a step.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Outcome {
-    /// Its keyword and its name.
+    /// The keyword and name of the lemma, claim or step.
     pub subject: String,
     /// The result, in words.
     pub words: String,
@@ -20,13 +20,13 @@ pub struct Outcome {
 
 /// An induction that has failed.
 pub struct Failed {
-    /// The name of its lemma or claim.
+    /// The name of the lemma or claim.
     pub name: String,
-    /// Whether no step changes that.
+    /// Whether no step can change the truth of the lemma or claim.
     pub is_rigid: bool,
-    /// Whether it is about the invariant of a ranking.
+    /// Whether the induction concerns the invariant of a ranking.
     pub is_ranked: bool,
-    /// Whether it depends on a list or a size of which the solver knows only a part.
+    /// Whether the induction depends on a list or a size that the solver models only partially.
     pub is_vague: bool,
     /// The query that the solver has not refuted.
     pub query: String,
@@ -45,12 +45,14 @@ impl<'h> Interim<'h> {
         Self { host, results: RefCell::default(), failed: RefCell::default() }
     }
 
-    pub fn receive(&self, progress: Progress<'_>) {
+    /// Handles one progress event of the prover: forwards the current work to the host, or records
+    /// a result or a failed induction.
+    pub fn handle_progress(&self, progress: Progress<'_>) {
         match progress {
             Progress::Work(work) => self.host.proving(Some(work)),
-            Progress::Holds(subject) => self.add(subject, HOLDS.to_owned()),
+            Progress::Holds(subject) => self.record_result(subject, HOLDS.to_owned()),
             Progress::Fails { subject, place } => {
-                self.add(subject, format!("the solver cannot show it {place}"));
+                self.record_result(subject, format!("the solver cannot show it {place}"));
             }
             Progress::Failed { name, is_rigid, is_ranked, is_vague, query } => {
                 let name = name.to_owned();
@@ -66,8 +68,9 @@ impl<'h> Interim<'h> {
         }
     }
 
-    /// Keeps a result, and shows it if it is new. An induction tries a lemma in several rounds.
-    fn add(&self, subject: &str, words: String) {
+    /// Records the latest result for `subject`, and reports it to the host unless it repeats the
+    /// previous one. Repeats occur because an induction tries a lemma in several rounds.
+    fn record_result(&self, subject: &str, words: String) {
         let result = Outcome { subject: subject.to_owned(), words };
         let mut results = self.results.borrow_mut();
         if results.contains(&result) {

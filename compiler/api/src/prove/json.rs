@@ -1,4 +1,4 @@
-//! The report of a proof as JSON. The manual describes the members.
+//! Serialises the report of a proof as JSON. The manual describes the fields.
 
 use serde::Serialize;
 
@@ -44,7 +44,7 @@ struct Claim<'a> {
     assumptions: &'a [String],
 }
 
-/// Whether one system is compiled as defined.
+/// Whether one system is compiled correctly.
 #[derive(Serialize)]
 struct System {
     system: &'static str,
@@ -61,8 +61,9 @@ struct Words {
 }
 
 impl Words {
-    fn of(text: &str) -> Self {
-        let verdict = json::lead(text);
+    /// Splits a verdict such as `not proved: REASON` into its leading words and its reason.
+    fn from_verdict_text(text: &str) -> Self {
+        let verdict = json::leading_words(text);
         let reason = text.strip_prefix(verdict).and_then(|rest| rest.strip_prefix(": "));
         Self { verdict: verdict.to_owned(), reason: reason.map(str::to_owned) }
     }
@@ -71,54 +72,67 @@ impl Words {
 impl Report {
     /// The report as one line of JSON.
     pub fn json(&self) -> String {
-        let compiled = self.sameness.as_ref().map(|it| text::sameness(it, &self.sources).1);
+        let compiled =
+            self.sameness.as_ref().map(|it| text::describe_sameness(it, &self.sources).1);
         let conclusion = match &self.given_up {
-            Some(reason) => text::given_up(reason, &[], &Style::PLAIN.palette),
+            Some(reason) => text::render_given_up(reason, &[], &Style::PLAIN.palette),
             None => self.section(Section::Conclusion, &Style::PLAIN),
         };
-        let last = compiled.as_ref().filter(|_| conclusion.is_empty()).unwrap_or(&conclusion);
+        let last = match &compiled {
+            Some(compiled) if conclusion.is_empty() => compiled,
+            _ => &conclusion,
+        };
         let details = Proof {
             file: &self.path,
-            verdict: Verdict::of(last),
-            compiled: compiled.as_deref().map(Words::of),
+            verdict: Verdict::from_report_text(last),
+            compiled: compiled.as_deref().map(Words::from_verdict_text),
             systems: self
                 .systems
                 .iter()
                 .map(|compared| System {
                     system: compared.lowering.name(),
-                    words: Words::of(&text::sameness(&compared.sameness, &self.sources).1),
+                    words: Words::from_verdict_text(
+                        &text::describe_sameness(&compared.sameness, &self.sources).1,
+                    ),
                 })
                 .collect(),
             learned: self.learned.as_ref().map(|learned| &*learned.path),
             guessed: self.guessed.as_ref().map(|guessed| &*guessed.text),
-            method: self.verdicts.as_ref().and_then(text::method),
+            method: self.verdicts.as_ref().and_then(text::describe_method),
             searched: self.verdicts.as_ref().map_or(&[], |verdicts| &verdicts.searched),
             claims: self
                 .verdicts
                 .iter()
-                .flat_map(claims)
-                .chain(self.interim.iter().filter_map(interim))
+                .flat_map(claim_entries)
+                .chain(self.interim.iter().filter_map(interim_claim_entry))
                 .collect(),
-            assumptions: self.verdicts.iter().flat_map(Verdicts::assumptions).collect(),
+            assumptions: self.verdicts.iter().flat_map(Verdicts::describe_assumptions).collect(),
             impossible: self.findings().map_or(&[], |findings| &findings.impossible),
-            trial: self.verdicts.as_ref().map(text::search),
+            trial: self.verdicts.as_ref().map(text::describe_trial_search),
             search: self.search().map(|search| search.json()),
         };
-        json::line("prove", self.answer(), &self.left_out(), &details)
+        json::report_line("prove", self.answer(), &self.left_out(), &details)
     }
 }
 
-fn claims(verdicts: &Verdicts) -> impl Iterator<Item = Claim<'_>> {
+/// Returns the JSON entry for each lemma and claim in `verdicts`.
+fn claim_entries(verdicts: &Verdicts) -> impl Iterator<Item = Claim<'_>> {
     verdicts.findings.judgements.iter().enumerate().map(|(index, judgement)| Claim {
         claim: &judgement.name,
-        kind: text::kind(judgement),
-        words: Words::of(&text::claim(verdicts, index).1),
+        kind: text::claim_keyword(judgement),
+        words: Words::from_verdict_text(&text::final_verdict(verdicts, index).1),
         assumptions: &judgement.assumed,
     })
 }
 
-/// The result for a lemma or a claim when the time was up. That for a step is none.
-fn interim(Outcome { subject, words }: &Outcome) -> Option<Claim<'_>> {
+/// Converts a provisional result, recorded before time ran out, into the JSON entry of a lemma or
+/// claim. Returns `None` for the result of a step.
+fn interim_claim_entry(Outcome { subject, words }: &Outcome) -> Option<Claim<'_>> {
     let (kind, claim) = subject.split_once(' ').filter(|(kind, _)| *kind != "step")?;
-    Some(Claim { claim, kind, words: Words::of(&format!("not proved: {words}")), assumptions: &[] })
+    Some(Claim {
+        claim,
+        kind,
+        words: Words::from_verdict_text(&format!("not proved: {words}")),
+        assumptions: &[],
+    })
 }

@@ -21,30 +21,31 @@ use crate::verify::Case;
 pub struct Report {
     /// The path of the specification.
     pub(super) path: String,
-    /// The texts of the specification.
+    /// The source files of the specification.
     pub(super) sources: SourceMap,
-    /// Whether the interpreter's automaton does what the classes define, or else how another
-    /// [system](Self::systems) differs from them. It is `None` if the solver was too slow.
+    /// Whether the interpreter's automaton does what the classes define. If another
+    /// [system](Self::systems) differs from the classes, this is that difference instead. It is
+    /// `None` if the solver timed out.
     pub sameness: Option<Sameness>,
-    /// The result for each system, that of the interpreter first.
+    /// The comparison result for each system, starting with the interpreter's.
     pub(super) systems: Vec<Compared>,
     /// The lemmas that evc has found. The caller may store them.
     pub learned: Option<Learned>,
-    /// The lemmas that a written proof lacks, which belong at its end. Without a written proof,
-    /// they are the lemmas that evc has proved, although no claim follows from them.
+    /// Lemmas that evc suggests appending to a written proof. Without a written proof, these are
+    /// lemmas that evc has proved although no claim follows from them.
     pub guessed: Option<Learned>,
-    /// Whether the verdicts already rest on the guessed lemmas.
+    /// Whether the verdicts already rely on the guessed lemmas.
     pub(super) has_used_guesses: bool,
     pub(super) verdicts: Option<Verdicts>,
-    /// The search that has found a violation of a claim without a proof.
+    /// The search that found a run that violates an unproved claim.
     pub(super) violation: Option<Case>,
     /// Why the proof has given up, if it has.
     pub(super) given_up: Option<String>,
-    /// The results up to that moment, unless the verdicts were known.
+    /// The provisional results at the time when the proof gave up, if it had no verdicts yet.
     pub(super) interim: Vec<Outcome>,
     /// The names of the claims that the settings do not ask for.
     pub(super) unselected: Vec<String>,
-    /// Whether the only question is whether the specification is compiled as defined.
+    /// Whether the only question is whether the specification is compiled correctly.
     pub(super) is_only_sameness: bool,
 }
 
@@ -53,16 +54,17 @@ pub struct Report {
 pub struct Learned {
     /// The file in which later proofs look for them.
     pub path: String,
-    /// Their text.
+    /// The source text of the lemmas.
     pub text: String,
 }
 
-/// A part of the text of a report, in the order in which the parts become known.
+/// A section of the text report. The variants are in the order in which the sections become
+/// available.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Section {
-    /// Whether the specification is compiled as defined.
+    /// Whether the specification is compiled correctly.
     Sameness,
-    /// That lemmas were learned.
+    /// The note that lemmas were learned.
     Learned,
     /// The verdicts on the claims, and their conditions.
     Verdicts,
@@ -73,8 +75,9 @@ pub enum Section {
 }
 
 impl Report {
-    /// [`Answer::Yes`] if all claims are proved, and [`Answer::No`] if a run violates one. Without
-    /// verdicts on claims, it answers whether the specification is compiled as defined.
+    /// Returns [`Answer::Yes`] if all claims are proved, and [`Answer::No`] if a run violates one.
+    /// Without verdicts on claims, the answer says whether the specification is compiled
+    /// correctly.
     pub fn answer(&self) -> Answer {
         let is_refuted = self.search().is_some_and(|search| search.answer() == Answer::No)
             || matches!(self.sameness, Some(Sameness::Differs(_)));
@@ -89,28 +92,31 @@ impl Report {
             (Some(reason), ..) => left_out.add(claims("the rest of the proof", reason)),
             (None, Some(search), ..) if search.answer() == Answer::No => {}
             (None, Some(_), ..) => {
-                left_out.add(claims("all claims", "the specification is not compiled as defined"));
+                left_out.add(claims("all claims", "the specification is not compiled correctly"));
             }
             (None, None, Some(verdicts), _) => {
-                left_out = omissions::left_out(verdicts, &self.unselected);
+                left_out = omissions::proof_omissions(verdicts, &self.unselected);
             }
             (None, None, None, Some(Sameness::Equal | Sameness::Differs(_))) => {}
             (None, None, None, Some(Sameness::Undecided(_) | Sameness::NotChecked(_))) => {
-                let which = "the claim that the specification is compiled as defined";
+                let which = "the claim that the specification is compiled correctly";
                 left_out.add(claims(which, omissions::NO_PROOF));
             }
             (None, None, None, None) => unreachable!("a proof gives up, or compares the automaton"),
         }
-        // The line `compiled as defined` has the reason for the interpreter's system.
+        // If the interpreter's system is undecided, the `compiled correctly` line already gives
+        // the reason.
         if matches!(self.sameness, Some(Sameness::Equal)) && self.search().is_none() {
-            for omission in self.systems.iter().filter_map(|it| it.omission(&self.sources)) {
+            for omission in
+                self.systems.iter().filter_map(|it| it.omission_if_undecided(&self.sources))
+            {
                 left_out.add(omission);
             }
         }
         left_out
     }
 
-    /// Returns the result of the comparison with the classes for each system that it has covered.
+    /// Returns the result for each compiled system that was compared with the classes.
     pub fn systems(&self) -> &[Compared] {
         &self.systems
     }
@@ -119,15 +125,16 @@ impl Report {
     pub(super) fn add_system(&mut self, compared: Compared) {
         self.systems.retain(|known| known.lowering != compared.lowering);
         self.systems.push(compared);
-        self.sameness = compiled::decisive(&self.systems).map(|it| it.sameness.clone());
+        self.sameness = compiled::decisive_result(&self.systems).map(|it| it.sameness.clone());
     }
 
-    /// Returns the answer and the words after `compiled as defined:`, if there are results.
+    /// Returns the answer and the text that follows `compiled correctly:`, or `None` if no system
+    /// has been compared.
     pub(super) fn verdict_on_systems(&self) -> Option<(Answer, String)> {
-        (!self.systems.is_empty()).then(|| compiled::verdict(&self.systems, &self.sources))
+        (!self.systems.is_empty()).then(|| compiled::combined_verdict(&self.systems, &self.sources))
     }
 
-    /// The verdicts of the prover. The [`search`](Self::search) may take them back.
+    /// Returns the verdicts of the prover. The [`search`](Self::search) may overturn them.
     pub fn findings(&self) -> Option<&Findings> {
         self.verdicts.as_ref().map(|verdicts| &verdicts.findings)
     }
@@ -145,18 +152,18 @@ impl Report {
         self.verdicts.as_ref()?.false_lemma.as_ref()
     }
 
-    /// The search that has found a violation or a miscompilation, if one has.
+    /// Returns the search that found a violation or a miscompilation, if any.
     pub fn search(&self) -> Option<&Case> {
-        let refuting = self.verdicts.as_ref().and_then(|verdicts| verdicts.trial.refuting());
+        let refuting = self.verdicts.as_ref().and_then(|verdicts| verdicts.trial.refuting_search());
         refuting.or(self.violation.as_ref())
     }
 
-    /// The run that violates a claim, or else a lemma.
+    /// Returns the run that violates a claim, or else the run that violates a lemma.
     pub fn trace(&self) -> Option<&Trace> {
         self.search().map_or_else(|| Some(&self.false_lemma()?.trace), Case::trace)
     }
 
-    /// The chart of that run.
+    /// Returns the chart of the run that violates a claim or a lemma.
     pub fn chart(&self) -> Option<Chart> {
         self.search().map_or_else(|| Some(self.false_lemma()?.chart.clone()), Case::chart)
     }
@@ -173,13 +180,15 @@ impl Report {
         all.map(|section| self.section(section, style)).concat()
     }
 
-    /// The text of a section; empty if the report has none.
+    /// Renders one `section` of the report. The result is empty if the report has no such section.
     pub fn section(&self, section: Section, style: &Style) -> String {
         let palette = &style.palette;
         let text = match section {
             Section::Sameness => self.verdict_on_systems().map(|(answer, words)| {
-                let line =
-                    format!("compiled as defined: {}\n", text::styled(answer, &words, palette));
+                let line = format!(
+                    "compiled correctly: {}\n",
+                    text::colour_verdict(answer, &words, palette)
+                );
                 if self.is_only_sameness { self.left_out().text(style) + &line } else { line }
             }),
             Section::Learned => self
@@ -187,38 +196,41 @@ impl Report {
                 .as_ref()
                 .map(|learned| format!("learned lemmas: written to `{}`\n", learned.path)),
             Section::Verdicts => {
-                self.verdicts.as_ref().map(|verdicts| text::verdicts(verdicts, style))
+                self.verdicts.as_ref().map(|verdicts| text::render_verdicts(verdicts, style))
             }
             Section::Guessed => self.guessed.as_ref().map(|Learned { path, text }| {
                 let help = if self.has_used_guesses {
-                    format!("evc has found these lemmas; save them as `{path}`, and add the others")
+                    format!(
+                        "evc has found these lemmas; save them as `{path}`, and add the lemmas \
+                         that are still missing"
+                    )
                 } else {
                     format!("with these lines at the end of `{path}`, evc proves more")
                 };
                 format!("help: {help}:\n\n{text}\n")
             }),
-            Section::Conclusion => {
-                self.conclusion(style).map(|text| self.left_out().above_last_line(&text, style))
-            }
+            Section::Conclusion => self
+                .render_conclusion(style)
+                .map(|text| self.left_out().above_last_line(&text, style)),
         };
         text.unwrap_or_default()
     }
 
-    /// Returns the last line, or the run that violates a claim. With only a comparison of the
-    /// automaton, there is neither.
-    fn conclusion(&self, style: &Style) -> Option<String> {
+    /// Renders the report's last line, or the run that violates a claim. Returns `None` if only the
+    /// compiled automata were compared.
+    fn render_conclusion(&self, style: &Style) -> Option<String> {
         let palette = &style.palette;
         match (&self.given_up, self.search()) {
-            (Some(reason), _) => Some(text::given_up(reason, &self.interim, palette)),
+            (Some(reason), _) => Some(text::render_given_up(reason, &self.interim, palette)),
             (None, Some(search)) => Some(format!("\n{}", search.text(style))),
             (None, None) => {
-                let words = text::conclusion(self.verdicts.as_ref()?);
-                Some(text::styled(self.answer(), &words, palette))
+                let words = text::conclusion_line(self.verdicts.as_ref()?);
+                Some(text::colour_verdict(self.answer(), &words, palette))
             }
         }
     }
 
-    /// The report for a specification before any result.
+    /// Creates an empty report for the specification at `path`.
     pub(super) fn new(path: &str, sources: SourceMap) -> Self {
         Self {
             path: path.to_owned(),
@@ -237,7 +249,7 @@ impl Report {
         }
     }
 
-    /// The report of a proof that its host has ended by force, after some seconds.
+    /// Creates the report for a proof that the host killed after `seconds` seconds.
     pub fn abandoned(path: &str, seconds: u64) -> Self {
         let given_up = Some(text::limit(seconds));
         Self { given_up, ..Self::new(path, SourceMap::new()) }

@@ -5,7 +5,7 @@
 
 use std::path::{Path, PathBuf};
 
-use evc_base::counted;
+use evc_base::count_with_noun;
 use evc_chart::sequence::Chart;
 use evc_config::{Byzantine, Failures, Recoveries};
 use evc_deployment::{Deployment, Reading};
@@ -25,33 +25,34 @@ use crate::error::{Diagnostics, Result};
 use crate::host::Host;
 use crate::lemmas::Checks;
 use crate::specification::Specification;
-use crate::verdicts::marked_lemma;
+use crate::verdicts::false_lemma_marks;
 
-/// The number of the runs, unless the user asks for another one.
+/// The default number of simulated runs.
 pub const RUNS: u64 = 12;
 
-/// The limits for the steps of the first, second and later turns through all settings.
+/// The step limits of the runs with one configuration: the first two runs, the next two, and all
+/// later ones.
 const STEPS: [u64; 3] = [40, 150, 400];
 
-/// The result if there is no run.
-const NO_RUNS: &str = "no runs: they need a configuration with all parameters, also those of the \
-                       proof, and a lemma that they can check";
+/// The result line for the case that no run can be simulated.
+const NO_RUNS: &str = "no runs were simulated: that needs a lemma that can be checked on a run, \
+                       and a configuration that sets all parameters, including those of the proof";
 
 /// A lemma that is false in a run.
 pub struct FalseLemma {
-    /// Its name.
+    /// The name of the lemma.
     pub name: String,
-    /// The part of it that is false and the moment, in words.
+    /// A description of which part of the lemma is false, and when.
     pub words: String,
-    /// The values of its variables, each in words.
+    /// A description of the value of each of the lemma's variables.
     pub facts: Vec<String>,
-    /// The run, up to that moment.
+    /// The run, up to the point where the lemma is false.
     pub trace: Trace,
     /// The chart of the run.
     pub chart: Chart,
     /// The path of the configuration.
     pub config: PathBuf,
-    /// The overrides of its parameters.
+    /// The overrides of the configuration's parameters.
     pub overrides: Vec<Override>,
     /// The further options with which `evc sim` repeats the run.
     pub options: String,
@@ -66,7 +67,7 @@ pub struct Runs<'r> {
     pub system: &'r System,
     /// The specification with its proof.
     pub proof: &'r Analysis,
-    /// The task whose selected lemmas are checked; all are if it selects none.
+    /// The task that selects the lemmas to check. If it selects none, all lemmas are checked.
     pub task: Task<'r>,
 }
 
@@ -74,30 +75,33 @@ pub struct Runs<'r> {
 struct Stage<'r> {
     config: PathBuf,
     deployment: Deployment,
-    /// Whether its nodes would restart without their state, which the runs do not let them.
+    /// Whether the configuration lets nodes restart without their state. The simulated runs
+    /// override this and keep the state.
     has_fresh_restarts: bool,
     checks: Checks<'r>,
 }
 
-/// The choices for one run in a stage.
+/// The settings and the deployment for one simulated run.
 struct Plan {
     settings: evc_sim::Settings,
     deployment: Deployment,
 }
 
 impl<'r> Runs<'r> {
-    /// The first lemma that one of so many runs shows to be false. They use the configuration that
-    /// is `named`, or else some beside the specification.
-    pub fn false_lemma(self, named: Option<&Path>, count: u64) -> Result<Option<FalseLemma>> {
+    /// Simulates up to `count` runs, and returns the first lemma that is false in one of them. The
+    /// runs use the configuration `named`, or else configurations beside the specification.
+    pub fn find_false_lemma(self, named: Option<&Path>, count: u64) -> Result<Option<FalseLemma>> {
         if let Some(named) = named {
             let Reading { sources, findings, deployment } =
                 self.specification.read_configuration(named)?;
-            // The trial shows the warnings.
+            // Only errors matter here, because the trial search reports the warnings later.
             Diagnostics::new(&sources, findings).into_warnings()?;
             deployment?;
         }
-        let configs = named.map_or_else(|| self.configurations(), |named| vec![named.to_owned()]);
-        let stages: Vec<Stage> = configs.into_iter().filter_map(|it| self.stage(it)).collect();
+        let configs =
+            named.map_or_else(|| self.default_configurations(), |named| vec![named.to_owned()]);
+        let stages: Vec<Stage> =
+            configs.into_iter().filter_map(|it| self.prepare_stage(it)).collect();
         if stages.is_empty() {
             self.host.proving_result(NO_RUNS);
             return Ok(None);
@@ -105,19 +109,22 @@ impl<'r> Runs<'r> {
         let turns = (0..).flat_map(|turn| stages.iter().map(move |stage| (turn, stage)));
         for (turn, stage) in turns.take(count as usize) {
             self.host.proving(Some("checking the lemmas on simulated runs"));
-            let plan = stage.plan(turn)?;
-            let trace = self.run(&plan)?.trace;
-            if let Some(lemma) = stage.checks.false_lemma(&plan.deployment, &trace) {
-                return self.drawn(stage, plan, &trace, lemma).map(Some);
+            let plan = stage.plan_run(turn)?;
+            let trace = self.simulate_plan(&plan)?.trace;
+            if let Some(lemma) = stage.checks.find_false_lemma(&plan.deployment, &trace) {
+                return self.reproduce_false_lemma(stage, plan, &trace, lemma).map(Some);
             }
         }
-        self.host.proving_result(&format!("no lemma was found false in {}", counted(count, "run")));
+        self.host.proving_result(&format!(
+            "no lemma was found false in {}",
+            count_with_noun(count, "run")
+        ));
         Ok(None)
     }
 
-    /// The configuration of the trial, and the longest one, which usually has the most nodes and
-    /// inputs.
-    fn configurations(self) -> Vec<PathBuf> {
+    /// Returns the configuration that the trial search uses, and the longest configuration, which
+    /// usually has the most nodes and inputs.
+    fn default_configurations(self) -> Vec<PathBuf> {
         let files = &*self.specification.files;
         let file = Path::new(self.specification.path());
         let length = |config: &PathBuf| files.text(config).map_or(0, |text| text.len());
@@ -127,8 +134,9 @@ impl<'r> Runs<'r> {
         configs
     }
 
-    /// `None` if the configuration cannot be used, or the proof does not cover it.
-    fn stage(self, config: PathBuf) -> Option<Stage<'r>> {
+    /// Loads `config` and prepares the lemma checks for it. Returns `None` if the configuration
+    /// cannot be used, or the proof does not cover it.
+    fn prepare_stage(self, config: PathBuf) -> Option<Stage<'r>> {
         let mut deployment =
             self.specification.read_configuration(&config).ok()?.deployment.ok()?;
         let has_fresh_restarts = has_fresh_restarts(&mut deployment).ok()?;
@@ -139,13 +147,14 @@ impl<'r> Runs<'r> {
         Some(Stage { config, deployment, has_fresh_restarts, checks })
     }
 
-    fn run(self, Plan { settings, deployment }: &Plan) -> Result<Run> {
+    /// Simulates the planned run with the interpreter.
+    fn simulate_plan(self, Plan { settings, deployment }: &Plan) -> Result<Run> {
         let has_liars = !deployment.liars.is_empty();
         let simulation = Simulation {
             settings,
             resources: Resources { threads: 1, disk: None, progress: &|_, _| () },
             deployment,
-            environment: &evc_sim::environment(settings, deployment, None)?,
+            environment: &evc_sim::build_environment(settings, deployment, None)?,
             scheme: has_liars
                 .then(|| Scheme::new(settings, deployment, self.system))
                 .transpose()?,
@@ -156,11 +165,12 @@ impl<'r> Runs<'r> {
             keeps_states: false,
             needs: Needs::STEPS,
         };
-        Ok(simulation.interpreted(self.system)?)
+        Ok(simulation.run_interpreted(self.system)?)
     }
 
-    /// The false lemma with its run up to the last event that it takes.
-    fn drawn(
+    /// Builds the report on the false `lemma`: repeats the run up to the event that falsifies it,
+    /// draws the chart, and lists the `evc sim` options that reproduce it.
+    fn reproduce_false_lemma(
         self,
         stage: &Stage,
         mut plan: Plan,
@@ -170,13 +180,13 @@ impl<'r> Runs<'r> {
         let evc_verify::FalseLemma { name, words, facts, events, .. } = lemma;
         let last = whole.records().iter().take(events).next_back();
         plan.settings.steps = last.map_or(0, |record| record.step + 1);
-        let trace = self.run(&plan)?.trace;
+        let trace = self.simulate_plan(&plan)?.trace;
         let evc_sim::Settings { seed, steps, schedule, byzantine, .. } = &plan.settings;
         let schedule = if *schedule == Schedule::Random { "random" } else { "timed" };
         let mut options = format!("--schedule {schedule} --seed {seed} --steps {steps}");
         options.extend(byzantine.iter().map(|liars| format!(" --byzantine {liars}")));
         options.extend(stage.has_fresh_restarts.then_some(" --recovery kept"));
-        let violated = marked_lemma(&name, &trace);
+        let violated = false_lemma_marks(&name, &trace);
         let drawing = Drawing {
             seed: Some(*seed),
             violated: Some(&violated),
@@ -190,13 +200,14 @@ impl<'r> Runs<'r> {
 }
 
 impl Stage<'_> {
-    /// The choices for its run with a number. Timed runs get far, and random ones have races. With
-    /// liars, each third run has none, and the others have one unless the configuration says more.
-    fn plan(&self, turn: u64) -> Result<Plan> {
+    /// Chooses the settings for run number `turn`. Timed runs, which get far, alternate with random
+    /// runs, which expose races. If the proof covers Byzantine nodes, every third run has none, and
+    /// the other runs have one unless the configuration says otherwise.
+    fn plan_run(&self, turn: u64) -> Result<Plan> {
         let is_timed = turn.is_multiple_of(2) || self.deployment.environment.is_ordered;
         let byzantine = self.deployment.configuration.verify.byzantine.as_ref();
         let byzantine = byzantine.unwrap_or(&Byzantine::Any(1));
-        let may_lie = self.checks.cover_liars() && !turn.is_multiple_of(3);
+        let may_lie = self.checks.covers_byzantine_nodes() && !turn.is_multiple_of(3);
         let sets = may_lie.then(|| self.deployment.liars_of(byzantine)).transpose()?;
         let liars =
             sets.iter().flatten().cycle().nth(turn as usize / 2).filter(|it| !it.is_empty());

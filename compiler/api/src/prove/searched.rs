@@ -1,4 +1,5 @@
-//! The claims that a proof file leaves to searches, with the word `only-searched`.
+//! Handles the claims that a proof file marks as `only-searched`, which leaves them to state-space
+//! searches.
 
 use evc_base::{Diagnostic, FileId, SourceMap, codes};
 use evc_driver::Analysis;
@@ -17,10 +18,11 @@ enum Declaration {
 }
 
 impl Declaration {
-    /// The declaration that an expression names, after `guarantee` or `only-searched`.
-    fn of(proposition: &Expr) -> Option<Self> {
+    /// Returns the declaration that `proposition` names, where `proposition` follows `guarantee` or
+    /// `only-searched`.
+    fn named_by(proposition: &Expr) -> Option<Self> {
         match &proposition.kind {
-            ExprKind::Holds(inner) => Self::of(inner),
+            ExprKind::Holds(inner) => Self::named_by(inner),
             ExprKind::Global(id, _) => Some(Self::Definition(*id)),
             ExprKind::Param(id) => Some(Self::Parameter(*id)),
             ExprKind::Constant(id, _) => Some(Self::Constant(*id)),
@@ -33,7 +35,7 @@ impl Declaration {
 
     fn name(&self, hir: &Hir) -> String {
         match self {
-            Self::Definition(id) => qualified(hir, hir[*id].include, &hir[*id].name),
+            Self::Definition(id) => qualified_name(hir, hir[*id].include, &hir[*id].name),
             Self::Parameter(id) => hir[*id].name.to_string(),
             Self::Constant(id) => hir[*id].name.to_string(),
             Self::Named(name) => name.clone(),
@@ -41,27 +43,32 @@ impl Declaration {
     }
 }
 
-/// Removes these claims from a specification with its proof, and returns their names. A claim with
-/// a ranking stays: the proof is about it, and its `guarantee` decides which assumptions it has.
-pub fn leave_out(Analysis { hir, sources, included, .. }: &mut Analysis) -> Result<Vec<String>> {
+/// Removes the `only-searched` claims from a specification that was analysed with its proof, and
+/// returns their names. A claim with a ranking is kept, because the proof is about that claim and
+/// its `guarantee` determines the assumptions.
+pub fn remove_only_searched_claims(
+    Analysis { hir, sources, included, .. }: &mut Analysis,
+) -> Result<Vec<String>> {
     let proof = *included.last().expect("the proof is the last text");
-    let mut searched = listed_claims(hir, sources, proof)?;
+    let mut searched = only_searched_claims(hir, sources, proof)?;
     let ranked = ranked_claims(hir, sources, proof);
     searched.retain(|claim| !ranked.contains(claim));
 
     let is_named = |name: String| searched.contains(&Declaration::Named(name));
     let mut properties = std::mem::take(&mut hir.properties);
     properties
-        .retain(|it| it.span.file == proof || !is_named(qualified(hir, it.include, &it.name)));
+        .retain(|it| it.span.file == proof || !is_named(qualified_name(hir, it.include, &it.name)));
     hir.properties = properties;
     hir.refinements.retain(|it| !is_named(it.name.to_string()));
-    hir.guarantees
-        .retain(|it| Declaration::of(&it.proposition).is_none_or(|it| !searched.contains(&it)));
+    hir.guarantees.retain(|it| {
+        Declaration::named_by(&it.proposition).is_none_or(|it| !searched.contains(&it))
+    });
     Ok(searched.iter().map(|claim| claim.name(hir)).collect())
 }
 
-/// The claims in all lists after `only-searched`, each once.
-fn listed_claims(hir: &Hir, sources: &SourceMap, proof: FileId) -> Result<Vec<Declaration>> {
+/// Collects the claims in all `only-searched` lists, without duplicates. Fails if an entry is not a
+/// claim of the specification.
+fn only_searched_claims(hir: &Hir, sources: &SourceMap, proof: FileId) -> Result<Vec<Declaration>> {
     let is_word = |function: &Expr| {
         matches!(function.kind, ExprKind::Constant(id, _)
             if hir[id].name == "only-searched" && sources.is_library(hir[id].span))
@@ -79,7 +86,7 @@ fn listed_claims(hir: &Hir, sources: &SourceMap, proof: FileId) -> Result<Vec<De
             _ => std::slice::from_ref(&**list),
         };
         for element in elements {
-            match Declaration::of(element).filter(|claim| claims.contains(claim)) {
+            match Declaration::named_by(element).filter(|claim| claims.contains(claim)) {
                 Some(claim) if listed.contains(&claim) => {}
                 Some(claim) => listed.push(claim),
                 None => {
@@ -99,9 +106,10 @@ fn listed_claims(hir: &Hir, sources: &SourceMap, proof: FileId) -> Result<Vec<De
 /// All claims that are not in the file `proof`.
 fn claims_of_specification(hir: &Hir, proof: FileId) -> Vec<Declaration> {
     let guarantees = hir.guarantees.iter().map(|it| &it.proposition);
-    let guarantees = guarantees.filter(|it| it.span.file != proof).filter_map(Declaration::of);
+    let guarantees =
+        guarantees.filter(|it| it.span.file != proof).filter_map(Declaration::named_by);
     let properties = hir.properties.iter().filter(|it| it.is_claim() && it.span.file != proof);
-    let properties = properties.map(|it| qualified(hir, it.include, &it.name));
+    let properties = properties.map(|it| qualified_name(hir, it.include, &it.name));
     let refinements = hir.refinements.iter().map(|it| it.name.to_string());
     guarantees.chain(properties.chain(refinements).map(Declaration::Named)).collect()
 }
@@ -110,19 +118,20 @@ fn claims_of_specification(hir: &Hir, proof: FileId) -> Vec<Declaration> {
 fn ranked_claims(hir: &Hir, sources: &SourceMap, proof: FileId) -> Vec<Declaration> {
     let mut ranked = Vec::new();
     for def in hir.defs.iter().filter(|def| def.span.file == proof) {
-        def.body.each(&mut |part| {
+        def.body.for_each_subexpr(&mut |part| {
             if let ExprKind::Apply(function, claim) = &part.kind
                 && let ExprKind::Global(id, _) = function.kind
                 && hir[id].name == "ranking"
                 && sources.is_library(hir[id].span)
             {
-                ranked.extend(Declaration::of(claim));
+                ranked.extend(Declaration::named_by(claim));
             }
         });
     }
     ranked
 }
 
-fn qualified(hir: &Hir, include: Option<IncludeId>, name: &str) -> String {
+/// Returns `name` with the prefix of its include, if it has one: `INCLUDE_name`.
+fn qualified_name(hir: &Hir, include: Option<IncludeId>, name: &str) -> String {
     include.map_or_else(|| name.to_owned(), |id| format!("{}_{name}", hir[id].name))
 }

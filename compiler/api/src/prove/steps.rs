@@ -18,24 +18,24 @@ use super::compiled::{Compared, Lowering};
 use super::interim::Interim;
 use super::report::{Learned, Report, Section};
 use super::runs::{FalseLemma, RUNS, Runs};
-use super::searched::leave_out;
+use super::searched::remove_only_searched_claims;
 use super::text;
 use super::trial::{Subject, Trial};
-use super::verdicts::{Verdicts, withdraw};
+use super::verdicts::{Verdicts, withdraw_false_lemma};
 use crate::discovery;
-use crate::error::{Diagnostics, Error, Result, suggestion};
+use crate::error::{Diagnostics, Error, Result, unknown_name_help};
 use crate::host::Host;
-use crate::proof::{proof_path, with_proof};
-use crate::specification::{Specification, lower};
+use crate::proof::{analyse_proof_file, proof_path};
+use crate::specification::{Specification, lower_to_automata};
 use crate::verify::Case;
 
 /// The hint for a solver that is missing, or too old.
 const INSTALL: &str = "install a recent z3 with `pip install z3-solver`, and put it on the PATH";
 
-/// The limit for the states of the search for a violation of a claim without a proof.
+/// The maximum number of states in the search for a run that violates an unproved claim.
 const FEW_STATES: u64 = 20_000;
 
-/// What a user asks of the prover.
+/// The settings of a proof.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
     /// The claims to prove; all if none is named.
@@ -47,14 +47,14 @@ pub struct Settings {
     pub configuration: Option<PathBuf>,
 }
 
-/// The choices of a user who is writing a proof.
+/// Options for a user who is still writing a proof.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Draft {
     /// The number of the simulated runs on which the lemmas are checked before the solver starts.
     pub runs: u64,
-    /// Whether the lemmas and claims that the settings name are tried alone, with all others taken
-    /// for granted. Nothing is then proved.
+    /// Whether only the lemmas and claims that the settings name are tried, with all others
+    /// assumed. The result then does not count as a proof.
     pub is_alone: bool,
     /// Whether the first lemma or claim that fails ends the proof, without any search.
     pub stops_at_failure: bool,
@@ -79,11 +79,11 @@ pub fn prove(
     prove_each(specification, settings, host, |_, _| Ok(()))
 }
 
-/// Like [`prove`], and calls `show` with each section of the report as soon as it is known, except
-/// the conclusion.
+/// Proves the claims like [`prove`], and calls `show` with each section of the report, except the
+/// conclusion, as soon as it is available.
 ///
 /// # Errors
-/// Also those of `show`.
+/// As for [`prove`], and if `show` fails.
 pub fn prove_each(
     specification: &Specification,
     settings: &Settings,
@@ -93,7 +93,8 @@ pub fn prove_each(
     prove_draft(specification, settings, &Draft { runs: 0, ..Draft::default() }, host, show)
 }
 
-/// Like [`prove_each`], for a proof that may still have false lemmas.
+/// Proves the claims like [`prove_each`], with the options in `draft` for a proof that may still
+/// contain false lemmas.
 ///
 /// # Errors
 /// Those of [`prove_each`].
@@ -110,7 +111,7 @@ pub fn prove_draft(
         let prover = Prover { specification, settings, draft, host, interim };
         report.is_only_sameness = settings.only_same;
         report.unselected = prover.unselected_claims();
-        match prover.fill(&mut report, &mut show) {
+        match prover.run_all_phases(&mut report, &mut show) {
             Ok(()) => {}
             Err(Stop::Failed(error)) => return Err(error),
             Err(Stop::Late(error)) => {
@@ -127,7 +128,7 @@ pub fn prove_draft(
 
 /// Why a proof has no verdicts.
 enum Stop {
-    /// The solver was ended, because it did not answer in time.
+    /// The solver was killed because it did not answer in time.
     Late(io::Error),
     Failed(Error),
 }
@@ -148,57 +149,60 @@ struct Prover<'a> {
 }
 
 impl Prover<'_> {
-    /// Takes all steps, and adds their results to a report.
-    fn fill(
+    /// Runs all phases of the proof, adds their results to `report`, and passes each finished
+    /// section to `show`.
+    fn run_all_phases(
         &self,
         report: &mut Report,
         show: &mut dyn FnMut(&Report, Section) -> Result,
     ) -> Result<(), Stop> {
         let Self { specification, settings, draft, host, interim } = *self;
         let analysis = &specification.analysis;
-        let system = lower(analysis)?;
-        // The errors in the proof come before all that takes time.
+        let system = lower_to_automata(analysis)?;
+        // Errors in the proof file are reported before any slow work starts.
         let path = proof_path(specification.path());
         if settings.only_same {
-            return self.compare_alone(&system, &path, report, show);
+            return self.compare_systems_only(&system, &path, report, show);
         }
         let written = match specification.files.load(&path) {
             Ok(text) => Some(text),
             Err(error) if error.is_not_found() => None,
             Err(error) => return Err(error.into()),
         };
-        let mut proof = written.as_ref().map(|text| self.with_proof(&path, text)).transpose()?;
+        let mut proof =
+            written.as_ref().map(|text| self.analyse_with_proof(&path, text)).transpose()?;
         if let Some(Analysis { sources, diagnostics, .. }) = &proof {
             let warnings = diagnostics.iter().filter(|found| is_proof_warning(sources, found));
             self.host.warn(&Diagnostics::new(sources, warnings.cloned().collect()));
         }
         let searched = match &mut proof {
-            Some(proof) if settings.check.is_empty() => leave_out(proof)?,
+            Some(proof) if settings.check.is_empty() => remove_only_searched_claims(proof)?,
             _ => Vec::new(),
         };
         let searches = !draft.is_alone && !draft.stops_at_failure;
         let mut false_lemma = None;
         if let Some(proof) = &proof
-            && let Some(lemma) = self.false_lemma(proof, &system)?
+            && let Some(lemma) = self.find_false_lemma(proof, &system)?
         {
             // In a plain proof, the other lemmas and claims may not need this one.
             let goes_on = searches && !evc_deduce::applies(&proof.hir, &proof.sources);
-            let mut claims = if goes_on { Vec::new() } else { self.claims() };
+            let mut claims = if goes_on { Vec::new() } else { self.selected_claims() };
             claims.retain(|(_, name)| !searched.contains(name));
-            let verdicts = Verdicts::refuted(lemma, claims, specification.path(), proof, &path);
-            let unproved = unproved(&verdicts.findings);
+            let verdicts =
+                Verdicts::from_false_lemma(lemma, claims, specification.path(), proof, &path);
+            let unproved = unproved_claim_names(&verdicts.findings);
             report.verdicts = Some(verdicts);
             show(report, Section::Verdicts)?;
             if !goes_on {
                 if searches && !unproved.is_empty() {
-                    report.violation = self.violation(&unproved)?;
+                    report.violation = self.search_for_violation(&unproved)?;
                 }
                 return Ok(());
             }
             false_lemma = report.verdicts.take().and_then(|verdicts| verdicts.false_lemma);
         }
 
-        let mut solver = self.start()?;
+        let mut solver = self.start_solver()?;
         if !draft.is_alone {
             self.compare_programs(&system, report, &mut solver)?;
             self.compare_proved_system(proof.as_ref(), report, &mut solver)?;
@@ -208,45 +212,49 @@ impl Prover<'_> {
             return Ok(());
         }
 
-        let deduction = self.deduction(proof.as_ref(), &mut solver)?;
+        let deduction = self.prove_symbolically(proof.as_ref(), &mut solver)?;
         let mut findings = match &deduction {
             Some(deduction) => deduction.findings.clone(),
-            None => self.induction(proof.as_ref(), &mut solver)?,
+            None => self.prove_by_induction(proof.as_ref(), &mut solver)?,
         };
         let mut partial = None;
         if proof.is_none()
             && searches
-            && let Some(Lemmas { text, claims }) = self.learn(&path, &findings, &mut solver)?
+            && let Some(Lemmas { text, claims }) =
+                self.learn_lemmas(&path, &findings, &mut solver)?
         {
             let learned = Learned { path: path.clone(), text: text.clone() };
             if !claims.is_empty() {
                 report.learned = Some(learned);
                 show(report, Section::Learned)?;
             } else {
-                // A file would keep later proofs from learning, also after the text is mended.
+                // The lemmas are not saved: a proof file would stop later proofs from learning,
+                // even after the specification is fixed.
                 partial = Some(learned);
             }
-            proof = Some(self.with_proof(&path, &text)?);
-            // The lemmas observe further classes, so the proof is about another system.
+            proof = Some(self.analyse_with_proof(&path, &text)?);
+            // The lemmas observe additional classes, so the proof is about a different system.
             self.compare_proved_system(proof.as_ref(), report, &mut solver)?;
             if matches!(report.sameness, Some(Sameness::Differs(_))) {
                 return Ok(show(report, Section::Sameness)?);
             }
-            findings = self.induction(proof.as_ref(), &mut solver)?;
+            findings = self.prove_by_induction(proof.as_ref(), &mut solver)?;
         }
         if !report.systems.iter().all(Compared::is_proved) {
             findings.assumed.push(Assumption::CompiledAsDefined);
         }
 
-        false_lemma.iter().for_each(|lemma| withdraw(&mut findings, lemma));
+        if let Some(lemma) = &false_lemma {
+            withdraw_false_lemma(&mut findings, lemma);
+        }
 
         let files = &*specification.files;
         let overrides = &specification.overrides;
         let subject =
             Subject { files, overrides, analysis, proof: proof.as_ref(), findings: &findings };
         let file = Path::new(specification.path());
-        let trial = Trial::of(subject, file, settings.configuration.as_deref(), host)?;
-        let unproved = unproved(&findings);
+        let trial = Trial::run(subject, file, settings.configuration.as_deref(), host)?;
+        let unproved = unproved_claim_names(&findings);
         let sources = proof.as_ref().unwrap_or(analysis).sources.clone();
         let may_lack_lemmas = deduction.is_none() && false_lemma.is_none();
         let verdicts = Verdicts {
@@ -267,40 +275,42 @@ impl Prover<'_> {
         report.verdicts = Some(verdicts);
         show(report, Section::Verdicts)?;
         if searches && report.search().is_none() && !unproved.is_empty() {
-            report.violation = self.violation(&unproved)?;
+            report.violation = self.search_for_violation(&unproved)?;
         }
         if partial.is_some() && report.search().is_none() {
             report.guessed = partial;
             report.has_used_guesses = true;
             show(report, Section::Guessed)?;
         }
-        // The search takes seconds, which a user who works on one claim would not want to wait.
+        // Looking for missing lemmas takes seconds, too long for a user who is working on one
+        // claim.
         if searches
             && report.search().is_none()
             && settings.check.is_empty()
             && may_lack_lemmas
             && let Some((written, proof)) = written.zip(proof)
         {
-            let text = self.complete(&path, &written, &proof, &findings, &mut solver)?;
+            let text = self.find_missing_lemmas(&path, &written, &proof, &findings, &mut solver)?;
             report.guessed = text.map(|text| Learned { path, text });
             show(report, Section::Guessed)?;
         }
         Ok(())
     }
 
-    /// Only compares the systems with the classes, with all variants of a program.
-    fn compare_alone(
+    /// Compares the compiled systems, including all program variants, with the classes, and proves
+    /// no claims.
+    fn compare_systems_only(
         &self,
         system: &System,
         path: &str,
         report: &mut Report,
         show: &mut dyn FnMut(&Report, Section) -> Result,
     ) -> Result<(), Stop> {
-        let mut solver = self.start()?;
+        let mut solver = self.start_solver()?;
         self.compare_programs(system, report, &mut solver)?;
         let proof = match self.specification.files.load(path) {
-            Ok(text) => self.with_proof(path, &text).and_then(|mut proof| {
-                leave_out(&mut proof)?;
+            Ok(text) => self.analyse_with_proof(path, &text).and_then(|mut proof| {
+                remove_only_searched_claims(&mut proof)?;
                 Ok(Some(proof))
             }),
             Err(error) if error.is_not_found() => Ok(None),
@@ -309,11 +319,12 @@ impl Prover<'_> {
         match proof {
             Ok(proof) => self.compare_proved_system(proof.as_ref(), report, &mut solver)?,
             // The other systems do not depend on the proof, which may be a draft.
-            Err(_) => report.add_system(self.without_proved_system()),
+            Err(_) => report.add_system(self.unchecked_proof_system()),
         }
         Ok(show(report, Section::Sameness)?)
     }
 
+    /// Compares the executable systems with the classes, and adds the results to `report`.
     fn compare_programs(
         &self,
         system: &System,
@@ -321,14 +332,16 @@ impl Prover<'_> {
         solver: &mut Solver,
     ) -> Result<(), Stop> {
         let analysis = &self.specification.analysis;
-        let all = Compared::of_programs(analysis, system, self.settings.only_same, solver);
-        for compared in all.map_err(|error| stop(error, analysis))? {
+        let all =
+            Compared::check_program_systems(analysis, system, self.settings.only_same, solver);
+        for compared in all.map_err(|error| stop_reason(error, analysis))? {
             report.add_system(compared);
         }
         Ok(())
     }
 
-    /// Compares the system that a plain proof is about. The other method reads the classes.
+    /// Compares the system that a plain proof reasons about with the classes. A proof by symbolic
+    /// execution needs no comparison, because it reads the classes directly.
     fn compare_proved_system(
         &self,
         proof: Option<&Analysis>,
@@ -338,14 +351,17 @@ impl Prover<'_> {
         if proof.is_some_and(|it| evc_deduce::applies(&it.hir, &it.sources)) {
             return Ok(());
         }
-        let compared = match evc_prove::same_as_proved(&self.task(proof), solver) {
+        let compared = match evc_prove::same_as_proved(&self.prover_task(proof), solver) {
             Ok(sameness) => Compared { lowering: Lowering::Proof, sameness },
             Err(ProveError::NotLowered(_)) if self.settings.only_same => {
-                self.without_proved_system()
+                self.unchecked_proof_system()
             }
-            Err(error) => return Err(stop(error, proof.unwrap_or(&self.specification.analysis))),
+            Err(error) => {
+                return Err(stop_reason(error, proof.unwrap_or(&self.specification.analysis)));
+            }
         };
-        // A place in the proof file needs the texts of the proof, which include the others.
+        // A location in the proof file can only be shown with the proof's source map, which
+        // includes the specification's files.
         if let Some(proof) = proof {
             report.sources = proof.sources.clone();
         }
@@ -353,8 +369,9 @@ impl Prover<'_> {
         Ok(())
     }
 
-    /// The result for the system of a proof that has errors.
-    fn without_proved_system(&self) -> Compared {
+    /// Returns a "not checked" result for the proof's system, for use when the proof file has
+    /// errors.
+    fn unchecked_proof_system(&self) -> Compared {
         let main = self.specification.analysis.hir.main.as_ref();
         let span = main.expect("a specification with a system has a main class").span;
         let reason = "the proof has errors, which `evc prove` shows without `--same`".to_owned();
@@ -364,11 +381,11 @@ impl Prover<'_> {
         }
     }
 
-    /// The lemma that a simulated run shows to be false, if there is one.
-    fn false_lemma(&self, proof: &Analysis, system: &System) -> Result<Option<FalseLemma>> {
+    /// Checks the lemmas on simulated runs, and returns the first lemma found to be false.
+    fn find_false_lemma(&self, proof: &Analysis, system: &System) -> Result<Option<FalseLemma>> {
         let Self { specification, settings, draft, host, .. } = *self;
-        // The prover reports a name that is no claim or lemma.
-        let claims = self.claims();
+        // An unknown name in `--check` skips the runs; the prover reports it later.
+        let claims = self.selected_claims();
         let is_known = |name: &String| {
             claims.iter().any(|(_, claim)| claim == name)
                 || proof.hir.defs.iter().any(|def| def.name == name)
@@ -377,19 +394,19 @@ impl Prover<'_> {
         if draft.runs == 0 || !settings.check.iter().all(is_known) {
             return Ok(None);
         }
-        let mut task = self.task(Some(proof));
+        let mut task = self.prover_task(Some(proof));
         // With ghost state or contracts, each claim needs all lemmas.
         if !draft.is_alone && evc_deduce::applies(&proof.hir, &proof.sources) {
             task.selected = &[];
         }
         let runs = Runs { host, specification, system, proof, task };
-        let lemma = runs.false_lemma(settings.configuration.as_deref(), draft.runs);
+        let lemma = runs.find_false_lemma(settings.configuration.as_deref(), draft.runs);
         host.proving(None);
         lemma
     }
 
     /// The keyword and the name of each selected claim of the specification.
-    fn claims(&self) -> Vec<(&'static str, String)> {
+    fn selected_claims(&self) -> Vec<(&'static str, String)> {
         let check = &self.settings.check;
         let mut claims = self.all_claims();
         claims.retain(|(_, name)| check.is_empty() || check.contains(name));
@@ -414,18 +431,18 @@ impl Prover<'_> {
         names.claims().into_iter().map(|claim| (names.kind(claim), names.name(claim))).collect()
     }
 
-    /// Calls a prover with the choices of the draft.
-    fn controlled<T>(&self, prove: impl FnOnce(&Control<'_>) -> T) -> T {
+    /// Calls `prove` with a `Control` that carries the draft's options and collects progress.
+    fn with_prover_control<T>(&self, prove: impl FnOnce(&Control<'_>) -> T) -> T {
         let Draft { is_alone, stops_at_failure, .. } = *self.draft;
-        let progress = &|progress: Progress<'_>| self.interim.receive(progress);
-        // A second induction replaces the first one.
+        let progress = &|progress: Progress<'_>| self.interim.handle_progress(progress);
+        // The failures of an earlier induction are obsolete once a new one starts.
         self.interim.failed.take();
         let result = prove(&Control { is_alone, stops_at_failure, progress });
         self.host.proving(None);
         result
     }
 
-    fn start(&self) -> Result<Solver, Stop> {
+    fn start_solver(&self) -> Result<Solver, Stop> {
         self.host.solver().map_err(|error| match error.kind() {
             ErrorKind::TimedOut => Stop::Late(error),
             ErrorKind::Unsupported => Error::environment(error).help("run `evc prove`").into(),
@@ -433,21 +450,23 @@ impl Prover<'_> {
         })
     }
 
-    /// Analyses the specification with the text of its proof.
-    fn with_proof(&self, path: &str, text: &str) -> Result<Analysis> {
-        with_proof(&*self.specification.files, self.specification.path(), path, text)
+    /// Analyses the specification together with the proof source `text`, whose file name is `path`.
+    fn analyse_with_proof(&self, path: &str, text: &str) -> Result<Analysis> {
+        analyse_proof_file(&*self.specification.files, self.specification.path(), path, text)
     }
 
-    /// The task for the specification, which may have been analysed again with a proof.
-    fn task<'t>(&'t self, with_proof: Option<&'t Analysis>) -> Task<'t> {
+    /// Builds the prover's task from the analysis `with_proof`, or from the specification alone if
+    /// there is no proof.
+    fn prover_task<'t>(&'t self, with_proof: Option<&'t Analysis>) -> Task<'t> {
         let Analysis { hir, sources, file, .. } =
             with_proof.unwrap_or(&self.specification.analysis);
         let proof = with_proof.and_then(|analysis| analysis.included.last().copied());
         Task { hir, sources, file: *file, proof, selected: &self.settings.check }
     }
 
-    /// Tries to prove the claims by symbolic execution, if the proof has the words for that.
-    fn deduction(
+    /// Tries to prove the claims by symbolic execution. Returns `None` unless the proof uses a
+    /// keyword that selects this method.
+    fn prove_symbolically(
         &self,
         proof: Option<&Analysis>,
         solver: &mut Solver,
@@ -455,43 +474,47 @@ impl Prover<'_> {
         let Some(proof) = proof.filter(|it| evc_deduce::applies(&it.hir, &it.sources)) else {
             return Ok(None);
         };
-        let task = self.task(Some(proof));
-        let deduction = self.controlled(|control| evc_deduce::prove(&task, solver, 0, control));
-        deduction.map(Some).map_err(|error| stop(error, proof))
+        let task = self.prover_task(Some(proof));
+        let deduction =
+            self.with_prover_control(|control| evc_deduce::prove(&task, solver, 0, control));
+        deduction.map(Some).map_err(|error| stop_reason(error, proof))
     }
 
     /// Tries to prove the claims by an induction over whole steps.
-    fn induction(
+    fn prove_by_induction(
         &self,
         with_proof: Option<&Analysis>,
         solver: &mut Solver,
     ) -> Result<Findings, Stop> {
-        let task = self.task(with_proof);
-        let findings = self.controlled(|control| evc_prove::prove(&task, solver, control));
-        findings.map_err(|error| stop(error, with_proof.unwrap_or(&self.specification.analysis)))
+        let task = self.prover_task(with_proof);
+        let findings = self.with_prover_control(|control| evc_prove::prove(&task, solver, control));
+        findings
+            .map_err(|error| stop_reason(error, with_proof.unwrap_or(&self.specification.analysis)))
     }
 
-    /// Searches for the text of a proof for some of the claims that are not proved.
-    fn learn(
+    /// Searches for lemmas that prove some of the unproved claims, and returns them as the source
+    /// of a proof file.
+    fn learn_lemmas(
         &self,
         path: &str,
         findings: &Findings,
         solver: &mut Solver,
     ) -> Result<Option<Lemmas>, Stop> {
-        let unproved = unproved(findings);
+        let unproved = unproved_claim_names(findings);
         if unproved.is_empty() {
             return Ok(None);
         }
         let analysis = &self.specification.analysis;
-        let analyse = self.analyser(analysis, path);
+        let analyse = self.proof_analyser(analysis, path);
         self.host.proving(Some("learning lemmas"));
         let learned = evc_prove::learn(&unproved, &analyse, solver);
         self.host.proving(None);
-        learned.map_err(|error| stop(error, analysis))
+        learned.map_err(|error| stop_reason(error, analysis))
     }
 
-    /// Searches for lemmas that complete a written proof, if that has lemmas.
-    fn complete(
+    /// Searches for lemmas that complete the proof `written`, and returns their source text.
+    /// Returns `None` at once if nothing failed or the proof has no lemmas.
+    fn find_missing_lemmas(
         &self,
         path: &str,
         written: &str,
@@ -508,30 +531,35 @@ impl Prover<'_> {
             return Ok(None);
         }
         let proved = names(|verdict| matches!(verdict, Verdict::Proved));
-        let analyse = self.analyser(proof, path);
+        let analyse = self.proof_analyser(proof, path);
         let analyse = |text: &str| analyse(&format!("{written}\n{text}"));
         self.host.proving(Some("looking for missing lemmas"));
         let completion = evc_prove::complete(&failed, &proved, &analyse, solver);
         self.host.proving(None);
         match completion {
-            // The verdicts stand, also if there is no time for a guess.
+            // The verdicts remain valid even if there is no time left to guess lemmas.
             Err(ProveError::Solver(error)) if error.kind() == ErrorKind::TimedOut => Ok(None),
-            completion => completion.map_err(|error| stop(error, proof)),
+            completion => completion.map_err(|error| stop_reason(error, proof)),
         }
     }
 
-    /// The function that analyses the specification with the text of a proof. It has the texts of
-    /// an earlier analysis, because the files may change while a search goes on.
-    fn analyser<'s>(&'s self, earlier: &Analysis, path: &'s str) -> impl Fn(&str) -> Analysis + 's {
-        let texts = snapshot::memory(&snapshot::texts(earlier));
+    /// Returns a function that analyses the specification with a given proof text. It uses the
+    /// source files of the analysis `earlier`, because the files on disk may change during a
+    /// search.
+    fn proof_analyser<'s>(
+        &'s self,
+        earlier: &Analysis,
+        path: &'s str,
+    ) -> impl Fn(&str) -> Analysis + 's {
+        let texts = snapshot::loader_from_files(&snapshot::capture_files(earlier));
         move |text| {
             evc_driver::analyse_with_proof(&texts, self.specification.path(), path, text)
                 .expect("the text is in memory")
         }
     }
 
-    /// Searches a few states for a run that violates one of some claims.
-    fn violation(&self, names: &[String]) -> Result<Option<Case>> {
+    /// Runs a small state-space search for a run that violates one of the claims `names`.
+    fn search_for_violation(&self, names: &[String]) -> Result<Option<Case>> {
         let Self { specification, settings, host, .. } = *self;
         let file = Path::new(specification.path());
         let named = settings.configuration.as_deref();
@@ -547,14 +575,14 @@ impl Prover<'_> {
             ..evc_verify::Settings::default()
         };
         let is_wanted = |reference: &Reference, claim| names.contains(&reference.name(claim));
-        let case = Case::brief(search, deployment.into_inner(), is_wanted, host)?;
+        let case = Case::run_auxiliary_search(search, deployment.into_inner(), is_wanted, host)?;
         let is_violated = case.findings.found.as_ref().is_some_and(|found| found.claim.is_some());
         Ok(is_violated.then_some(case))
     }
 }
 
-/// The names of the claims of the specification whose induction has failed.
-fn unproved(findings: &Findings) -> Vec<String> {
+/// Returns the names of the specification's claims whose induction failed.
+fn unproved_claim_names(findings: &Findings) -> Vec<String> {
     let claims = findings.judgements.iter().filter(|judgement| !judgement.is_lemma);
     let failed = claims.filter(|claim| has_failed(&claim.verdict));
     failed.map(|claim| claim.name.clone()).collect()
@@ -565,13 +593,18 @@ fn has_failed(verdict: &Verdict) -> bool {
     matches!(verdict, Verdict::NotProved(_) | Verdict::Dependent(_))
 }
 
-fn stop(error: ProveError, analysis: &Analysis) -> Stop {
+/// Converts a prover error into the reason why the proof stops: a timeout, or an error for the
+/// user.
+fn stop_reason(error: ProveError, analysis: &Analysis) -> Stop {
     match error {
         ProveError::Solver(error) if error.kind() == ErrorKind::TimedOut => Stop::Late(error),
         ProveError::NotLowered(found) => Diagnostics::new(&analysis.sources, found).into(),
         ProveError::UnknownClaim { name, known } => {
-            let help =
-                suggestion(&name, &known, "name a property, or a proposition after `guarantee`");
+            let help = unknown_name_help(
+                &name,
+                &known,
+                "name a property, or a proposition after `guarantee`",
+            );
             Error::input(format!("there is no claim `{name}`")).help(help).into()
         }
         ProveError::Solver(error) => {

@@ -1,5 +1,5 @@
-//! The trial of a proof: a short search for a run that violates a proved claim. If a verdict
-//! assumes that no step faults, a second one looks for a fault.
+//! The *trial* cross-checks a proof with a short search for a run that violates a proved claim. If
+//! a verdict assumes that no step fails at run time, a second search looks for a run-time error.
 //!
 //! The search is bounded in states, so its result does not depend on the speed of the machine. It
 //! leaves out the failures that every proof excludes.
@@ -15,12 +15,12 @@ use evc_prove::{Assumption, Findings, Judgement, Verdict};
 use evc_reference::{Claim, Reference};
 use evc_verify::{Settings, Status};
 
-use super::breach::{Breach, assumes_no_faults, breach};
-use crate::deployment::read;
+use super::breach::{Breach, assumes_no_faults, find_broken_assumptions};
+use crate::deployment::load_configuration;
 use crate::discovery;
 use crate::error::{Error, Result};
-use crate::host::{Host, diagnose};
-use crate::proof::{keep_inputs, restarts_fresh};
+use crate::host::{Host, warn_or_fail};
+use crate::proof::{may_restart_without_state, remove_non_inputs};
 use crate::verify::Case;
 
 /// The maximum number of states of the search.
@@ -34,7 +34,7 @@ pub enum Trial {
     Searched(Box<Searched>),
 }
 
-/// A search with a configuration.
+/// The results of a trial search with one configuration.
 pub struct Searched {
     /// The path of the configuration.
     pub config: PathBuf,
@@ -42,33 +42,33 @@ pub struct Searched {
     pub excluded: Vec<String>,
     /// The assumptions that the configuration breaks before any event.
     pub broken: Vec<Assumption>,
-    /// The search that takes a proof back, or else the one for violations.
+    /// The search that invalidates a proof, or else the search for violations.
     pub brief: Case,
-    /// Whether there was also a search for faults.
+    /// Whether a second search looked for run-time errors.
     pub covers_faults: bool,
-    /// The verdicts of the search for violations, by the indices of the claims among the
-    /// judgements of the prover.
+    /// The verdicts of the search for violations, keyed by each claim's index among the prover's
+    /// judgements.
     pub statuses: BTreeMap<usize, Status>,
-    /// The reason why it takes a proof back, if it does.
+    /// The reason why the search invalidates a proof, if it does.
     pub refutation: Option<Refutation>,
 }
 
-/// A reason to take a proof back.
+/// The reason why a search invalidates a proof.
 pub enum Refutation {
     /// A run violates the claim with this index among the judgements.
     Run { claim: usize, breach: Breach },
-    /// A step of a run faults, although some verdicts assume that none does.
+    /// A step fails at run time, although some verdicts assume that no step does.
     Fault,
-    /// The compiled program differs from the definition of the language.
+    /// The compiled program differs from the reference interpreter.
     Miscompiled,
 }
 
-/// The proofs of a trial.
+/// The specification and the proof results that a trial cross-checks.
 #[derive(Clone, Copy)]
 pub struct Subject<'s> {
     /// The files around the specification.
     pub files: &'s dyn Files,
-    /// The values that replace those of the configuration.
+    /// The parameter values that override those of the configuration.
     pub overrides: &'s [Override],
     /// The specification.
     pub analysis: &'s Analysis,
@@ -79,13 +79,13 @@ pub struct Subject<'s> {
 }
 
 impl<'s> Subject<'s> {
-    /// The claims that are proved and have a truth value on a run.
-    fn proved(self) -> impl Iterator<Item = &'s Judgement> {
+    /// Returns the judgements that are proved and can be evaluated on a run.
+    fn proved_judgements(self) -> impl Iterator<Item = &'s Judgement> {
         let judgements = self.findings.judgements.iter();
         judgements.filter(|it| it.is_about_runs && matches!(it.verdict, Verdict::Proved))
     }
 
-    /// Whether a proved claim has the assumption that no step faults.
+    /// Returns whether a proved claim assumes that no step fails at run time.
     fn assumes_no_faults(self) -> bool {
         let mut judgements = self.findings.judgements.iter().enumerate();
         judgements.any(|(index, judgement)| {
@@ -94,9 +94,15 @@ impl<'s> Subject<'s> {
         })
     }
 
-    /// The index of the judgement on a claim of an analysis, if it is proved. A lemma may have the
-    /// name of a claim of the specification.
-    fn index(self, analysis: &Analysis, reference: &Reference, claim: Claim) -> Option<usize> {
+    /// Returns the index of the prover's judgement on `claim`, if the claim is proved. Lemmas are
+    /// told apart by their file, because a lemma may have the same name as a claim of the
+    /// specification.
+    fn judgement_index(
+        self,
+        analysis: &Analysis,
+        reference: &Reference,
+        claim: Claim,
+    ) -> Option<usize> {
         let span = match claim {
             Claim::Property(id) => analysis.hir[id].span,
             Claim::Refinement(at) => analysis.hir.refinements.get(at as usize)?.span,
@@ -107,33 +113,35 @@ impl<'s> Subject<'s> {
         let is_lemma =
             proof.is_some_and(|proof| proof.name == analysis.sources.source(span.file).name);
         let name = reference.name(claim);
-        let found = self.proved().find(|it| it.name == name && it.is_lemma == is_lemma)?;
+        let found =
+            self.proved_judgements().find(|it| it.name == name && it.is_lemma == is_lemma)?;
         self.findings.judgements.iter().position(|judgement| std::ptr::eq(judgement, found))
     }
 }
 
 impl Trial {
-    /// The search, if it takes a proof back.
-    pub fn refuting(&self) -> Option<&Case> {
+    /// Returns the search if it invalidates a proof.
+    pub fn refuting_search(&self) -> Option<&Case> {
         let Self::Searched(searched) = self else { return None };
         searched.refutation.as_ref().map(|_| &searched.brief)
     }
 
-    /// Searches with the configuration that is named, or else with one beside the specification:
-    /// `SPEC-trial.toml` if that exists. Only a named configuration has to be usable.
-    pub fn of(
+    /// Runs the trial search with the configuration `named`, or else with one beside the
+    /// specification, preferably `SPEC-trial.toml`. An unusable configuration skips the trial,
+    /// unless the user named it.
+    pub fn run(
         subject: Subject<'_>,
         file: &Path,
         named: Option<&Path>,
         host: &dyn Host,
     ) -> Result<Self> {
-        if subject.proved().next().is_none() && !subject.assumes_no_faults() {
+        if subject.proved_judgements().next().is_none() && !subject.assumes_no_faults() {
             return Ok(Self::Skipped("no proved claim can be checked on a run".to_owned()));
         }
         let Some(config) = named.map(Path::to_owned).or_else(|| beside(subject.files, file)) else {
             return Ok(Self::Skipped("no configuration is beside the specification".to_owned()));
         };
-        match search(subject, &config, named.is_some(), host) {
+        match search_configuration(subject, &config, named.is_some(), host) {
             Err(Error::Input(reason) | Error::Environment(reason)) if named.is_none() => Ok(
                 Self::Skipped(format!("`{}` cannot be used: {}", config.display(), reason.message)),
             ),
@@ -142,33 +150,45 @@ impl Trial {
     }
 }
 
-/// The configuration for the trial of a specification, if the user names none.
+/// Returns the default configuration for the trial of the specification `file`: `SPEC-trial.toml`
+/// if it exists, or else the first configuration.
 pub fn beside(files: &dyn Files, file: &Path) -> Option<PathBuf> {
-    discovery::namesake(files, file, "-trial").or_else(|| discovery::first(files, file))
+    discovery::find_config_by_name(files, file, "-trial").or_else(|| discovery::first(files, file))
 }
 
-fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) -> Result<Trial> {
-    // A proof may declare parameters, which a configuration of the specification lacks.
-    let proof = subject.proof.filter(|_| subject.proved().any(|judgement| judgement.is_lemma));
-    let read = |text: &Analysis| read(subject.files, text.clone(), config, subject.overrides);
+/// Searches the configuration `config`, restricted to what proofs cover, for a violation of a
+/// proved claim. If a proof assumes that no step fails, it also searches for a run-time error.
+fn search_configuration(
+    subject: Subject<'_>,
+    config: &Path,
+    is_named: bool,
+    host: &dyn Host,
+) -> Result<Trial> {
+    // The proof may declare parameters that the configuration lacks. The search then uses the
+    // specification without the proof.
+    let has_lemmas = subject.proved_judgements().any(|judgement| judgement.is_lemma);
+    let proof = if has_lemmas { subject.proof } else { None };
+    let read = |text: &Analysis| {
+        load_configuration(subject.files, text.clone(), config, subject.overrides)
+    };
     let with_lemmas = proof.map(read).transpose()?;
     let Reading { sources, findings, deployment } = match with_lemmas {
         Some(reading) if reading.deployment.is_ok() => reading,
         _ => read(subject.analysis)?,
     };
     if is_named {
-        diagnose(host, &sources, findings)?;
+        warn_or_fail(host, &sources, findings)?;
     }
     let mut deployment = deployment?;
     let mut excluded = Vec::new();
     if deployment.configuration.verify.byzantine.take().is_some() {
-        excluded.push("liars".to_owned());
+        excluded.push("Byzantine nodes".to_owned());
     }
     if has_fresh_restarts(&mut deployment)? {
         excluded.push("restarts without state".to_owned());
     }
     let Deployment { analysis, mut configuration, .. } = deployment;
-    let intruders = keep_inputs(&mut configuration);
+    let intruders = remove_non_inputs(&mut configuration);
     excluded.extend(intruders.iter().map(|name| format!("`{name}` from outside")));
     configuration.verify.limits.seconds = None;
     configuration.verify.limits.local = None;
@@ -178,27 +198,32 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
     let settings = Settings {
         failures: Failures { recovery, ..Failures::default() },
         limits: Limits { states: Some(STATES_MAX), ..Limits::default() },
-        // A fault would end the search before it has tried the claims that allow faults.
+        // A run-time error would end the search before it has tried the claims that allow such
+        // errors.
         allows_faults: true,
         runs: Some(0),
         ..Settings::default()
     };
     let analysis = &deployment.analysis.clone();
-    let is_proved =
-        |reference: &Reference, claim| subject.index(analysis, reference, claim).is_some();
-    let mut brief = Case::brief(settings.clone(), deployment.clone(), is_proved, host)?;
+    let is_proved = |reference: &Reference, claim| {
+        subject.judgement_index(analysis, reference, claim).is_some()
+    };
+    let mut brief =
+        Case::run_auxiliary_search(settings.clone(), deployment.clone(), is_proved, host)?;
     if brief.findings.claims.is_empty() && !subject.assumes_no_faults() {
         return Ok(Trial::Skipped(format!(
             "`{}` lacks a parameter of the proof",
             config.display()
         )));
     }
-    let index = |claim| subject.index(analysis, &brief.reference, claim).expect("it was selected");
+    let index = |claim| {
+        subject.judgement_index(analysis, &brief.reference, claim).expect("it was selected")
+    };
     let claims = brief.findings.claims.iter();
     let statuses = claims.map(|it| (index(it.claim), it.status.clone())).collect();
     let text = subject.proof.unwrap_or(subject.analysis);
     let breach = |assumed: &[Assumption], trace| {
-        breach(assumed, text, subject.files, &brief.scope.deployment, trace)
+        find_broken_assumptions(assumed, text, subject.files, &brief.scope.deployment, trace)
     };
     let broken = match breach(&subject.findings.assumed, None) {
         Breach::Certain(broken) => broken,
@@ -216,7 +241,7 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
     let covers_faults = refutation.is_none() && subject.assumes_no_faults();
     if covers_faults {
         let settings = Settings { allows_faults: false, ..settings };
-        let for_faults = Case::brief(settings, deployment, |_, _| false, host)?;
+        let for_faults = Case::run_auxiliary_search(settings, deployment, |_, _| false, host)?;
         refutation = match &for_faults.findings.confirmation {
             Some(Err(_)) => Some(Refutation::Miscompiled),
             _ => for_faults.findings.found.as_ref().map(|_| Refutation::Fault),
@@ -231,8 +256,9 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) 
     Ok(Trial::Searched(searched.into()))
 }
 
-/// Whether `evc verify` lets a node of a deployment restart without its state.
+/// Applies the failures of the `[verify]` section to `deployment`, and returns whether a node may
+/// then restart without its state.
 pub fn has_fresh_restarts(deployment: &mut Deployment) -> Result<bool> {
     deployment.allow(deployment.configuration.verify.failures.clone())?;
-    Ok(restarts_fresh(deployment))
+    Ok(may_restart_without_state(deployment))
 }

@@ -1,4 +1,4 @@
-//! The verdicts of a proof, with all that their text needs.
+//! The verdicts of a proof, with the context that is needed to render them.
 
 use std::collections::BTreeSet;
 
@@ -11,34 +11,35 @@ use super::interim::Failed;
 use super::runs::FalseLemma;
 use super::trial::Trial;
 
-/// The verdicts of the prover, and their trial.
+/// The prover's verdicts, and the result of the search that cross-checks them.
 pub struct Verdicts {
     pub findings: Findings,
     /// The further results of a proof by symbolic execution.
     pub deduction: Option<Deduction>,
-    /// The word of the proof that has chosen symbolic execution, if one has.
+    /// The location of the proof keyword that selected symbolic execution, if any.
     pub choosing_word: Option<Span>,
     /// The claims that the proof leaves to searches.
     pub searched: Vec<String>,
     /// The lemma that a run has shown to be false.
     pub false_lemma: Option<FalseLemma>,
-    /// Whether the text has the chart of that run. Earlier verdicts may have shown it.
+    /// Whether the text includes the chart of the run with the false lemma. It does not if earlier
+    /// output has shown the chart.
     pub shows_run: bool,
     /// The inductions over whole steps that have failed.
     pub failed: Vec<Failed>,
     pub trial: Trial,
     /// The path of the specification.
     pub path: String,
-    /// The texts of the specification and its proof.
+    /// The source files of the specification and its proof.
     pub sources: SourceMap,
     /// The path of the file for lemmas.
     pub proof: String,
 }
 
 impl Verdicts {
-    /// The verdicts without a solver: on a false lemma, and on some claims, which may need it. Each
-    /// claim has its keyword and its name.
-    pub fn refuted(
+    /// Builds the verdicts, without a solver, after a run has refuted `lemma`. Each of `claims`, a
+    /// keyword and a name, is marked as possibly depending on that lemma.
+    pub fn from_false_lemma(
         lemma: FalseLemma,
         claims: Vec<(&'static str, String)>,
         path: &str,
@@ -73,13 +74,13 @@ impl Verdicts {
         }
     }
 
-    /// The false lemma, if a judgement is about it.
-    pub fn falsity(&self, judgement: &Judgement) -> Option<&FalseLemma> {
-        self.false_lemma.as_ref().filter(|lemma| lemma.has(judgement))
+    /// Returns the false lemma if `judgement` is about that lemma.
+    pub fn false_lemma_for(&self, judgement: &Judgement) -> Option<&FalseLemma> {
+        self.false_lemma.as_ref().filter(|lemma| lemma.is_subject_of(judgement))
     }
 
-    /// The assumptions, in words.
-    pub fn assumptions(&self) -> Vec<String> {
+    /// Returns a description of each assumption of the proof.
+    pub fn describe_assumptions(&self) -> Vec<String> {
         let mut all: Vec<String> = self.findings.assumed.iter().map(ToString::to_string).collect();
         if self.deduction.as_ref().is_some_and(|deduction| deduction.has_digests) {
             all.push("that digests never collide".to_owned());
@@ -87,25 +88,27 @@ impl Verdicts {
         all
     }
 
-    /// Whether the proof covers nodes that lie.
+    /// Returns whether the proof covers Byzantine nodes.
     pub fn has_liars(&self) -> bool {
         self.deduction.as_ref().is_some_and(|deduction| deduction.has_liars)
     }
 }
 
 impl FalseLemma {
-    fn has(&self, judgement: &Judgement) -> bool {
+    /// Returns whether `judgement` is the prover's judgement on this lemma.
+    fn is_subject_of(&self, judgement: &Judgement) -> bool {
         judgement.is_lemma && judgement.name == self.name
     }
 }
 
-/// Replaces the prover's verdict on a false lemma. If that was `proved`, the run or the prover is
-/// wrong, and no other proof stands either.
-pub fn withdraw(findings: &mut Findings, lemma: &FalseLemma) {
+/// Marks the false `lemma` as not proved in `findings`. If the prover had proved it, either the run
+/// or the prover is wrong, so all other proofs are withdrawn too.
+pub fn withdraw_false_lemma(findings: &mut Findings, lemma: &FalseLemma) {
     let is_proved = |judgement: &Judgement| matches!(judgement.verdict, Verdict::Proved);
-    let is_contradicted = findings.judgements.iter().any(|it| lemma.has(it) && is_proved(it));
+    let is_contradicted =
+        findings.judgements.iter().any(|it| lemma.is_subject_of(it) && is_proved(it));
     for judgement in &mut findings.judgements {
-        if lemma.has(judgement) {
+        if lemma.is_subject_of(judgement) {
             judgement.verdict = not_proved();
         } else if is_contradicted && is_proved(judgement) {
             judgement.verdict = Verdict::Dependent(lemma.name.clone());

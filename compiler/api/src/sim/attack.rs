@@ -10,7 +10,7 @@ use evc_sim::Simulation;
 use evc_sim::attack::{self, Attacked, End, NoAttack, Series};
 use serde_json::json;
 
-use super::omissions::refused_claim;
+use super::omissions::unevaluated_claim_omission;
 use super::prepared::Prepared;
 use super::report::{Order, Report};
 use super::settings::Settings;
@@ -22,16 +22,16 @@ use crate::json::with_left_out;
 use crate::left_out::LeftOut;
 use crate::style::Style;
 
-/// What a user asks of an attacker.
+/// The settings of an attack on a liveness claim.
 #[derive(Clone, Debug, Default)]
 pub struct Attack {
-    /// The name of the liveness claim that is to stay open.
+    /// The name of the liveness claim that the attacker tries to keep unfulfilled.
     pub claim: String,
-    /// The number of steps that chance chooses before the attack begins.
+    /// The number of random steps before the attack begins.
     pub after: u64,
     /// The number of attacks with consecutive seeds, of which the worst is reported.
     pub runs: Option<NonZeroU64>,
-    /// Whether the report has the run. A long attack is much faster without it.
+    /// Whether the report includes the run. A long attack is much faster without it.
     pub keeps_run: bool,
 }
 
@@ -43,11 +43,12 @@ pub struct AttackReport {
     pub series: Option<Series>,
     /// The run of the attacker, if it was asked for.
     pub run: Option<Report>,
-    /// What the attacker has achieved, or why it does not understand the claim.
+    /// What the attacker achieved, or why it cannot handle the claim.
     pub result: Result<attack::Report, Refused>,
 }
 
-/// Chooses the order of deliveries so that a claim stays open, while every message arrives.
+/// Simulates a run in which an attacker orders the deliveries to keep a liveness claim unfulfilled,
+/// while every message still arrives.
 ///
 /// # Errors
 /// As [`simulate`](super::simulate), and if the network does more than delay messages.
@@ -59,39 +60,43 @@ pub fn attack(
 ) -> Result<AttackReport> {
     stack::ample_once(|| {
         let prepared = Prepared::new(deployment, settings, host)?;
-        let simulation = prepared.simulation();
+        let simulation = prepared.base_simulation();
         let attacked = Attacked::new(&simulation, &attack.claim, attack.after)?;
-        let series = match judged(attack.runs.map(|runs| attacked.series(runs.get())).transpose())?
-        {
+        let series = match separate_refusal(
+            attack.runs.map(|runs| attacked.attack_with_many_seeds(runs.get())).transpose(),
+        )? {
             Ok(series) => series,
             Err(reason) => return Ok(AttackReport::new(attack, None, Err(reason))),
         };
         let seed = series.as_ref().map_or(simulation.seed, |series| series.worst_seed);
-        let result = judged(attacked.attack(seed, attack.keeps_run || attacked.has_assumptions()))?;
+        let result = separate_refusal(
+            attacked.attack(seed, attack.keeps_run || attacked.has_assumptions()),
+        )?;
         let mut report = AttackReport::new(attack, series, result);
         let Ok(attack::Report { schedule: Some(deliveries), end, .. }) = &report.result else {
             return Ok(report);
         };
-        let run = prepared.run(&Simulation {
+        let run = prepared.run_with_engine(&Simulation {
             seed,
             deliveries: Some(deliveries),
             ..simulation.clone()
         })?;
         if attacked.has_assumptions()
             && matches!(end, End::Open | End::Violated)
-            && let Err(reason) = judged(attacked.check_assumptions(&run))?
+            && let Err(reason) = separate_refusal(attacked.check_assumptions(&run))?
         {
             report.result = Err(reason);
         }
         if attack.keeps_run {
-            report.run = Some(prepared.report(run, None, Order::Adversarial)?);
+            report.run = Some(prepared.build_report(run, None, Order::Adversarial)?);
         }
         Ok(report)
     })
 }
 
-/// Separates a refusal, which is a verdict, from an error.
-fn judged<T>(result: Result<T, NoAttack>) -> Result<Result<T, Refused>> {
+/// Moves the attacker's rejection of a claim, which is a verdict, into the inner `Result`. Real
+/// errors stay in the outer one.
+fn separate_refusal<T>(result: Result<T, NoAttack>) -> Result<Result<T, Refused>> {
     match result {
         Ok(value) => Ok(Ok(value)),
         Err(NoAttack::Refused(reason)) => Ok(Err(reason)),
@@ -108,8 +113,9 @@ impl AttackReport {
         Self { claim: attack.claim.clone(), series, run: None, result }
     }
 
-    /// [`Answer::No`] if the claim is violated, and [`Answer::Unknown`] if it was not evaluated. A
-    /// claim that is only open at a limit may still be fulfilled.
+    /// Returns [`Answer::No`] if the claim is violated, and [`Answer::Unknown`] if it was not
+    /// evaluated. A claim that is merely still open at a limit does not count as violated, because
+    /// it may be fulfilled later.
     pub fn answer(&self) -> Answer {
         match &self.result {
             Ok(attack::Report { end: End::Violated, .. }) => Answer::No,
@@ -117,16 +123,16 @@ impl AttackReport {
         }
     }
 
-    /// Returns the claim, if the attacker could not evaluate it.
+    /// Lists the claim as left out if the attacker could not evaluate it.
     pub fn left_out(&self) -> LeftOut {
         let mut left_out = LeftOut::default();
         if self.result.is_err() {
-            left_out.add(refused_claim(&self.claim));
+            left_out.add(unevaluated_claim_omission(&self.claim));
         }
         left_out
     }
 
-    /// The results of the series, the run and the verdict.
+    /// Renders the results of the series of attacks, the run and the verdict as text.
     pub fn text(&self, style: &Style) -> String {
         let palette = &style.palette;
         let verdict = match &self.result {

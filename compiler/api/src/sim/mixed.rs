@@ -1,4 +1,5 @@
-//! The mixed schedule: the runs of `evc verify --search mixed`, with consecutive seeds.
+//! The mixed schedule, which simulates randomised runs with injected failures. They are the runs of
+//! `evc verify --search mixed`, with consecutive seeds.
 
 use std::fmt;
 use std::ops::Range;
@@ -23,7 +24,7 @@ use crate::verify::{self, Question};
 /// The settings of the mixed schedule.
 #[derive(Clone, Copy, Debug)]
 pub struct Mixed {
-    /// The number of steps without failures for which a run waits until its requests are served.
+    /// How many failure-free steps a run waits for its requests to be served.
     pub calm_steps: u32,
 }
 
@@ -33,13 +34,14 @@ impl Default for Mixed {
     }
 }
 
-/// The results of many mixed runs.
+/// The results of many randomised runs with injected failures.
 pub struct MixedReport {
     /// The coverage and the verdicts, with the first violation or stall.
     pub search: verify::Report,
 }
 
-/// Makes the mixed run with the seed of the settings, and judges the claims on it.
+/// Simulates one randomised run with injected failures, using the seed of `settings`, and evaluates
+/// the claims on it.
 ///
 /// # Errors
 /// If a setting is wrong, or belongs to another schedule.
@@ -49,14 +51,14 @@ pub fn mixed_run(
     mixed: Mixed,
     host: &dyn Host,
 ) -> Result<Report> {
-    let search = search(settings, mixed, Share::Single, 0..1)?;
-    let case = verify::verify_all_claims(deployment, &search, host)?.into_first();
+    let search = to_verify_settings(settings, mixed, Share::Single, 0..1)?;
+    let case = verify::verify_all_claims(deployment, &search, host)?.into_first_case();
     let SingleRun { trace, journal } = case.findings.single_run.expect("it was asked for");
     let run = Run::recorded(trace, Some(journal));
-    let claims = Claims::of(&case.scope.deployment, &settings.check, false)?;
-    let verdicts = claims.map(|claims| claims.judge(&run)).transpose()?;
+    let claims = Claims::select(&case.scope.deployment, &settings.check, false)?;
+    let verdicts = claims.map(|claims| claims.judge_run(&run)).transpose()?;
     Ok(Report {
-        left_out: omissions::of_run(&run, verdicts.as_ref(), settings.no_claims),
+        left_out: omissions::run_omissions(&run, verdicts.as_ref(), settings.no_claims),
         verdicts,
         deployment: Arc::new(case.scope.deployment),
         run,
@@ -66,8 +68,8 @@ pub fn mixed_run(
     })
 }
 
-/// Makes a mixed run for each of some numbers, with the seed of the settings plus that number. The
-/// first violation, fault or stall ends the runs.
+/// Simulates one randomised run with injected failures for each number in `runs`, using the seed of
+/// `settings` plus that number. Stops at the first violation, run-time error or stall.
 ///
 /// # Errors
 /// As [`mixed_run`].
@@ -78,18 +80,19 @@ pub fn mixed_runs(
     runs: Range<u64>,
     host: &dyn Host,
 ) -> Result<MixedReport> {
-    let search = search(settings, mixed, Share::All, runs)?;
+    let search = to_verify_settings(settings, mixed, Share::All, runs)?;
     Ok(MixedReport { search: verify::verify_all_claims(deployment, &search, host)? })
 }
 
-/// The verification that makes the runs.
-fn search(
+/// Translates the simulation `settings` into the verification settings that produce the mixed runs
+/// numbered `runs`.
+fn to_verify_settings(
     settings: &Settings,
     Mixed { calm_steps }: Mixed,
     share: Share,
     runs: Range<u64>,
 ) -> Result<verify::Settings> {
-    check(settings)?;
+    reject_unsupported_options(settings)?;
     let run = &settings.run;
     let usual = evc_sim::Settings::default();
     let bound = |own: u64, usual| (own != usual).then(|| u32::try_from(own).unwrap_or(u32::MAX));
@@ -114,11 +117,13 @@ fn search(
     Ok(verify::Settings { search, question, ..verify::Settings::default() })
 }
 
-/// Checks that the settings have nothing that only other schedules obey.
-fn check(Settings { run, network, replay, engine, no_claims, .. }: &Settings) -> Result {
+/// Fails if the settings contain an option that the mixed schedule does not support.
+fn reject_unsupported_options(
+    Settings { run, network, replay, engine, no_claims, .. }: &Settings,
+) -> Result {
     let usual = evc_sim::Settings::default();
-    let draws = "it draws its own delays and failures: allow `drop`, `dup`, `stops` or `crashes` \
-                 in `[environment]`";
+    let draws = "that schedule picks delays and failures at random; to allow failures, set `drop`, \
+                 `dup`, `stops` or `crashes` in `[environment]`";
     let others = [
         (run.delay.is_some(), "--delay", draws),
         (run.drop_rate != usual.drop_rate, "--drop-rate", draws),
@@ -141,8 +146,9 @@ fn check(Settings { run, network, replay, engine, no_claims, .. }: &Settings) ->
 }
 
 impl MixedReport {
-    /// [`Answer::No`] if a run violates a claim or faults, and [`Answer::Unknown`] if a stall is
-    /// suspected, a claim was not evaluated, or the runs were stopped.
+    /// Returns [`Answer::No`] if a run violates a claim or fails at run time. Returns
+    /// [`Answer::Unknown`] if a stall is suspected, a claim was not evaluated, or the runs were
+    /// stopped.
     pub fn answer(&self) -> Answer {
         if self.search.answer() == Answer::No { Answer::No } else { self.left_out().answer() }
     }
@@ -152,12 +158,12 @@ impl MixedReport {
         self.search.left_out_of_sample()
     }
 
-    /// The coverage, the verdicts and the run that was found, for each set of liars.
+    /// Renders the coverage, the verdicts and any counterexample, for each set of Byzantine nodes.
     pub fn text(&self, style: &Style) -> String {
         let text = |case: &verify::Case| match self.answer() {
             Answer::Yes => {
-                let result = case.mixed_result() + "\n";
-                case.body(style) + &Palette::led(style.palette.good, &result)
+                let result = case.describe_mixed_result() + "\n";
+                case.text_without_last_line(style) + &Palette::led(style.palette.good, &result)
             }
             Answer::No | Answer::Unknown => case.text(style),
         };

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use evc_deployment::{Remembered, installed, machines};
+use evc_deployment::{Remembered, install_interpreted, install_processes};
 use evc_interp::Message;
 use evc_reference::ReferenceProcess;
 use evc_runtime::sim::World;
@@ -15,11 +15,11 @@ use super::report::{Order, Report};
 use super::settings::{Engine, Settings};
 use crate::deployment::Deployment;
 use crate::error::{Error, Result};
-use crate::host::{Host, with_generated};
+use crate::host::{Host, with_generated_program};
 
 /// Chooses the steps of a run, for the processes of any engine.
 pub trait Player: Sync {
-    /// Takes steps in the world of a game. Returns the final world and the trace that leads to it.
+    /// Takes steps in the world of `game`. Returns the final world and the trace that leads to it.
     ///
     /// # Errors
     /// Any error ends the simulation.
@@ -28,8 +28,8 @@ pub trait Player: Sync {
         game: Game<'_, P, S>,
     ) -> Result<(World<P, S>, Trace)>;
 
-    /// Takes the place of [`Self::play`] if some nodes lie. They send only what the player lets
-    /// them [tell](Liars::tell), which is nothing by default.
+    /// Is called instead of [`Self::play`] if some nodes are Byzantine. These nodes send only the
+    /// messages that the player passes to [`tell`](Liars::tell). By default they send nothing.
     ///
     /// # Errors
     /// Any error ends the simulation.
@@ -50,14 +50,14 @@ pub struct Game<'a, P: Process, S: Schema<Msg = P::Msg>> {
     pub posted: Vec<Posted>,
     /// The trace to follow instead of the schedule, if the settings name one.
     pub script: Option<&'a Written<'a>>,
-    /// Whether a run that ends in a world is not complete.
+    /// Returns whether a run that stops in the given world would be incomplete.
     pub has_to_go_on: &'a dyn Fn(&World<P, S>) -> bool,
     /// How states are printed.
     pub remembered: Arc<Remembered>,
 }
 
-/// Lets a player choose the steps of a run, and judges the claims on it. The text of the report has
-/// no chart, because the player has seen each step.
+/// Lets `player` choose the steps of a run, and evaluates the claims on it. The text of the report
+/// has no chart, because the player has seen each step.
 ///
 /// # Errors
 /// As [`simulate`](super::simulate), and those of the player.
@@ -68,9 +68,9 @@ pub fn play(
     player: &impl Player,
 ) -> Result<Report> {
     stack::ample_once(|| {
-        let prepared = Prepared::in_memory(deployment, settings, host)?;
-        let claims = prepared.claims()?;
-        let simulation = &prepared.simulation();
+        let prepared = Prepared::for_interactive_run(deployment, settings, host)?;
+        let claims = prepared.selected_claims()?;
+        let simulation = &prepared.base_simulation();
         let deployment = simulation.deployment;
         let run = match (settings.engine, &prepared.system) {
             (Engine::All, _) => {
@@ -79,35 +79,50 @@ pub fn play(
             }
             (Engine::Interp, Some(system)) => {
                 let program = deployment.program(system)?;
-                run(simulation, player, program.schema(), machines(&program, simulation.places())?)
+                play_with_processes(
+                    simulation,
+                    player,
+                    program.schema(),
+                    install_interpreted(&program, simulation.process_locations())?,
+                )
             }
-            (Engine::Native, Some(system)) => with_generated(host, deployment, system, |program| {
-                let nodes = installed(simulation.places(), |loc| program.at(loc))?;
-                run(simulation, player, program.schema(), nodes)
-            }),
+            (Engine::Native, Some(system)) => {
+                with_generated_program(host, deployment, system, |program| {
+                    let nodes =
+                        install_processes(simulation.process_locations(), |loc| program.at(loc))?;
+                    play_with_processes(simulation, player, program.schema(), nodes)
+                })
+            }
             (Engine::Reference, _) | (_, None) => {
                 let reference = deployment.reference()?;
                 let at = |loc| ReferenceProcess::<Message>::at(&reference, loc);
-                run(simulation, player, reference.schema(), installed(simulation.places(), at)?)
+                play_with_processes(
+                    simulation,
+                    player,
+                    reference.schema(),
+                    install_processes(simulation.process_locations(), at)?,
+                )
             }
         };
-        prepared.report(run?, claims, Order::Interactive)
+        prepared.build_report(run?, claims, Order::Interactive)
     })
 }
 
-fn run<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+/// Starts a world with the processes `nodes`, lets `player` take the steps, and returns the
+/// resulting run.
+fn play_with_processes<P: Process, S: Schema<Msg = P::Msg> + Clone>(
     simulation: &Simulation<'_>,
     player: &impl Player,
     schema: S,
     nodes: Vec<(Loc, Option<P>)>,
 ) -> Result<Run> {
-    let start = simulation.start(schema, nodes)?;
-    let script = simulation.script.map(Recorded::whole).transpose()?;
+    let start = simulation.initial_world(schema, nodes)?;
+    let script = simulation.script.map(Recorded::parse_all_steps).transpose()?;
     let game = Game {
         world: start.world.clone(),
         posted: start.posted.clone(),
         script: script.as_ref(),
-        has_to_go_on: &|world| simulation.has_to_go_on(world),
+        has_to_go_on: &|world| simulation.is_incomplete(world),
         remembered: simulation.deployment.remembered(),
     };
     let (ended, trace) = if simulation.deployment.liars.is_empty() {
@@ -115,5 +130,5 @@ fn run<P: Process, S: Schema<Msg = P::Msg> + Clone>(
     } else {
         player.play_with_liars(game, &Liars::new(simulation.deployment, start.world.schema())?)?
     };
-    Ok(simulation.played(start, &ended, trace)?)
+    Ok(simulation.run_from_chosen_steps(start, &ended, trace)?)
 }

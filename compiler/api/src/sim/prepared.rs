@@ -18,17 +18,17 @@ use super::settings::{Engine, Settings};
 use crate::advice;
 use crate::deployment::Deployment;
 use crate::error::{Diagnostics, Error, Result};
-use crate::host::{Host, diagnose, with_generated};
-use crate::specification::lower;
+use crate::host::{Host, warn_or_fail, with_generated_program};
+use crate::specification::lower_to_automata;
 use crate::verdicts;
 
 /// The first bytes of a trace as evc writes it.
 const START: &[u8] = br#"{"trace":"#;
 
-/// The greatest length of the first line of a streamed trace, in bytes.
+/// The maximum length of the first line of a streamed trace, in bytes.
 const HEAD_MAX: u64 = 1 << 16;
 
-/// The greatest number of events for which each step of a violating run is described.
+/// The maximum number of events in a violating run for which the report describes each step.
 const STEPS_EVENTS_MAX: usize = 40;
 
 /// A function that opens the files of a trace.
@@ -40,7 +40,8 @@ pub(super) struct Prepared<'a> {
     host: &'a dyn Host,
     progress: Box<dyn Fn(u64, u64) + Sync + 'a>,
     deployment: Arc<evc_deployment::Deployment>,
-    /// The specification as message automata. The definition needs none.
+    /// The specification as message automata. It is `None` for the reference interpreter, which
+    /// does not need them.
     pub system: Option<System>,
     recorded: Option<Recorded>,
     advice: Option<Advice>,
@@ -49,35 +50,40 @@ pub(super) struct Prepared<'a> {
 }
 
 impl<'a> Prepared<'a> {
-    /// Resolves the settings. A trace is streamed if its file allows that.
+    /// Resolves `settings` and reads the files that they name. A trace to replay is streamed if its
+    /// file allows that.
     pub fn new(
         deployment: &Deployment,
         settings: &'a Settings,
         host: &'a dyn Host,
     ) -> Result<Self> {
-        let prepared = Self::with_replay(deployment, settings, host, streamed, None)?;
+        let prepared = Self::resolve_settings(deployment, settings, host, stream_trace, None)?;
         let Self { deployment, system, recorded, .. } = &prepared;
-        // The messages of liars in a trace are part of the trace.
+        // A replayed trace already contains the messages of its Byzantine nodes.
         let scheme = match system {
             _ if deployment.liars.is_empty() || recorded.is_some() => None,
             Some(system) => Some(Scheme::new(&settings.run, deployment, system)?),
-            None => Some(Scheme::new(&settings.run, deployment, &lower(&deployment.analysis)?)?),
+            None => Some(Scheme::new(
+                &settings.run,
+                deployment,
+                &lower_to_automata(&deployment.analysis)?,
+            )?),
         };
         Ok(Self { scheme, ..prepared })
     }
 
-    /// Resolves the settings for a run whose steps the caller chooses, also those of liars. It can
-    /// go back, and so needs its trace in memory.
-    pub fn in_memory(
+    /// Resolves `settings` for a run in which the caller chooses all steps, including those of
+    /// Byzantine nodes. The caller can step back, so a trace to replay is loaded into memory.
+    pub fn for_interactive_run(
         deployment: &Deployment,
         settings: &'a Settings,
         host: &'a dyn Host,
     ) -> Result<Self> {
-        Self::with_replay(deployment, settings, host, loaded, None)
+        Self::resolve_settings(deployment, settings, host, load_trace, None)
     }
 
-    /// Resolves the settings for a run that takes a trace as advice.
-    pub fn following(
+    /// Resolves `settings` for a run that is guided by `trace`, as with `--follow`.
+    pub fn for_followed_trace(
         deployment: &Deployment,
         settings: &'a Settings,
         trace: &[PathBuf],
@@ -85,15 +91,18 @@ impl<'a> Prepared<'a> {
     ) -> Result<Self> {
         let has_liars = settings.run.byzantine.is_some() || !settings.run.twins.is_empty();
         if has_liars || !settings.replay.is_empty() {
-            let message = "a run that follows a trace has no other trace, and no other liars";
+            let message =
+                "`--follow` cannot be combined with a second trace or with other Byzantine nodes";
             return Err(Error::environment(message)
                 .help("leave out `--replay`, `--byzantine` and `--twins`"));
         }
-        let advice = advice::read(trace, deployment, host)?;
-        Self::with_replay(deployment, settings, host, loaded, Some(advice))
+        let advice = advice::read_advice(trace, deployment, host)?;
+        Self::resolve_settings(deployment, settings, host, load_trace, Some(advice))
     }
 
-    fn with_replay(
+    /// Resolves `settings`: lowers the specification, opens any trace to replay with `open`,
+    /// selects the Byzantine nodes and reads the network file.
+    fn resolve_settings(
         deployment: &Deployment,
         settings: &'a Settings,
         host: &'a dyn Host,
@@ -103,14 +112,14 @@ impl<'a> Prepared<'a> {
         let files = &deployment.files;
         let analysis = &deployment.analysis;
         let system = match settings.engine {
-            Engine::Interp | Engine::Native | Engine::All => Some(lower(analysis)?),
+            Engine::Interp | Engine::Native | Engine::All => Some(lower_to_automata(analysis)?),
             Engine::Reference => {
-                let runnable = evc_driver::runnable_by_definition(analysis);
+                let runnable = evc_driver::check_runnable_by_reference(analysis);
                 runnable.map_err(|found| Diagnostics::new(&analysis.sources, found))?;
                 None
             }
         };
-        let mut deployment = deployment.copy();
+        let mut deployment = deployment.clone_inner();
         deployment.allow(settings.failures.clone())?;
         let recorded = match &settings.replay[..] {
             [] => None,
@@ -119,13 +128,13 @@ impl<'a> Prepared<'a> {
         let liars = match (&recorded, &advice) {
             (Some(recorded), _) => recorded.head.liars.clone(),
             (None, Some(advice)) => advice.liars.clone(),
-            (None, None) => evc_sim::liars(&settings.run, &deployment)?,
+            (None, None) => evc_sim::byzantine_nodes(&settings.run, &deployment)?,
         };
         let deployment = if liars.is_empty() { deployment } else { deployment.with_liars(&liars) };
         evc_sim::check_schedule(&settings.run, &deployment)?;
         let read = |path: &PathBuf| read_network(&**files, path, &deployment, host);
         let file = settings.network.as_ref().map(read).transpose()?;
-        let environment = evc_sim::environment(&settings.run, &deployment, file)?;
+        let environment = evc_sim::build_environment(&settings.run, &deployment, file)?;
         Ok(Self {
             settings,
             host,
@@ -139,8 +148,8 @@ impl<'a> Prepared<'a> {
         })
     }
 
-    /// The run with the seed of the settings, with all its steps in memory.
-    pub fn simulation(&self) -> Simulation<'_> {
+    /// Returns the simulation for the seed of the settings, set up to keep all its steps in memory.
+    pub fn base_simulation(&self) -> Simulation<'_> {
         Simulation {
             settings: &self.settings.run,
             resources: Resources {
@@ -160,21 +169,22 @@ impl<'a> Prepared<'a> {
         }
     }
 
-    /// The claims that the settings ask for, if there are any.
-    pub fn claims(&self) -> Result<Option<Claims>> {
-        Ok(Claims::of(&self.deployment, &self.settings.check, self.settings.no_claims)?)
+    /// Returns the claims that the settings select, or `None` if there are none.
+    pub fn selected_claims(&self) -> Result<Option<Claims>> {
+        Ok(Claims::select(&self.deployment, &self.settings.check, self.settings.no_claims)?)
     }
 
-    /// Makes the run with a seed, and judges the claims on it.
+    /// Simulates the run with `seed`, and evaluates the claims on it.
     pub fn simulate(&self, seed: u64) -> Result<Report> {
         let Settings { run, engine, keep, window, .. } = self.settings;
-        let claims = self.claims()?;
-        let events = match keep.steps || claims.is_some() || *engine == Engine::All {
-            true => Needs::STEPS.events,
-            false => window.events().unwrap_or(0..=0),
+        let claims = self.selected_claims()?;
+        let events = if keep.steps || claims.is_some() || *engine == Engine::All {
+            Needs::STEPS.events
+        } else {
+            window.event_range().unwrap_or(0..=0)
         };
         let needs = Needs { text: keep.lines, events };
-        let simulation = Simulation { seed, needs, ..self.simulation() };
+        let simulation = Simulation { seed, needs, ..self.base_simulation() };
         let order = match run.schedule {
             _ if self.recorded.is_some() => Order::Recorded,
             _ if self.advice.is_some() => Order::Followed { seed },
@@ -182,41 +192,44 @@ impl<'a> Prepared<'a> {
             Schedule::Random => Order::Random { seed },
             Schedule::Fifo => Order::Fifo,
         };
-        let mut report = self.report(self.run(&simulation)?, claims, order)?;
+        let mut report = self.build_report(self.run_with_engine(&simulation)?, claims, order)?;
         let is_short = report.trace().records().len() <= STEPS_EVENTS_MAX;
         if let Some(system) = &self.system
             && is_short
-            && report.verdicts().and_then(verdicts::violated).is_some()
+            && report.verdicts().and_then(verdicts::first_violation_marks).is_some()
         {
             let with_states = Simulation { keeps_states: true, ..simulation };
-            report.explained = Some(with_states.interpreted(system)?);
+            report.explained = Some(with_states.run_interpreted(system)?);
         }
         Ok(report)
     }
 
-    /// Makes a run with the engine of the settings.
-    pub fn run(&self, simulation: &Simulation<'_>) -> Result<Run> {
+    /// Executes `simulation` with the engine that the settings select.
+    pub fn run_with_engine(&self, simulation: &Simulation<'_>) -> Result<Run> {
         Ok(match (self.settings.engine, &self.system) {
-            (Engine::Interp, Some(system)) => simulation.interpreted(system)?,
+            (Engine::Interp, Some(system)) => simulation.run_interpreted(system)?,
             (Engine::Native, Some(system)) => {
-                let step = |program: &_| Ok(simulation.generated(program)?);
-                with_generated(self.host, &self.deployment, system, step)?
+                let step = |program: &_| Ok(simulation.run_generated(program)?);
+                with_generated_program(self.host, &self.deployment, system, step)?
             }
-            (Engine::All, Some(system)) => simulation.compared(system)?,
-            (Engine::Reference, _) | (_, None) => simulation.defined()?,
+            (Engine::All, Some(system)) => simulation.run_and_compare_engines(system)?,
+            (Engine::Reference, _) | (_, None) => simulation.run_reference()?,
         })
     }
 
-    /// Passes the notes about a run to the host, and judges claims on the run.
-    pub fn report(&self, run: Run, claims: Option<Claims>, order: Order) -> Result<Report> {
+    /// Evaluates `claims` on `run` and builds the report. Notes about the run and its trace go to
+    /// the host.
+    pub fn build_report(&self, run: Run, claims: Option<Claims>, order: Order) -> Result<Report> {
         let of_trace = self.recorded.iter().map(|recorded| &recorded.notes);
         let notes = of_trace.chain([&run.notes]).flat_map(|notes| notes.lines());
-        notes.for_each(|note| self.host.note(note));
-        let verdicts: Option<Verdicts> = claims.map(|claims| claims.judge(&run)).transpose()?;
+        for note in notes {
+            self.host.note(note);
+        }
+        let verdicts: Option<Verdicts> = claims.map(|claims| claims.judge_run(&run)).transpose()?;
         let deployment = self.deployment.clone();
         let skips_claims = omissions::skips_claims(&deployment, self.settings.no_claims);
         Ok(Report {
-            left_out: omissions::of_run(&run, verdicts.as_ref(), skips_claims),
+            left_out: omissions::run_omissions(&run, verdicts.as_ref(), skips_claims),
             deployment,
             run,
             verdicts,
@@ -227,6 +240,7 @@ impl<'a> Prepared<'a> {
     }
 }
 
+/// Reads the network file at `path`, and passes its warnings to `host`.
 fn read_network(
     files: &dyn Files,
     path: &Path,
@@ -237,12 +251,12 @@ fn read_network(
     let text = files.text(path)?;
     let name = path.to_string_lossy();
     let (environment, found) = network::read(&mut sources, &deployment.config, &name, &text);
-    diagnose(host, &sources, found)?;
+    warn_or_fail(host, &sources, found)?;
     Ok(environment)
 }
 
-/// Opens a trace so that it is read line by line, if that is possible.
-fn streamed(files: &Arc<dyn Files>, paths: &[PathBuf], config: &Config) -> Result<Recorded> {
+/// Opens a trace for reading line by line if possible, and otherwise loads it into memory.
+fn stream_trace(files: &Arc<dyn Files>, paths: &[PathBuf], config: &Config) -> Result<Recorded> {
     match paths {
         [path] if is_streamable(&**files, path) => {
             let name = path.display().to_string();
@@ -250,19 +264,19 @@ fn streamed(files: &Arc<dyn Files>, paths: &[PathBuf], config: &Config) -> Resul
             let path = path.clone();
             Ok(Recorded::streamed(name, Box::new(move || files.reader(&path)))?)
         }
-        _ => loaded(files, paths, config),
+        _ => load_trace(files, paths, config),
     }
 }
 
 /// Reads the files of a trace into memory.
-fn loaded(files: &Arc<dyn Files>, paths: &[PathBuf], config: &Config) -> Result<Recorded> {
+fn load_trace(files: &Arc<dyn Files>, paths: &[PathBuf], config: &Config) -> Result<Recorded> {
     let texts = paths.iter().map(|path| Ok((path.display().to_string(), files.text(path)?)));
-    Ok(Recorded::of_texts(texts.collect::<Result<_>>()?, config)?)
+    Ok(Recorded::from_texts(texts.collect::<Result<_>>()?, config)?)
 }
 
-/// Whether a file can be read line by line, and more than once. Pipes, other encodings, lines that
-/// end in a carriage return alone, and the traces of real nodes cannot. [`loaded`] reports a file
-/// that cannot be read at all.
+/// Returns whether the trace at `path` can be read line by line, and more than once. This is false
+/// for pipes, other encodings, lines that end in a lone carriage return, and traces of real nodes.
+/// It is also false for an unreadable file, which [`load_trace`] then reports.
 fn is_streamable(files: &dyn Files, path: &Path) -> bool {
     let mut head = Vec::new();
     let read = |reader: Box<dyn BufRead>| reader.take(HEAD_MAX).read_until(b'\n', &mut head);

@@ -30,7 +30,7 @@ pub struct Report {
     pub(super) explained: Option<Run>,
 }
 
-/// What has determined the order of the steps.
+/// The schedule that determined the order of a run's steps.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Order {
     Timed { seed: u64 },
@@ -44,10 +44,10 @@ pub(super) enum Order {
 }
 
 impl Report {
-    /// [`Answer::No`] if the run violates a claim. Otherwise the list of what was
-    /// [left out](Self::left_out) decides.
+    /// Returns [`Answer::No`] if the run violates a claim. Otherwise the list of what was [left
+    /// out](Self::left_out) determines the answer.
     pub fn answer(&self) -> Answer {
-        match self.verdicts().and_then(verdicts::violated) {
+        match self.verdicts().and_then(verdicts::first_violation_marks) {
             Some(_) => Answer::No,
             None => self.left_out.answer(),
         }
@@ -63,18 +63,20 @@ impl Report {
         self.verdicts.as_ref()
     }
 
-    /// The steps of a trace that the run has taken and skipped, if it has [followed](super::follow)
-    /// one.
+    /// If the run [followed](super::follow) a trace, returns which steps of that trace it took and
+    /// skipped.
     pub fn followed(&self) -> Option<&Followed> {
         self.run.followed.as_ref()
     }
 
-    /// The line of the text that counts these steps, without its end.
+    /// Returns the report line, without a newline, that counts the steps taken and skipped in a
+    /// followed trace.
     pub fn followed_line(&self) -> Option<String> {
-        self.followed().map(advice::line)
+        self.followed().map(advice::followed_line)
     }
 
-    /// The steps, or their excerpt if the settings do not [keep](super::Keep) all of them.
+    /// Returns the trace of the run. It is only an excerpt if the settings do not
+    /// [keep](super::Keep) all steps.
     pub fn trace(&self) -> &Trace {
         &self.run.trace
     }
@@ -82,19 +84,20 @@ impl Report {
     /// Writes the trace as JSON Lines.
     ///
     /// # Errors
-    /// Those of the writer, and of the host's disk.
+    /// If writing to `out` fails, or the host's disk fails.
     pub fn write_trace(&self, out: &mut dyn Write) -> io::Result<()> {
         self.run.write_trace(out)
     }
 
-    /// Writes the trace, and then a line of JSON for each verdict. The last of these also has the
-    /// list of what was left out.
+    /// Writes the trace, and then a line of JSON for each verdict. The last verdict line also
+    /// contains the list of what was left out.
     ///
     /// # Errors
     /// As [`Self::write_trace`].
     pub fn write_json(&self, out: &mut dyn Write) -> io::Result<()> {
         self.write_trace(out)?;
-        let mut lines: Vec<String> = self.verdicts.iter().flat_map(verdicts::json).collect();
+        let mut lines: Vec<String> =
+            self.verdicts.iter().flat_map(verdicts::json_objects).collect();
         if let Some(last) = lines.last_mut() {
             *last = json::with_left_out(last, &self.left_out);
         }
@@ -103,51 +106,52 @@ impl Report {
 
     /// The chart of the whole run.
     pub fn chart(&self) -> Chart {
-        self.chart_of(&self.run)
+        self.draw_run(&self.run)
     }
 
-    /// The chart of the events in the window of the settings, as the text of a file.
+    /// Renders the chart in `format`, restricted to the events in the settings' window.
     pub fn picture(&self, format: ChartFormat) -> String {
-        format.draw(&self.window.part(self.chart(), format.events_max()))
+        format.draw(&self.window.crop_chart(self.chart(), format.events_max()))
     }
 
-    /// The chart, the totals and the verdicts. A short run with a violation also has the effect of
-    /// each step.
+    /// Renders the chart, the totals and the verdicts as text. For a short run with a violation, it
+    /// also shows the effect of each step.
     pub fn text(&self, style: &Style) -> String {
         let palette = &style.palette;
         let mut text = String::new();
         if self.order != Order::Interactive {
-            let part = self.window.part(self.chart(), Some(PRINTED_EVENTS_MAX));
-            text += &style.draw(&part);
+            let part = self.window.crop_chart(self.chart(), Some(PRINTED_EVENTS_MAX));
+            text += &style.render_chart(&part);
         }
         if let Some(run) = &self.explained {
-            text += &format!("\n{}\n", sequence::steps(&self.chart_of(run), palette));
+            text += &format!("\n{}\n", sequence::render_steps(&self.draw_run(run), palette));
         }
         text.extend(self.followed_line().map(|line| line + "\n"));
-        text += &summary(&self.run);
-        text.extend(self.verdicts().map(|verdicts| verdicts::text(verdicts, palette)));
+        text += &summarise_run(&self.run);
+        text.extend(self.verdicts().map(|verdicts| verdicts::render_lines(verdicts, palette)));
         text + &self.left_out.text(style)
     }
 
-    fn chart_of(&self, run: &Run) -> Chart {
+    /// Draws the chart of `run`, with its network partitions and the events that violate a claim.
+    fn draw_run(&self, run: &Run) -> Chart {
         let (schedule, seed) = match self.order {
             Order::Timed { seed } => ("timed", Some(seed)),
             Order::Random { seed } => ("random", Some(seed)),
             Order::Mixed { seed } => ("mixed", Some(seed)),
-            Order::Followed { seed } => ("followed", Some(seed)),
+            Order::Followed { seed } => ("guided", Some(seed)),
             Order::Fifo => ("fifo", None),
             Order::Recorded => ("recorded", None),
             Order::Adversarial => ("adversarial", None),
             Order::Interactive => ("interactive", None),
         };
-        let violated = self.verdicts().and_then(verdicts::violated);
+        let violated = self.verdicts().and_then(verdicts::first_violation_marks);
         let mut drawing = Drawing {
             journal: run.journal.as_ref(),
             seed,
             violated: violated.as_ref(),
             ..Drawing::new(&self.deployment, &run.trace, schedule)
         };
-        drawing.incidents.splice(..0, network::partitions(&run.network, &run.trace));
+        drawing.incidents.splice(..0, network::partition_incidents(&run.network, &run.trace));
         drawing.incidents.sort_by_key(|incident| incident.step);
         drawing.chart()
     }
@@ -159,25 +163,25 @@ impl fmt::Display for Report {
     }
 }
 
-/// One line of statistics, and one for each fault.
-fn summary(run: &Run) -> String {
+/// Returns a line with the statistics of `run`, followed by a line for each run-time error.
+fn summarise_run(run: &Run) -> String {
     let summary = run.trace.summary();
     let counted = |count, what| format!("{count} {what}{}", if count == 1 { "" } else { "s" });
     let mut text = format!(
         "{}, {}, {} pending, {}",
         counted(summary.events, "event"),
         counted(summary.outputs, "output"),
-        summary.pending,
-        counted(summary.faults, "fault")
+        counted(summary.pending, "message"),
+        counted(summary.faults, "run-time error")
     );
-    for (count, what) in [
-        (summary.lost, "lost"),
-        (summary.duplicated, "duplicated"),
-        (summary.crashed, "crashed"),
-        (summary.recovered, "recovered"),
+    for (count, one, many) in [
+        (summary.lost, "message lost", "messages lost"),
+        (summary.duplicated, "message duplicated", "messages duplicated"),
+        (summary.crashed, "crash", "crashes"),
+        (summary.recovered, "recovery", "recoveries"),
     ] {
         if count > 0 {
-            text.push_str(&format!(", {count} {what}"));
+            text.push_str(&format!(", {count} {}", if count == 1 { one } else { many }));
         }
     }
     text.push('\n');

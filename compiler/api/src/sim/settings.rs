@@ -6,12 +6,13 @@ use std::path::PathBuf;
 use evc_chart::sequence::Chart;
 use evc_config::Failures;
 
-/// What a user asks of a simulation.
+/// The settings of a simulation.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
     /// The seed, the schedule, the limits, and the failures that are certain or have a probability.
     pub run: evc_sim::Settings,
-    /// The failures among which a seed chooses. Each takes precedence over `[environment]`.
+    /// The failures that a run may inject, depending on its seed. Each setting overrides
+    /// `[environment]`.
     pub failures: Failures,
     /// A file that describes delays, losses, partitions and crashes.
     pub network: Option<PathBuf>,
@@ -19,9 +20,9 @@ pub struct Settings {
     pub replay: Vec<PathBuf>,
     /// The engine that runs the processes.
     pub engine: Engine,
-    /// Propositions to judge besides the claims of the specification.
+    /// Propositions to evaluate in addition to the claims of the specification.
     pub check: Vec<String>,
-    /// Whether to judge only these propositions.
+    /// Whether to skip the specification's claims and evaluate only the propositions in `check`.
     pub no_claims: bool,
     /// The parts of the run that the report keeps.
     pub keep: Keep,
@@ -37,17 +38,17 @@ pub enum Engine {
     Interp,
     /// Generated Rust, which the host builds.
     Native,
-    /// The definition of the language.
+    /// The reference interpreter.
     Reference,
-    /// The interpreter and the definition, compared event by event.
+    /// Both the interpreter and the reference interpreter, compared event by event.
     All,
 }
 
 /// The parts of a run that a report keeps. The default is all steps, without states.
 #[derive(Clone, Copy, Debug)]
 pub struct Keep {
-    /// Whether all steps stay in memory. If not, and no claim needs them, a long run leaves only
-    /// an excerpt: the steps that the text of the report shows.
+    /// Whether all steps stay in memory. Otherwise, unless a claim needs the steps, a long run
+    /// keeps only the excerpt that the text report shows.
     pub steps: bool,
     /// Whether the lines of a long trace go to the host's disk, so that the whole trace can be
     /// written although the report has only an excerpt.
@@ -72,14 +73,15 @@ pub struct Window {
 }
 
 impl Window {
-    /// The events, if the window has a bound.
-    pub(super) fn events(self) -> Option<RangeInclusive<u64>> {
+    /// Returns the range of event numbers, or `None` if neither bound is set.
+    pub(super) fn event_range(self) -> Option<RangeInclusive<u64>> {
         self.from.or(self.to).map(|_| self.from.unwrap_or(0)..=self.to.unwrap_or(u64::MAX))
     }
 
-    /// The part of a chart in the window. Without a bound, it has at most `events_max` events.
-    pub(super) fn part(self, chart: Chart, events_max: Option<u64>) -> Chart {
-        match (self.events(), events_max) {
+    /// Restricts `chart` to the window. If the window has no bounds, a long chart is folded to at
+    /// most `events_max` events.
+    pub(super) fn crop_chart(self, chart: Chart, events_max: Option<u64>) -> Chart {
+        match (self.event_range(), events_max) {
             (Some(events), _) => chart.window(&events),
             (None, Some(events_max)) => chart.folded(events_max),
             (None, None) => chart,

@@ -12,17 +12,18 @@ use crate::error::{Diagnostics, Result};
 
 /// The old version of a specification.
 pub struct OldVersion {
-    /// Its text.
+    /// The analysed source of the old version.
     pub analysis: Analysis,
     /// Its message automata.
     pub system: System,
 }
 
 impl OldVersion {
-    /// Loads a text. Its warnings would be of no use any more.
+    /// Loads and lowers the old version at `path`. Its warnings are dropped, because they are of no
+    /// use for an old version.
     ///
     /// # Errors
-    /// If the text cannot be read, or has errors.
+    /// If the source cannot be read, or has errors.
     pub fn load(files: &dyn Files, path: &str) -> Result<Self> {
         let analysis = evc_driver::analyse(files, path)?;
         match evc_driver::lower(&analysis) {
@@ -34,30 +35,37 @@ impl OldVersion {
         }
     }
 
-    /// The name of its file, by which reports call it.
+    /// Returns the file name that identifies the old version in reports.
     pub fn file(&self) -> &str {
         &self.system.file
     }
 
-    /// Reads the old version's parameters from the configuration of the new version. The reading
-    /// has the errors in these parameters.
+    /// Reads the old version's parameters from the new version's configuration at `path`. The
+    /// result contains any errors in those parameters.
     ///
     /// # Errors
     /// If the configuration cannot be read.
     pub fn read_configuration(&self, files: &dyn Files, path: &Path) -> Result<Reading> {
-        self.read(files, path, &[])
+        self.read_parameters(files, path, &[])
     }
 
-    /// Like [`Self::read_configuration`], with the file and the overrides of a deployment of the
-    /// new version.
+    /// Reads the old version's parameters like [`Self::read_configuration`], using the
+    /// configuration file and the overrides of the deployment `new`.
     ///
     /// # Errors
     /// If the configuration cannot be read.
     pub fn read_like(&self, files: &dyn Files, new: &Deployment) -> Result<Reading> {
-        self.read(files, Path::new(&new.config.file), &new.configuration.overrides)
+        self.read_parameters(files, Path::new(&new.config.file), &new.configuration.overrides)
     }
 
-    fn read(&self, files: &dyn Files, path: &Path, overrides: &[Override]) -> Result<Reading> {
+    /// Reads the configuration at `path` for the old version, and keeps only the errors about
+    /// parameters.
+    fn read_parameters(
+        &self,
+        files: &dyn Files,
+        path: &Path,
+        overrides: &[Override],
+    ) -> Result<Reading> {
         let name = path.to_string_lossy();
         let text = files.load(&name)?;
         let mut sources = self.analysis.sources.clone();
@@ -79,19 +87,24 @@ impl OldVersion {
     /// # Errors
     /// If the configuration cannot be read, or these parameters have errors.
     pub fn configure(&self, files: &dyn Files, path: &Path) -> Result<Deployment> {
-        self.deploy(self.read_configuration(files, path)?)
+        self.deployment_from_reading(self.read_configuration(files, path)?)
     }
 
-    /// Like [`Self::configure`], with the file and the overrides of a deployment of the new
-    /// version.
+    /// Deploys the old version like [`Self::configure`], using the configuration file and the
+    /// overrides of the deployment `new`.
     ///
     /// # Errors
     /// Those of [`Self::configure`].
     pub fn configure_like(&self, files: &dyn Files, new: &Deployment) -> Result<Deployment> {
-        self.deploy(self.read_like(files, new)?)
+        self.deployment_from_reading(self.read_like(files, new)?)
     }
 
-    fn deploy(&self, Reading { sources, mut findings, deployment }: Reading) -> Result<Deployment> {
+    /// Returns the deployment in a reading. If the reading has errors, fails with a note that they
+    /// concern the old version.
+    fn deployment_from_reading(
+        &self,
+        Reading { sources, mut findings, deployment }: Reading,
+    ) -> Result<Deployment> {
         for finding in &mut findings {
             finding.notes.push(format!("this concerns the old version `{}`", self.file()));
         }

@@ -1,7 +1,8 @@
 //! Compares generated Rust with the interpreter in every state.
 //!
-//! evc checks only their agreement, not the claims. It compares the unmodified output of
-//! `evc build`, uses no reductions, and counts a step that faults in both engines as agreement.
+//! evc checks only that the two engines agree, not the claims. It compares the unmodified output of
+//! `evc build`, uses no reductions, and counts a step that fails at run time in both engines as
+//! agreement.
 
 use std::fmt;
 
@@ -14,17 +15,17 @@ use evc_search::{Coverage, Limit, Network, Verdict, Violation};
 use evc_verify::{Replayed, Scope, Setup, Unhandled, compare_engines};
 use serde::Serialize;
 
-use super::covered::{environment, incomplete, limit_words};
-use super::explanation::steps;
-use super::settings::scope;
+use super::covered::{describe_environment, describe_limit, incomplete_verdict};
+use super::explanation::render_chart_and_steps;
+use super::settings::resolve_scope;
 use crate::answer::Answer;
 use crate::deployment::Deployment;
 use crate::drawing::Drawing;
 use crate::error::Result;
-use crate::host::{Host, with_generated};
+use crate::host::{Host, with_generated_program};
 use crate::json::{self, Raw};
 use crate::left_out::{LeftOut, Omission, OmissionKind};
-use crate::specification::lower;
+use crate::specification::lower_to_automata;
 use crate::style::Style;
 
 /// The result of comparing the engines.
@@ -49,12 +50,12 @@ enum End {
 struct Difference {
     trace: Trace,
     chart: Chart,
-    /// How they differ in the last step.
+    /// A description of how the engines differ in the last step.
     reason: String,
 }
 
-/// Compares generated Rust with the interpreter in every state that a search without liars
-/// reaches.
+/// Compares generated Rust with the interpreter in every state that is reachable without Byzantine
+/// nodes.
 ///
 /// # Errors
 /// If the settings do not fit the deployment, or the host cannot build the program.
@@ -67,19 +68,26 @@ pub fn agree(
         settings.byzantine.as_ref().or(deployment.configuration.verify.byzantine.as_ref());
     let has_liars = byzantine.is_some_and(|liars| !matches!(liars, Byzantine::Any(0)));
     let settings = evc_verify::Settings { byzantine: Some(Byzantine::Any(0)), ..settings.clone() };
-    let mut agreement =
-        stack::ample_once(|| compare(&scope(settings, deployment.copy(), host)?, host))?;
+    let mut agreement = stack::ample_once(|| {
+        search_for_difference(&resolve_scope(settings, deployment.clone_inner(), host)?, host)
+    })?;
     if has_liars {
-        let reason = "`--agree` lets no node lie";
-        let omission = Omission::described(OmissionKind::Run, "the runs with liars", reason);
+        let reason = "`--agree` has no Byzantine nodes";
+        let omission =
+            Omission::described(OmissionKind::Run, "the runs with Byzantine nodes", reason);
         agreement.left_out.add(omission.accepted());
     }
     Ok(agreement)
 }
 
-fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<Agreement> {
+/// Builds the generated program, and searches the states of a scope for a step in which it differs
+/// from the interpreter.
+fn search_for_difference(
+    Scope { deployment, bounds, .. }: &Scope,
+    host: &dyn Host,
+) -> Result<Agreement> {
     let supervisor = host.supervisor(bounds);
-    let ir = lower(&deployment.analysis)?;
+    let ir = lower_to_automata(&deployment.analysis)?;
     let program = deployment.program(&ir)?;
     let setup = Setup {
         deployment,
@@ -96,13 +104,17 @@ fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<
         supervisor.resume();
         Ok(compare_engines(&setup, remote, ir.messages.len(), bounds, &*supervisor)?)
     };
-    let (report, agreed) = with_generated(host, deployment, &ir, search)?;
+    let (report, agreed) = with_generated_program(host, deployment, &ir, search)?;
     supervisor.pause();
     let mut left_out = LeftOut::default();
     let end = match report.verdict {
         Verdict::Verified => End::Identical,
         Verdict::Incomplete(limit) => {
-            left_out.add(Omission::described(OmissionKind::Run, "some runs", limit_words(limit)));
+            left_out.add(Omission::described(
+                OmissionKind::Run,
+                "some runs",
+                describe_limit(limit),
+            ));
             End::Cut(limit)
         }
         Verdict::Unshown(..) => unreachable!("an unreduced search always has a trace"),
@@ -142,7 +154,7 @@ impl Agreement {
         &self.left_out
     }
 
-    /// Adds what the caller has left out around this comparison, such as files.
+    /// Adds omissions that the caller made outside this comparison, such as skipped files.
     pub fn leave_out(&mut self, more: &LeftOut) {
         self.left_out.add_all(more);
     }
@@ -157,28 +169,30 @@ impl Agreement {
         self.difference().map(|difference| &difference.trace)
     }
 
-    /// The chart of that run.
+    /// Returns the chart of the run in which the engines differ, if there is one.
     pub fn chart(&self) -> Option<Chart> {
         self.difference().map(|difference| difference.chart.clone())
     }
 
-    /// The coverage and the verdict, with the run in which the engines differ.
+    /// Renders the coverage and the verdict as text, with the run in which the engines differ, if
+    /// any.
     pub fn text(&self, style: &Style) -> String {
-        self.left_out.above_last_line(&self.findings_text(style), style)
+        self.left_out.above_last_line(&self.text_without_omissions(style), style)
     }
 
-    fn findings_text(&self, style: &Style) -> String {
+    /// Renders the report as text, without the list of what was left out.
+    fn text_without_omissions(&self, style: &Style) -> String {
         let Self { name, network, coverage, agreed, end, .. } = self;
         let Coverage { states, transitions, .. } = coverage;
         let last = match end {
             End::Identical => "identical\n".to_owned(),
-            End::Cut(limit) => incomplete(*limit, coverage, *network),
+            End::Cut(limit) => incomplete_verdict(*limit, coverage, *network),
             End::Different(difference) => {
                 return format!(
                     "{name}: generated Rust and the interpreter differ after agreeing on \
                      {transitions} transitions\n\n{}\nIn the last step of this run, {}.\nNo shorter \
                      run has a difference.\n\ndifferent\n",
-                    steps(&difference.chart, style),
+                    render_chart_and_steps(&difference.chart, style),
                     difference.reason
                 );
             }
@@ -186,7 +200,7 @@ impl Agreement {
         format!(
             "{name}: generated Rust and the interpreter agree on all {transitions} transitions of \
              {states} states, {}; {agreed} local transitions\n{last}",
-            environment(*network)
+            describe_environment(*network)
         )
     }
 
@@ -204,13 +218,13 @@ impl Agreement {
         }
         let details = Details {
             specification: &self.name,
-            verdict: json::Verdict::of(&self.to_string()),
+            verdict: json::Verdict::from_report_text(&self.to_string()),
             states: self.coverage.states,
             transitions: self.coverage.transitions,
             difference: self.difference().map(|difference| &*difference.reason),
-            trace: self.trace().map(json::trace),
+            trace: self.trace().map(json::trace_lines),
         };
-        json::line("verify", self.answer(), &self.left_out, &details)
+        json::report_line("verify", self.answer(), &self.left_out, &details)
     }
 }
 

@@ -1,17 +1,18 @@
-//! The bound on states of a configuration: the check of its name, and its part of the last line.
+//! Handles a configuration's `bound` on states: checks its name, and describes it in the report's
+//! last line.
 
-use evc_base::{Diagnostic, codes, counted};
+use evc_base::{Diagnostic, codes, count_with_noun};
 use evc_config::Word;
 
 use super::case::Case;
 use crate::deployment::Deployment;
-use crate::error::{Diagnostics, Result, suggestion};
+use crate::error::{Diagnostics, Result, unknown_name_help};
 
 /// Checks that `bound` in `[verify]` names a condition.
-pub(super) fn check_name(deployment: &Deployment) -> Result {
+pub(super) fn check_bound_name(deployment: &Deployment) -> Result {
     let hir = &deployment.analysis.hir;
     let bound = deployment.configuration.suite.bound.as_ref();
-    let Some(bound) = bound.filter(|bound| hir.condition(&bound.text).is_none()) else {
+    let Some(bound) = bound.filter(|bound| hir.find_condition(&bound.text).is_none()) else {
         return Ok(());
     };
     let name = &bound.text;
@@ -21,25 +22,27 @@ pub(super) fn check_name(deployment: &Deployment) -> Result {
     let message = format!("the specification has no condition `{name}`");
     let found = Diagnostic::error(codes::CONFIG_SYNTAX, bound.span, message)
         .here("not a condition")
-        .help(suggestion(name, &known, declaration));
+        .help(unknown_name_help(name, &known, declaration));
     Err(Diagnostics::new(&deployment.warnings().sources, vec![found]).into())
 }
 
 impl Case {
-    /// The clause that names the bound, and counts the cut states; empty without a bound.
+    /// Returns a clause such as ``; the bound `small` cuts off 3 states``. It is empty if
+    /// there is no bound.
     pub(super) fn clause_on_bound(&self) -> String {
         let bound = self.scope.deployment.configuration.suite.bound.as_ref();
         let Some(Word { text: name, .. }) = bound else { return String::new() };
         match self.cut_states() {
             Some(count) => {
-                format!(", up to the bound `{name}`, which cuts {}", counted(count, "state"))
+                format!("; the bound `{name}` cuts off {}", count_with_noun(count, "state"))
             }
-            None => format!(", up to the bound `{name}`"),
+            None => format!("; only states within the bound `{name}` were checked"),
         }
     }
 
-    /// The number of cut states, if a search has counted them. Mixed runs remember no states.
+    /// Returns the number of states that the bound cut off, if a search counted them. Mixed runs
+    /// store no states, so they have no count.
     pub(super) fn cut_states(&self) -> Option<u64> {
-        self.findings.cut_states.filter(|_| !self.scope.bounds.mixing.is_alone())
+        if self.scope.bounds.mixing.is_alone() { None } else { self.findings.cut_states }
     }
 }

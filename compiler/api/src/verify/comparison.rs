@@ -1,6 +1,6 @@
-//! The comparison of the verdicts of a verification with those that its configuration expects.
+//! Compares the verdicts of a verification with the verdicts that its configuration expects.
 
-use evc_base::{counted, joined};
+use evc_base::{count_with_noun, join_with_and};
 use evc_config::{Expected, ExpectedGoal};
 use evc_verify::Status;
 
@@ -11,7 +11,7 @@ use super::text::verdict_name;
 use crate::answer::Answer;
 use crate::left_out::LeftOut;
 
-/// The result of a comparison.
+/// The result of comparing actual with expected verdicts.
 pub(super) struct Comparison {
     /// [`Answer::Unknown`] if the searches have left open whether an expectation is right.
     pub answer: Answer,
@@ -20,9 +20,9 @@ pub(super) struct Comparison {
 }
 
 impl Comparison {
-    /// Compares the verdicts of some searches with those that are expected of their claims and
-    /// goals. Unless an expectation is refuted, the list of what was left out decides.
-    pub(super) fn of(
+    /// Compares the verdicts in `cases` with the `expectations` for claims and with the expected
+    /// `goals`. Unless an expectation is refuted, `left_out` determines the answer.
+    pub(super) fn check_expectations(
         expectations: &[Expectation],
         goals: &[ExpectedGoal],
         cases: &[Case],
@@ -35,15 +35,15 @@ impl Comparison {
             let mut searches = cases.chunk_by(|one, other| one.goal == other.goal);
             let own = searches
                 .find(|cases| cases.first().is_some_and(|it| it.goal.as_ref() == Some(name)));
-            let expected = ExpectedGoal::word(*is_reached);
-            match omissions::answer(own.expect("each selected goal has a search")) {
+            let expected = ExpectedGoal::result_name(*is_reached);
+            match omissions::combined_answer(own.expect("each selected goal has a search")) {
                 Answer::Unknown => {
                     undecided
                         .push(format!("the search has not decided whether `{name}` is {expected}"));
                 }
                 answer if (answer == Answer::Yes) == *is_reached => {}
                 Answer::Yes | Answer::No => {
-                    let found = ExpectedGoal::word(!is_reached);
+                    let found = ExpectedGoal::result_name(!is_reached);
                     refuted.push(format!("`{name}` is `{found}`, not `{expected}`"));
                 }
             }
@@ -51,10 +51,10 @@ impl Comparison {
         for Expectation { claim, name, verdict } in expectations {
             let status = weakest_status(cases, *claim);
             let found = verdict_name(status);
-            if found == verdict.words() {
+            if found == verdict.as_str() {
                 continue;
             }
-            let words = format!("`{name}` has the verdict `{found}`, not `{}`", verdict.words());
+            let words = format!("`{name}` has the verdict `{found}`, not `{}`", verdict.as_str());
             match status {
                 Status::Held(_) | Status::Violated | Status::Vacuous(_) | Status::Unsupposed(_) => {
                     refuted.push(words);
@@ -70,7 +70,11 @@ impl Comparison {
         }
         if left_out.answer() == Answer::Yes {
             assert!(undecided.is_empty(), "the list has each claim that is undecided");
-            return Self::new(Answer::Yes, "as expected", vec![summary(expectations, goals)]);
+            return Self::new(
+                Answer::Yes,
+                "as expected",
+                vec![summarise_expectations(expectations, goals)],
+            );
         }
         if undecided.is_empty() {
             let open = left_out.omissions().iter().filter(|it| it.answer() != Answer::Yes);
@@ -85,7 +89,8 @@ impl Comparison {
     }
 }
 
-/// Describes the counterexample of a search, if it has one that violates no claim.
+/// Describes a counterexample of `case` that violates no claim: a false lemma or a run-time error.
+/// Returns `None` if there is no such counterexample.
 fn failure_without_claim(case: &Case) -> Option<&'static str> {
     let found = case.findings.found.as_ref()?;
     if case.findings.false_lemma.is_some() {
@@ -97,15 +102,17 @@ fn failure_without_claim(case: &Case) -> Option<&'static str> {
     }
 }
 
-/// The verdicts in a few words. The claims that hold are only counted.
-fn summary(expectations: &[Expectation], goals: &[ExpectedGoal]) -> String {
+/// Summarises the expected verdicts in one phrase. Claims that hold are only counted; other claims
+/// and goals are named.
+fn summarise_expectations(expectations: &[Expectation], goals: &[ExpectedGoal]) -> String {
     let others = expectations.iter().filter(|it| it.verdict != Expected::Held);
     let mut parts: Vec<_> =
-        others.map(|it| format!("`{}` {}", it.name, it.verdict.words())).collect();
+        others.map(|it| format!("`{}` {}", it.name, it.verdict.as_str())).collect();
     let held = expectations.len() - parts.len();
-    let result =
-        |it: &ExpectedGoal| format!("`{}` {}", it.name.text, ExpectedGoal::word(it.is_reached));
+    let result = |it: &ExpectedGoal| {
+        format!("`{}` {}", it.name.text, ExpectedGoal::result_name(it.is_reached))
+    };
     parts.extend(goals.iter().map(result));
-    parts.extend((held > 0).then(|| format!("{} held", counted(held as u64, "claim"))));
-    joined(&parts)
+    parts.extend((held > 0).then(|| format!("{} held", count_with_noun(held as u64, "claim"))));
+    join_with_and(&parts)
 }

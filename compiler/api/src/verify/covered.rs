@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use evc_base::{counted, joined};
+use evc_base::{count_with_noun, join_with_and};
 use evc_deployment::Deployment;
 use evc_runtime::Loc;
 use evc_runtime::sim::Recovery;
@@ -11,124 +11,154 @@ use evc_verify::Scope;
 
 use crate::answer::Answer;
 
-/// The greatest number of nodes that are named. For more nodes, only their number is printed.
+/// The maximum number of nodes that are listed by name. Beyond it, only their number is printed.
 const NAMED_MAX: usize = 8;
 
-/// Describes the coverage of a search that has reached a limit.
-pub fn incomplete(limit: Limit, coverage: &Coverage, network: Network) -> String {
+/// Returns the `incomplete:` verdict for a search that reached `limit`, with the states and
+/// failures that it covered.
+pub fn incomplete_verdict(limit: Limit, coverage: &Coverage, network: Network) -> String {
     let Coverage { states, unexplored, depth_covered, .. } = coverage;
-    let limit = limit_words(limit);
+    let limit = describe_limit(limit);
     let near = match depth_covered {
         0 => String::new(),
-        depth => format!(", including all within {}", counted(*depth, "step")),
+        depth => format!(", including all within {}", count_with_noun(*depth, "step")),
     };
     let rest = match unexplored {
         0 => String::new(),
-        states => format!("; the successors of {states} of them were not visited"),
+        states => format!("; {states} of the states had unexplored successors"),
     };
-    let environment = environment(network);
-    let states = counted(*states, "state");
-    format!("incomplete: {limit}. Covered {states}{near}, {environment}{rest}")
+    let environment = describe_searched_environment(network);
+    let states = count_with_noun(*states, "state");
+    format!("incomplete: {limit}. The search covered {states}{near}, {environment}{rest}")
 }
 
 /// Says why a limit has ended a search, as in `there are more than 100 states`.
-pub fn limit_words(limit: Limit) -> String {
+pub fn describe_limit(limit: Limit) -> String {
     if let Limit::Memory(bytes) = limit {
         return format!("the search needs more than {} MiB of memory", bytes >> 20);
     }
     limit.to_string()
 }
 
-/// The verdict for `count` sets of liars, if no run has decided the question. The searches with the
-/// sets `open` had no verdict.
-pub fn all_liars(answer: Answer, count: usize, open: &[Vec<Loc>]) -> String {
-    let all = format!("with each of the {count} sets of liars, as far as its last line says");
+/// Returns the combined verdict for `count` sets of Byzantine nodes when no search found a deciding
+/// run. `open` lists the sets whose search had no verdict.
+pub fn verdict_for_all_liar_sets(answer: Answer, count: usize, open: &[Vec<Loc>]) -> String {
+    let all =
+        format!("for each of the {count} sets of Byzantine nodes, under the assumptions above");
     match (answer, open) {
         (Answer::Yes, _) => format!("verified: {all}"),
         (Answer::No, _) => format!("unreachable: {all}"),
         (Answer::Unknown, []) => unreachable!("some search had no verdict"),
         (Answer::Unknown, [first, ..]) => format!(
-            "incomplete: no verdict for {} of the {count} sets of liars, the first being {}",
+            "incomplete: no verdict for {} of the {count} sets of Byzantine nodes, starting with {}",
             open.len(),
             named(first)
         ),
     }
 }
 
-/// Describes the failures that a search has covered.
-pub fn environment(network: Network) -> String {
+/// Describes the failures despite which a verdict holds, as in `even if messages are delayed or
+/// lost, assuming that there is at most 1 crash`.
+pub fn describe_environment(network: Network) -> String {
+    describe_failures(network, |failures| format!("even if messages are {failures}"))
+}
+
+/// Describes the failures that a search without a verdict has tried, as in `allowing for delayed or
+/// lost messages, assuming that there is at most 1 crash`.
+pub fn describe_searched_environment(network: Network) -> String {
+    describe_failures(network, |failures| format!("allowing for {failures} messages"))
+}
+
+/// Names the unlimited failures of messages in the words of `phrase`, and then the assumptions.
+/// They are kept apart because an assumption restricts a verdict, and such a failure does not.
+fn describe_failures(network: Network, phrase: impl FnOnce(&str) -> String) -> String {
     let Network { links, delays, drop, duplicate, crash, copies, lies, .. } = network;
-    let mut parts = Vec::new();
+    let mut clauses = Vec::new();
     if links == Links::Fifo {
-        parts.push("links in order".to_owned());
+        clauses.push("messages arrive in order".to_owned());
     }
     if delays == Delays::Timed {
-        parts.push("delays timed".to_owned());
+        clauses.push("timers are slower than the network".to_owned());
     }
-    parts.push(match drop {
-        _ if !network.waits() => "messages delayed or lost".to_owned(),
-        0 => "no message lost".to_owned(),
-        drop => format!("up to {drop} lost"),
-    });
+    let mut unlimited: Vec<&str> = Vec::new();
+    if !network.waits() {
+        unlimited.extend(["delayed", "lost"]);
+    } else if drop == Network::ANY {
+        unlimited.push("lost");
+    } else {
+        clauses.push(describe_message_limit(drop, "lost"));
+    }
     match duplicate {
         0 => {}
-        Network::ANY => parts.push("any number duplicated".to_owned()),
-        duplicate => parts.push(format!("up to {duplicate} duplicated")),
+        Network::ANY => unlimited.push("duplicated"),
+        duplicate => clauses.push(describe_message_limit(duplicate, "duplicated")),
     }
-    parts.extend(crash_limit(crash));
+    clauses.extend(describe_crash_limit(crash));
     if copies < u32::MAX && duplicate != Network::ANY {
-        parts.push(format!("at most {} in flight to a node", counted(copies, "equal message")));
+        let equal = count_with_noun(copies, "equal message");
+        clauses.push(format!("a node has at most {equal} in flight to it"));
     }
     match network.drift {
         None => {}
-        Some(0) => parts.push("no drift of clocks".to_owned()),
-        Some(drift) => parts.push(format!("a drift of clocks of up to {drift}%")),
+        Some(0) => clauses.push("clocks do not drift".to_owned()),
+        Some(drift) => clauses.push(format!("clocks drift by at most {drift}%")),
     }
-    match lies {
-        Network::ANY => {}
-        lies => parts.push(format!("at most {}", counted(lies, "lie"))),
+    if lies != Network::ANY {
+        clauses.push(format!("Byzantine nodes send at most {}", count_with_noun(lies, "message")));
     }
-    format!("with {}", parts.join(", "))
+    let mut parts = Vec::new();
+    match &unlimited[..] {
+        [] => {}
+        [only] => parts.push(phrase(only)),
+        [others @ .., last] => parts.push(phrase(&format!("{} or {last}", others.join(", ")))),
+    }
+    if !clauses.is_empty() {
+        parts.push(format!("assuming that {}", join_with_and(&clauses)));
+    }
+    parts.join(", ")
 }
 
 /// Describes the failures that a proof from local transitions has covered.
-pub fn proved_environment(network: Network) -> String {
-    let crashes = crash_limit(network.crash).map(|limit| format!(", with {limit}"));
-    format!("for any loss, duplication and delay{}", crashes.unwrap_or_default())
+pub fn describe_proved_environment(network: Network) -> String {
+    let crashes =
+        describe_crash_limit(network.crash).map(|limit| format!(", assuming that {limit}"));
+    format!("for any loss, duplication and delay of messages{}", crashes.unwrap_or_default())
 }
 
-/// Describes the number of crashes, if there are any.
-fn crash_limit(count: u32) -> Option<String> {
+/// Returns a phrase such as `there are at most 2 crashes`, or `None` if `count` is 0.
+fn describe_crash_limit(count: u32) -> Option<String> {
     match count {
         0 => None,
-        1 => Some("up to 1 crash".to_owned()),
-        count => Some(format!("up to {count} crashes")),
+        1 => Some("there is at most 1 crash".to_owned()),
+        count => Some(format!("there are at most {count} crashes")),
     }
 }
 
-/// Which links and nodes may fail, and how, on one line each. If `is_any` holds, the verdict does
-/// not depend on the failures of links.
-pub fn failures(scope: &Scope, network: Network, is_any: bool) -> String {
+/// Returns the report lines `links:` and `nodes:`, which say how links and nodes may fail. `is_any`
+/// means that the verdict holds for any link failures.
+pub fn describe_failure_model(scope: &Scope, network: Network, is_any: bool) -> String {
     let deployment = &scope.deployment;
     let all: Vec<Loc> = deployment.config.internal().collect();
     let nodes = match &all[..] {
         [] => return String::new(),
         [node] => format!("`{node}` may"),
-        nodes if nodes.len() > NAMED_MAX => format!("each of the {} may", nodes.len()),
+        nodes if nodes.len() > NAMED_MAX => format!("each of the {} nodes may", nodes.len()),
         nodes => format!("{} may each", named(nodes)),
     };
     let Network { links, delays, drop, duplicate, crash, recovery, .. } = network;
     let order = match (links, delays) {
-        (Links::Unordered, Delays::Any) => "all may delay, reorder and lose messages",
-        (Links::Fifo, Delays::Any) => "all may delay messages, and keep their order",
-        (Links::Unordered, Delays::Timed) => "all may reorder messages",
-        (Links::Fifo, Delays::Timed) => "all keep the order of messages",
+        (Links::Unordered, Delays::Any) => "messages may be delayed, reordered or lost",
+        (Links::Fifo, Delays::Any) => "messages may be delayed, but arrive in order",
+        (Links::Unordered, Delays::Timed) => "messages may be reordered",
+        (Links::Fifo, Delays::Timed) => "messages arrive in order",
     };
-    let lost = network.waits().then(|| format!("; {}", up_to(drop, "lost")));
+    let lost = network.waits().then(|| format!("; {}", describe_message_limit(drop, "lost")));
     let lost = lost.unwrap_or_default();
-    let cuts = cuts(deployment).filter(|_| network.waits()).map(|cuts| format!("; {cuts}"));
-    let cuts = cuts.unwrap_or_default();
-    let duplicated = up_to(duplicate, "duplicated");
+    let cuts = match describe_cut_links(deployment) {
+        Some(cuts) if network.waits() => format!("; {cuts}"),
+        _ => String::new(),
+    };
+    let duplicated = describe_message_limit(duplicate, "duplicated");
     let failures = &deployment.environment;
     let crashing: Vec<Loc> =
         all.iter().copied().filter(|node| failures.crashes.includes(*node)).collect();
@@ -136,62 +166,73 @@ pub fn failures(scope: &Scope, network: Network, is_any: bool) -> String {
     let notices_restarts = scope.notices_restarts();
     let is_slow = scope.restart_is_delay(network);
     let nodes = match delays {
-        Delays::Timed => "none stops or crashes".to_owned(),
+        Delays::Timed => "no node stops or crashes".to_owned(),
         Delays::Any if is_slow && kept.len() == all.len() => {
-            format!("{nodes} stop, or restart with the state that it had, any number of times")
+            format!("{nodes} stop for good, or restart any number of times without losing state")
         }
         Delays::Any if is_slow && !kept.is_empty() => {
             let fresh: Vec<Loc> =
                 crashing.into_iter().filter(|node| !kept.contains(node)).collect();
             let others = (crash > 0 && !fresh.is_empty())
-                .then(|| format!("; {}", crashes(crash, &fresh, all.len())));
+                .then(|| format!("; {}", describe_crashes(crash, &fresh, all.len())));
             format!(
-                "{nodes} stop; {} may restart with the state kept, any number of times{}",
+                "{nodes} stop for good; {} may restart any number of times without losing state{}",
                 named(&kept),
                 others.unwrap_or_default()
             )
         }
         Delays::Any if crash == 0 || crashing.is_empty() => {
-            let hint = ", so no state is forgotten: add `--crashes 1 --recovery kept`";
-            format!("{nodes} stop; none restarts{}", if notices_restarts { hint } else { "" })
+            let hint = " (to test the loss of volatile state, add `--crashes 1 --recovery kept`)";
+            format!(
+                "{nodes} stop for good; no node restarts{}",
+                if notices_restarts { hint } else { "" }
+            )
         }
         Delays::Any => {
             let state = match recovery {
-                Recovery::Kept if notices_restarts => " with its durable state".to_owned(),
-                Recovery::Kept => " with the state that it had".to_owned(),
+                Recovery::Kept if notices_restarts => ", keeping only durable state".to_owned(),
+                Recovery::Kept => ", without losing state".to_owned(),
                 Recovery::Fresh if kept.is_empty() => String::new(),
-                Recovery::Fresh => format!(", with the state kept at {}", named(&kept)),
+                Recovery::Fresh => format!("; the state is kept at {}", named(&kept)),
             };
-            format!("{nodes} stop; {}{state}", crashes(crash, &crashing, all.len()))
+            format!(
+                "{nodes} stop for good; {}{state}",
+                describe_crashes(crash, &crashing, all.len())
+            )
         }
     };
-    let links = match is_any {
-        true => "all may delay, reorder, lose and duplicate messages, any number of times".into(),
-        false => format!("{order}{lost}{cuts}; {duplicated}"),
+    let links = if is_any {
+        "messages may be delayed, reordered, lost or duplicated without limit".into()
+    } else {
+        format!("{order}{lost}{cuts}; {duplicated}")
     };
     format!("links: {links}\nnodes: {nodes}\n")
 }
 
-/// Describes the crashes of `nodes`. `all` is the total number of nodes.
-fn crashes(count: u32, nodes: &[Loc], all: usize) -> String {
+/// Says how often `nodes` may crash and restart, as in `one node may crash and restart once`.
+/// `all` is the total number of nodes.
+fn describe_crashes(count: u32, nodes: &[Loc], all: usize) -> String {
     match (count, nodes) {
-        (1, _) if nodes.len() == all => "one of them may crash and restart once".to_owned(),
+        (1, _) if nodes.len() == all => "one node may crash and restart once".to_owned(),
         (1, [node]) => format!("`{node}` may crash and restart once"),
         (1, _) => format!("one of {} may crash and restart once", named(nodes)),
-        _ if nodes.len() == all => format!("there are at most {count} crashes with a restart"),
-        _ => format!("there are at most {count} crashes of {} with a restart", named(nodes)),
+        _ if nodes.len() == all => {
+            format!("nodes may crash and restart up to {count} times in total")
+        }
+        _ => format!("{} may crash and restart up to {count} times in total", named(nodes)),
     }
 }
 
 /// Describes the links that may be cut, if there are any.
-fn cuts(deployment: &Deployment) -> Option<String> {
+fn describe_cut_links(deployment: &Deployment) -> Option<String> {
     let links = deployment.environment.cuts.iter().map(|[one, other]| format!("`{one}:{other}`"));
     let links: Vec<String> = links.collect();
-    (!links.is_empty()).then(|| format!("{} may be cut", joined(&links)))
+    (!links.is_empty()).then(|| format!("{} may be cut", join_with_and(&links)))
 }
 
-/// Describes the requests of clients, on one line for each.
-pub fn clients(deployment: &Deployment) -> String {
+/// Returns a `client:` line for each client, which says which requests may arrive at which nodes,
+/// and how often.
+pub fn describe_clients(deployment: &Deployment) -> String {
     let configuration = &deployment.configuration;
     let mut text = String::new();
     for client in &configuration.clients {
@@ -206,36 +247,37 @@ pub fn clients(deployment: &Deployment) -> String {
         nodes.dedup();
         let values = match client.requests.len() / nodes.len() {
             1 => String::new(),
-            count => format!(" with any of {count} values"),
+            count => format!(" ({count} possible values)"),
         };
-        let times =
-            client.times.map_or("any number of".to_owned(), |times| format!("at most {times}"));
-        text.push_str(&format!(
-            "client: {times} `{header}`{values} may arrive at {}\n",
-            nodes.join(" or ")
-        ));
+        let times = match client.times {
+            None => format!("any number of `{header}` requests"),
+            Some(1) => format!("at most 1 `{header}` request"),
+            Some(times) => format!("at most {times} `{header}` requests"),
+        };
+        text.push_str(&format!("client: sends {times}{values} to {}\n", nodes.join(" or ")));
     }
     text
 }
 
-/// The names of nodes in a sentence.
+/// Lists `nodes` for a sentence, as in `` `a` and `b` ``.
 pub fn named(nodes: &[Loc]) -> String {
-    joined(&nodes.iter().map(|node| format!("`{node}`")).collect::<Vec<_>>())
+    join_with_and(&nodes.iter().map(|node| format!("`{node}`")).collect::<Vec<_>>())
 }
 
-/// Describes a limit for the number of messages that are affected.
-fn up_to(count: u32, what: &str) -> String {
+/// Describes a limit of `count` affected messages. For example, 2 and `lost` give
+/// `at most 2 messages are lost`.
+fn describe_message_limit(count: u32, what: &str) -> String {
     match count {
         0 => format!("no message is {what}"),
         1 => format!("at most 1 message is {what}"),
-        Network::ANY => format!("any number of messages is {what}"),
+        Network::ANY => format!("any number of messages may be {what}"),
         count => format!("at most {count} messages are {what}"),
     }
 }
 
-/// The limits on failures that apply to liveness properties but not to safety properties. If
-/// `is_any` holds, the verdict on safety does not depend on the failures of links.
-pub fn conditions(
+/// Describes the limits on failures that apply to liveness properties but not to safety properties.
+/// `is_any` means that the safety verdict holds for any link failures.
+pub fn liveness_conditions(
     deployment: &Deployment,
     network: Network,
     stops: &Stops,
@@ -247,13 +289,13 @@ pub fn conditions(
     let timed =
         (is_any && delays == Delays::Timed).then(|| "delays are longer than deliveries".to_owned());
     let few = (copies < u32::MAX && (is_any || duplicate == Network::ANY)).then(|| {
-        format!("a node has at most {} in flight to it", counted(copies, "equal message"))
+        format!("a node has at most {} in flight to it", count_with_noun(copies, "equal message"))
     });
-    let lost = (is_any || !network.waits()).then(|| match cuts(deployment) {
-        Some(cuts) => format!("{cuts}, {} otherwise", up_to(drop, "lost")),
-        None => up_to(drop, "lost"),
+    let lost = (is_any || !network.waits()).then(|| match describe_cut_links(deployment) {
+        Some(cuts) => format!("{cuts}, {} otherwise", describe_message_limit(drop, "lost")),
+        None => describe_message_limit(drop, "lost"),
     });
-    let duplicated = is_any.then(|| up_to(duplicate, "duplicated"));
+    let duplicated = is_any.then(|| describe_message_limit(duplicate, "duplicated"));
     let chosen = |nodes: &Option<BTreeSet<Loc>>| {
         nodes.as_ref().map(|nodes| named(&Vec::from_iter(nodes.iter().copied())))
     };
@@ -266,7 +308,7 @@ pub fn conditions(
         }
         (count, Some(nodes)) => format!("only {count} of {nodes} may stop"),
     });
-    // A crash cuts connections, and only `drop` lets their messages get lost.
+    // A crash breaks connections, but the search loses their messages only within the `drop` limit.
     let kept = (links == Links::Fifo && crash > 0)
         .then(|| "a crash loses no further message between nodes".to_owned());
     [ordered, timed, few, lost, duplicated, stopped, kept].into_iter().flatten().collect()

@@ -16,19 +16,21 @@ use evc_search::{Choice, Delays, DeliveryConstraint, Flight, Links, Network};
 use evc_verify::Found;
 
 use crate::error::{Diagnostics, Result};
-use crate::specification::lower;
+use crate::specification::lower_to_automata;
 
-/// The part of the file that follows its first words.
+/// The template for the head of the test file, which follows the generated opening comment.
 const HEAD: &str = include_str!("emitted/head.txt");
 
-/// Creates the nodes before the run.
+/// The template of the function that creates the nodes before the run.
 const NODES: &str = include_str!("emitted/nodes.txt");
 
-/// Finds a message in flight: any, or one that may be delivered next.
+/// The templates of the function that finds a message in flight. `FIND` accepts any message, and
+/// `TURN` only one that may be delivered next.
 const FIND: &str = include_str!("emitted/find.txt");
 const TURN: &str = include_str!("emitted/turn.txt");
 
-/// The functions that execute a run, by name. A test has those that its steps call.
+/// The templates of the functions that execute a run, by name. A test includes only the functions
+/// that its steps call.
 const FUNCTIONS: [(&str, &str); 5] = [
     ("receive", include_str!("emitted/receive.txt")),
     ("act", include_str!("emitted/act.txt")),
@@ -37,15 +39,16 @@ const FUNCTIONS: [(&str, &str); 5] = [
     ("crash", include_str!("emitted/crash.txt")),
 ];
 
-/// Takes a step and checks its effects.
+/// The template of the function that takes a step and checks its effects.
 const TAKE: &str = include_str!("emitted/take.txt");
 
-/// The greatest length of a text that describes the new value of a state variable.
+/// The maximum length of the text that describes the new value of a state variable.
 const EFFECT_LENGTH_MAX: usize = 1000;
 
-/// The test for a run that violates the claim of the given kind and name, or that faults if there
-/// is no claim. `why` explains the violation to readers.
-pub fn test(
+/// Generates the source of a Rust test that fails as long as the counterexample `found` is
+/// possible. `claim` is the kind and name of the violated claim, or `None` for a run-time error.
+/// `why` explains the violation in the test's opening comment.
+pub fn generate_rust_test(
     deployment: &Deployment,
     found: &Found,
     claim: Option<(&str, String)>,
@@ -53,7 +56,7 @@ pub fn test(
 ) -> Result<String> {
     let network = found.network;
     let sources = &deployment.analysis.sources;
-    let system = lower(&deployment.analysis)?;
+    let system = lower_to_automata(&deployment.analysis)?;
     let rust = evc_codegen::generate(&system, sources);
     let rust = rust.map_err(|found| Diagnostics::new(sources, found))?;
     let name = deployment.name();
@@ -67,18 +70,21 @@ pub fn test(
         None => ("has a fault".to_owned(), "no_step_faults".to_owned()),
     };
     let mut text = format!("//! A run in which `{name}` {does}, found by `evc verify`.\n//!\n");
-    why.lines().for_each(|line| text.push_str(&format!("//! {line}\n")));
-    text.push_str(&head(network));
+    for line in why.lines() {
+        text.push_str(&format!("//! {line}\n"));
+    }
+    text.push_str(&file_head(network));
     text.push_str(&format!("\n{}\n\n", rust.declaration()));
-    let configuration = literal(&(configuration(deployment) + &further_messages(found)));
+    let configuration =
+        string_literal(&(test_configuration_toml(deployment) + &extra_messages_toml(found)));
     text.push_str(&format!(
         "/// Where the nodes are, what the parameters are, and what is sent to begin with.\n\
          const CONFIGURATION: &str = {configuration};\n\n{}\n",
-        nodes(network, deployment)
+        nodes_function_source(network, deployment)
     ));
-    let steps = steps(found, deployment, &deployment.program(&system)?.schema());
+    let steps = step_statements(found, deployment, &deployment.program(&system)?.schema());
     let calls = |name: &str| steps.iter().any(|step| step.starts_with(&format!("{name}(")));
-    let finder = finder(network);
+    let finder = finder_function_source(network);
     let helpers =
         [(calls("receive") || calls("lose"), &*finder), (calls("receive") || calls("act"), TAKE)];
     let functions = FUNCTIONS.map(|(name, function)| (calls(name), function));
@@ -86,19 +92,19 @@ pub fn test(
         text.push_str(&format!("{function}\n"));
     }
     let steps: String = steps.iter().map(|step| format!("    {step}\n")).collect();
-    let complaint = literal(&format!("{name} {does}"));
+    let complaint = string_literal(&format!("{name} {does}"));
     text.push_str(&format!(
         "/// The run, up to the first step that the processes no longer take.\n\
          fn run(world: &mut Nodes) -> Option<()> {{\n{steps}    Some(())\n}}\n\n\
          #[test]\nfn {}() {{\n    let is_possible = run(&mut nodes()).is_some();\n    \
          assert!(!is_possible, {complaint});\n}}\n",
-        rusty(&kept)
+        to_rust_identifier(&kept)
     ));
     Ok(text)
 }
 
-/// The head of the file, with the imports that the functions need.
-fn head(network: Network) -> String {
+/// Returns the head of the test file, with the imports that `network` requires.
+fn file_head(network: Network) -> String {
     let needed = match (network.waits(), network.delays) {
         (false, _) => "Options",
         (true, Delays::Any) => "Options, Pending",
@@ -107,8 +113,9 @@ fn head(network: Network) -> String {
     HEAD.replace("sim::{Options", &format!("sim::{{{needed}"))
 }
 
-/// Creates the nodes before the run. The world has a clock if delays are timed.
-fn nodes(network: Network, deployment: &Deployment) -> String {
+/// Returns the source of the test's function that creates the nodes. If delays are timed, the world
+/// gets a clock.
+fn nodes_function_source(network: Network, deployment: &Deployment) -> String {
     let options = "Options::calm(config.boot)";
     match network.delays {
         Delays::Any => NODES.to_owned(),
@@ -128,8 +135,8 @@ fn nodes(network: Network, deployment: &Deployment) -> String {
     }
 }
 
-/// The function that finds the messages of the run.
-fn finder(network: Network) -> String {
+/// Returns the source of the test's function that finds a message in flight.
+fn finder_function_source(network: Network) -> String {
     if !network.waits() {
         return FIND.to_owned();
     }
@@ -140,22 +147,25 @@ fn finder(network: Network) -> String {
     )
 }
 
-/// The part of the configuration that the run needs.
-fn configuration(deployment: &Deployment) -> String {
+/// Returns the part of the configuration that the test needs, as TOML. Byzantine nodes become
+/// external locations.
+fn test_configuration_toml(deployment: &Deployment) -> String {
     let mut configuration = deployment.configuration.clone();
     (configuration.tls, configuration.keys) = (None, None);
     configuration.places.signers.clear();
     configuration.verify = Default::default();
     let is_liar = |name: &str| deployment.liars.iter().any(|liar| liar.name() == name);
     let places = configuration.places.locations.iter_mut();
-    places.filter(|place| is_liar(&place.name)).for_each(|place| place.external = true);
+    for place in places.filter(|place| is_liar(&place.name)) {
+        place.external = true;
+    }
     configuration.messages.retain(|message| !message.to.as_deref().is_some_and(is_liar));
     configuration.to_toml()
 }
 
-/// The requests of clients and the messages of liars, which are in flight from the start in the
-/// test.
-fn further_messages(found: &Found) -> String {
+/// Returns a `[[messages]]` table for each client request and each Byzantine message of the run. In
+/// the test, these messages are in flight from the start.
+fn extra_messages_toml(found: &Found) -> String {
     let lies = found.trace.records().iter().filter(|record| record.liar.is_some());
     let lies = lies.map(|Record { loc, header, value, signed, .. }| Posted {
         to: *loc,
@@ -164,15 +174,16 @@ fn further_messages(found: &Found) -> String {
         signed: *signed,
     });
     let message = |Posted { to, header, text, signed }| {
-        let [to, header, value] = [to.name(), &header.to_string(), &text].map(config::string);
+        let [to, header, value] = [to.name(), &header.to_string(), &text].map(config::toml_string);
         let signed = if signed { "signed = true\n" } else { "" };
         format!("\n[[messages]]\nto = {to}\nheader = {header}\nvalue = {value}\n{signed}")
     };
     found.trace.posted().iter().cloned().chain(lies).map(message).collect()
 }
 
-/// The steps of the run as function calls.
-fn steps(found: &Found, deployment: &Deployment, schema: &Messages) -> Vec<String> {
+/// Translates the steps of the run `found` into Rust statements, such as
+/// `receive(world, "a", "add 1", &[])?;`.
+fn step_statements(found: &Found, deployment: &Deployment, schema: &Messages) -> Vec<String> {
     let sightings = found.claim.iter().flat_map(|(_, violation)| &violation.sightings);
     let seen: BTreeSet<u64> = sightings.map(|sighting| sighting.event.event).collect();
     let duplications = found.trace.incidents().iter();
@@ -183,7 +194,7 @@ fn steps(found: &Found, deployment: &Deployment, schema: &Messages) -> Vec<Strin
     let mut events = found.trace.records().iter();
     let mut steps = Vec::new();
     for choice in &found.choices {
-        let way = literal(&match choice {
+        let way = string_literal(&match choice {
             Choice::Deliver(Flight { to, turn: DeliveryConstraint::Link(from), .. })
             | Choice::Lose(Flight { to, turn: DeliveryConstraint::Link(from), .. }) => {
                 format!("{from} to {to}")
@@ -191,9 +202,11 @@ fn steps(found: &Found, deployment: &Deployment, schema: &Messages) -> Vec<Strin
             _ => choice.loc().to_string(),
         });
         let function = match choice {
-            // Other messages wait for the lost message.
+            // On this network other messages wait behind the lost message, so the test must remove
+            // it explicitly.
             Choice::Lose(Flight { msg, .. }) if found.network.waits() => {
-                let message = literal(&format!("{} {}", schema.header(msg), schema.body(msg)));
+                let message =
+                    string_literal(&format!("{} {}", schema.header(msg), schema.body(msg)));
                 steps.push(format!("lose(world, {way}, {message})?;"));
                 continue;
             }
@@ -212,28 +225,29 @@ fn steps(found: &Found, deployment: &Deployment, schema: &Messages) -> Vec<Strin
             }
         };
         let event = events.next().expect("the run has an event for each step of a process");
-        let call = format!("{way}, {}", literal(&received(event)));
+        let call = format!("{way}, {}", string_literal(&received_message_text(event)));
         if duplicated.contains(&event.step) {
             steps.push(format!("repeat(world, {call})?;"));
         }
         let effects = if seen.contains(&event.event) || event.fault.is_some() {
-            effects(found, event)
+            expected_effects(found, event)
         } else {
             Vec::new()
         };
-        let effects: Vec<_> = effects.iter().map(|effect| literal(effect)).collect();
+        let effects: Vec<_> = effects.iter().map(|effect| string_literal(effect)).collect();
         steps.push(format!("{function}(world, {call}, &[{}])?;", effects.join(", ")));
     }
     steps
 }
 
-fn received(event: &Record) -> String {
+/// Formats the message that `event` receives as its header and body, such as `add 1`.
+fn received_message_text(event: &Record) -> String {
     format!("{} {}", event.header, event.value)
 }
 
-/// The effects of an event as arguments of `receive`: the sent messages, the changed variables, the
-/// fault.
-fn effects(found: &Found, event: &Record) -> Vec<String> {
+/// Describes the effects of `event` as the strings that the test checks: the sent messages and the
+/// changed variables, or `a fault`.
+fn expected_effects(found: &Found, event: &Record) -> Vec<String> {
     if event.fault.is_some() {
         return vec!["a fault".to_owned()];
     }
@@ -245,15 +259,16 @@ fn effects(found: &Found, event: &Record) -> Vec<String> {
     sent.chain(changes.filter(|text| text.len() <= EFFECT_LENGTH_MAX)).collect()
 }
 
-/// Converts a name to a valid Rust function name.
-fn rusty(name: &str) -> String {
+/// Converts `name` to a valid Rust function name. For example, `one-Leader` becomes `one_leader`.
+fn to_rust_identifier(name: &str) -> String {
     let legal = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '_' };
     let name: String = name.chars().map(legal).collect();
     if name.starts_with(|c: char| c.is_ascii_digit()) { format!("_{name}") } else { name }
 }
 
-/// A string literal, raw if that is easier to read.
-fn literal(text: &str) -> String {
+/// Formats `text` as a Rust string literal. The literal is raw if `text` contains a quote, a
+/// backslash or a newline.
+fn string_literal(text: &str) -> String {
     if !text.contains(['"', '\\', '\n']) {
         return format!("{text:?}");
     }

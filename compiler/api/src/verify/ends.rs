@@ -1,10 +1,11 @@
-//! The random runs that come to an end, as text and as JSON.
+//! Reports how many random runs reach a state in which nothing can happen, as text and as JSON.
 
 use serde::Serialize;
 
 use super::case::Case;
 
-/// The member of a search.
+/// The `ends` field of a search's JSON report: the number of random runs, and how many of them
+/// ended.
 #[derive(Serialize)]
 pub(super) struct Member {
     runs: u64,
@@ -12,19 +13,24 @@ pub(super) struct Member {
 }
 
 impl Case {
-    /// The numbers of runs, if the claims say nothing about the ends of runs.
-    pub(super) fn ends(&self) -> Option<Member> {
-        let ends = self.findings.ends.filter(|_| self.goal.is_none())?;
+    /// Returns how many random runs were made and how many of them ended, if the claims say nothing
+    /// about the ends of runs.
+    pub(super) fn ended_run_counts(&self) -> Option<Member> {
+        if self.goal.is_some() {
+            return None;
+        }
+        let ends = self.findings.ends?;
         Some(Member { runs: ends.runs, ended: ends.ended })
     }
 
-    /// The line with these numbers; empty if there are none.
+    /// Returns the `ends:` line, which says how many random runs reach a state in which nothing can
+    /// happen. It is empty if they were not counted.
     pub(super) fn ends_line(&self) -> String {
-        let Some(Member { runs, ended }) = self.ends() else { return String::new() };
-        let runs = evc_base::counted(runs, "random run");
-        let come = if ended == 1 { "comes" } else { "come" };
+        let Some(Member { runs, ended }) = self.ended_run_counts() else { return String::new() };
+        let runs = evc_base::count_with_noun(runs, "random run");
+        let come = if ended == 1 { "reaches" } else { "reach" };
         format!(
-            "ends: {ended} of {runs} {come} to a state in which nothing can happen; see `evc doc \
+            "ends: {ended} of {runs} {come} a state in which no step is possible; see `evc doc \
              deadlock`\n"
         )
     }

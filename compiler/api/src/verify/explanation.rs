@@ -1,6 +1,6 @@
-//! The text of a run that a search has found.
+//! Explains a run that a search has found.
 
-use evc_base::{counted, joined};
+use evc_base::{count_with_noun, join_with_and};
 use evc_chart::sequence::{self, Chart};
 use evc_reference::Claim;
 use evc_reference::judge::Violation;
@@ -13,23 +13,25 @@ use super::unreached::message_name;
 use super::{emitted, reach};
 use crate::error::Result;
 use crate::style::Style;
-use crate::verdicts::facts;
+use crate::verdicts::violation_facts;
 
-/// The greatest number of events for which each step of a run is described.
+/// The maximum number of events for which each step of a run is described.
 const STEPS_EVENTS_MAX: u64 = 100;
 
-/// The chart of a run for a terminal, and the effect of each step.
-pub(super) fn steps(chart: &Chart, style: &Style) -> String {
-    let list = sequence::steps(&chart.folded(STEPS_EVENTS_MAX), &style.palette);
-    format!("{}\n{list}", style.draw(chart))
+/// Renders `chart` for a terminal, followed by a list of the effects of each step.
+pub(super) fn render_chart_and_steps(chart: &Chart, style: &Style) -> String {
+    let list = sequence::render_steps(&chart.folded(STEPS_EVENTS_MAX), &style.palette);
+    format!("{}\n{list}", style.render_chart(chart))
 }
 
 /// The warning for a counterexample that may be due to `--copies`.
-const DROPPED_COPIES: &str = "A copy that `--copies` has dropped stays undelivered for ever, so this \
-                              run may need a loss. A `bound` limits the copies without losing any.\n";
+const DROPPED_COPIES: &str = "Messages beyond the limit of `--copies` are lost, which may be the \
+                              cause of this violation. To limit copies without losing messages, \
+                              use a `bound` instead.\n";
 
 impl Case {
-    /// The counterexample as a test for a project that contains the specification as Rust.
+    /// Generates a Rust test from the counterexample, for a project that contains the specification
+    /// as Rust. Returns `None` without a counterexample.
     ///
     /// # Errors
     /// If the specification cannot be compiled to Rust.
@@ -40,21 +42,26 @@ impl Case {
             claim.map(|(claim, _)| (self.reference.kind(*claim), self.reference.name(*claim)));
         let lemma = self.findings.false_lemma.as_ref().map(|lemma| ("lemma", lemma.name.clone()));
         let claim = claim.or(lemma);
-        emitted::test(&self.scope.deployment, found, claim, &self.explanation(found)).map(Some)
+        emitted::generate_rust_test(&self.scope.deployment, found, claim, &self.explain_run(found))
+            .map(Some)
     }
 
-    /// The sentences that say why a run is a counterexample, or reaches the goal.
-    pub(super) fn explanation(&self, found: &Found) -> String {
+    /// Returns the sentences that say why the run `found` is a counterexample, or how it reaches
+    /// the goal.
+    pub(super) fn explain_run(&self, found: &Found) -> String {
         match &found.claim {
             Some((_, violation)) if let Some(goal) = &self.goal => {
-                reach::explanation(goal, violation, found, self.reference.hir())
+                reach::explain_reached_goal(goal, violation, found, self.reference.hir())
             }
-            Some((claim, violation)) => self.violation(*claim, violation, found),
+            Some((claim, violation)) => self.explain_violation(*claim, violation, found),
             None if let Some(FalseLemma { name, words, facts, .. }) =
                 &self.findings.false_lemma =>
             {
-                let facts =
-                    if facts.is_empty() { "" } else { &format!("Here {}.\n", joined(facts)) };
+                let facts = if facts.is_empty() {
+                    ""
+                } else {
+                    &format!("Here {}.\n", join_with_and(facts))
+                };
                 format!(
                     "This run violates the lemma `{name}`: {words}.\n{facts}Either the lemma is \
                      wrong, or further steps can violate a claim that rests on it.\n"
@@ -68,37 +75,34 @@ impl Case {
                 let fault = fault.expect("a run that violates no claim has a fault");
                 let least = match found.length {
                     Length::Shortest => " No shorter run has a fault.",
-                    Length::Needed => " All steps before it are needed for that.",
+                    Length::Needed => " No earlier step can be removed.",
                     Length::Any => "",
                 };
-                format!("The last step of this run faults. {fault}.{least}\n")
+                format!("The last step of this run faults in {fault}.{least}\n")
             }
         }
     }
 
-    /// The violated claim, the events that show the violation, and the part of the claim that is
-    /// false there.
-    fn violation(&self, claim: Claim, violation: &Violation, found: &Found) -> String {
+    /// Explains how the run `found` violates `claim`: which events show the violation, and which
+    /// part of the claim is false there.
+    fn explain_violation(&self, claim: Claim, violation: &Violation, found: &Found) -> String {
         let name = self.reference.name(claim);
-        let kind = match claim {
-            Claim::Definition(_) => "proposition",
-            _ => self.reference.kind(claim),
-        };
+        let kind = self.reference.kind_in_words(claim);
         let hir = self.reference.hir();
-        let facts = joined(&facts(violation, hir));
+        let facts = join_with_and(&violation_facts(violation, hir));
         let conclusion = self.reference.conclusion(claim);
-        let steps = counted(found.choices.len() as u64, "step");
+        let steps = count_with_noun(found.choices.len() as u64, "step");
         let least = match (found.end, found.length) {
             (End::Repeated { .. }, _) => String::new(),
             (End::Any, _) if found.choices.is_empty() => " in its initial state".to_owned(),
             (_, Length::Shortest) if violation.disabled.is_some() => {
-                format!("; all runs with fewer than {steps} are")
+                format!("; every run with fewer than {steps} is allowed")
             }
             (_, Length::Shortest) => {
                 format!("; no run with fewer than {steps} does")
             }
             (_, Length::Any) => String::new(),
-            (_, Length::Needed) => "; each of its steps is needed for that".to_owned(),
+            (_, Length::Needed) => "; no step can be removed from the run".to_owned(),
         };
         let mut part = violation.part.as_ref();
         let why = match found.end {
@@ -106,10 +110,10 @@ impl Case {
                 format!("So `{action}` is not enabled in `{other}`.")
             }
             End::Any if let Some(own) = part.take_if(|part| part.definition.is_none()) => {
-                format!("So {}.", own.spelled(hir))
+                format!("So {}.", own.to_typed_text(hir))
             }
             End::Any if let Some(own) = part.take() => {
-                format!("So `{conclusion}` is false, because {}.", own.spelled(hir))
+                format!("So `{conclusion}` is false, because {}.", own.to_typed_text(hir))
             }
             End::Any => format!("So `{conclusion}` is false."),
             End::Over => {
@@ -119,7 +123,7 @@ impl Case {
                         format!("so nothing changes any more, but `{conclusion}` is false")
                     }
                     true => format!("and `{conclusion}` is false"),
-                    false => format!("and `{conclusion}` has not become true"),
+                    false => format!("and `{conclusion}` is still false"),
                 };
                 format!("No message is in flight{but}, {so}.")
             }
@@ -128,18 +132,22 @@ impl Case {
                     1 => "The last step repeats".to_owned(),
                     _ => format!("The last {steps} steps repeat"),
                 };
-                let (never, good) = match self.reference.is_convergence(claim) {
-                    true => ("is false again each time", " for good"),
-                    false => ("never becomes true", ""),
+                let (never, good) = if self.reference.is_convergence(claim) {
+                    ("is false again each time", " for good")
+                } else {
+                    ("never becomes true", "")
                 };
                 let though = match could_keep {
-                    Some(true) => format!(": at any time, other steps could make it true{good}"),
+                    Some(true) => format!(
+                        ", although a different choice of steps could always make it true{good}"
+                    ),
                     Some(false) => format!(": no other step can make it true{good}"),
                     None => String::new(),
                 };
-                let rounds = match self.scope.deployment.configuration.forget.is_empty() {
-                    true => "",
-                    false => ", apart from forgotten values",
+                let rounds = if self.scope.deployment.configuration.forget.is_empty() {
+                    ""
+                } else {
+                    ", apart from forgotten values"
                 };
                 format!("{repeats} forever{rounds}, and `{conclusion}` {never}{though}.")
             }
@@ -151,33 +159,40 @@ impl Case {
             _ => format!("{} stop for good. ", named(&found.stopped)),
         };
         let what = match claim {
-            Claim::Refinement(_) => format!("This run is not one of `{name}`{least}."),
+            Claim::Refinement(_) => format!("This run is not allowed by `{name}`{least}."),
+            // Most keywords of properties, such as `progress`, do not name a claim by themselves.
+            Claim::Property(_) if kind != "invariant" => {
+                format!("This run violates the {kind} property `{name}`{least}.")
+            }
             _ => format!("This run violates the {kind} `{name}`{least}."),
         };
-        let part = part.map(|part| format!("At the end, {}.\n", part.spelled(hir)));
+        let part = part.map(|part| format!("At the end, {}.\n", part.to_typed_text(hir)));
         let part = part.unwrap_or_default();
-        let fairness = self.starvation(found.end) + &self.postponement(found.end);
+        let fairness =
+            self.explain_starved_action(found.end) + &self.explain_postponed_actions(found.end);
         let may_drop_copies = self.scope.bounds.given.copies != Network::ANY
             && !self.reference.undelivered_headers(claim).is_empty();
         let copies = if may_drop_copies { DROPPED_COPIES } else { "" };
         format!("{what}\n{facts}{stops}{why}\n{part}{fairness}{copies}")
     }
 
-    /// The sentence on the enabled actions that a run never takes, if there are any.
-    fn postponement(&self, end: End) -> String {
+    /// Returns the sentence that names the enabled actions that the run never takes because they
+    /// are not fair. It is empty if there are none.
+    fn explain_postponed_actions(&self, end: End) -> String {
         let name = |id: &_| format!("`{}`", message_name(self.reference.hir(), *id));
         let names: Vec<String> = self.findings.postponed.iter().map(name).collect();
         let enabled = match &names[..] {
             [] => return String::new(),
             [name] => format!("{name} is enabled, but is not"),
-            _ => format!("{} are enabled, but none is", joined(&names)),
+            _ => format!("{} are enabled, but none is", join_with_and(&names)),
         };
         let goes = if end == End::Over { "end here" } else { "go on like this" };
         format!("{enabled} a `fair action`, so the run may {goes}.\n")
     }
 
-    /// The sentence on a fair action that the repeated steps of a run put off, if there is one.
-    fn starvation(&self, end: End) -> String {
+    /// Returns the sentence that names a fair action that the run's cycle starves. It is empty if
+    /// there is none.
+    fn explain_starved_action(&self, end: End) -> String {
         let End::Repeated { starved: Some(action), .. } = end else { return String::new() };
         let name = &self.reference.hir()[action].name;
         format!(

@@ -1,4 +1,4 @@
-//! The reports of verifications as JSON. The manual describes the members.
+//! Serialises the reports of verifications as JSON. The manual describes the fields.
 
 use evc_deployment::reached::Reached;
 use evc_verify::{Conclusion, Judgement, RunCounts, Stall, Status};
@@ -24,7 +24,7 @@ struct Verification<'a> {
     searches: Vec<Search<'a>>,
 }
 
-/// A case.
+/// The JSON form of one search, that is, of a `Case`.
 #[derive(Serialize)]
 pub(crate) struct Search<'a> {
     liars: Vec<&'a str>,
@@ -64,7 +64,7 @@ pub(crate) struct Search<'a> {
 struct Mixed {
     runs: u64,
     steps: u64,
-    /// The seed of the one with the counterexample or the stall.
+    /// The seed of the mixed run that has the counterexample or the stall.
     seed: Option<u64>,
     stall: Option<Run>,
 }
@@ -91,7 +91,7 @@ struct Sample {
 /// A counterexample, or a run to the goal.
 #[derive(Serialize)]
 struct Run {
-    /// The violated claim or lemma; `None` for a fault or a goal.
+    /// The violated claim or lemma; `None` for a run-time error or a goal.
     claim: Option<String>,
     explanation: String,
     trace: Vec<Raw>,
@@ -106,10 +106,12 @@ impl Report {
             specification: deployment.name(),
             configuration: &deployment.config.file,
             scenario: self.scenario.as_deref(),
-            verdict: Verdict::of(&(last.last_line() + &self.conclusion(&Style::PLAIN))),
+            verdict: Verdict::from_report_text(
+                &(last.last_line() + &self.conclusion(&Style::PLAIN)),
+            ),
             searches: self.cases.iter().map(Case::json).collect(),
         };
-        json::line("verify", self.answer(), &self.left_out, &details)
+        json::report_line("verify", self.answer(), &self.left_out, &details)
     }
 }
 
@@ -123,24 +125,24 @@ impl Abandoned {
             searches: [Search<'a>; 0],
             unsearched: &'a [String],
         }
-        let verdict = Verdict::of(&self.to_string());
+        let verdict = Verdict::from_report_text(&self.to_string());
         let details = Details { verdict, searches: [], unsearched: &self.unsearched };
-        json::line("verify", Answer::Unknown, &self.left_out(), &details)
+        json::report_line("verify", Answer::Unknown, &self.left_out(), &details)
     }
 }
 
 impl Case {
-    /// The case as a member of a report.
+    /// Returns this case as an entry of the JSON report.
     pub(crate) fn json(&self) -> Search<'_> {
         let coverage = self.coverage();
-        let claims = self.findings.claims.iter().filter(|_| self.goal.is_none());
+        let claims = if self.goal.is_none() { self.findings.claims.as_slice() } else { &[] };
         let lemma = self.findings.false_lemma.as_ref().map(|lemma| lemma.name.clone());
         let run = self.findings.found.as_ref().map(|found| {
-            let claim = found.claim.as_ref().filter(|_| self.goal.is_none());
+            let claim = if self.goal.is_none() { found.claim.as_ref() } else { None };
             Run {
                 claim: claim.map(|(claim, _)| self.reference.name(*claim)).or(lemma.clone()),
-                explanation: self.explanation(found).trim_end().to_owned(),
-                trace: json::trace(&found.trace),
+                explanation: self.explain_run(found).trim_end().to_owned(),
+                trace: json::trace_lines(&found.trace),
             }
         });
         let lemma = lemma.map(|claim| Claim {
@@ -159,7 +161,7 @@ impl Case {
             liars: self.liars().iter().map(|liar| liar.name()).collect(),
             goal: self.goal.as_deref(),
             answer: self.answer(),
-            verdict: Verdict::of(&self.last_line()),
+            verdict: Verdict::from_report_text(&self.last_line()),
             states: coverage.states,
             states_needed: self.findings.states_needed.max(coverage.states),
             transitions: coverage.transitions,
@@ -167,28 +169,35 @@ impl Case {
             claims_at_limit: if limit.is_some() { self.claims_at_limit() } else { Vec::new() },
             limit,
             cut_states: self.cut_states(),
-            claims: claims.map(|judgement| self.claim(judgement)).chain(lemma).collect(),
-            unreached: self.unreached(),
-            ends: self.ends(),
-            followed: self.findings.followed.as_ref().map(advice::Member::of),
+            claims: claims
+                .iter()
+                .map(|judgement| self.claim_entry(judgement))
+                .chain(lemma)
+                .collect(),
+            unreached: self.unreached_items(),
+            ends: self.ended_run_counts(),
+            followed: self.findings.followed.as_ref().map(advice::Member::from_followed),
             reached: &self.findings.reached,
             run,
-            mixed: self.findings.mixed.map(|counts| self.mixed(counts)),
+            mixed: self.findings.mixed.map(|counts| self.mixed_runs_entry(counts)),
         }
     }
 
-    fn mixed(&self, RunCounts { runs, steps, .. }: RunCounts) -> Mixed {
+    /// Returns the JSON entry for the mixed runs: their counts, and the seed and run of any
+    /// suspected stall.
+    fn mixed_runs_entry(&self, RunCounts { runs, steps, .. }: RunCounts) -> Mixed {
         let stall = self.findings.stall.as_ref();
         let run = |stall: &Stall| Run {
             claim: stall.found.claim.as_ref().map(|(claim, _)| self.reference.name(*claim)),
-            explanation: self.suspicion(stall).trim_end().to_owned(),
-            trace: json::trace(&stall.found.trace),
+            explanation: self.explain_suspected_stall(stall).trim_end().to_owned(),
+            trace: json::trace_lines(&stall.found.trace),
         };
         let seed = self.findings.seed.or(stall.map(|stall| stall.seed));
         Mixed { runs, steps, seed, stall: stall.map(run) }
     }
 
-    fn claim<'a>(&self, Judgement { claim, status, .. }: &'a Judgement) -> Claim<'a> {
+    /// Returns the JSON entry for the verdict on one claim.
+    fn claim_entry<'a>(&self, Judgement { claim, status, .. }: &'a Judgement) -> Claim<'a> {
         let (reason, samples) = match status {
             Status::Held(samples) | Status::Vacuous(samples) => (None, Some(samples)),
             Status::Unsupposed(reason) | Status::NotEvaluated(reason) => (Some(&**reason), None),

@@ -1,4 +1,4 @@
-//! Lists what the searches for some claims have left out, and decides which of it is accepted.
+//! Lists what the searches have left out, and decides which omissions are accepted.
 
 use evc_config::{Expected, ExpectedGoal};
 use evc_reference::Claim;
@@ -6,7 +6,7 @@ use evc_search::{Faults, Limit};
 use evc_verify::{Conclusion, Judgement, Scope, Status};
 
 use super::case::Case;
-use super::covered::limit_words;
+use super::covered::describe_limit;
 use super::selection::Expectation;
 use super::text::verdict_name;
 use crate::answer::Answer;
@@ -24,50 +24,54 @@ pub(super) enum Demand<'a> {
 }
 
 impl Demand<'_> {
-    /// Whether the configuration expects this verdict on a claim.
-    fn expects(self, claim: Claim, verdict: &str) -> bool {
+    /// Returns whether the configuration expects `verdict` for `claim`.
+    fn expects_verdict(self, claim: Claim, verdict: &str) -> bool {
         let Self::Verdicts { expectations, .. } = self else { return false };
-        expectations.iter().any(|it| it.claim == claim && it.verdict.words() == verdict)
+        expectations.iter().any(|it| it.claim == claim && it.verdict.as_str() == verdict)
     }
 
-    /// Whether the configuration expects that the search of a case does not cover all runs.
-    fn expects_cut(self, case: &Case) -> bool {
+    /// Returns whether the configuration expects the search `case` to end before it covers all
+    /// runs.
+    fn expects_incomplete_search(self, case: &Case) -> bool {
         let mut claims = case.findings.claims.iter();
-        claims.any(|judgement| self.expects(judgement.claim, Expected::NoViolationFound.words()))
+        claims.any(|judgement| {
+            self.expects_verdict(judgement.claim, Expected::NoViolationFound.as_str())
+        })
     }
 }
 
 impl Case {
-    /// The answer to the question of the search. A run that reaches a goal violates the claim that
-    /// none does.
+    /// Returns the answer of this search. In a search for a goal, finding a run gives `Yes`,
+    /// although internally that run violates the claim that the goal is unreachable.
     pub fn answer(&self) -> Answer {
-        answer(std::slice::from_ref(self))
+        combined_answer(std::slice::from_ref(self))
     }
 }
 
-/// Returns the answer of the searches for the same claims, if no verdicts are expected.
-pub(super) fn answer(cases: &[Case]) -> Answer {
+/// Returns the combined answer of `cases`, which search the same claims, when the configuration
+/// expects no particular verdicts.
+pub(super) fn combined_answer(cases: &[Case]) -> Answer {
     let last = cases.last().expect("there is a set of liars, which may be empty");
     let has_goal = last.goal.is_some();
     if last.is_decisive() {
         return if has_goal { Answer::Yes } else { Answer::No };
     }
-    match left_out(cases, Demand::AllRuns).answer() {
+    match search_omissions(cases, Demand::AllRuns).answer() {
         Answer::Yes if has_goal => Answer::No,
         answer => answer,
     }
 }
 
-/// Lists what the searches for the same claims have left out. There is one search for each set of
-/// liars. If a run has decided the question, the other runs do not matter, and the list is empty.
-pub(super) fn left_out(cases: &[Case], demand: Demand<'_>) -> LeftOut {
+/// Lists what `cases` have left out. They search the same claims, one case per set of Byzantine
+/// nodes. If a run has decided the question, the other runs do not matter, and the list is empty.
+pub(super) fn search_omissions(cases: &[Case], demand: Demand<'_>) -> LeftOut {
     let mut left_out = LeftOut::default();
     if cases.iter().any(Case::is_decisive) {
         return left_out;
     }
     add_undecided_claims(&mut left_out, cases, demand);
     for case in cases {
-        add_runs(&mut left_out, case, demand);
+        add_uncovered_runs(&mut left_out, case, demand);
         if case.goal.is_none() {
             add_unasked_questions(&mut left_out, case, demand);
         }
@@ -75,13 +79,15 @@ pub(super) fn left_out(cases: &[Case], demand: Demand<'_>) -> LeftOut {
     left_out
 }
 
-/// Returns the verdict on a claim for all sets of liars together.
+/// Returns the weakest verdict on `claim` over all sets of Byzantine nodes.
 pub(super) fn weakest_status(cases: &[Case], claim: Claim) -> &Status {
     let judgements = cases.iter().flat_map(|case| &case.findings.claims);
     let statuses = judgements.filter(|it| it.claim == claim).map(|it| &it.status);
     statuses.max().expect("each selected claim is in a search")
 }
 
+/// Adds an omission for each claim that the searches have not decided. It is accepted if the
+/// configuration expects that verdict.
 fn add_undecided_claims(left_out: &mut LeftOut, cases: &[Case], demand: Demand<'_>) {
     let first = cases.first().expect("there is a set of liars, which may be empty");
     let lacks_runs = cases.iter().any(|case| {
@@ -90,10 +96,10 @@ fn add_undecided_claims(left_out: &mut LeftOut, cases: &[Case], demand: Demand<'
     for Judgement { claim, .. } in &first.findings.claims {
         let status = weakest_status(cases, *claim);
         let verdict = verdict_name(status);
-        let is_expected = demand.expects(*claim, verdict);
+        let is_expected = demand.expects_verdict(*claim, verdict);
         let is_unexpected = matches!(demand, Demand::Verdicts { .. }) && !is_expected;
         let is_listed = match status {
-            // The list has the missing runs, which explain this verdict.
+            // If runs are missing, their own omission already explains this verdict.
             Status::Covered => !lacks_runs || is_unexpected,
             Status::Unasked | Status::NotEvaluated(_) => true,
             Status::Held(_) | Status::Vacuous(_) | Status::Unsupposed(_) | Status::Violated => {
@@ -109,19 +115,19 @@ fn add_undecided_claims(left_out: &mut LeftOut, cases: &[Case], demand: Demand<'
     }
 }
 
-/// Adds the runs that a search has not covered.
-fn add_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
+/// Adds an omission for each reason why the search `case` has not covered all runs.
+fn add_uncovered_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
     let findings = &case.findings;
     let runs =
         |description, reason: &str| Omission::described(OmissionKind::Run, description, reason);
-    let expects_cut = demand.expects_cut(case);
+    let expects_cut = demand.expects_incomplete_search(case);
     for limit in findings.limits() {
         if matches!((demand, limit), (Demand::Sample, Limit::Runs(_))) {
             continue;
         }
-        let reason = limit_words(limit);
-        if expects_cut && !is_own_limit(limit, &case.scope) {
-            let reason = format!("{reason}, and the configuration has not set this limit");
+        let reason = describe_limit(limit);
+        if expects_cut && !is_intended_limit(limit, &case.scope) {
+            let reason = format!("{reason}, and this limit does not come from the configuration");
             left_out.add(runs("some runs", &reason));
         } else {
             left_out.add(runs("some runs", &reason).accepted_if(expects_cut));
@@ -129,10 +135,10 @@ fn add_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
     }
     match findings.conclusion() {
         Conclusion::Miscompiled => {
-            left_out.add(runs("all runs", "the specification is not compiled as defined"));
+            left_out.add(runs("all runs", "the specification is not compiled correctly"));
         }
         Conclusion::MoreLies(_) => {
-            let omission = runs("some runs", "liars have not tried all messages");
+            let omission = runs("some runs", "the search did not try all Byzantine messages");
             left_out.add(omission.accepted_if(expects_cut));
         }
         Conclusion::Violated
@@ -149,8 +155,8 @@ fn add_runs(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
     }
 }
 
-/// Adds what a search has not even looked for: faults that are allowed, and claims that are missing
-/// or apply to no event.
+/// Adds what a search has not looked for at all: run-time errors that are allowed, and claims that
+/// are missing or apply to no event.
 fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>) {
     let Case { scope, reference, findings, .. } = case;
     let conclusion = findings.conclusion();
@@ -161,14 +167,14 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
             Omission::described(OmissionKind::Fault, "all faults", "`--allow-faults` is given");
         left_out.add(omission.accepted_if(!shows_only_faults));
     }
-    // A specification without claims may be checked only for faults. But if it defines propositions
-    // or is a test, the user has probably forgotten the claims.
+    // A specification without claims may be checked for run-time errors alone. But if it defines
+    // propositions or is a test, the user has probably forgotten the claims.
     if shows_only_faults {
         let goals = if let Demand::Verdicts { goals, .. } = demand { goals } else { &[] };
         let mut unclaimed = reference.unclaimed();
         unclaimed.retain(|name| goals.iter().all(|goal| goal.name.text != *name));
         if !unclaimed.is_empty() {
-            let reason = "a `guarantee` is missing";
+            let reason = "a `guarantee` declaration is missing";
             left_out.add(Omission::named(OmissionKind::Claim, unclaimed, reason));
         } else if has_expectations && goals.is_empty() {
             let reason = "nothing is claimed";
@@ -182,18 +188,19 @@ fn add_unasked_questions(left_out: &mut LeftOut, case: &Case, demand: Demand<'_>
     }
 }
 
-/// Whether a limit has ended a search no earlier than its configuration means it to end.
+/// Returns whether the configuration intends the search to end at `limit`, that is, the limit is no
+/// tighter than the configured one.
 ///
-/// A configuration without any limit leaves the choice to the command line. But a limit of time or
-/// memory never counts unless the configuration has it, because its effect depends on the machine.
-fn is_own_limit(limit: Limit, Scope { deployment, bounds, .. }: &Scope) -> bool {
+/// A configuration without any limit leaves the choice to the command line. But a time or memory
+/// limit counts only if the configuration sets it, because its effect depends on the machine.
+fn is_intended_limit(limit: Limit, Scope { deployment, bounds, .. }: &Scope) -> bool {
     let own = deployment.configuration.verify.limits;
     let has_none = own.states.is_none()
         && own.depth.is_none()
         && own.memory_mib.is_none()
         && own.seconds.is_none();
     match limit {
-        // Without `max-states`, a search without reductions has a fixed number of states.
+        // Without `max-states`, a search without reductions has a fixed limit on states.
         Limit::States(_) if bounds.states_max.is_none() => true,
         Limit::States(_) => has_none || own.states.is_some() && bounds.states_max >= own.states,
         Limit::Depth(_) => has_none || own.depth.is_some() && bounds.depth_max >= own.depth,

@@ -1,4 +1,4 @@
-//! The report of a verification, with all its sets of liars.
+//! The report of a verification, which covers all its sets of Byzantine nodes.
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use evc_search::{Coverage, Limit, Network};
 
 use super::case::Case;
 use super::comparison::Comparison;
-use super::covered::{all_liars, incomplete, limit_words};
+use super::covered::{describe_limit, incomplete_verdict, verdict_for_all_liar_sets};
 use super::omissions::{self, Demand};
 use super::selection::Expectation;
 use super::vacuity;
@@ -24,24 +24,25 @@ use evc_verify::Share;
 
 /// The results of a verification.
 pub struct Report {
-    /// The searches with one set of liars each, up to the first that decides the question.
+    /// One search per set of Byzantine nodes, up to the first search that decides the question.
     pub(super) cases: Vec<Case>,
-    /// The number of all sets of liars.
+    /// The total number of sets of Byzantine nodes.
     pub(super) sets_of_liars: usize,
-    /// The name of the scenario, if the verification is one.
+    /// The name of the scenario that was verified, if any.
     pub(super) scenario: Option<String>,
-    /// The comparison with the expected verdicts, unless the searches say the same by themselves.
+    /// The comparison with the expected verdicts. It is `None` if it adds nothing to the verdicts
+    /// of the searches.
     pub(super) comparison: Option<Comparison>,
     pub(super) left_out: LeftOut,
 }
 
 impl Report {
-    /// Returns the texts that the searches have read besides the specification and its
-    /// configuration: the proof whose lemmas mixed runs check, if there is one.
+    /// Returns the contents of the files that the searches read besides the specification and its
+    /// configuration. The only such file is the proof whose lemmas mixed runs check.
     ///
     /// # Errors
     /// If that file cannot be read any more.
-    pub fn further_texts(&self, files: &dyn Files) -> Result<Vec<String>> {
+    pub fn additional_input_texts(&self, files: &dyn Files) -> Result<Vec<String>> {
         let scope = &self.last().scope;
         if scope.bounds.mixing.share != Share::All {
             return Ok(Vec::new());
@@ -54,9 +55,9 @@ impl Report {
         }
     }
 
-    /// The searches with one set of liars each, up to the first that decides the question. Without
-    /// liars, there is one. Each expected goal, and each claim that is expected to be violated, has
-    /// further ones, which come first.
+    /// Returns one search per set of Byzantine nodes, up to the first search that decides the
+    /// question. Without Byzantine nodes there is a single search. Each expected goal, and each
+    /// claim that is expected to be violated, has additional searches, which come first.
     pub fn cases(&self) -> &[Case] {
         &self.cases
     }
@@ -67,16 +68,22 @@ impl Report {
     }
 
     /// The first search.
-    pub(crate) fn into_first(self) -> Case {
+    pub(crate) fn into_first_case(self) -> Case {
         self.cases.into_iter().next().expect("there is a set of liars, which may be empty")
     }
 
-    /// Lets the answer say whether the claims and the goals have these verdicts.
-    pub(super) fn compare(&mut self, expectations: &[Expectation], goals: &[ExpectedGoal]) {
-        let comparison = Comparison::of(expectations, goals, &self.cases, &self.left_out);
+    /// Compares the verdicts with `expectations` and `goals`, so that the report's answer says
+    /// whether they are met.
+    pub(super) fn apply_expectations(
+        &mut self,
+        expectations: &[Expectation],
+        goals: &[ExpectedGoal],
+    ) {
+        let comparison =
+            Comparison::check_expectations(expectations, goals, &self.cases, &self.left_out);
         let is_usual =
             goals.is_empty() && expectations.iter().all(|it| it.verdict == Expected::Held);
-        if !is_usual || comparison.answer != omissions::answer(&self.cases) {
+        if !is_usual || comparison.answer != omissions::combined_answer(&self.cases) {
             self.comparison = Some(comparison);
         }
     }
@@ -86,22 +93,24 @@ impl Report {
         &self.left_out
     }
 
-    /// Adds what the caller has left out around this verification, such as scenarios or files.
+    /// Adds omissions that the caller made outside this verification, such as skipped scenarios or
+    /// files.
     pub fn leave_out(&mut self, more: &LeftOut) {
         self.left_out.add_all(more);
     }
 
-    /// Returns what random runs have left out, if nobody has asked for more than their number.
+    /// Returns what the random runs have left out, when the user asked only for a fixed number of
+    /// runs. Stopping at that number is then not an omission.
     pub(crate) fn left_out_of_sample(&self) -> LeftOut {
-        omissions::left_out(&self.cases, Demand::Sample)
+        omissions::search_omissions(&self.cases, Demand::Sample)
     }
 
-    /// [`Answer::Yes`] if all claims are verified, or a run reaches the goal. If the
-    /// [selection](super::Selection) has expectations, it says whether all of them are met.
+    /// Returns [`Answer::Yes`] if all claims are verified, or a run reaches the goal. If the
+    /// [selection](super::Selection) has expectations, the answer says whether all of them are met.
     pub fn answer(&self) -> Answer {
         let of_searches = match &self.comparison {
             Some(comparison) => comparison.answer,
-            None => omissions::answer(&self.cases),
+            None => omissions::combined_answer(&self.cases),
         };
         of_searches.max(self.left_out.answer())
     }
@@ -111,25 +120,26 @@ impl Report {
         self.cases.iter().rev().find_map(Case::trace)
     }
 
-    /// The chart of that run.
+    /// Returns the chart of the counterexample, the run to the goal, or the last run that seems to
+    /// stall.
     pub fn chart(&self) -> Option<Chart> {
         self.cases.iter().rev().find_map(Case::chart)
     }
 
-    /// The texts of all cases but the last, and the [ending](Self::ending).
+    /// Renders all cases except the last, followed by the [ending](Self::ending).
     pub fn text(&self, style: &Style) -> String {
         let earlier = self.cases.iter().filter(|case| !case.is_last());
         earlier.map(|case| case.text(style)).chain([self.ending(style)]).collect()
     }
 
-    /// The text of the last case and the [conclusion](Self::conclusion), with the list of what was
-    /// left out above the last line.
+    /// Renders the last case and the [conclusion](Self::conclusion), with the list of what was left
+    /// out above the last line.
     pub fn ending(&self, style: &Style) -> String {
         self.left_out.above_last_line(&(self.last().text(style) + &self.conclusion(style)), style)
     }
 
-    /// The comparison with the expected verdicts, or the verdict on several sets of liars together.
-    /// It is empty if the last case has the verdict.
+    /// Renders the comparison with the expected verdicts, or the combined verdict for several sets
+    /// of Byzantine nodes. The result is empty if the last case already gives the verdict.
     pub fn conclusion(&self, style: &Style) -> String {
         if let Some(Comparison { answer, words }) = &self.comparison {
             return Palette::led(answer.style(&style.palette), &format!("{words}\n"));
@@ -139,8 +149,8 @@ impl Report {
         }
         let open = self.cases.iter().filter(|case| case.answer() == Answer::Unknown);
         let open: Vec<_> = open.map(|case| case.liars().to_vec()).collect();
-        let line = all_liars(self.answer(), self.sets_of_liars, &open);
-        let line = format!("{line}{}\n", vacuity::clauses(&self.cases));
+        let line = verdict_for_all_liar_sets(self.answer(), self.sets_of_liars, &open);
+        let line = format!("{line}{}\n", vacuity::vacuous_claim_clauses(&self.cases));
         format!("\n{}", Palette::led(self.answer().style(&style.palette), &line))
     }
 }
@@ -151,7 +161,7 @@ impl fmt::Display for Report {
     }
 }
 
-/// A search that its host has ended by force, because it did not stop at a limit. The answer is
+/// A search that the host killed because it did not stop at a limit. The answer is
 /// [`Answer::Unknown`].
 pub struct Abandoned {
     /// The limit.
@@ -160,7 +170,7 @@ pub struct Abandoned {
     pub network: Network,
     /// The number of visited states.
     pub states: u64,
-    /// The number of these states whose successors were not visited.
+    /// The number of visited states whose successors were not visited.
     pub unexplored: u64,
     /// The claim that an unconfirmed run seems to violate.
     pub suspect: Option<String>,
@@ -172,7 +182,11 @@ impl Abandoned {
     /// Returns what was not checked.
     pub fn left_out(&self) -> LeftOut {
         let mut left_out = LeftOut::default();
-        left_out.add(Omission::described(OmissionKind::Run, "some runs", limit_words(self.limit)));
+        left_out.add(Omission::described(
+            OmissionKind::Run,
+            "some runs",
+            describe_limit(self.limit),
+        ));
         let reason = "evc had to abort an earlier search";
         left_out.add(Omission::named(OmissionKind::Configuration, &self.unsearched, reason));
         left_out
@@ -187,6 +201,6 @@ impl fmt::Display for Abandoned {
         }
         f.write_str(&self.left_out().text(&Style::PLAIN))?;
         let coverage = Coverage { states, unexplored, ..Coverage::default() };
-        writeln!(f, "{}", incomplete(limit, &coverage, network))
+        writeln!(f, "{}", incomplete_verdict(limit, &coverage, network))
     }
 }

@@ -14,12 +14,12 @@ use super::lemmas::ProofFile;
 use super::omissions::{self, Demand};
 use super::report::Report;
 use super::selection::Selection;
-use super::settings::{Engine, Question, Settings, Task, scope};
+use super::settings::{Engine, Question, Settings, Task, resolve_scope};
 use crate::advice;
 use crate::deployment::Deployment;
 use crate::error::{Diagnostics, Error, Result};
-use crate::host::{Host, with_generated};
-use crate::specification::lower;
+use crate::host::{Host, with_generated_program};
+use crate::specification::lower_to_automata;
 
 /// Checks the claims of a specification in every reachable state, or looks for a run to a goal.
 ///
@@ -29,7 +29,8 @@ pub fn verify(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> 
     verify_each(deployment, settings, host, |_| Ok(()))
 }
 
-/// Like [`verify`], for other commands: it ignores `claims` and `bound` in `[verify]`.
+/// Verifies like [`verify`], but ignores `claims` and `bound` in `[verify]`. Commands other than
+/// `evc verify` use this.
 pub(crate) fn verify_all_claims(
     deployment: &Deployment,
     settings: &Settings,
@@ -40,10 +41,10 @@ pub(crate) fn verify_all_claims(
     })
 }
 
-/// Like [`verify`], and calls `show` with each case as soon as its search has ended.
+/// Verifies like [`verify`], and calls `show` with each case as soon as its search ends.
 ///
 /// # Errors
-/// Also those of `show`.
+/// As for [`verify`], and if `show` fails.
 pub fn verify_each(
     deployment: &Deployment,
     settings: &Settings,
@@ -53,10 +54,12 @@ pub fn verify_each(
     verify_selected(deployment, settings, &Selection::default(), host, show)
 }
 
-/// Like [`verify_each`], for some of the claims, or with the verdicts that they have to get.
+/// Verifies like [`verify_each`], but checks only the claims in `selection`, or compares the
+/// verdicts with those that it expects.
 ///
 /// # Errors
-/// Also if the selection or the configuration names something that is not a claim.
+/// As for [`verify_each`], and if the selection or the configuration names something that is not a
+/// claim.
 pub fn verify_selected(
     deployment: &Deployment,
     settings: &Settings,
@@ -67,12 +70,13 @@ pub fn verify_selected(
     search_cases(deployment, settings, selection, None, host, show)
 }
 
-/// Like [`verify_selected`], with mixed runs that take a trace as advice, and without another
-/// search. Half of the runs resume all steps of the trace that are possible, and half a random
-/// prefix of them. A run of real nodes has one file for each program.
+/// Verifies like [`verify_selected`], but only with mixed runs that are guided by `trace`. Half of
+/// the runs continue from all steps of the trace that are still possible, and half from a random
+/// prefix of those steps. A trace of real nodes has one file per program.
 ///
 /// # Errors
-/// Also if the settings have an upgrade, or the trace is that of another specification.
+/// As for [`verify_selected`], and if the settings have an upgrade, or the trace belongs to another
+/// specification.
 pub fn follow(
     deployment: &Deployment,
     settings: &Settings,
@@ -88,27 +92,28 @@ pub fn follow(
     let mut settings = settings.clone();
     settings.search.route = None;
     settings.search.mixing.share = Share::All;
-    // A bound could cut the trace short, and its mistake would then seem to be mended.
+    // A bound could cut the trace short, so that its bug would wrongly appear to be fixed.
     search_cases(&deployment.without_bound(), &settings, selection, Some(trace), host, show)
 }
 
-/// Reads the trace that mixed runs follow, and lets its requests arrive in a scope.
-fn read_advice(
+/// Reads the trace that mixed runs follow, and adds its client requests to `scope`.
+fn read_advice_into_scope(
     trace: &[PathBuf],
     deployment: &Deployment,
     scope: &mut Scope,
     host: &dyn Host,
 ) -> Result<Advice> {
-    let mut advice = advice::read(trace, deployment, host)?;
+    let mut advice = advice::read_advice(trace, deployment, host)?;
     // A scope with timed delays cannot have clients.
     if scope.bounds.network.delays != Delays::Timed {
-        let program = scope.deployment.program(&lower(&scope.deployment.analysis)?)?;
+        let program = scope.deployment.program(&lower_to_automata(&scope.deployment.analysis)?)?;
         advice.add_clients(&mut scope.deployment, &program.schema())?;
     }
     Ok(advice)
 }
 
-/// Searches with one set of liars after the other. Mixed runs follow the trace, if there is one.
+/// Runs a search for each set of Byzantine nodes in turn, and builds the report. Mixed runs follow
+/// `trace`, if it is given.
 fn search_cases(
     deployment: &Deployment,
     settings: &Settings,
@@ -122,7 +127,8 @@ fn search_cases(
         let deployment = selected.deployment.as_ref().unwrap_or(deployment);
         let settings = &selected.settings;
         let mut task = settings.resolve(deployment, host)?;
-        let advice = trace.map(|trace| read_advice(trace, deployment, &mut task.scope, host));
+        let advice =
+            trace.map(|trace| read_advice_into_scope(trace, deployment, &mut task.scope, host));
         let advice = advice.transpose()?;
         let supervisor = host.supervisor(&task.scope.bounds);
         let search = |task: &Task, scope: Scope, wanted: Option<&[Claim]>| -> Result<Case> {
@@ -137,15 +143,22 @@ fn search_cases(
                 && task.goal.is_none()
                 && claims.len() == count
                 && scope.upgrade.is_none();
-            let proof = || ProofFile::of(&scope.deployment, &*deployment.files, host);
+            let proof = || ProofFile::for_deployment(&scope.deployment, &*deployment.files, host);
             let proof = checks_lemmas.then(proof).flatten();
             let lemmas = proof.as_ref().map(|proof| proof as &dyn Lemmas);
             let mixed = MixedInput { lemmas, advice: advice.as_ref() };
             let engine = settings.engine;
-            let findings =
-                find_with(&scope, &reference, &claims, mixed, engine, &*supervisor, host)?;
+            let findings = find_with_mixed_input(
+                &scope,
+                &reference,
+                &claims,
+                mixed,
+                engine,
+                &*supervisor,
+                host,
+            )?;
             supervisor.pause();
-            let goal = task.goal().map(str::to_owned);
+            let goal = task.goal_name().map(str::to_owned);
             let upgrade = settings.upgrade.clone();
             Ok(Case { scope, reference, findings, goal, upgrade, is_last: false })
         };
@@ -159,7 +172,7 @@ fn search_cases(
             goal_tasks.push(Settings { question, ..settings.clone() }.resolve(deployment, host)?);
         }
         let mut searches: Vec<_> = goal_tasks.iter().map(|task| (task, None)).collect();
-        searches.extend(selected.searches().into_iter().map(|wanted| (&task, wanted)));
+        searches.extend(selected.claims_per_search().into_iter().map(|wanted| (&task, wanted)));
         let mut left_out = selected.left_out.clone();
         let mut cases = Vec::new();
         for (number, (task, wanted)) in (1..).zip(&searches) {
@@ -174,13 +187,13 @@ fn search_cases(
                     break;
                 }
             }
-            left_out.add_all(&omissions::left_out(&same_claims, demand));
+            left_out.add_all(&omissions::search_omissions(&same_claims, demand));
             cases.append(&mut same_claims);
         }
         let scenario = selection.scenario().map(str::to_owned);
         let mut report = Report { cases, sets_of_liars, scenario, comparison: None, left_out };
         if let Some(expectations) = selected.expectations() {
-            report.compare(expectations, goals);
+            report.apply_expectations(expectations, goals);
         }
         Ok(report)
     })
@@ -198,20 +211,20 @@ pub fn find(
     supervisor: &dyn Supervisor,
     host: &dyn Host,
 ) -> Result<Findings> {
-    find_with(scope, reference, claims, MixedInput::default(), engine, supervisor, host)
+    find_with_mixed_input(scope, reference, claims, MixedInput::default(), engine, supervisor, host)
 }
 
 /// The input that only mixed runs use.
 #[derive(Clone, Copy, Default)]
 struct MixedInput<'a> {
-    /// The lemmas that they also check.
+    /// The lemmas that mixed runs check in addition to the claims.
     lemmas: Option<&'a dyn Lemmas>,
-    /// The trace that they follow.
+    /// The trace that mixed runs follow.
     advice: Option<&'a Advice>,
 }
 
-/// Like [`find`], with further input for mixed runs.
-fn find_with(
+/// Searches one case like [`find`], with lemmas to check or a trace to follow in mixed runs.
+fn find_with_mixed_input(
     scope: &Scope,
     reference: &Reference,
     claims: &[Claim],
@@ -234,10 +247,10 @@ fn find_with(
     match engine {
         Engine::Interp => find(None),
         Engine::Native => {
-            let system = lower(&deployment.analysis)?;
+            let system = lower_to_automata(&deployment.analysis)?;
             // Building the program does not count towards the time limit.
             supervisor.pause();
-            with_generated(host, deployment, &system, |remote| {
+            with_generated_program(host, deployment, &system, |remote| {
                 supervisor.resume();
                 find(Some(remote))
             })
@@ -246,9 +259,9 @@ fn find_with(
 }
 
 impl Case {
-    /// A search without liars that the user has not asked for, for the claims that meet a
-    /// condition.
-    pub(crate) fn brief(
+    /// Runs a search on behalf of another command, for the claims that `is_wanted` accepts. It has
+    /// no Byzantine nodes, and ignores the configuration's `bound`.
+    pub(crate) fn run_auxiliary_search(
         search: evc_verify::Settings,
         mut deployment: evc_deployment::Deployment,
         is_wanted: impl Fn(&Reference, Claim) -> bool,
@@ -256,7 +269,7 @@ impl Case {
     ) -> Result<Self> {
         // A bound is only for `evc verify`, whose report names it.
         deployment.configuration.suite.bound = None;
-        let scope = scope(search, deployment, host)?;
+        let scope = resolve_scope(search, deployment, host)?;
         let reference = scope.deployment.reference()?;
         let mut claims = reference.claims();
         claims.retain(|claim| is_wanted(&reference, *claim));

@@ -1,4 +1,4 @@
-//! The selection of the claims that a verification checks, with the verdicts that they have to get.
+//! Selects the claims that a verification checks, and their expected verdicts.
 
 use std::path::Path;
 
@@ -9,66 +9,67 @@ use evc_reference::{Claim, NoClaim, Reference};
 
 use super::reach;
 use super::settings::{Question, Settings};
-use crate::deployment::{Deployment, read};
+use crate::deployment::{Deployment, load_configuration};
 use crate::error::{Diagnostics, Error, Result, claim_help};
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 
 /// The reason for leaving out a claim that the configuration does not list.
 const OTHERS_LISTED: &str = "`claims` in `[verify]` selects other claims";
 
-/// The claims of a verification, and whether it is a test. The default is the claims that the
-/// configuration lists, or else all claims, without expectations. A search for a goal ignores the
-/// selection.
+/// Selects which claims a verification checks, and whether their verdicts are compared with
+/// expectations. The default selects the claims that the configuration lists, or else all claims,
+/// without expectations. A search for a goal ignores the selection.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
 pub struct Selection {
     /// The claims or propositions that are checked instead of the default, if any are named.
     pub only: Vec<String>,
-    /// Whether the answer says if the verdicts are those of `[verify.expect]`, where the
-    /// configuration has that table.
+    /// Whether the verdicts are compared with `[verify.expect]`, if the configuration has that
+    /// table.
     pub has_expectations: bool,
     scenario: Option<Scenario>,
     /// Whether the list `claims` of the configuration has no effect.
     ignores_list: bool,
 }
 
-/// A claim with the verdict that it has to get. Several claims can have the same name.
+/// A claim with its expected verdict. Several claims can have the same name.
 pub(super) struct Expectation {
     pub claim: Claim,
     pub name: String,
     pub verdict: Expected,
 }
 
-/// A selection, applied to a verification.
+/// The result of applying a selection: the claims, goals and settings to verify.
 pub(super) struct Selected {
     /// The deployment with the parameters of the scenario, if there is one.
     pub deployment: Option<Deployment>,
-    /// The settings with the failures of the scenario, and with each proposition that is named.
+    /// The settings, extended by the scenario's failures and by all named propositions.
     pub settings: Settings,
-    /// The claims, each with the verdict that it has to get; `None` for all claims.
+    /// The selected claims with their expected verdicts; `None` selects all claims.
     pub claims: Option<Vec<Expectation>>,
-    /// The goals, each with the result that its search has to have.
+    /// The goals, each with the expected result of its search.
     pub goals: Vec<ExpectedGoal>,
-    /// Whether it is a scenario, which checks nothing but what it names.
+    /// Whether a scenario is verified. A scenario checks only what it names.
     is_scenario: bool,
-    /// The other claims.
+    /// The claims that are not selected.
     pub left_out: LeftOut,
-    /// Whether the configuration states these verdicts.
+    /// Whether the configuration states the expected verdicts.
     pub is_test: bool,
 }
 
 impl Selection {
-    /// The reason for leaving out a claim, a scenario or a specification to which `only` does not
-    /// apply.
+    /// The reason given for a claim, scenario or specification that `only` does not select.
     pub const OTHERS_SELECTED: &str = "`--only` selects other claims";
 
-    /// All claims, whichever the configuration lists. Other commands than `evc verify` need that.
+    /// Selects all claims, ignoring the configuration's list. Commands other than `evc verify` need
+    /// this.
     pub(crate) fn all_claims() -> Self {
         Self { ignores_list: true, ..Self::default() }
     }
 
-    /// The same selection in each scenario of a configuration that checks one of its claims, or a
-    /// proposition that the settings name.
+    /// Returns a copy of this selection for each scenario of the configuration. If `only` names
+    /// claims, it keeps only the scenarios that check one of them or a proposition that `settings`
+    /// names.
     pub fn scenarios(&self, deployment: &Deployment, settings: &Settings) -> Vec<Self> {
         let is_checked =
             |name: &String| matches!(&settings.question, Question::Claims(it) if it.contains(name));
@@ -85,7 +86,8 @@ impl Selection {
         self.scenario.as_ref().map(|scenario| &*scenario.name)
     }
 
-    /// Resolves the names, and lays the scenario below the settings.
+    /// Resolves the selected names to claims and goals, and applies the scenario. `settings` take
+    /// precedence over the scenario.
     pub(super) fn apply(&self, deployment: &Deployment, settings: &Settings) -> Result<Selected> {
         let mut selected = Selected {
             deployment: None,
@@ -104,11 +106,11 @@ impl Selection {
             return Ok(selected);
         }
         let reference = &deployment.reference()?;
-        check_names(suite, reference, deployment)?;
-        let mut table = suite.expectations.as_ref().filter(|_| self.has_expectations);
+        check_suite_names(suite, reference, deployment)?;
+        let mut table = if self.has_expectations { suite.expectations.as_ref() } else { None };
         if let Some(scenario) = &self.scenario {
             table = Some(&scenario.expectations);
-            selected.deployment = Some(with_parameters(deployment, scenario)?);
+            selected.deployment = Some(with_scenario_parameters(deployment, scenario)?);
             selected.settings.search.failures =
                 settings.search.failures.clone().or(&scenario.failures);
         }
@@ -117,11 +119,11 @@ impl Selection {
             found.map(|expectation| expectation.verdict)
         };
         let asked = [&only[..], checked].concat();
-        reach::refuse_conditions(&deployment.analysis.hir, &asked)?;
+        reach::reject_condition_names(&deployment.analysis.hir, &asked)?;
         let listed = table.into_iter().flatten().map(|expectation| &expectation.claim.text);
         let named: Vec<String> = asked.iter().chain(listed).cloned().collect();
         let mut expectations = Vec::new();
-        for claim in evc_sim::claims(reference, &named)? {
+        for claim in evc_sim::claims_including_named(reference, &named)? {
             let name = reference.name(claim);
             let verdict = expected(&name).or(self.scenario.is_none().then_some(Expected::Held));
             let reason = match verdict {
@@ -134,14 +136,16 @@ impl Selection {
             };
             selected.left_out.add(Omission::named(OmissionKind::Claim, [name], reason).accepted());
         }
-        let goals = suite.goals.iter().filter(|it| it.scenario.as_deref() == self.scenario());
-        for goal in goals.filter(|_| is_suite) {
-            if self.only.is_empty() {
-                selected.goals.push(goal.clone());
-            } else {
-                let name = &goal.name.text;
-                let omission = Omission::named(OmissionKind::Claim, [name], Self::OTHERS_SELECTED);
-                selected.left_out.add(omission.accepted());
+        if is_suite {
+            for goal in suite.goals.iter().filter(|it| it.scenario.as_deref() == self.scenario()) {
+                if self.only.is_empty() {
+                    selected.goals.push(goal.clone());
+                } else {
+                    let name = &goal.name.text;
+                    let omission =
+                        Omission::named(OmissionKind::Claim, [name], Self::OTHERS_SELECTED);
+                    selected.left_out.add(omission.accepted());
+                }
             }
         }
         selected.claims = Some(expectations);
@@ -150,8 +154,8 @@ impl Selection {
         Ok(selected)
     }
 
-    /// The names that are checked instead of all claims, with the reason for leaving out the
-    /// others. A scenario names its own claims, so the list of the configuration does not apply.
+    /// Returns the names to check instead of all claims, and the reason for leaving out the other
+    /// claims. A scenario names its own claims, so the configuration's list does not apply to it.
     fn chosen_names(&self, suite: &Suite) -> (Vec<String>, &'static str) {
         if !self.only.is_empty() || self.scenario.is_some() || self.ignores_list {
             return (self.only.clone(), Self::OTHERS_SELECTED);
@@ -161,9 +165,9 @@ impl Selection {
 }
 
 impl Selected {
-    /// The claims of each search; `None` for all claims. A violation ends a search, so each claim
-    /// that has to be violated gets a search of its own.
-    pub(super) fn searches(&self) -> Vec<Option<Vec<Claim>>> {
+    /// Groups the claims into searches; `None` means all claims. A violation ends a search, so each
+    /// claim that is expected to be violated gets its own search.
+    pub(super) fn claims_per_search(&self) -> Vec<Option<Vec<Claim>>> {
         let Some(expectations) = &self.claims else { return vec![None] };
         let mut searches = Vec::new();
         let mut others = Vec::new();
@@ -174,7 +178,8 @@ impl Selected {
                 others.push(*claim);
             }
         }
-        // A search for a goal allows faults. So without claims, one search still looks for those.
+        // A search for a goal allows run-time errors. So even without claims, one search is added
+        // to look for them.
         let has_only_goals = self.is_scenario && !self.goals.is_empty();
         if searches.is_empty() && !has_only_goals || !others.is_empty() {
             searches.push(Some(others));
@@ -188,16 +193,16 @@ impl Selected {
     }
 }
 
-/// Checks that each name in a suite is that of a claim, a proposition or a goal, as its verdict
-/// requires, and that the list `claims` leaves out no claim of `[verify.expect]`.
-fn check_names(suite: &Suite, reference: &Reference, deployment: &Deployment) -> Result {
+/// Checks that each name in `suite` denotes a claim, a proposition or a goal, as its expected
+/// verdict requires. Also checks that the list `claims` contains every claim of `[verify.expect]`.
+fn check_suite_names(suite: &Suite, reference: &Reference, deployment: &Deployment) -> Result {
     let tables = suite.expectations.iter().chain(suite.scenarios.iter().map(|it| &it.expectations));
     let hir = &deployment.analysis.hir;
     let error = |claim: &Word| {
         let error: NoClaim = reference.claim(&claim.text).err()?;
         let found = Diagnostic::error(codes::CONFIG_SYNTAX, claim.span, error.to_string());
         let name = &claim.text;
-        let help = if hir.condition(name).is_some() {
+        let help = if hir.find_condition(name).is_some() {
             format!("a condition claims nothing: write `{name} = \"reached\"` in `[verify.expect]`")
         } else {
             claim_help(&error)
@@ -211,7 +216,7 @@ fn check_names(suite: &Suite, reference: &Reference, deployment: &Deployment) ->
             let message = format!("`{name}` is something that happens in a run, not a claim");
             let found = Diagnostic::error(codes::CONFIG_SYNTAX, claim.span, message);
             let help = format!("write `{name} = \"reached\"` or `{name} = \"unreachable\"`");
-            errors.push(found.here(format!("cannot be `{}`", verdict.words())).help(help));
+            errors.push(found.here(format!("cannot be `{}`", verdict.as_str())).help(help));
         } else {
             errors.extend(error(claim));
         }
@@ -226,20 +231,23 @@ fn check_names(suite: &Suite, reference: &Reference, deployment: &Deployment) ->
             errors.push(found.here("never checked").help(format!("add `\"{name}\"` to `claims`")));
         }
     }
-    match errors.is_empty() {
-        true => Ok(()),
-        false => Err(Error::from(Diagnostics::new(&deployment.warnings().sources, errors))),
+    if errors.is_empty() {
+        Ok(())
+    } else {
+        Err(Error::from(Diagnostics::new(&deployment.warnings().sources, errors)))
     }
 }
 
-/// A deployment with the parameters of a scenario. Its own overrides take precedence.
-fn with_parameters(deployment: &Deployment, scenario: &Scenario) -> Result<Deployment> {
+/// Reloads `deployment` with the parameters of `scenario`. The deployment's own overrides take
+/// precedence.
+fn with_scenario_parameters(deployment: &Deployment, scenario: &Scenario) -> Result<Deployment> {
     let mut overrides = Vec::new();
     for (name, value) in &scenario.with {
         overrides.push(Override { name: name.text.clone(), value: value.as_str().to_owned() });
     }
     overrides.extend(deployment.configuration.overrides.iter().cloned());
     let path = Path::new(&deployment.config.file);
-    let reading = read(&*deployment.files, deployment.analysis.clone(), path, &overrides)?;
+    let reading =
+        load_configuration(&*deployment.files, deployment.analysis.clone(), path, &overrides)?;
     Deployment::new(deployment.files.clone(), reading)
 }

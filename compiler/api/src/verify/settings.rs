@@ -11,10 +11,10 @@ use crate::deployment::Deployment;
 use crate::error::Result;
 use crate::host::Host;
 
-/// What a user asks of a verification. The default leaves all choices to the configuration.
+/// The settings of a verification. The default leaves all choices to the configuration.
 #[derive(Clone, Debug, Default)]
 pub struct Settings {
-    /// The failures, the liars, the limits and the order of the search.
+    /// The failures, the Byzantine nodes, the limits and the search order.
     pub search: evc_verify::Settings,
     /// What the search looks for.
     pub question: Question,
@@ -52,7 +52,7 @@ pub enum Engine {
 
 /// A verification whose settings are resolved.
 pub struct Task {
-    /// The runs that it is about.
+    /// The runs that the verification covers.
     pub scope: Scope,
     /// The claim that no run reaches the goal, if there is a goal.
     pub goal: Option<Claim>,
@@ -60,46 +60,48 @@ pub struct Task {
 }
 
 impl Settings {
-    /// Lays these settings over those of the configuration.
+    /// Resolves these settings into a task. They take precedence over the configuration.
     ///
     /// # Errors
     /// If the settings name something that does not exist, or exclude each other.
     pub fn resolve(&self, deployment: &Deployment, host: &dyn Host) -> Result<Task> {
-        bound::check_name(deployment)?;
-        let mut changed = deployment.copy();
+        bound::check_bound_name(deployment)?;
+        let mut changed = deployment.clone_inner();
         let hir = &mut changed.analysis.hir;
         let mut search = self.search.clone();
         let goal = match &self.question {
             Question::Claims(named) => {
-                reach::refuse_conditions(hir, named)?;
-                // Nodes do not run processes that send nothing. So their faults must not undo the
-                // steps of others, and an upgrade must not see their states.
+                reach::reject_condition_names(hir, named)?;
+                // Real nodes do not run processes that send nothing. So run-time errors in such
+                // processes must not undo the steps of others, and an upgrade must not see their
+                // states.
                 if !search.allows_faults && self.upgrade.is_none() {
-                    keep_silent(hir, named);
+                    keep_silent_processes(hir, named);
                 }
                 None
             }
             Question::Reach(name) => {
                 search.allows_faults = true;
-                Some(reach::goal(hir, name)?)
+                Some(reach::add_goal_claim(hir, name)?)
             }
         };
-        let mut scope = scope(search, changed, host)?;
+        let mut scope = resolve_scope(search, changed, host)?;
         if let Some(upgrade) = &self.upgrade {
-            upgrade.add_to(&mut scope, &*deployment.files, host)?;
+            upgrade.add_to_scope(&mut scope, &*deployment.files, host)?;
         }
         Ok(Task { scope, goal, question: self.question.clone() })
     }
 }
 
 impl Task {
-    /// The claims that the search judges, in the evaluator of one of its cases.
+    /// Returns the claims that the search checks, looked up in the `reference` interpreter of one
+    /// of its cases.
     ///
     /// # Errors
     /// If a name is not that of a proposition, or later events can undo the goal.
     pub fn claims(&self, reference: &Reference) -> Result<Vec<Claim>> {
         match &self.question {
-            Question::Claims(named) => Ok(evc_sim::claims(reference, named)?),
+            Question::Claims(named) => Ok(evc_sim::claims_including_named(reference, named)?),
             Question::Reach(name) => {
                 let goal = self.goal.expect("a goal has its claim");
                 reach::check(reference, goal, name).map(|()| vec![goal])
@@ -108,14 +110,15 @@ impl Task {
     }
 
     /// The name of the goal, if the question is whether a run reaches it.
-    pub(super) fn goal(&self) -> Option<&str> {
+    pub(super) fn goal_name(&self) -> Option<&str> {
         let Question::Reach(name) = &self.question else { return None };
         Some(name)
     }
 }
 
-/// The scope of a search with the resources of a host.
-pub(crate) fn scope(
+/// Resolves the settings `search` for `deployment` into a scope, using the threads, memory and disk
+/// of `host`.
+pub(crate) fn resolve_scope(
     search: evc_verify::Settings,
     deployment: evc_deployment::Deployment,
     host: &dyn Host,
@@ -125,13 +128,14 @@ pub(crate) fn scope(
         .resolve(deployment, Resources { threads: host.threads(), memory, disk: host.disk() })?)
 }
 
-/// Makes processes that send nothing compute their states, where that can reveal a fault.
-fn keep_silent(hir: &mut Hir, named: &[String]) {
+/// Makes processes that send nothing compute their states, where that can reveal a run-time error.
+fn keep_silent_processes(hir: &mut Hir, named: &[String]) {
     let has_claims = !(hir.properties.is_empty()
         && hir.guarantees.is_empty()
         && hir.refinements.is_empty()
         && named.is_empty());
-    // A state that only counts would make the search for the claims endless.
+    // With claims, not all such states are kept: a state that only counts would make the search
+    // infinite.
     let kept = if has_claims { Silent::Partial } else { Silent::All };
-    kept.keep(hir);
+    kept.keep_states(hir);
 }

@@ -1,4 +1,5 @@
-//! The steps that some nodes take in all runs, for a program that has to take them too.
+//! Collects the steps that selected nodes take in all runs, so that a program can be tested on the
+//! same steps.
 
 use std::collections::BTreeSet;
 
@@ -8,8 +9,8 @@ use evc_runtime::Loc;
 use evc_runtime::trace::Recovery;
 use evc_verify::{Scope, SearchedSteps, Setup, Unhandled};
 
-use super::covered::limit_words;
-use super::settings::scope;
+use super::covered::describe_limit;
+use super::settings::resolve_scope;
 use crate::error::Result;
 use crate::host::Host;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
@@ -23,8 +24,9 @@ pub(crate) struct NodeSteps {
     pub(crate) left_out: LeftOut,
 }
 
-/// Searches all states without reductions and without liars. `system` is the lowered specification.
-pub(crate) fn searched_steps(
+/// Collects the steps that `nodes` take, by searching all states without reductions and without
+/// Byzantine nodes. `system` is the lowered specification.
+pub(crate) fn collect_node_steps(
     deployment: &evc_deployment::Deployment,
     system: &System,
     nodes: &BTreeSet<Loc>,
@@ -38,7 +40,7 @@ pub(crate) fn searched_steps(
         byzantine: Some(Byzantine::Any(0)),
         ..evc_verify::Settings::default()
     };
-    let Scope { deployment, bounds, .. } = &scope(settings, deployment.clone(), host)?;
+    let Scope { deployment, bounds, .. } = &resolve_scope(settings, deployment.clone(), host)?;
     let setup = Setup {
         deployment,
         program: &deployment.program(system)?,
@@ -55,13 +57,15 @@ pub(crate) fn searched_steps(
     let mut left_out = LeftOut::default();
     let some_steps = |reason| Omission::described(OmissionKind::Run, "some steps", reason);
     if let Some(limit) = steps.limit {
-        left_out.add(some_steps(format!("without reductions, {}", limit_words(limit))));
+        left_out.add(some_steps(format!("without reductions, {}", describe_limit(limit))));
     }
     if steps.is_sample {
-        left_out.add(some_steps("the nodes have so many that evc keeps only a sample".to_owned()));
+        left_out.add(some_steps(
+            "the nodes have so many steps that evc keeps only a sample".to_owned(),
+        ));
     }
     if has_liars {
-        left_out.add(some_steps("no node lies in the search for the steps".to_owned()));
+        left_out.add(some_steps("the search for the steps has no Byzantine nodes".to_owned()));
     }
     let environment = &deployment.environment;
     let is_forgetful = |node: &Loc| {

@@ -1,6 +1,6 @@
-//! The results of random searches, in the form in which `evc join` adds them up.
+//! The results of random searches, in the form that `evc join` combines.
 
-use evc_base::counted;
+use evc_base::count_with_noun;
 use evc_sim::Counterexample;
 use evc_verify::Found;
 use serde::{Deserialize, Serialize};
@@ -8,22 +8,23 @@ use serde::{Deserialize, Serialize};
 use super::report::Report;
 use crate::answer::Answer;
 
-/// The results of some searches of one system.
+/// The combined results of several searches of one system.
 #[derive(Default, Deserialize, Serialize)]
 pub struct Tally {
-    /// The sum of the states that each has visited.
+    /// The sum of the numbers of states that the searches visited.
     states: u64,
-    /// Whether one of them has covered all states, and found no violation.
+    /// Whether one of the searches covered all states and found no violation.
     pub is_complete: bool,
-    /// Whether such a complete search has left out something, such as a claim.
+    /// Whether a complete search left something out, such as a claim.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) has_omissions: bool,
-    /// The shortest run with a violation or a fault.
+    /// The shortest run with a violation or a run-time error.
     pub worst: Option<Counterexample>,
 }
 
 impl Tally {
-    /// The results of a verification with a seed.
+    /// Extracts the totals and any counterexample from the `report` of a verification that used
+    /// `seed`.
     pub fn of(report: &Report, seed: u64) -> Self {
         let found = report.last().findings.found.as_ref();
         let worst = found.map(|Found { trace, .. }| Counterexample {
@@ -47,10 +48,10 @@ impl Tally {
 
     /// The results as text.
     pub fn text(&self) -> String {
-        let states = counted(self.states, "state");
+        let states = count_with_noun(self.states, "state");
         let verdict = match &self.worst {
             Some(Counterexample { events, seed, .. }) => {
-                let events = counted(*events, "event");
+                let events = count_with_noun(*events, "event");
                 format!("the shortest run with a violation has {events}: --seed {seed}")
             }
             None if self.is_complete => {
@@ -58,6 +59,6 @@ impl Tally {
             }
             None => "incomplete: no part has found a violation, or covered all states".to_owned(),
         };
-        format!("{states}; parts may have visited the same ones\n{verdict}\n")
+        format!("{states} in total; several parts may have counted the same state\n{verdict}\n")
     }
 }

@@ -69,7 +69,7 @@ fn findings(text: &str, defined: &str) -> Findings {
     findings_with(text, defined, &Settings::default(), &Plain)
 }
 
-/// The extent to which a text is confirmed if it is compiled as defined.
+/// The extent to which a text is confirmed if it is compiled correctly.
 fn confirmed(text: &str, settings: &Settings, host: &dyn Host) -> Confirmed {
     let findings = findings_with(text, "1", settings, host);
     let confirmation = findings.confirmation.expect("a verdict needs it");

@@ -1,6 +1,6 @@
-//! The text of a search: its coverage, its verdicts and its last line.
+//! Renders a search as text: its coverage, its verdicts and its last line.
 
-use evc_base::{counted, joined};
+use evc_base::{count_with_noun, join_with_and};
 use evc_chart::Palette;
 use evc_claims::Samples;
 use evc_config::Expected;
@@ -8,43 +8,47 @@ use evc_hir::{Enable, Fairness};
 use evc_reference::Claim;
 use evc_runtime::Loc;
 use evc_search::{Coverage, Faults, Keeping, Limit};
-use evc_sim::assuming;
+use evc_sim::assumptions_suffix;
 use evc_verify::{Conclusion, Environment, Findings, Judgement, Scope, Status};
 
 use super::case::Case;
-use super::covered::{clients, conditions, environment, failures, incomplete, proved_environment};
-use super::explanation::steps;
+use super::covered::{
+    describe_clients, describe_environment, describe_failure_model, describe_proved_environment,
+    describe_searched_environment, incomplete_verdict, liveness_conditions,
+};
+use super::explanation::render_chart_and_steps;
 use super::{mixed, unreduced, vacuity};
 use crate::advice;
 use crate::answer::Answer;
 use crate::style::Style;
-use crate::verdicts::locality;
+use crate::verdicts::locality_suffix;
 
-/// The number of states from which it is worth saying which reductions a search could not use.
+/// The number of states from which the report says which reductions a search could not use.
 const REDUCTION_STATES: u64 = 30_000;
 
-/// The least number of states at which the stored states may be the cause of a full memory.
+/// The minimum number of states at which the stored states may be what has exhausted the memory.
 const DISK_STATES: u64 = 1_000;
 
-const DISK_HINT: &str = "memory: with `--disk DIR`, a breadth-first search can go on\n";
+const DISK_HINT: &str = "memory: with `--disk DIR`, a breadth-first search can continue\n";
 
 const MIXED_HINT: &str =
-    "deep mistakes: `--search mixed` spends all the time on long random runs\n";
+    "help: to find bugs that take many steps, try `--search mixed` (long random runs)\n";
 
 impl Case {
-    /// The coverage, the verdicts, the counterexample, and the last line.
+    /// Renders the coverage, the verdicts, any counterexample and the last line.
     pub fn text(&self, style: &Style) -> String {
-        self.body(style) + &Palette::led(self.answer().style(&style.palette), &self.last_line())
+        self.text_without_last_line(style)
+            + &Palette::led(self.answer().style(&style.palette), &self.last_line())
     }
 
-    /// The line that names the nodes or messages which the search has treated as interchangeable.
-    /// The [text](Self::text) leaves it out, because no verdict depends on it.
+    /// Returns the line that names the nodes or messages that the search treated as
+    /// interchangeable. The [text](Self::text) omits this line, because no verdict depends on it.
     pub fn symmetry(&self) -> Option<&str> {
         self.findings.remarks.symmetry.as_deref().filter(|line| line.starts_with("symmetry"))
     }
 
-    /// Names the nodes at which a global invariant with a verdict has read a state that they do not
-    /// run.
+    /// Returns a remark if the evaluated global invariant `claim` reads the state of a process at
+    /// nodes that do not run that process.
     fn remark_on_foreign_states(&self, claim: Claim, status: &Status) -> Option<String> {
         if !self.reference.is_global(claim)
             || matches!(status, Status::NotEvaluated(_) | Status::Unasked)
@@ -53,32 +57,34 @@ impl Case {
         }
         let nodes: Vec<Loc> = self.scope.deployment.config.internal().collect();
         match self.reference.foreign_states(claim, &nodes, self.liars()) {
-            Ok(foreign) => foreign.map(|foreign| foreign.remark()),
-            Err(obstacle) => Some(format!("its nodes are unknown: {obstacle}")),
+            Ok(foreign) => foreign.map(|foreign| foreign.verdict_note()),
+            Err(obstacle) => {
+                Some(format!("evc cannot tell at which nodes this invariant applies: {obstacle}"))
+            }
         }
     }
 
-    /// The text without its last line.
-    pub(crate) fn body(&self, style: &Style) -> String {
+    /// Renders the text of this search without its last line.
+    pub(crate) fn text_without_last_line(&self, style: &Style) -> String {
         let findings = &self.findings;
         let Findings { claims, found, .. } = findings;
         let palette = &style.palette;
-        let mut text = self.head();
+        let mut text = self.render_header();
         let claims = if self.goal.is_some() { &[] } else { &claims[..] };
         for Judgement { claim, status, .. } in claims {
-            let kind = self.reference.kind(*claim);
+            let kind = self.reference.kind_in_words(*claim);
             let name = self.reference.name(*claim);
             let colour = match status {
                 Status::Held(_) => palette.good,
                 Status::Violated => palette.bad,
                 _ => palette.unsure,
             };
-            let mut words = verdict_words(status);
+            let mut words = describe_status(status);
             if matches!(status, Status::Held(_)) {
-                words.push_str(locality(&self.reference, *claim));
+                words.push_str(locality_suffix(&self.reference, *claim));
             }
             if matches!(status, Status::Held(_) | Status::Vacuous(_) | Status::Covered) {
-                words.push_str(&assuming(&self.reference, *claim));
+                words.push_str(&assumptions_suffix(&self.reference, *claim));
             }
             text.push_str(&format!("{kind} {name}: {}\n", Palette::led(colour, &words)));
             if let Some(remark) = self.remark_on_foreign_states(*claim, status) {
@@ -90,111 +96,128 @@ impl Case {
             text.push_str(&format!("lemma {}: {verdict}\n", lemma.name));
         } else if findings.lemma_runs > 0 {
             let verdict = Palette::led(palette.unsure, "no violation found");
-            let runs = counted(findings.lemma_runs, "run");
+            let runs = count_with_noun(findings.lemma_runs, "run");
             text.push_str(&format!("lemmas of the proof: {verdict} in {runs}\n"));
         }
         if claims.is_empty() && self.goal.is_none() {
-            text.push_str(&self.unclaimed());
+            text.push_str(&self.note_on_missing_claims());
         }
         if let Some(Err(miscompilation)) = &findings.confirmation {
             text.push_str(&format!("\n{miscompilation}\n"));
         } else if let Some(found) = found {
             let chart = self.brief_chart().expect("a run has a chart");
-            let why = self.explanation(found) + &self.repetition();
-            text.push_str(&format!("\n{}\n{why}\n", steps(&chart, style)));
+            let why = self.explain_run(found) + &self.how_to_repeat_line();
+            text.push_str(&format!("\n{}\n{why}\n", render_chart_and_steps(&chart, style)));
             if findings.is_contradicted {
-                text.push_str("The search missed this run, which is random: please report that.\n");
+                text.push_str("The search missed this random run: please report that as a bug.\n");
             }
         } else if let Some(fault) = &findings.remarks.unshown {
             text.push_str(&format!(
-                "a step of some run faults ({fault}), and a limit ended the search for that run\n"
+                "some run has a fault ({fault}), but the search for that run reached a limit\n"
             ));
         }
-        text.extend(findings.stall.iter().map(|stall| self.stall(stall, style)));
+        text.extend(findings.stall.iter().map(|stall| self.render_stall(stall, style)));
         text.push_str(&self.unreached_line());
         text.push_str(&self.ends_line());
-        findings.growth.iter().for_each(|sentence| text.push_str(&format!("growth: {sentence}\n")));
+        for sentence in &findings.growth {
+            text.push_str(&format!("growth: {sentence}\n"));
+        }
         text
     }
 
-    /// The last line, which may follow a hint.
+    /// Returns the last line, which states the verdict or whether the goal was reached. Hint lines
+    /// may precede it.
     pub(super) fn last_line(&self) -> String {
         match &self.goal {
-            Some(goal) => self.reached(goal),
-            None => self.verdict(),
+            Some(goal) => self.goal_verdict_line(goal),
+            None => self.claims_verdict_line(),
         }
     }
 
-    /// The lines before the verdicts: how much was searched, and in which environment.
-    fn head(&self) -> String {
+    /// Renders the lines before the verdicts, which say how much was searched and in which
+    /// environment.
+    fn render_header(&self) -> String {
         let findings = &self.findings;
         let Findings { found, liveness_coverage, .. } = findings;
         let Coverage { states, transitions, depth, .. } = self.coverage();
         let mut text = format!(
             "{}: {}, {}, depth {depth}",
             self.scope.deployment.name(),
-            counted(*states, "state"),
-            counted(*transitions, "transition")
+            count_with_noun(*states, "state"),
+            count_with_noun(*transitions, "transition")
         );
         if let Some(alone) = findings.remarks.alone {
-            text.push_str(&format!("; {}", counted(alone, "local transition")));
+            let steps = count_with_noun(alone, "step");
+            text.push_str(&format!("; analysing each node alone took {steps}"));
         }
         let is_verified = findings.conclusion() == Conclusion::Verified;
         if is_verified && findings.states_needed > *states {
-            text.push_str(&format!("; `--max-states` needs {} states", findings.states_needed));
+            text.push_str(&format!(
+                "; `--max-states {}` suffices for all searches",
+                findings.states_needed
+            ));
         }
         text.push('\n');
         // A proof from the local transitions needs no search.
         if *transitions == 0 && self.is_for_any_network() {
             text.clear();
         }
-        match findings.mixed.map(mixed::coverage) {
+        match findings.mixed.map(mixed::describe_coverage) {
             Some(runs) if self.scope.bounds.mixing.is_alone() => {
                 text = format!("{}: {runs}\n", self.scope.deployment.name());
             }
-            runs => text.extend(runs.map(|runs| format!("beside the search: {runs}\n"))),
+            runs => text.extend(runs.map(|runs| format!("additional random testing: {runs}\n"))),
         }
-        text.push_str(&findings.reached.text());
-        text.extend(findings.followed.iter().map(|followed| advice::line(followed) + "\n"));
-        let obstacle = findings.remarks.symmetry.iter().filter(|_| self.symmetry().is_none());
-        text.extend(obstacle.map(|line| format!("{line}\n")));
+        text.push_str(&findings.reached.to_text());
+        text.extend(
+            findings.followed.iter().map(|followed| advice::followed_line(followed) + "\n"),
+        );
+        if self.symmetry().is_none()
+            && let Some(obstacle) = &findings.remarks.symmetry
+        {
+            text.push_str(&format!("{obstacle}\n"));
+        }
         if findings.remarks.is_saturated {
-            text.push_str("saturation: states with more messages stand for those with fewer\n");
+            text.push_str(
+                "saturation: a state is skipped if another is the same but has more messages in \
+                 flight\n",
+            );
         }
         let bounds = &self.scope.bounds;
         if *states >= REDUCTION_STATES && *self.coverage() == findings.coverage {
-            text.push_str(&unreduced::lines(findings));
+            text.push_str(&unreduced::unused_reduction_lines(findings));
         }
         let network = if bounds.mixing.is_alone() { bounds.given } else { bounds.network };
-        text.push_str(&failures(&self.scope, network, self.is_for_any_network()));
-        text.push_str(&clients(&self.scope.deployment));
+        text.push_str(&describe_failure_model(&self.scope, network, self.is_for_any_network()));
+        text.push_str(&describe_clients(&self.scope.deployment));
         if let Some(upgrade) = &self.scope.upgrade {
             let named = self.upgrade.as_ref().expect("an upgrade has an old version");
             let network = self.scope.bounds.network;
-            text.push_str(&named.words(upgrade, network, &self.reference, findings));
+            text.push_str(&named.versions_line(upgrade, network, &self.reference, findings));
         }
-        findings
-            .lying
-            .iter()
-            .for_each(|lying| text.push_str(&format!("liars: {}\n", lying.words())));
-        let conditions = self.conditions();
+        if let Some(lying) = &findings.lying {
+            text.push_str(&format!("Byzantine nodes: {}\n", lying.words()));
+        }
+        let conditions = self.liveness_failure_limits();
         let has_calm_runs = findings.mixed.is_some_and(|counts| counts.calm > 0);
         let is_about_liveness = found.is_some() && liveness_coverage.is_some() || has_calm_runs;
         if is_about_liveness && !conditions.is_empty() {
             text.push_str(&format!(
-                "liveness properties have to hold if {}\n",
-                joined(&conditions)
+                "liveness is checked assuming that {}\n",
+                join_with_and(&conditions)
             ));
         }
         if let (Some(Ok(confirmed)), None) = (&findings.confirmation, found) {
-            let but = self.upgrade.as_ref().map_or("", |_| ", each version without the takeover");
-            text.push_str(&format!("compiled as defined: {confirmed}{but}\n"));
+            let but =
+                self.upgrade.as_ref().map_or("", |_| " (both versions, but not the upgrade step)");
+            text.push_str(&format!("compiled correctly: {confirmed}{but}\n"));
         }
         text
     }
 
-    /// Says that no property was checked, and which propositions could be.
-    fn unclaimed(&self) -> String {
+    /// Returns the lines that say that no property was checked, and which propositions could be
+    /// checked.
+    fn note_on_missing_claims(&self) -> String {
         if !self.reference.claims().is_empty() {
             return "no property was checked: the search was only for faults\n".to_owned();
         }
@@ -205,14 +228,15 @@ impl Case {
             text.push_str(&format!(
                 "defined but not checked: {}. Add `guarantee {first}` to the specification, or use \
                  `--check {first}`\n",
-                joined(&names)
+                join_with_and(&names)
             ));
         }
         text
     }
 
-    /// The last line of a search for a goal.
-    fn reached(&self, goal: &str) -> String {
+    /// Returns the last line of a search for `goal`: `reached`, `unreachable: …` or
+    /// `incomplete: …`.
+    fn goal_verdict_line(&self, goal: &str) -> String {
         let findings = &self.findings;
         let [Judgement { status, .. }] = &findings.claims[..] else {
             unreachable!("a goal is the only claim of its search")
@@ -220,22 +244,23 @@ impl Case {
         match (self.answer(), findings.conclusion(), status) {
             (Answer::Yes, ..) => "reached\n".to_owned(),
             (Answer::No, _, Status::Held(samples) | Status::Vacuous(samples)) => {
-                let environment = environment(self.scope.bounds.network);
-                let samples = tried(samples);
-                let provisos = self.provisos();
+                let environment = describe_environment(self.scope.bounds.network);
+                let samples = describe_tried_values(samples);
+                let provisos = self.scope_clauses();
                 format!("unreachable: no run reaches `{goal}`{samples}, {environment}{provisos}\n")
             }
-            (Answer::No, ..) => format!("unreachable: {}\n", verdict_words(status)),
+            (Answer::No, ..) => format!("unreachable: {}\n", describe_status(status)),
             (_, Conclusion::Undecided, Status::NotEvaluated(reason)) => {
                 format!("incomplete: `{goal}` was not evaluated: {reason}\n")
             }
-            (Answer::Unknown, ..) => self.verdict(),
+            (Answer::Unknown, ..) => self.claims_verdict_line(),
         }
     }
 
-    /// The last line: what the search has covered, and which claims it has shown nothing about.
-    pub(super) fn verdict(&self) -> String {
-        let verdict = self.covered();
+    /// Returns the last line of a search for violations: the verdict, what it covers, and which
+    /// claims were left out or are vacuous.
+    pub(super) fn claims_verdict_line(&self) -> String {
+        let verdict = self.verdict_with_coverage();
         let is_decided =
             matches!(self.findings.conclusion(), Conclusion::Violated | Conclusion::Miscompiled);
         if is_decided || self.goal.is_some() {
@@ -248,20 +273,22 @@ impl Case {
             1 => "; 1 other claim was left out".to_owned(),
             count => format!("; {count} other claims were left out"),
         };
-        format!("{verdict}{others}{}\n", vacuity::clauses(std::slice::from_ref(self)))
+        format!("{verdict}{others}{}\n", vacuity::vacuous_claim_clauses(std::slice::from_ref(self)))
     }
 
-    /// The verdict with the runs that it covers.
-    fn covered(&self) -> String {
+    /// Returns the verdict with the runs that it covers, as in `verified: in every state, even if
+    /// messages are delayed or lost`.
+    fn verdict_with_coverage(&self) -> String {
         let findings = &self.findings;
-        let environment = environment(self.scope.bounds.network);
-        let provisos = self.provisos();
+        let environment = describe_environment(self.scope.bounds.network);
+        let provisos = self.scope_clauses();
         let incomplete_because = |why: &str| {
-            format!("incomplete: every state was visited, {environment}{provisos}, but {why}")
+            let searched = describe_searched_environment(self.scope.bounds.network);
+            format!("incomplete: {why}. The search visited every state, {searched}{provisos}")
         };
         let verdict = match findings.conclusion() {
             Conclusion::Miscompiled => {
-                return "incomplete: evc has not compiled the specification as defined".to_owned();
+                return "incomplete: evc has not compiled the specification correctly".to_owned();
             }
             Conclusion::Violated => return "violated".to_owned(),
             Conclusion::Cut(limit, _) if self.scope.bounds.mixing.is_alone() => {
@@ -279,10 +306,10 @@ impl Case {
                 let hints =
                     [(!has_visited_all).then_some(MIXED_HINT), disk_helps.then_some(DISK_HINT)];
                 let hints: String = hints.into_iter().flatten().collect();
-                let line = incomplete(limit, &coverage, self.scope.bounds.network);
+                let line = incomplete_verdict(limit, &coverage, self.scope.bounds.network);
                 return hints + &line + &self.clause_on_bound() + &self.clause_on_limit();
             }
-            // The search has ended when it found that too much is forgotten.
+            // The search ended early because it found that `[verify.forget]` forgets too much.
             Conclusion::Undecided
                 if findings.liveness_coverage.is_none() && findings.coverage.states == 0 =>
             {
@@ -295,25 +322,29 @@ impl Case {
             Conclusion::Vacuous => "vacuous: no property applies to any event,",
             Conclusion::Verified if !findings.claims.is_empty() => "verified:",
             Conclusion::Verified => match self.scope.bounds.faults {
-                Faults::Violations => "no properties: no step faults,",
+                Faults::Violations => "no properties: no run-time error occurs,",
                 Faults::Allowed => "no properties: nothing was checked,",
             },
         };
-        let covered = match self.is_for_any_network() {
-            true => proved_environment(self.scope.bounds.network),
-            false => format!("in every state, {environment}"),
+        let covered = if self.is_for_any_network() {
+            describe_proved_environment(self.scope.bounds.network)
+        } else {
+            format!("in every state, {environment}")
         };
         let is_sampled = findings.claims.iter().any(|judgement| judgement.status.is_sampled());
         let samples =
-            if is_sampled { "; quantifiers range over the values that occur" } else { "" };
+            if is_sampled { "; quantifiers range only over values that occur in runs" } else { "" };
         format!("{verdict} {covered}{provisos}{samples}")
     }
 
-    /// The names of the claims of the search that has reached the first limit.
+    /// Returns the names of the claims that were being searched when the first limit was reached.
     pub(super) fn claims_at_limit(&self) -> Vec<String> {
-        let claims = self.findings.claims_at_limit().iter().filter(|_| self.goal.is_none());
+        if self.goal.is_some() {
+            return Vec::new();
+        }
         let mut names = Vec::new();
-        for name in claims.map(|claim| self.reference.name(*claim)) {
+        for claim in self.findings.claims_at_limit() {
+            let name = self.reference.name(*claim);
             if !names.contains(&name) {
                 names.push(name);
             }
@@ -321,17 +352,20 @@ impl Case {
         names
     }
 
-    /// The end of the last line that names these claims; empty if there are none.
+    /// Returns the suffix of the last line that names the claims being searched when the limit was
+    /// reached. It is empty if there are none.
     fn clause_on_limit(&self) -> String {
         let names: Vec<_> = self.claims_at_limit().iter().map(|name| format!("`{name}`")).collect();
-        match names.is_empty() {
-            true => String::new(),
-            false => format!("; this was the search for {}", joined(&names)),
+        if names.is_empty() {
+            String::new()
+        } else {
+            format!("; this happened while checking {}", join_with_and(&names))
         }
     }
 
-    /// The parts of the scope besides the network. Each last line about all runs has them.
-    fn provisos(&self) -> String {
+    /// Returns the clauses that restrict a verdict on all runs apart from the network, such as an
+    /// upgrade, a bound or limited client requests.
+    fn scope_clauses(&self) -> String {
         let Scope { deployment, upgrade, .. } = &self.scope;
         let configuration = &deployment.configuration;
         let has_few_requests = configuration.clients.iter().any(|client| client.times.is_some())
@@ -339,26 +373,27 @@ impl Case {
         let lying = self.findings.lying.as_ref();
         let said = |is_so: bool, words| if is_so { words } else { "" };
         [
-            said(lying.is_some(), ", and lies made of the values that occur"),
+            said(lying.is_some(), "; Byzantine messages use only values that occur"),
             said(
                 lying.is_some_and(|it| !it.uses_other_places()),
-                " at the same place of a message",
+                " in the same field of other messages",
             ),
-            said(upgrade.is_some(), ", while nodes turn from the old version to this one"),
-            said(has_few_requests, ", and as many requests as `[[clients]]` allows"),
+            said(upgrade.is_some(), "; nodes may upgrade from the old version at any time"),
+            said(has_few_requests, "; clients send only the requests that `[[clients]]` allows"),
             &self.clause_on_bound(),
-            &self.promises(),
+            &self.clause_on_liveness(),
             said(
                 !configuration.only.is_empty(),
-                ", with only the messages that `[verify.only]` allows",
+                "; only the messages that `[verify.only]` allows are sent",
             ),
-            &self.assumption(),
+            &self.clause_on_forgetting(),
         ]
         .concat()
     }
 
-    /// The assumption on which a verdict rests if the search forgets something.
-    fn assumption(&self) -> String {
+    /// Returns the clause that states what a verdict assumes if the configuration has
+    /// `[verify.forget]`. Otherwise it is empty.
+    fn clause_on_forgetting(&self) -> String {
         if self.scope.deployment.configuration.forget.is_empty() {
             return String::new();
         }
@@ -370,9 +405,10 @@ impl Case {
         text
     }
 
-    /// The limits on failures that apply to liveness properties but not to safety properties.
-    fn conditions(&self) -> Vec<String> {
-        conditions(
+    /// Describes the limits on failures that apply to liveness properties but not to safety
+    /// properties.
+    fn liveness_failure_limits(&self) -> Vec<String> {
+        liveness_conditions(
             &self.scope.deployment,
             self.scope.bounds.lossy(),
             &self.scope.bounds.stops,
@@ -380,8 +416,9 @@ impl Case {
         )
     }
 
-    /// Under which conditions liveness properties hold, if there are any.
-    fn promises(&self) -> String {
+    /// Returns the clause that says under which conditions the liveness properties hold. It is
+    /// empty if there was no liveness search.
+    fn clause_on_liveness(&self) -> String {
         if self.findings.liveness_coverage.is_none() {
             return String::new();
         }
@@ -389,18 +426,19 @@ impl Case {
             Keeping::Always => "liveness properties hold",
             Keeping::Possible => "liveness properties can still be fulfilled from every state",
         };
-        let mut conditions = self.conditions();
+        let mut conditions = self.liveness_failure_limits();
         let hir = self.reference.hir();
         let may_starve = |enable: &Enable| {
             let is_strong = hir[enable.action].fairness == Some(Fairness::Strong);
             enable.is_deadline || is_strong && !enable.after.is_empty()
         };
         if hir.enables.iter().any(may_starve) {
-            conditions.push("no duration starves a message or a fair action".to_owned());
+            conditions.push("no timer or deadline starves a message or a fair action".to_owned());
         }
-        match conditions.is_empty() {
-            true => format!("; {kept}"),
-            false => format!("; {kept} if {}", joined(&conditions)),
+        if conditions.is_empty() {
+            format!("; {kept}")
+        } else {
+            format!("; {kept} if {}", join_with_and(&conditions))
         }
     }
 
@@ -410,38 +448,42 @@ impl Case {
     }
 }
 
-/// The name of the status of a claim, as programs and configurations have it.
+/// Returns the name of `status` as it appears in JSON reports and in configurations.
 pub fn verdict_name(status: &Status) -> &'static str {
     match status {
-        Status::Held(_) => Expected::Held.words(),
-        Status::Violated => Expected::Violated.words(),
-        Status::Vacuous(_) | Status::Unsupposed(_) => Expected::Vacuous.words(),
-        Status::Covered => Expected::NoViolationFound.words(),
-        Status::NotEvaluated(_) => Expected::NotEvaluated.words(),
+        Status::Held(_) => Expected::Held.as_str(),
+        Status::Violated => Expected::Violated.as_str(),
+        Status::Vacuous(_) | Status::Unsupposed(_) => Expected::Vacuous.as_str(),
+        Status::Covered => Expected::NoViolationFound.as_str(),
+        Status::NotEvaluated(_) => Expected::NotEvaluated.as_str(),
         Status::Unasked => "not checked",
     }
 }
 
-/// Describes the status of a claim.
-pub fn verdict_words(status: &Status) -> String {
+/// Describes `status` for the text report: its name, followed by a reason or by the values that
+/// were tried.
+pub fn describe_status(status: &Status) -> String {
     let details = match status {
         Status::Violated | Status::Covered => String::new(),
         Status::Unasked => ", because something else is violated".to_owned(),
-        Status::Vacuous(samples) => format!(": it applies to no event{}", tried(samples)),
+        Status::Vacuous(samples) => {
+            format!(": it applies to no event{}", describe_tried_values(samples))
+        }
         Status::Unsupposed(reason) | Status::NotEvaluated(reason) => format!(": {reason}"),
-        Status::Held(samples) => tried(samples),
+        Status::Held(samples) => describe_tried_values(samples),
     };
     format!("{}{details}", verdict_name(status))
 }
 
-/// Names the types for which a claim was checked only with the values that occur.
-fn tried(samples: &Samples) -> String {
+/// Returns a phrase such as ``for the 3 values of type `Int` that occur in the runs``, for a claim
+/// that was checked only with those values.
+fn describe_tried_values(samples: &Samples) -> String {
     let mut text = String::new();
     for (at, (ty, count)) in samples.iter().enumerate() {
         let joined = if at == 0 { " for" } else { " and" };
         text.push_str(&match count {
-            1 => format!("{joined} the only value of type `{ty}` that occurs"),
-            _ => format!("{joined} the {count} values of type `{ty}` that occur"),
+            1 => format!("{joined} the only value of type `{ty}` that occurs in the runs"),
+            _ => format!("{joined} the {count} values of type `{ty}` that occur in the runs"),
         });
     }
     text

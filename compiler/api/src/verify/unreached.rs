@@ -1,6 +1,6 @@
 //! The actions, messages and handlers that a verification has not reached, as text and as JSON.
 
-use evc_base::joined;
+use evc_base::join_with_and;
 use evc_hir::{Direction, Hir, MessageId};
 use evc_reference::handlers::Handler;
 use evc_search::Faults;
@@ -8,13 +8,13 @@ use serde::Serialize;
 
 use super::case::Case;
 
-/// The greatest number of names of one kind in the text.
+/// The maximum number of names of one kind that the text lists.
 const NAMED_MAX: usize = 6;
 
-/// The member of a search.
+/// The `unreached` field of a search's JSON report.
 #[derive(Serialize)]
 pub(super) struct Member<'a> {
-    /// Whether no run has them.
+    /// Whether it is certain that no run reaches the listed items.
     certain: bool,
     actions: Vec<String>,
     messages: Vec<String>,
@@ -28,8 +28,9 @@ struct NamedHandler<'a> {
 }
 
 impl Case {
-    /// The parts that were not reached, if there are any.
-    pub(super) fn unreached(&self) -> Option<Member<'_>> {
+    /// Returns the actions, messages and handlers that the search did not reach, or `None` if there
+    /// are none.
+    pub(super) fn unreached_items(&self) -> Option<Member<'_>> {
         let unreached = &self.findings.unreached;
         let hir = self.reference.hir();
         let (actions, messages): (Vec<MessageId>, Vec<MessageId>) =
@@ -46,10 +47,10 @@ impl Case {
         })
     }
 
-    /// The line that names these parts; empty if there are none. It leaves out the handlers of the
-    /// actions and messages that it names.
+    /// Returns the report line that names the unreached actions, messages and handlers, or an empty
+    /// string. A handler is omitted if all its messages are already named.
     pub(super) fn unreached_line(&self) -> String {
-        let Some(Member { certain, actions, messages, .. }) = self.unreached() else {
+        let Some(Member { certain, actions, messages, .. }) = self.unreached_items() else {
             return String::new();
         };
         let unreached = &self.findings.unreached;
@@ -64,7 +65,8 @@ impl Case {
         let kinds =
             [("action", quoted(actions)), ("message", quoted(messages)), ("handler", handlers)];
         let kinds = kinds.into_iter().filter(|(_, names)| !names.is_empty());
-        let parts: Vec<String> = kinds.map(|(kind, names)| listed(kind, names)).collect();
+        let parts: Vec<String> =
+            kinds.map(|(kind, names)| list_names_of_kind(kind, names)).collect();
         let extent = if certain { "never happens" } else { "not seen in this search" };
         let but = if may_fault { ", except in steps that fault" } else { "" };
         format!("{extent}{but}: {}\n", parts.join("; "))
@@ -79,12 +81,13 @@ pub(super) fn message_name(hir: &Hir, id: MessageId) -> String {
     }
 }
 
-/// Some things of one kind, as in "the actions `a` and `b`".
-fn listed(kind: &str, mut names: Vec<String>) -> String {
+/// Lists `names` of one `kind`, as in "the actions `a` and `b`". A long list ends with a count such
+/// as `3 more`.
+fn list_names_of_kind(kind: &str, mut names: Vec<String>) -> String {
     let plural = if names.len() == 1 { "" } else { "s" };
     if names.len() > NAMED_MAX {
         let others = names.split_off(NAMED_MAX - 1);
         names.push(format!("{} more", others.len()));
     }
-    format!("the {kind}{plural} {}", joined(&names))
+    format!("the {kind}{plural} {}", join_with_and(&names))
 }

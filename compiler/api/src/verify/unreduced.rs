@@ -1,26 +1,28 @@
 //! The lines that say which reductions a large search could not use, and why.
 
-use evc_base::joined;
+use evc_base::join_with_and;
 use evc_verify::{Findings, ReductionKind};
 
-/// A line for each reason.
-pub(super) fn lines(findings: &Findings) -> String {
+/// Returns a line `not reduced by …: REASON` for each reason why reductions could not be used.
+pub(super) fn unused_reduction_lines(findings: &Findings) -> String {
     let line = |group: &[(&ReductionKind, &&str)]| {
-        let names = Vec::from_iter(group.iter().map(|(kind, _)| format!("`{}`", name(**kind))));
+        let names =
+            Vec::from_iter(group.iter().map(|(kind, _)| describe_reduction(**kind).to_owned()));
         let (_, reason) = group.first()?;
-        Some(format!("not reduced by {}: {reason}\n", joined(&names)))
+        Some(format!("not reduced by {}: {reason}\n", join_with_and(&names)))
     };
     let all = Vec::from_iter(&findings.obstacles);
     all.chunk_by(|(_, one), (_, other)| one == other).filter_map(line).collect()
 }
 
-/// The value of `--without` for a reduction.
-fn name(kind: ReductionKind) -> &'static str {
+/// Returns the name by which `--without` refers to the reduction `kind`, with the usual term
+/// where that differs.
+fn describe_reduction(kind: ReductionKind) -> &'static str {
     match kind {
-        ReductionKind::Proof => "proof",
-        ReductionKind::Alike => "alike",
-        ReductionKind::Order => "order",
-        ReductionKind::Symmetry => "symmetry",
-        ReductionKind::Saturation => "saturation",
+        ReductionKind::Proof => "`proof`",
+        ReductionKind::Alike => "`alike` (bisimulation)",
+        ReductionKind::Order => "`order` (partial order)",
+        ReductionKind::Symmetry => "`symmetry`",
+        ReductionKind::Saturation => "`saturation` (subsumption)",
     }
 }

@@ -1,8 +1,8 @@
-//! The words with which a last line names the vacuous claims, and the likely reason for each.
+//! Names the vacuous claims in a report's last line, with the likely reason for each.
 
 use std::collections::BTreeMap;
 
-use evc_base::joined;
+use evc_base::join_with_and;
 use evc_hir::{Builtin, Component, Direction, Expr, ExprKind, Hir, LocalId, MessageId};
 use evc_reference::Claim;
 use evc_verify::{Judgement, Status};
@@ -10,9 +10,10 @@ use evc_verify::{Judgement, Status};
 use super::case::Case;
 use super::unreached::message_name;
 
-/// A clause for each reason, with the claims that are vacuous in all of some searches. It is empty
-/// if there are none.
-pub(super) fn clauses(cases: &[Case]) -> String {
+/// Returns clauses such as
+/// ``; `a` is vacuous, because …`` for the claims that are vacuous in all `cases`, one clause per
+/// reason. The result is empty if there are none.
+pub(super) fn vacuous_claim_clauses(cases: &[Case]) -> String {
     let first = cases.first().expect("a verification has a search");
     let mut groups: Vec<(String, Vec<String>)> = Vec::new();
     for (at, judgement) in first.findings.claims.iter().enumerate() {
@@ -24,7 +25,7 @@ pub(super) fn clauses(cases: &[Case]) -> String {
             continue;
         }
         let name = format!("`{}`", first.reference.name(judgement.claim));
-        let reason = reason(first, judgement);
+        let reason = likely_vacuity_reason(first, judgement);
         match groups.iter_mut().find(|(known, _)| *known == reason) {
             Some((_, names)) => names.push(name),
             None => groups.push((reason, vec![name])),
@@ -32,13 +33,14 @@ pub(super) fn clauses(cases: &[Case]) -> String {
     }
     let clause = |(reason, names): &(String, Vec<String>)| {
         let verb = if names.len() == 1 { "is" } else { "are" };
-        format!("; {} {verb} vacuous, {reason}", joined(names))
+        format!("; {} {verb} vacuous, {reason}", join_with_and(names))
     };
     groups.iter().map(clause).collect()
 }
 
-/// The likely reason why a claim is vacuous.
-fn reason(case: &Case, Judgement { claim, status, .. }: &Judgement) -> String {
+/// Returns the likely reason why a claim is vacuous, as a phrase that begins with `because` or
+/// `probably because`.
+fn likely_vacuity_reason(case: &Case, Judgement { claim, status, .. }: &Judgement) -> String {
     let reference = &case.reference;
     let hir = reference.hir();
     let observed = reference.observed_headers(*claim);
@@ -47,7 +49,7 @@ fn reason(case: &Case, Judgement { claim, status, .. }: &Judgement) -> String {
     };
     let missing = case.findings.unreached.messages.iter().filter(is_observed);
     let missing: Vec<_> = missing.map(|id| format!("`{}`", message_name(hir, *id))).collect();
-    let output = reference.proposition(*claim).and_then(|it| output_before_node(hir, it));
+    let output = reference.proposition(*claim).and_then(|it| output_before_node_event(hir, it));
     match (status, output, claim) {
         (Status::Unsupposed(reason), ..) => format!("because {reason}"),
         (_, Some(output), _) => format!(
@@ -56,27 +58,32 @@ fn reason(case: &Case, Judgement { claim, status, .. }: &Judgement) -> String {
         ),
         _ if !missing.is_empty() => {
             let verb = if missing.len() == 1 { "happens" } else { "happen" };
-            format!("probably because {} never {verb}", joined(&missing))
+            format!("probably because {} never {verb}", join_with_and(&missing))
         }
-        (.., Claim::Property(_)) => "because no run has the values to check".to_owned(),
-        (.., Claim::Refinement(_)) => "because no run has a step to compare".to_owned(),
+        (.., Claim::Property(_)) => {
+            "because no run produces the values that would be checked".to_owned()
+        }
+        (.., Claim::Refinement(_)) => {
+            "because no run has a step that the refinement applies to".to_owned()
+        }
         (.., Claim::Guarantee(_) | Claim::Definition(_)) => {
             "because no run satisfies the premise".to_owned()
         }
     }
 }
 
-/// An output at an event `e1`, if a proposition has `e1 before e2` and observes no output at `e2`.
-fn output_before_node(hir: &Hir, proposition: &Expr) -> Option<MessageId> {
+/// If `proposition` contains `e1 before e2`, observes an output at `e1` and observes none at `e2`,
+/// returns that output.
+fn output_before_node_event(hir: &Hir, proposition: &Expr) -> Option<MessageId> {
     let mut outputs: BTreeMap<LocalId, MessageId> = BTreeMap::new();
     let mut ordered: Vec<[LocalId; 2]> = Vec::new();
     let variable =
         |expr: &Expr| if let ExprKind::Local(id, _) = expr.kind { Some(id) } else { None };
-    let bodies = hir.definitions_in([proposition]).into_iter().map(|id| &hir[id].body);
+    let bodies = hir.definitions_used_by([proposition]).into_iter().map(|id| &hir[id].body);
     for body in bodies.chain([proposition]) {
-        body.each(&mut |part| match (&part.kind, part.spine()) {
+        body.for_each_subexpr(&mut |part| match (&part.kind, part.head_and_args()) {
             (ExprKind::Observes(class, _, event), _) => {
-                outputs.extend(variable(event).zip(output(hir, class)));
+                outputs.extend(variable(event).zip(as_output_base_class(hir, class)));
             }
             (_, (Expr { kind: ExprKind::Builtin(Builtin::Before), .. }, events)) => {
                 let events: Vec<LocalId> = events.into_iter().filter_map(variable).collect();
@@ -89,8 +96,8 @@ fn output_before_node(hir: &Hir, proposition: &Expr) -> Option<MessageId> {
     ordered.iter().find_map(|[earlier, _]| outputs.get(earlier).copied())
 }
 
-/// The output whose base class an expression is, if it is one.
-fn output(hir: &Hir, class: &Expr) -> Option<MessageId> {
+/// If `class` is `m'base` and `m` is an output message, returns `m`.
+fn as_output_base_class(hir: &Hir, class: &Expr) -> Option<MessageId> {
     let ExprKind::Component(id, Component::Base) = class.kind else { return None };
     (hir[id].direction == Direction::Output).then_some(id)
 }

@@ -1,18 +1,20 @@
 //! Assigns the boxes, arrows and labels of a graph to layers.
 //!
-//! Arrows point downwards, except those that close a cycle. An arrow has a spot of its own in each
-//! layer that it passes. If arrows between boxes have labels, every second layer has no boxes:
-//! there, one spot of each arrow is wide enough for its label.
+//! Arrows point downwards, except those that close a cycle. An arrow has its own spot (a dummy
+//! node) in each layer that it crosses. If arrows between boxes have labels, every second layer has
+//! no boxes, and each arrow has one spot in such a layer that is wide enough for its label.
 
 use std::ops::{Index, IndexMut};
 
 use super::sizes::{self, BESIDE, GAP, Size};
 use super::{Arrow, Graph};
 
-/// The least width of the layers for boxes without arrows.
+/// The width that a layer of unconnected boxes may always use, even if the rest of the graph is
+/// narrower.
 const LOOSE_WIDTH_MIN: i32 = 1000;
 
-/// The part of a layer that belongs to a box with its loop, or to an arrow with its label.
+/// A slot in a layer, which holds either a box with its self-loop, or a passing arrow with its
+/// label.
 #[derive(Clone, Debug, Default)]
 pub struct Spot {
     /// Its layer.
@@ -33,16 +35,16 @@ pub struct Spot {
     pub below: Vec<usize>,
 }
 
-/// The spots of an arrow.
+/// The spots that an arrow passes through.
 #[derive(Clone, Debug, Default)]
 pub struct Way {
     /// The spots from top to bottom, with the boxes at both ends. A loop has only its box.
     pub spots: Vec<usize>,
-    /// The spot with its label; `None` for a loop, and without a label.
+    /// The spot that holds the arrow's label; `None` for a self-loop or an unlabelled arrow.
     pub label: Option<usize>,
 }
 
-/// A graph in layers, indexed by the numbers of its spots.
+/// A graph that is arranged in layers. Indexing it with a spot's index gives that spot.
 #[derive(Clone, Debug, Default)]
 pub struct Layers {
     /// The spots of the boxes in their order, followed by those of arrows.
@@ -68,39 +70,47 @@ impl IndexMut<usize> for Layers {
 }
 
 impl Layers {
-    /// The layers of a graph, in no particular horizontal order.
-    pub fn of(graph: &Graph) -> Self {
+    /// Assigns the boxes, arrows and labels of `graph` to layers, in no particular horizontal
+    /// order.
+    pub fn from_graph(graph: &Graph) -> Self {
         let spots = vec![Spot::default(); graph.boxes.len()];
         let mut layers = Self { spots, ..Self::default() };
-        layers.rank(graph);
-        layers.ways = graph.arrows.iter().map(|arrow| layers.pass(arrow)).collect();
-        layers.measure(graph);
-        layers.label(graph);
-        layers.set_loose();
+        layers.assign_box_layers(graph);
+        layers.ways = graph.arrows.iter().map(|arrow| layers.add_arrow_spots(arrow)).collect();
+        layers.measure_boxes(graph);
+        layers.place_labels(graph);
+        layers.place_unconnected_boxes();
         let count = layers.spots.iter().map(|spot| spot.layer + 1).max().unwrap_or(0);
         layers.rows = vec![Vec::new(); count];
         for (at, spot) in layers.spots.iter().enumerate() {
-            layers.rows.get_mut(spot.layer).into_iter().for_each(|row| row.push(at));
+            if let Some(row) = layers.rows.get_mut(spot.layer) {
+                row.push(at);
+            }
         }
         layers
     }
 
-    /// The number of passes over all spots that an optimisation takes: fewer in large graphs.
-    pub fn sweeps(&self) -> usize {
+    /// Returns how many passes over all spots an optimisation makes. Large graphs get fewer passes.
+    pub fn sweep_count(&self) -> usize {
         (100_000 / self.spots.len().max(1)).clamp(1, 24)
     }
 
-    /// Puts each box below all boxes with arrows to it, except in cycles.
-    fn rank(&mut self, graph: &Graph) {
+    /// Assigns each box to a layer below all boxes with arrows to it, except for arrows that close
+    /// a cycle.
+    fn assign_box_layers(&mut self, graph: &Graph) {
         let is_labelled = |arrow: &Arrow| arrow.from != arrow.to && !arrow.labels.is_empty();
         let step = if graph.arrows.iter().any(is_labelled) { 2 } else { 1 };
         let mut successors = vec![Vec::new(); graph.boxes.len()];
         for arrow in &graph.arrows {
-            successors.get_mut(arrow.from).into_iter().for_each(|targets| targets.push(arrow.to));
+            if let Some(targets) = successors.get_mut(arrow.from) {
+                targets.push(arrow.to);
+            }
         }
         let mut is_ranked = vec![false; graph.boxes.len()];
         for from in postorder(&successors).into_iter().rev() {
-            is_ranked.get_mut(from).into_iter().for_each(|ranked| *ranked = true);
+            if let Some(ranked) = is_ranked.get_mut(from) {
+                *ranked = true;
+            }
             for to in successors.get(from).into_iter().flatten() {
                 if is_ranked.get(*to) == Some(&false) {
                     self[*to].layer = self[*to].layer.max(self[from].layer + step);
@@ -109,8 +119,8 @@ impl Layers {
         }
     }
 
-    /// Adds the spots of an arrow in the layers between its ends.
-    fn pass(&mut self, arrow: &Arrow) -> Way {
+    /// Adds a spot for `arrow` in each layer between its ends, and returns the arrow's path.
+    fn add_arrow_spots(&mut self, arrow: &Arrow) -> Way {
         if arrow.from == arrow.to {
             return Way { spots: vec![arrow.from], label: None };
         }
@@ -131,16 +141,16 @@ impl Layers {
     }
 
     /// Sets the extents of boxes, with room for the ends of their arrows and for their loops.
-    fn measure(&mut self, graph: &Graph) {
+    fn measure_boxes(&mut self, graph: &Graph) {
         for (block, spot) in graph.boxes.iter().zip(&mut self.spots) {
-            let size = sizes::block(block, spot.above.len().max(spot.below.len()));
+            let size = sizes::box_size(block, spot.above.len().max(spot.below.len()));
             spot.block = Some(size);
             spot.left = size.width / 2;
             spot.right = size.width / 2;
             spot.height = size.height;
         }
         for arrow in graph.arrows.iter().filter(|arrow| arrow.from == arrow.to) {
-            let label = sizes::label(&arrow.labels);
+            let label = sizes::label_size(&arrow.labels);
             let spot = &mut self[arrow.from];
             spot.right += sizes::LOOP + BESIDE + label.width;
             spot.height = spot.height.max(label.height);
@@ -149,7 +159,7 @@ impl Layers {
 
     /// Puts each label into a layer without boxes: the narrowest one that its arrow passes. The
     /// labels of short arrows are placed first.
-    fn label(&mut self, graph: &Graph) {
+    fn place_labels(&mut self, graph: &Graph) {
         let mut ways = std::mem::take(&mut self.ways);
         let mut all: Vec<_> = ways.iter_mut().zip(&graph.arrows).collect();
         all.sort_by_key(|(way, _)| way.spots.len());
@@ -159,24 +169,28 @@ impl Layers {
             let choices = way.spots.iter().copied().skip(1).step_by(2);
             way.label = choices.min_by_key(|spot| widths.get(self[*spot].layer).copied());
             if let Some(spot) = way.label {
-                let size = sizes::label(&arrow.labels);
+                let size = sizes::label_size(&arrow.labels);
                 self[spot].right = BESIDE + size.width;
                 self[spot].height = size.height;
-                widths.get_mut(self[spot].layer).into_iter().for_each(|total| *total += size.width);
+                if let Some(total) = widths.get_mut(self[spot].layer) {
+                    *total += size.width;
+                }
             }
         }
         self.ways = ways;
     }
 
-    /// Puts the unconnected boxes into separate layers at the bottom. These layers are no wider
-    /// than the other layers, or than `LOOSE_WIDTH_MIN` if that is greater.
-    fn set_loose(&mut self) {
+    /// Moves the unconnected boxes into separate layers at the bottom. These layers are no wider
+    /// than the widest other layer or `LOOSE_WIDTH_MIN`, whichever is larger.
+    fn place_unconnected_boxes(&mut self) {
         let is_loose = |spot: &Spot| spot.above.is_empty() && spot.below.is_empty();
         let width = |spot: &Spot| spot.left + spot.right + GAP;
         let mut widths: Vec<i32> = Vec::new();
         for spot in self.spots.iter().filter(|spot| !is_loose(spot)) {
             widths.resize(widths.len().max(spot.layer + 1), 0);
-            widths.get_mut(spot.layer).into_iter().for_each(|total| *total += width(spot));
+            if let Some(total) = widths.get_mut(spot.layer) {
+                *total += width(spot);
+            }
         }
         let room = widths.iter().copied().max().unwrap_or(0).max(LOOSE_WIDTH_MIN);
         let mut layer = widths.len();
@@ -192,13 +206,13 @@ impl Layers {
     }
 }
 
-/// The boxes in the order in which a depth-first search leaves them. An arrow closes a cycle if its
-/// end does not come before its start.
+/// Returns the boxes in depth-first postorder. An arrow closes a cycle if its target does not come
+/// before its source in this order.
 fn postorder(successors: &[Vec<usize>]) -> Vec<usize> {
     let mut is_seen = vec![false; successors.len()];
     let mut enter = |at: usize| {
         let is_new = !std::mem::replace(is_seen.get_mut(at)?, true);
-        Some((at, successors.get(at).filter(|_| is_new)?.iter()))
+        if is_new { Some((at, successors.get(at)?.iter())) } else { None }
     };
     let mut order = Vec::new();
     for start in 0..successors.len() {

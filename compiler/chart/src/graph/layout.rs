@@ -6,14 +6,14 @@
 use std::collections::BTreeMap;
 
 use super::layers::{Layers, Way};
-use super::order::order;
-use super::positions::{Room, Wish, apart, position};
+use super::order::minimise_crossings;
+use super::positions::{Room, Wish, assign_x_positions, spread_apart};
 use super::sizes::{self, BESIDE, LOOP, PORT};
 use super::{Arrow, Graph};
 
 /// The space around the picture.
 const MARGIN: i32 = 20;
-/// The least and the greatest height of the bends between two layers.
+/// The minimum and maximum height of the bends between two layers.
 const BEND_MIN: i32 = 14;
 const BEND_MAX: i32 = 90;
 /// The straight part of an arrow at a box, which has room for its head.
@@ -30,25 +30,25 @@ pub struct Point {
     pub y: i32,
 }
 
-/// The place of a label.
+/// The position of a label.
 #[derive(Clone, Copy, Debug)]
 pub struct Label {
-    /// Its upper corner at the side of its arrow.
+    /// The label's upper corner on the side that faces its arrow.
     pub corner: Point,
     /// Whether it is to the left of its arrow.
     pub is_left: bool,
 }
 
-/// The place of an arrow.
+/// The path of an arrow, and the position of its label.
 #[derive(Clone, Debug)]
 pub struct Route {
     /// Its points from start to end. The arrow is vertical at each. A loop has only its two ends.
     pub points: Vec<Point>,
-    /// The place of its label, if it has one.
+    /// The position of the arrow's label, if it has one.
     pub label: Option<Label>,
 }
 
-/// The place of a box.
+/// The position and size of a box.
 #[derive(Clone, Copy, Debug)]
 pub struct Frame {
     /// Its upper left corner.
@@ -57,7 +57,7 @@ pub struct Frame {
     pub size: sizes::Size,
 }
 
-/// The places of all parts of a graph.
+/// The positions of all parts of a graph.
 #[derive(Clone, Debug)]
 pub struct Layout {
     /// The boxes, in their order.
@@ -69,19 +69,22 @@ pub struct Layout {
 }
 
 /// Computes the layout of a graph.
-pub fn layout(graph: &Graph) -> Layout {
-    let mut layers = Layers::of(graph);
-    order(&mut layers);
-    position(&mut layers);
+pub fn compute_layout(graph: &Graph) -> Layout {
+    let mut layers = Layers::from_graph(graph);
+    minimise_crossings(&mut layers);
+    assign_x_positions(&mut layers);
     let left = layers.spots.iter().map(|spot| spot.x - spot.left).min().unwrap_or(0);
-    layers.spots.iter_mut().for_each(|spot| spot.x += MARGIN - left);
+    for spot in &mut layers.spots {
+        spot.x += MARGIN - left;
+    }
     let right = layers.spots.iter().map(|spot| spot.x + spot.right).max().unwrap_or(0);
-    let placed = Placed { ports: ports(&layers), bands: bands(&layers), layers: &layers };
+    let placed =
+        Placed { ports: compute_ports(&layers), bands: compute_bands(&layers), layers: &layers };
     let bottom = placed.bands.last().map_or(0, |band| band.bottom);
     let arrows = graph.arrows.iter().zip(&layers.ways).enumerate();
     Layout {
-        frames: (0..graph.boxes.len()).map(|spot| placed.frame(spot)).collect(),
-        routes: arrows.map(|(at, (arrow, way))| placed.route(at, arrow, way)).collect(),
+        frames: (0..graph.boxes.len()).map(|spot| placed.box_frame(spot)).collect(),
+        routes: arrows.map(|(at, (arrow, way))| placed.route_arrow(at, arrow, way)).collect(),
         size: sizes::Size { width: right + MARGIN, height: bottom + MARGIN },
     }
 }
@@ -93,9 +96,9 @@ struct Band {
     bottom: i32,
 }
 
-/// The bands of all layers. The gap between two bands grows with the sideways shift of the arrows
-/// in that gap.
-fn bands(layers: &Layers) -> Vec<Band> {
+/// Computes the vertical extent of each layer. The gap between two layers grows with the sideways
+/// shift of the arrows in that gap.
+fn compute_bands(layers: &Layers) -> Vec<Band> {
     let mut bands: Vec<Band> = Vec::new();
     for row in &layers.rows {
         let spots = || row.iter().map(|spot| &layers[*spot]);
@@ -116,10 +119,11 @@ struct Port {
     block: usize,
 }
 
-/// The horizontal positions of the ends of arrows. At each box, the ends are in the order of the
-/// spots that they lead to, and as close to these spots as the box allows.
-fn ports(layers: &Layers) -> BTreeMap<Port, i32> {
-    // For each box and adjacent layer, the positions of the spots there with their arrows.
+/// Computes the horizontal position at which each arrow meets a box. At each box, the ends are in
+/// the order of the spots that they lead to, and as close to those spots as the box allows.
+fn compute_ports(layers: &Layers) -> BTreeMap<Port, i32> {
+    // For each box and adjacent layer: the position of each connected spot in that layer, with its
+    // arrow.
     let mut edges: BTreeMap<(usize, usize), Vec<(i32, usize)>> = BTreeMap::new();
     for (arrow, way) in layers.ways.iter().enumerate() {
         let mut add = |block: usize, next: usize| {
@@ -133,10 +137,10 @@ fn ports(layers: &Layers) -> BTreeMap<Port, i32> {
     let mut ports = BTreeMap::new();
     for ((block, _), mut ends) in edges {
         ends.sort_unstable();
-        let Room { min, max } = Room::of_ports(layers, block);
+        let Room { min, max } = Room::for_ports(layers, block);
         let wish =
             |(x, _): &(i32, usize)| Wish { x: *x.clamp(&min, &max), weight: 1, distance: PORT };
-        let places = apart(&ends.iter().map(wish).collect::<Vec<_>>());
+        let places = spread_apart(&ends.iter().map(wish).collect::<Vec<_>>());
         let last = ends.len() as i32 - 1;
         for ((at, (_, arrow)), x) in (0..).zip(ends).zip(places) {
             ports.insert(Port { arrow, block }, x.clamp(min + at * PORT, max - (last - at) * PORT));
@@ -153,29 +157,34 @@ struct Placed<'a> {
 }
 
 impl Placed<'_> {
-    fn band(&self, spot: usize) -> Band {
+    /// Returns the vertical extent of the layer that contains `spot`.
+    fn band_of_spot(&self, spot: usize) -> Band {
         *self.bands.get(self.layers[spot].layer).expect("each layer has a band")
     }
 
-    /// The upper edge of an item of this height when it is centred in the layer of a spot.
-    fn centred(&self, spot: usize, height: i32) -> i32 {
-        let Band { top, bottom } = self.band(spot);
+    /// Returns the y coordinate of the top of an item of `height` that is centred in the layer of
+    /// `spot`.
+    fn centred_top(&self, spot: usize, height: i32) -> i32 {
+        let Band { top, bottom } = self.band_of_spot(spot);
         (top + bottom - height) / 2
     }
 
-    fn frame(&self, spot: usize) -> Frame {
+    /// Returns the position and size of the box in `spot`.
+    fn box_frame(&self, spot: usize) -> Frame {
         let size = self.layers[spot].block.expect("the first spots are boxes");
         let x = self.layers[spot].x - size.width / 2;
-        Frame { corner: Point { x, y: self.centred(spot, size.height) }, size }
+        Frame { corner: Point { x, y: self.centred_top(spot, size.height) }, size }
     }
 
-    fn route(&self, number: usize, arrow: &Arrow, way: &Way) -> Route {
-        let height = sizes::label(&arrow.labels).height;
+    /// Computes the points of `arrow`, whose index is `number`, and the position of its label.
+    fn route_arrow(&self, number: usize, arrow: &Arrow, way: &Way) -> Route {
+        let height = sizes::label_size(&arrow.labels).height;
+        // A path with a single spot is a self-loop, which is drawn on the right of its box.
         let [top, inner @ .., bottom] = &way.spots[..] else {
-            let Frame { corner, size } = self.frame(arrow.from);
+            let Frame { corner, size } = self.box_frame(arrow.from);
             let x = corner.x + size.width;
             let y = corner.y + size.height / 2;
-            let corner = Point { x: x + LOOP + BESIDE, y: self.centred(arrow.from, height) };
+            let corner = Point { x: x + LOOP + BESIDE, y: self.centred_top(arrow.from, height) };
             return Route {
                 points: vec![Point { x, y: y - LOOP_END }, Point { x, y: y + LOOP_END }],
                 label: Some(Label { corner, is_left: false }),
@@ -188,17 +197,22 @@ impl Placed<'_> {
         let mut descend = |x: i32, Band { top, bottom }| {
             points.extend([Point { x, y: top }, Point { x, y: bottom }]);
         };
-        let Frame { corner, size } = self.frame(*top);
-        descend(port(*top), Band { top: corner.y + size.height, ..self.band(*top) });
-        inner.iter().for_each(|spot| descend(self.layers[*spot].x, self.band(*spot)));
-        descend(port(*bottom), Band { bottom: self.frame(*bottom).corner.y, ..self.band(*bottom) });
+        let Frame { corner, size } = self.box_frame(*top);
+        descend(port(*top), Band { top: corner.y + size.height, ..self.band_of_spot(*top) });
+        for spot in inner {
+            descend(self.layers[*spot].x, self.band_of_spot(*spot));
+        }
+        descend(
+            port(*bottom),
+            Band { bottom: self.box_frame(*bottom).corner.y, ..self.band_of_spot(*bottom) },
+        );
         if *top != arrow.from {
             points.reverse();
         }
         let label = way.label.map(|spot| {
             let is_left = self.layers[spot].left > 0;
             let x = self.layers[spot].x + if is_left { -BESIDE } else { BESIDE };
-            Label { corner: Point { x, y: self.centred(spot, height) }, is_left }
+            Label { corner: Point { x, y: self.centred_top(spot, height) }, is_left }
         });
         Route { points, label }
     }

@@ -11,20 +11,29 @@ type Side = fn(&Spot) -> &[usize];
 const ABOVE: Side = |spot| &spot.above;
 const BELOW: Side = |spot| &spot.below;
 
-/// Orders all layers. Afterwards, `x` is the index of a spot in its layer.
-pub fn order(layers: &mut Layers) {
+/// Orders the spots of all layers to reduce arrow crossings. Afterwards, `x` is the index of a spot
+/// in its layer.
+pub fn minimise_crossings(layers: &mut Layers) {
     let mut rows = std::mem::take(&mut layers.rows);
-    rows.iter().for_each(|row| number(layers, row));
+    for row in &rows {
+        renumber_spots(layers, row);
+    }
     let mut best = rows.clone();
     let mut fewest = usize::MAX;
-    for sweep in 0..layers.sweeps() {
+    for sweep in 0..layers.sweep_count() {
         if sweep % 2 == 0 {
-            rows.iter_mut().for_each(|row| sort(layers, row, ABOVE));
+            for row in &mut rows {
+                sort_by_barycentre(layers, row, ABOVE);
+            }
         } else {
-            rows.iter_mut().rev().for_each(|row| sort(layers, row, BELOW));
+            for row in rows.iter_mut().rev() {
+                sort_by_barycentre(layers, row, BELOW);
+            }
         }
-        rows.iter_mut().for_each(|row| exchange(layers, row));
-        let count = rows.iter().map(|row| crossings_below(layers, row)).sum();
+        for row in &mut rows {
+            swap_adjacent_spots(layers, row);
+        }
+        let count = rows.iter().map(|row| count_crossings_below(layers, row)).sum();
         if count < fewest {
             fewest = count;
             best.clone_from(&rows);
@@ -33,16 +42,22 @@ pub fn order(layers: &mut Layers) {
             break;
         }
     }
-    best.iter().for_each(|row| number(layers, row));
+    for row in &best {
+        renumber_spots(layers, row);
+    }
     layers.rows = best;
 }
 
-fn number(layers: &mut Layers, row: &[usize]) {
-    row.iter().enumerate().for_each(|(at, spot)| layers[*spot].x = at as i32);
+/// Sets the `x` of each spot in `row` to its index in the row.
+fn renumber_spots(layers: &mut Layers, row: &[usize]) {
+    for (at, spot) in row.iter().enumerate() {
+        layers[*spot].x = at as i32;
+    }
 }
 
-/// Sorts a layer by the barycentres on one side. Spots without neighbours there keep their places.
-fn sort(layers: &mut Layers, row: &mut [usize], side: Side) {
+/// Sorts `row` by the mean position of each spot's neighbours on `side`. Spots without neighbours
+/// there keep their positions.
+fn sort_by_barycentre(layers: &mut Layers, row: &mut [usize], side: Side) {
     let is_joined = |spot: &usize| !side(&layers[*spot]).is_empty();
     let mut joined: Vec<usize> = row.iter().copied().filter(is_joined).collect();
     joined.sort_by_cached_key(|spot| {
@@ -51,24 +66,28 @@ fn sort(layers: &mut Layers, row: &mut [usize], side: Side) {
         sum * 1000 / others.len() as i64
     });
     let places = row.iter_mut().filter(|spot| is_joined(spot));
-    places.zip(joined).for_each(|(place, spot)| *place = spot);
-    number(layers, row);
+    for (place, spot) in places.zip(joined) {
+        *place = spot;
+    }
+    renumber_spots(layers, row);
 }
 
 /// Exchanges adjacent spots where that removes crossings.
-fn exchange(layers: &mut Layers, row: &mut [usize]) {
+fn swap_adjacent_spots(layers: &mut Layers, row: &mut [usize]) {
     for at in 1..row.len() {
         if let Some([left, right]) = row.get_mut(at - 1..=at)
-            && crossings(layers, *right, *left) < crossings(layers, *left, *right)
+            && count_pair_crossings(layers, *right, *left)
+                < count_pair_crossings(layers, *left, *right)
         {
             std::mem::swap(left, right);
         }
     }
-    number(layers, row);
+    renumber_spots(layers, row);
 }
 
-/// The number of crossings between the arrows of two spots of a layer, in this order.
-fn crossings(layers: &Layers, left: usize, right: usize) -> usize {
+/// Counts the crossings between the arrows of two spots of a layer, if `left` is placed to the left
+/// of `right`.
+fn count_pair_crossings(layers: &Layers, left: usize, right: usize) -> usize {
     let on = |side: Side| -> usize {
         let those = side(&layers[right]);
         let crossed =
@@ -78,8 +97,8 @@ fn crossings(layers: &Layers, left: usize, right: usize) -> usize {
     on(ABOVE) + on(BELOW)
 }
 
-/// The number of crossings between a layer and the next one.
-fn crossings_below(layers: &Layers, row: &[usize]) -> usize {
+/// Counts the arrow crossings between the layer `row` and the next layer.
+fn count_crossings_below(layers: &Layers, row: &[usize]) -> usize {
     // The lower ends of the arrows so far, sorted.
     let mut ends: Vec<i32> = Vec::new();
     let mut count = 0;

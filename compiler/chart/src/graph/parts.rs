@@ -8,7 +8,7 @@ use evc_ir::{
 };
 
 use super::sending::{Analysis, Effect};
-use evc_deployment::roles::{Constants, alternatives};
+use evc_deployment::roles::{Constants, disjuncts};
 
 /// The possible effects of an action at some locations.
 #[derive(Default)]
@@ -24,7 +24,7 @@ pub struct Effects {
 }
 
 impl Effects {
-    fn of(all: &BTreeSet<Effect>) -> Self {
+    fn from_effect_set(all: &BTreeSet<Effect>) -> Self {
         let mut effects = Self { acts: !all.is_empty(), ..Self::default() };
         for effect in all {
             match effect {
@@ -53,28 +53,31 @@ pub struct Part<'a> {
 }
 
 impl Part<'_> {
-    /// Its actions that handle events. Omits the code that offers actions between events.
-    pub fn actions(&self) -> impl Iterator<Item = &Action> {
+    /// Returns the machine's actions that handle events. The code that offers actions between
+    /// events is omitted.
+    pub fn event_actions(&self) -> impl Iterator<Item = &Action> {
         self.machine.actions.iter().filter(|action| action.trigger != Trigger::Offer)
     }
 
-    /// The possible effects of an action at these locations, including the first event.
-    pub fn reach(&self, action: &Action) -> Effects {
-        Effects::of(&self.analysis.borrow_mut().effects(action))
+    /// Returns the possible effects of `action` at this part's locations, at any event including
+    /// the first.
+    pub fn possible_effects(&self, action: &Action) -> Effects {
+        Effects::from_effect_set(&self.analysis.borrow_mut().possible_effects(action))
     }
 
-    /// The possible effects of an action at later events. Many machines start something at their
-    /// first event, whatever its message is. That start is not a reaction to the message.
-    pub fn later(&self, action: &Action) -> Effects {
-        Effects::of(&self.analysis.borrow_mut().later_effects(action))
+    /// Returns the possible effects of `action` after the first event. Many machines start
+    /// something at their first event whatever its message is, and that start is not a reaction to
+    /// the message.
+    pub fn later_effects(&self, action: &Action) -> Effects {
+        Effects::from_effect_set(&self.analysis.borrow_mut().later_effects(action))
     }
 
-    /// The effects that actions have only at the first event.
-    pub fn start(&self) -> Effects {
+    /// Returns the effects that the machine's actions have only at the first event.
+    pub fn first_event_effects(&self) -> Effects {
         let mut start = Effects::default();
-        for action in self.actions() {
-            let all = self.reach(action);
-            let later = self.later(action);
+        for action in self.event_actions() {
+            let all = self.possible_effects(action);
+            let later = self.later_effects(action);
             start.changes.extend(all.changes.difference(&later.changes));
             start.sends.extend(all.sends.difference(&later.sends));
             start.spawns.extend(all.spawns.difference(&later.spawns));
@@ -82,8 +85,9 @@ impl Part<'_> {
         start
     }
 
-    /// Describes the changed variables and sent messages; empty if there are none.
-    pub fn words(&self, system: &System, reach: &Effects) -> String {
+    /// Describes the effects `reach`, as in `changes count; sends ping`. The result is empty if
+    /// nothing is changed or sent.
+    pub fn describe_effects(&self, system: &System, reach: &Effects) -> String {
         let changed = reach.changes.iter();
         let changed = changed.filter_map(|id| Some(&*self.machine.vars.get(id.index())?.name));
         let sent = reach.sends.iter().map(|id| &*system[*id].name);
@@ -95,13 +99,13 @@ impl Part<'_> {
     }
 }
 
-/// The machines of a system. The one that is installed at all locations is split into one part for
-/// each `X @ ls` of the main class.
-pub fn parts<'a>(system: &'a System) -> Vec<Part<'a>> {
+/// Returns a part for each machine of `system`. The root machine, which is installed at all
+/// locations, is split into one part for each `X @ ls` of the main class.
+pub fn split_into_parts<'a>(system: &'a System) -> Vec<Part<'a>> {
     let mut parts = Vec::new();
     for (at, machine) in system.machines.iter().enumerate() {
         let id = MachineId(at as u32);
-        let roles = alternatives(&machine.placement);
+        let roles = disjuncts(&machine.placement);
         if id != system.root || roles.len() < 2 {
             let title = machine.name.to_string();
             let known = Vec::new();
@@ -110,21 +114,22 @@ pub fn parts<'a>(system: &'a System) -> Vec<Part<'a>> {
             continue;
         }
         for role in &roles {
-            let constants = Constants::of(machine);
-            let known = |other: &&Expr| (constants.inlined(other), std::ptr::eq(*other, *role));
+            let constants = Constants::of_machine(machine);
+            let known = |other: &&Expr| (constants.inline_into(other), std::ptr::eq(*other, *role));
             let known: Vec<_> = roles.iter().map(known).collect();
             let analysis = Analysis::new(system, machine, &known).into();
-            let title = format!("{} @ {}", machine.name, place(system, role));
+            let title = format!("{} @ {}", machine.name, describe_locations(system, role));
             parts.push(Part { machine, id, title, known, analysis });
         }
     }
     parts
 }
 
-/// The locations that a condition selects, described by the parameters in it.
-fn place(system: &System, role: &Expr) -> String {
+/// Describes the locations that the condition `role` selects, by listing the parameters that occur
+/// in it.
+fn describe_locations(system: &System, role: &Expr) -> String {
     let mut names: Vec<&str> = Vec::new();
-    visit::each(role, &mut |part| {
+    visit::each_subexpr(role, &mut |part| {
         if let ExprKind::Param(id) = part.kind
             && !names.contains(&&*system[id].name)
         {

@@ -3,22 +3,24 @@
 use super::layers::{Layers, Way};
 use super::sizes::{GAP, PORT};
 
-/// The weight of an arrow's length between two of its own spots. At a box, the weight is 1.
+/// The weight of an arrow's segment between two of its own spots. A segment that ends at a box has
+/// weight 1.
 const INNER_WEIGHT: i64 = 4;
 
-/// Something that is to be placed on a line, behind its predecessor.
+/// An item to be placed on a line, after its predecessor.
 pub struct Wish {
     /// Its preferred position.
     pub x: i32,
-    /// The weight of its distance from there.
+    /// The weight of the item's distance from its preferred position.
     pub weight: i64,
-    /// Its least distance from its predecessor.
+    /// The minimum distance from the previous item.
     pub distance: i32,
 }
 
-/// The positions that minimise the weighted sum of squared distances from the preferred ones: an
-/// isotonic regression, in which neighbours that would be too close move as one group.
-pub fn apart(wishes: &[Wish]) -> Vec<i32> {
+/// Returns positions for `wishes` that keep the minimum distances and minimise the weighted sum of
+/// squared distances from the preferred positions. This is an isotonic regression: neighbours that
+/// would be too close move as one group.
+pub fn spread_apart(wishes: &[Wish]) -> Vec<i32> {
     struct Group {
         /// The weighted sum of the positions that its members prefer for the start of the line.
         sum: i64,
@@ -44,34 +46,46 @@ pub fn apart(wishes: &[Wish]) -> Vec<i32> {
 }
 
 /// Sets the horizontal positions of all spots. On entry, `x` is the index of a spot in its layer.
-pub fn position(layers: &mut Layers) {
-    choose_sides(layers);
+pub fn assign_x_positions(layers: &mut Layers) {
+    choose_label_sides(layers);
     let rows = layers.rows.clone();
     let mut neighbours = vec![Neighbours::default(); layers.spots.len()];
     for row in &rows {
         for (left, right) in row.iter().zip(row.iter().skip(1)) {
-            neighbours.get_mut(*left).into_iter().for_each(|beside| beside.right = Some(*right));
-            neighbours.get_mut(*right).into_iter().for_each(|beside| beside.left = Some(*left));
+            if let Some(beside) = neighbours.get_mut(*left) {
+                beside.right = Some(*right);
+            }
+            if let Some(beside) = neighbours.get_mut(*right) {
+                beside.left = Some(*left);
+            }
         }
     }
-    layers.spots.iter_mut().for_each(|spot| spot.x = 0);
-    for _ in 0..layers.sweeps() {
-        rows.iter().chain(rows.iter().rev()).for_each(|row| balance(layers, row));
+    for spot in &mut layers.spots {
+        spot.x = 0;
+    }
+    for _ in 0..layers.sweep_count() {
+        for row in rows.iter().chain(rows.iter().rev()) {
+            move_towards_neighbours(layers, row);
+        }
     }
     let ways = std::mem::take(&mut layers.ways);
     // An arrow that has moved may have made room for an earlier one.
-    ways.iter().chain(ways.iter().rev()).for_each(|way| straighten(layers, way, &neighbours));
+    for way in ways.iter().chain(ways.iter().rev()) {
+        straighten_arrow(layers, way, &neighbours);
+    }
     layers.ways = ways;
 }
 
 /// Moves labels to the left of their arrows where that brings arrows closer together. This applies
 /// to the first arrow of a layer, and to the first of two arrows between the same boxes.
-fn choose_sides(layers: &mut Layers) {
+fn choose_label_sides(layers: &mut Layers) {
     let mut ends = vec![None; layers.spots.len()];
     for way in &layers.ways {
         for spot in way.spots.iter().filter(|spot| layers[**spot].block.is_none()) {
             let pair = way.spots.first().copied().zip(way.spots.last().copied());
-            ends.get_mut(*spot).into_iter().for_each(|ends| *ends = pair);
+            if let Some(ends) = ends.get_mut(*spot) {
+                *ends = pair;
+            }
         }
     }
     for row in layers.rows.clone() {
@@ -86,7 +100,7 @@ fn choose_sides(layers: &mut Layers) {
 }
 
 /// Moves the spots of a layer as close as possible to the spots that arrows join them to.
-fn balance(layers: &mut Layers, row: &[usize]) {
+fn move_towards_neighbours(layers: &mut Layers, row: &[usize]) {
     let mut wishes = Vec::new();
     let mut behind = 0;
     for spot in row.iter().map(|spot| &layers[*spot]) {
@@ -103,7 +117,9 @@ fn balance(layers: &mut Layers, row: &[usize]) {
         wishes.push(Wish { x, weight, distance: behind + GAP + spot.left });
         behind = spot.right;
     }
-    row.iter().zip(apart(&wishes)).for_each(|(spot, x)| layers[*spot].x = x);
+    for (spot, x) in row.iter().zip(spread_apart(&wishes)) {
+        layers[*spot].x = x;
+    }
 }
 
 /// The left and right neighbours of a spot in its layer.
@@ -113,26 +129,26 @@ struct Neighbours {
     right: Option<usize>,
 }
 
-/// A range of horizontal positions, with both ends.
+/// An inclusive range of horizontal positions.
 #[derive(Clone, Copy)]
 pub struct Room {
-    /// The least position.
+    /// The minimum position.
     pub min: i32,
-    /// The greatest position.
+    /// The maximum position.
     pub max: i32,
 }
 
 impl Room {
     const ANY: Self = Self { min: i32::MIN, max: i32::MAX };
 
-    /// The positions at which arrows can meet the box of a spot.
-    pub fn of_ports(layers: &Layers, spot: usize) -> Self {
+    /// Returns the range of horizontal positions at which arrows can meet the box in `spot`.
+    pub fn for_ports(layers: &Layers, spot: usize) -> Self {
         let spot = &layers[spot];
         let reach = spot.block.map_or(0, |size| size.width / 2 - PORT);
         Self { min: spot.x - reach, max: spot.x + reach }
     }
 
-    fn shared(self, other: Self) -> Option<Self> {
+    fn intersection(self, other: Self) -> Option<Self> {
         let shared = Self { min: self.min.max(other.min), max: self.max.min(other.max) };
         (shared.min <= shared.max).then_some(shared)
     }
@@ -140,7 +156,7 @@ impl Room {
 
 /// Aligns consecutive spots of an arrow vertically where their neighbours leave room. Prefers a
 /// position at which the arrow meets its boxes without a bend.
-fn straighten(layers: &mut Layers, way: &Way, neighbours: &[Neighbours]) {
+fn straighten_arrow(layers: &mut Layers, way: &Way, neighbours: &[Neighbours]) {
     let [top, inner @ .., bottom] = &way.spots[..] else { return };
     let mut rest = inner;
     while let Some(first) = rest.first() {
@@ -152,7 +168,7 @@ fn straighten(layers: &mut Layers, way: &Way, neighbours: &[Neighbours]) {
             let min = left.map_or(i32::MIN, |it| layers[it].x + layers[it].right + GAP + spot.left);
             let max =
                 right.map_or(i32::MAX, |it| layers[it].x - layers[it].left - GAP - spot.right);
-            let Some(shared) = room.shared(Room { min, max }) else { break };
+            let Some(shared) = room.intersection(Room { min, max }) else { break };
             room = shared;
             count += 1;
         }
@@ -160,11 +176,13 @@ fn straighten(layers: &mut Layers, way: &Way, neighbours: &[Neighbours]) {
         let ends =
             [(rest.len() == inner.len()).then_some(top), behind.is_empty().then_some(bottom)];
         for end in ends.into_iter().flatten() {
-            room = room.shared(Room::of_ports(layers, *end)).unwrap_or(room);
+            room = room.intersection(Room::for_ports(layers, *end)).unwrap_or(room);
         }
         let middle = run.get(run.len() / 2).unwrap_or(first);
         let x = layers[*middle].x.clamp(room.min, room.max);
-        run.iter().for_each(|spot| layers[*spot].x = x);
+        for spot in run {
+            layers[*spot].x = x;
+        }
         rest = behind;
     }
 }

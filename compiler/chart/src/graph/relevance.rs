@@ -10,14 +10,17 @@ use evc_ir::{Expr, ExprKind, LocalId, Machine, Stmt, StmtKind, VarId, visit};
 
 use evc_deployment::roles::Known;
 
-/// The relevant variables of a machine at the locations where some conditions are known.
-pub fn relevant(machine: &Machine, known: &Known<'_>) -> BTreeSet<VarId> {
+/// Returns the variables of `machine` that can influence a message, a spawn or the machine's end.
+/// `known` gives the values of the conditions that are fixed at the locations in question.
+pub fn relevant_variables(machine: &Machine, known: &Known<'_>) -> BTreeSet<VarId> {
     let mut walk = Walk { known, locals: BTreeMap::new(), vars: BTreeMap::new(), left: Vec::new() };
     for action in &machine.actions {
         walk.locals.clear();
         let mut context = BTreeSet::new();
-        action.guard.iter().for_each(|guard| walk.reads(guard, &mut context));
-        walk.block(&action.body, &context);
+        if let Some(guard) = &action.guard {
+            walk.collect_reads(guard, &mut context);
+        }
+        walk.visit_block(&action.body, &context);
     }
     let mut relevant = BTreeSet::new();
     while let Some(var) = walk.left.pop() {
@@ -39,20 +42,27 @@ struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// Visits a block that is control-dependent on the variables of `context`.
-    fn block(&mut self, block: &[Stmt], context: &BTreeSet<VarId>) {
+    /// Records the dependences of the statements in `block`, which is control-dependent on the
+    /// variables in `context`.
+    fn visit_block(&mut self, block: &[Stmt], context: &BTreeSet<VarId>) {
         for stmt in block {
             let mut reads = context.clone();
-            visit::exprs(stmt).into_iter().for_each(|expr| self.reads(expr, &mut reads));
+            for expr in visit::exprs(stmt) {
+                self.collect_reads(expr, &mut reads);
+            }
             for pat in visit::stmt_patterns(stmt) {
-                visit::bound(pat, &mut |local| drop(self.locals.insert(local, reads.clone())));
+                visit::each_bound_local(pat, &mut |local| {
+                    drop(self.locals.insert(local, reads.clone()))
+                });
             }
             match &stmt.kind {
                 StmtKind::If(condition, yes, no) if let Some(holds) = (self.known)(condition) => {
-                    self.block(if holds { yes } else { no }, context);
+                    self.visit_block(if holds { yes } else { no }, context);
                 }
                 StmtKind::Let(..) | StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => {
-                    visit::blocks(stmt).into_iter().for_each(|inner| self.block(inner, &reads));
+                    for inner in visit::blocks(stmt) {
+                        self.visit_block(inner, &reads);
+                    }
                 }
                 StmtKind::Set(var, _) => self.vars.entry(*var).or_default().extend(reads),
                 _ => self.left.extend(reads),
@@ -60,15 +70,19 @@ impl Walk<'_> {
         }
     }
 
-    /// Collects the variables on which an expression depends.
-    fn reads(&self, expr: &Expr, reads: &mut BTreeSet<VarId>) {
+    /// Adds the variables on which `expr` depends to `reads`.
+    fn collect_reads(&self, expr: &Expr, reads: &mut BTreeSet<VarId>) {
         match &expr.kind {
             ExprKind::When(var) | ExprKind::After(var) => drop(reads.insert(*var)),
             ExprKind::Local(local) => reads.extend(self.locals.get(local).into_iter().flatten()),
             ExprKind::If(condition, yes, no) if let Some(holds) = (self.known)(condition) => {
-                self.reads(if holds { yes } else { no }, reads);
+                self.collect_reads(if holds { yes } else { no }, reads);
             }
-            _ => visit::parts(expr).into_iter().for_each(|part| self.reads(part, reads)),
+            _ => {
+                for part in visit::parts(expr) {
+                    self.collect_reads(part, reads);
+                }
+            }
         }
     }
 }

@@ -10,15 +10,15 @@ const CHARACTER: i32 = 8;
 pub const LINE: i32 = 17;
 /// The padding around the text of a box.
 pub const PADDING: i32 = 10;
-/// The least distance between neighbours in a layer.
+/// The minimum distance between neighbours in a layer.
 pub const GAP: i32 = 28;
 /// The distance between an arrow and its label.
 pub const BESIDE: i32 = 7;
-/// The least distance between the ends of two arrows at a box.
+/// The minimum distance between the ends of two arrows at a box.
 pub const PORT: i32 = 18;
 /// How far a loop extends from its box.
 pub const LOOP: i32 = 24;
-/// The greatest number of characters on a line.
+/// The maximum number of characters on a line.
 const COLUMNS_MAX: usize = 88;
 
 /// The size of a rectangle.
@@ -30,25 +30,26 @@ pub struct Size {
     pub height: i32,
 }
 
-/// A line as it is drawn, shortened if necessary.
-pub fn drawn(line: &str) -> String {
+/// Returns `line` as it is drawn: made printable, and shortened if it is too long.
+pub fn displayed_text(line: &str) -> String {
     shortened(&printable(line), COLUMNS_MAX)
 }
 
-fn width(line: &str) -> i32 {
-    columns(&drawn(line)) as i32 * CHARACTER
+fn text_width(line: &str) -> i32 {
+    columns(&displayed_text(line)) as i32 * CHARACTER
 }
 
-/// The size of a label.
-pub fn label(lines: &[String]) -> Size {
-    let width = lines.iter().map(|line| width(line)).max().unwrap_or(0);
+/// Returns the size of a label with the text `lines`.
+pub fn label_size(lines: &[String]) -> Size {
+    let width = lines.iter().map(|line| text_width(line)).max().unwrap_or(0);
     Size { width, height: lines.len() as i32 * LINE }
 }
 
-/// The size of a box with a number of arrows at one edge.
-pub fn block(block: &Block, arrows: usize) -> Size {
-    let lines = label(&block.lines);
-    let text = lines.width.max(width(&block.title)) + 2 * PADDING;
+/// Returns the size of `block`, which is wide enough for its text and for `arrows` arrows at one
+/// edge.
+pub fn box_size(block: &Block, arrows: usize) -> Size {
+    let lines = label_size(&block.lines);
+    let text = lines.width.max(text_width(&block.title)) + 2 * PADDING;
     Size {
         width: text.max((arrows as i32 - 1) * GAP + 2 * PORT),
         height: lines.height + LINE + 2 * PADDING,

@@ -3,8 +3,8 @@
 
 use std::fmt::Write as _;
 
-use super::layout::{Frame, Label, Point, Route, layout};
-use super::sizes::{LINE, LOOP, PADDING, Size, drawn};
+use super::layout::{Frame, Label, Point, Route, compute_layout};
+use super::sizes::{LINE, LOOP, PADDING, Size, displayed_text};
 use super::{Arrow, Block, Graph};
 use evc_deployment::columns::printable;
 
@@ -26,8 +26,8 @@ text{fill:#e6edf3}.paper,.box.outside{fill:#0d1117}.box{fill:#161b22;stroke:#6e7
 const ASCENT: i32 = 13;
 
 /// Renders a graph as an SVG file.
-pub fn svg(graph: &Graph) -> String {
-    let layout = layout(graph);
+pub fn render_svg(graph: &Graph) -> String {
+    let layout = compute_layout(graph);
     let Size { width, height } = layout.size;
     let mut out = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
@@ -37,7 +37,7 @@ pub fn svg(graph: &Graph) -> String {
          markerHeight=\"7\" orient=\"auto\">\
          <path class=\"head\" d=\"M0 0L8 4L0 8z\"/></marker></defs>\n\
          <rect class=\"paper\" width=\"{width}\" height=\"{height}\"/>\n",
-        escaped(&graph.title),
+        escape_xml(&graph.title),
     );
     for (at, (block, frame)) in graph.boxes.iter().zip(&layout.frames).enumerate() {
         write_box(&mut out, at, block, frame);
@@ -71,7 +71,7 @@ fn write_arrow(out: &mut String, arrow: &Arrow, route: &Route) {
             let Point { x, y } = end;
             format!("M{x} {}C{far} {} {far} {} {x} {y}", start.y, start.y - 7, y + 7)
         }
-        _ => path(&route.points),
+        _ => svg_path_data(&route.points),
     };
     let _ = writeln!(
         out,
@@ -84,8 +84,8 @@ fn write_arrow(out: &mut String, arrow: &Arrow, route: &Route) {
     out.push_str("</g>\n");
 }
 
-/// The data of a path that is vertical at each of its points.
-fn path(points: &[Point]) -> String {
+/// Returns the `d` attribute of an SVG path through `points` that is vertical at each point.
+fn svg_path_data(points: &[Point]) -> String {
     let mut path = String::new();
     let mut last: Option<Point> = None;
     for run in points.chunk_by(|one, next| one.x == next.x) {
@@ -105,18 +105,19 @@ fn path(points: &[Point]) -> String {
     path
 }
 
-/// Writes lines below an upper corner. A tooltip shows the full text of a shortened line.
+/// Writes `lines` as SVG text elements, starting at the upper `corner`. A tooltip shows the full
+/// text of a shortened line.
 fn write_lines(out: &mut String, class: &str, corner: Point, lines: &[String]) {
     let x = corner.x;
     for (at, line) in (0..).zip(lines) {
         let y = corner.y + ASCENT + at * LINE;
-        let text = escaped(&drawn(line));
-        let whole = escaped(line);
+        let text = escape_xml(&displayed_text(line));
+        let whole = escape_xml(line);
         let more = if text == whole { String::new() } else { format!("<title>{whole}</title>") };
         let _ = writeln!(out, "<text class=\"{class}\" x=\"{x}\" y=\"{y}\">{text}{more}</text>");
     }
 }
 
-fn escaped(text: &str) -> String {
+fn escape_xml(text: &str) -> String {
     printable(text).replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

@@ -4,8 +4,10 @@ use evc_driver::{Memory, analyse, lower};
 use evc_ir::System;
 use expect_test::expect;
 
-use super::layout::layout;
-use super::{Graph, dot, flow, machines, mermaid, roles, svg};
+use super::layout::compute_layout;
+use super::{
+    Graph, machines_graph, message_flow_graph, render_dot, render_mermaid, render_svg, roles_graph,
+};
 
 const TWO: &str = "specification two
 parameter a : Loc
@@ -63,7 +65,7 @@ fn processes_with_different_roles_are_apart() {
           n0 [label="roles @ client\nAnswers : Int\lon ask: sends question\lon answer: changes Answers\l"];
           n1 [label="roles @ servers\nAsked : Int\lon question: changes Asked; sends answer\l"];
         }
-    "#]].assert_eq(&dot(&read(ROLES, machines)));
+    "#]].assert_eq(&render_dot(&read(ROLES, machines_graph)));
     expect![[r#"
         flowchart TD
           n0(["<b>ask</b><br>from outside<br>roles @ client"])
@@ -72,7 +74,7 @@ fn processes_with_different_roles_are_apart() {
           n0 --> n1
           n1 --> n2
     "#]]
-    .assert_eq(&mermaid(&read(ROLES, flow)));
+    .assert_eq(&render_mermaid(&read(ROLES, message_flow_graph)));
 }
 
 #[test]
@@ -86,7 +88,7 @@ fn messages_lead_to_what_handles_them() {
           n1 --> n1
           n1 --> n2
     "#]]
-    .assert_eq(&mermaid(&read(TWO, flow)));
+    .assert_eq(&render_mermaid(&read(TWO, message_flow_graph)));
 }
 
 #[test]
@@ -101,14 +103,14 @@ fn what_begins_at_the_first_event_is_no_answer_to_a_message() {
           n2 --> n3
           n3 --> n3
     "#]]
-    .assert_eq(&mermaid(&read(CLOCK, flow)));
+    .assert_eq(&render_mermaid(&read(CLOCK, message_flow_graph)));
     expect![[r#"
         digraph "clock" {
           node [shape=box, fontname="monospace"];
           edge [fontname="monospace"];
           n0 [label="clock\nTime : Int\lat the first event: sends tick\lon ask: sends time\lon tick: changes Time; sends tick\l"];
         }
-    "#]].assert_eq(&dot(&read(CLOCK, machines)));
+    "#]].assert_eq(&render_dot(&read(CLOCK, machines_graph)));
 }
 
 #[test]
@@ -138,7 +140,7 @@ main (Start || Master) @ {master} || (Start || Worker) @ workers
           n1 --> n2
           n1 --> n1
     "#]]
-    .assert_eq(&mermaid(&read(text, flow)));
+    .assert_eq(&render_mermaid(&read(text, message_flow_graph)));
     expect![[r#"
         digraph "shared" {
           node [shape=box, fontname="monospace"];
@@ -146,7 +148,7 @@ main (Start || Master) @ {master} || (Start || Worker) @ workers
           n0 [label="shared @ master\nMaster : Int\lat the first event: sends tick\lon beat: changes Master; sends job\l"];
           n1 [label="shared @ workers\nWorker : Int\lat the first event: sends tick\lon job: changes Worker\lon tick: sends beat, tick\l"];
         }
-    "#]].assert_eq(&dot(&read(text, machines)));
+    "#]].assert_eq(&render_dot(&read(text, machines_graph)));
 }
 
 #[test]
@@ -157,7 +159,7 @@ fn machines_have_states_and_actions() {
           edge [fontname="monospace"];
           n0 [label="two\nCount : Int\lon start: sends ping\lon ping: changes Count; sends ping, done\l"];
         }
-    "#]].assert_eq(&dot(&read(TWO, machines)));
+    "#]].assert_eq(&render_dot(&read(TWO, machines_graph)));
 }
 
 #[test]
@@ -165,10 +167,18 @@ fn what_texts_must_not_contain_is_escaped() {
     let mut graph = Graph { title: "a \"b\" <c>".to_owned(), ..Graph::default() };
     let title = "x \\ \"y\" & <z>".to_owned();
     graph.boxes.push(super::Block { title, lines: Vec::new(), outside: false });
-    graph.connect(0, 0, "l < \"m\"");
-    assert!(dot(&graph).contains("n0 [label=\"x \\\\ \\\"y\\\" & <z>\"]"), "{}", dot(&graph));
-    assert!(mermaid(&graph).contains("&amp; &lt;z&gt;"), "{}", mermaid(&graph));
-    assert!(svg(&graph).contains("x \\ \"y\" &amp; &lt;z&gt;</text>"), "{}", svg(&graph));
+    graph.add_labelled_arrow(0, 0, "l < \"m\"");
+    assert!(
+        render_dot(&graph).contains("n0 [label=\"x \\\\ \\\"y\\\" & <z>\"]"),
+        "{}",
+        render_dot(&graph)
+    );
+    assert!(render_mermaid(&graph).contains("&amp; &lt;z&gt;"), "{}", render_mermaid(&graph));
+    assert!(
+        render_svg(&graph).contains("x \\ \"y\" &amp; &lt;z&gt;</text>"),
+        "{}",
+        render_svg(&graph)
+    );
 }
 
 /// A graph with this number of boxes, and with these arrows.
@@ -179,20 +189,22 @@ fn graph(count: usize, arrows: &[(usize, usize)]) -> Graph {
         let lines = vec![String::new(); at % 4];
         graph.boxes.push(super::Block { title, lines, outside: false });
     }
-    arrows.iter().for_each(|(from, to)| graph.connect(*from, *to, "label"));
+    for (from, to) in arrows {
+        graph.add_labelled_arrow(*from, *to, "label");
+    }
     graph
 }
 
 #[test]
 fn many_boxes_stand_in_many_rows() {
-    let width = layout(&graph(40, &[(0, 1)])).size.width;
+    let width = compute_layout(&graph(40, &[(0, 1)])).size.width;
     assert!(width < 1_200, "{width}");
 }
 
 #[test]
 fn a_tree_is_drawn_without_crossings() {
     let arrows = [(0, 1), (0, 2), (2, 3), (1, 4), (2, 5), (1, 6), (4, 7), (3, 8), (6, 9)];
-    let frames = layout(&graph(10, &arrows)).frames;
+    let frames = compute_layout(&graph(10, &arrows)).frames;
     for (from, to) in arrows {
         for (other_from, other_to) in arrows {
             let [from, to, other_from, other_to] =
@@ -207,7 +219,7 @@ fn a_tree_is_drawn_without_crossings() {
 
 /// The arrows of the graph of roles, one per line.
 fn messages(text: &str) -> String {
-    let graph = read(text, roles);
+    let graph = read(text, roles_graph);
     let title = |at: usize| &graph.boxes[at].title;
     let line = |arrow: &super::Arrow| {
         format!("{} -> {}: {}\n", title(arrow.from), title(arrow.to), arrow.labels.join(", "))
@@ -226,7 +238,7 @@ fn roles_are_boxes_and_messages_are_arrows() {
           n1 -->|"question"| n2
           n2 -->|"answer"| n1
     "#]]
-    .assert_eq(&mermaid(&read(ROLES, roles)));
+    .assert_eq(&render_mermaid(&read(ROLES, roles_graph)));
     expect![[r#"
         outside -> a: ask
         a -> a: tick (to itself)
@@ -285,7 +297,7 @@ main (Share || (job'base >>= Wait)) @ {boss} || Work @ (workers/~)
           n1 -->|"over"| n0
           n2 -->|"done"| n1
     "#]]
-    .assert_eq(&mermaid(&read(text, roles)));
+    .assert_eq(&render_mermaid(&read(text, roles_graph)));
 }
 
 /// `Total` is updated wherever `add` arrives, but only two roles read it.
@@ -316,5 +328,5 @@ main Tell @ {a} || (Tell || Zero) @ {b} || Zero @ {hd nodes}
           n2 -->|"total"| n0
           n3 -->|"total"| n0
     "#]]
-    .assert_eq(&mermaid(&read(text, roles)));
+    .assert_eq(&render_mermaid(&read(text, roles_graph)));
 }

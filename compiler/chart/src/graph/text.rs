@@ -4,8 +4,9 @@ use std::fmt::Write as _;
 
 use super::{Block, Graph};
 
-/// A graph in the DOT language.
-pub fn dot(graph: &Graph) -> String {
+/// Renders `graph` in Graphviz's DOT language. An arrow becomes a line such as
+/// `n0 -> n1 [label="ping"];`.
+pub fn render_dot(graph: &Graph) -> String {
     let quoted = |text: &str| text.replace('\\', "\\\\").replace('"', "\\\"");
     let mut out = format!("digraph \"{}\" {{\n", quoted(&graph.title));
     out.push_str("  node [shape=box, fontname=\"monospace\"];\n  edge [fontname=\"monospace\"];\n");
@@ -24,8 +25,8 @@ pub fn dot(graph: &Graph) -> String {
     out + "}\n"
 }
 
-/// A graph as a Mermaid flowchart.
-pub fn mermaid(graph: &Graph) -> String {
+/// Renders `graph` as a Mermaid flowchart. An arrow becomes a line such as `n0 -->|"ping"| n1`.
+pub fn render_mermaid(graph: &Graph) -> String {
     let quoted = |text: &str| {
         text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;").replace('>', "&gt;")
     };

@@ -1,9 +1,9 @@
-//! Determines which messages a process can get.
+//! Determines which messages a process can receive.
 //!
-//! If the body of a message has finitely many values, the process can get all of them. Otherwise it
-//! can get the initial messages of the configuration, and what the processes send. To find out what
-//! they send, each process is explored on its own, with all messages that it can get, until no new
-//! message appears.
+//! If the body of a message has finitely many values, the process can receive all of them.
+//! Otherwise it can receive the configuration's initial messages and whatever the processes send.
+//! To find out what they send, each process is explored on its own with all messages that it can
+//! receive, until no new message appears.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,24 +16,25 @@ use evc_runtime::{Function, Header, Loc, Schema, Tok, Value};
 
 use crate::machine::refusal::Refusal;
 
-/// The greatest number of values of a body that are all tried.
+/// The maximum number of values that a message body may have for all of them to be tried.
 const VALUES_MAX: usize = 64;
 
 /// The explorations that determine the messages may together use `1 / SHARE` of the limit on
 /// states.
 const SHARE: usize = 10;
 
-/// How far to explore a process: the greatest number of states, and whether a process is within the
-/// bounds.
+/// The limits for exploring a process: the maximum number of states, and the bounds on its
+/// variables.
 pub struct Reach<'a> {
-    /// The greatest number of states.
+    /// The maximum number of states.
     pub states_max: usize,
     /// Whether a process at a location is within the bounds.
     pub within: &'a dyn Fn(Loc, &Machine) -> bool,
 }
 
 impl Reach<'_> {
-    /// Explores a process.
+    /// Explores the states of `process` at `loc` under the messages in `alphabet`, within these
+    /// limits.
     pub fn explore(
         &self,
         loc: Loc,
@@ -44,14 +45,14 @@ impl Reach<'_> {
     }
 }
 
-/// Determines messages.
+/// Computes the set of messages that the process at each location can receive.
 pub struct Messages<'a> {
     deployment: &'a Deployment,
     system: &'a System,
     program: &'a Program,
-    /// The messages that every process can get, because their bodies have finitely many values.
+    /// The messages that every process can receive, because their bodies have finitely many values.
     finite: Vec<Message>,
-    /// Whether a process may get messages that are not in `finite`.
+    /// Whether a process may receive messages that are not in `finite`.
     has_others: bool,
 }
 
@@ -67,7 +68,7 @@ impl<'a> Messages<'a> {
                 Direction::Internal => &[],
                 Direction::Output | Direction::Action => continue,
             };
-            match (Bodies { system, locations }).of(&message.ty, 0) {
+            match (Bodies { system, locations }).enumerate_values(&message.ty, 0) {
                 Some(bodies) => finite.extend(bodies.into_iter().map(|body| Message {
                     index: Some(index as u32),
                     body,
@@ -79,19 +80,19 @@ impl<'a> Messages<'a> {
         Self { deployment, system, program, finite, has_others }
     }
 
-    /// The messages that the process at a location can get.
-    pub fn at(&self, loc: Loc, reach: &Reach<'_>) -> Result<Alphabet<Message>, Refusal> {
+    /// Returns the messages that the process at `loc` can receive.
+    pub fn alphabet_at(&self, loc: Loc, reach: &Reach<'_>) -> Result<Alphabet<Message>, Refusal> {
         let schema = self.program.schema();
         let boot = self.deployment.config.boot.then(|| schema.boot());
         let mut messages: BTreeSet<Message> = self.finite.iter().cloned().collect();
-        if self.has_others && self.handles_others() {
-            messages.extend(self.arriving(&boot, reach)?.remove(&loc).unwrap_or_default());
+        if self.has_others && self.handles_non_finite_message() {
+            messages.extend(self.arriving_messages(&boot, reach)?.remove(&loc).unwrap_or_default());
         }
         Ok(Alphabet { boot, messages: messages.into_iter().collect() })
     }
 
     /// Whether any process reacts to a message that is not in `finite`.
-    fn handles_others(&self) -> bool {
+    fn handles_non_finite_message(&self) -> bool {
         let machine = &self.system[self.system.root];
         let finite: BTreeSet<u32> =
             self.finite.iter().filter_map(|message| message.index).collect();
@@ -100,12 +101,13 @@ impl<'a> Messages<'a> {
             let is_input = self.system.messages.get(index as usize).is_some_and(|message| {
                 matches!(message.direction, Direction::Input | Direction::Internal)
             });
-            is_input && machine.on(evc_ir::MessageId(index)).is_some()
+            is_input && machine.action_for_message(evc_ir::MessageId(index)).is_some()
         })
     }
 
-    /// For each location, the messages that arrive there.
-    fn arriving(
+    /// Computes the messages that can arrive at each location, by exploring the processes until
+    /// they send nothing new.
+    fn arriving_messages(
         &self,
         boot: &Option<Message>,
         reach: &Reach<'_>,
@@ -123,7 +125,7 @@ impl<'a> Messages<'a> {
                 process.map_err(|fault| evc_deployment::DeploymentError::Process { loc, fault })?;
             nodes.extend(process.map(|process| (loc, process)));
         }
-        // How many messages each process had when it was explored.
+        // For each process, how many messages could arrive when it was last explored.
         let mut done: BTreeMap<Loc, usize> = BTreeMap::new();
         // The limit is for all explorations together.
         let mut left = reach.states_max / SHARE;
@@ -140,7 +142,7 @@ impl<'a> Messages<'a> {
             let reach = Reach { states_max: left, within: reach.within };
             let explored = reach.explore(*loc, process.clone(), alphabet);
             let explored = explored.map_err(|unfinished| {
-                Refusal::infinite(self.deployment, *loc, &unfinished.processes)
+                Refusal::too_many_states(self.deployment, *loc, &unfinished.processes)
             })?;
             let states = explored.processes.len();
             left = left.saturating_sub(states.max(states * width / STEPS_MAX));
@@ -179,9 +181,10 @@ struct Bodies<'a> {
 }
 
 impl Bodies<'_> {
-    /// The values of a type, if they are few.
-    fn of(&self, ty: &Ty, depth: usize) -> Option<Vec<Value>> {
-        let inner = |ty: &Ty| self.of(ty, depth + 1);
+    /// Lists all values of `ty`, or returns `None` if there are more than `VALUES_MAX` or they
+    /// cannot be enumerated.
+    fn enumerate_values(&self, ty: &Ty, depth: usize) -> Option<Vec<Value>> {
+        let inner = |ty: &Ty| self.enumerate_values(ty, depth + 1);
         let values: Vec<Value> = match ty {
             _ if depth > VALUES_MAX => return None,
             Ty::Unit => vec![Value::Unit],
@@ -201,7 +204,7 @@ impl Bodies<'_> {
                     };
                     rows = rows.iter().flat_map(longer).take(VALUES_MAX + 1).collect();
                 }
-                let fields = ty.fields().map(Fields::new);
+                let fields = ty.field_names().map(Fields::new);
                 rows.into_iter().map(|row| Value::product(fields.as_ref(), row)).collect()
             }
             Ty::Sum(left, right) => {

@@ -33,13 +33,13 @@ pub struct Options {
 /// A bound for a variable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bound {
-    /// Its name; `None` for all variables.
+    /// The name of the bounded variable; `None` bounds all variables.
     pub variable: Option<String>,
     /// The upper bound for each number and each length in the variable.
     pub max: u64,
 }
 
-/// A message that a process can get.
+/// A letter of a machine's alphabet: a message that a process can receive or send.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Letter {
     /// The name of the message, with its body if it has one.
@@ -63,18 +63,18 @@ pub struct Sent {
     pub delay_ms: u64,
 }
 
-/// A step.
+/// A transition of a state machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transition<'a> {
-    /// The message that the process gets.
+    /// The message that the process receives.
     pub letter: &'a Letter,
     /// The messages that it sends.
     pub sent: &'a [Sent],
-    /// The fault with which the step ends.
+    /// The run-time error with which the step fails, if any.
     pub fault: Option<String>,
     /// The next state; `None` if it is beyond a bound.
     pub next: Option<usize>,
-    /// The conditions that decided it.
+    /// The conditions that determined the outcome of the step.
     pub reasons: &'a [Reason],
 }
 
@@ -95,82 +95,88 @@ pub struct StateMachine {
     pub names: Vec<String>,
     /// For each state, its variables. A merged state has the variables of its first member.
     pub states: Vec<Vec<Variable>>,
-    /// The messages of the table.
+    /// The letter for each message of the table.
     pub letters: Vec<Letter>,
-    /// The messages that the effects of the table send.
+    /// For each effect of the table, the messages that it sends.
     pub sent: Vec<Vec<Sent>>,
     /// For each step of the table, the conditions that decided it, if they were asked for.
     pub reasons: Vec<Vec<Reason>>,
 }
 
 impl StateMachine {
-    /// Computes the machine of a process.
-    pub fn of(
+    /// Computes the finite-state machine of the process that `options` selects, with equivalent
+    /// states merged.
+    pub fn compute(
         deployment: &Deployment,
         system: &System,
         options: &Options,
     ) -> Result<Self, Refusal> {
         let program = deployment.program(system)?;
         let remembered = deployment.remembered();
-        let loc = location(deployment, &program, options)?;
+        let loc = choose_location(deployment, &program, options)?;
         let process = program.at(loc).map_err(|fault| DeploymentError::Process { loc, fault })?;
         let Some(process) = process else {
             let message = format!("the specification puts no process at `{loc}`");
             return Err(Refusal::Other { message, help: "choose another location".to_owned() });
         };
-        check(deployment, &program, &options.bounds)?;
+        check_bound_names(deployment, &program, &options.bounds)?;
         let within = |loc: Loc, process: &Machine| {
             options.bounds.is_empty()
-                || states::variables(&remembered, loc, process).iter().all(|variable| {
+                || states::process_variables(&remembered, loc, process).iter().all(|variable| {
                     let mut bounds = options.bounds.iter();
                     bounds.all(|bound| {
                         let name = bound.variable.as_deref();
-                        name.is_some_and(|name| !states::is_named(&variable.name, name))
-                            || growth::size(&variable.value) <= bound.max
+                        name.is_some_and(|name| !states::matches_name(&variable.name, name))
+                            || growth::value_size(&variable.value) <= bound.max
                     })
                 })
         };
         let reach = Reach { states_max: options.states_max, within: &within };
-        let alphabet = Messages::new(deployment, system, &program).at(loc, &reach)?;
+        let alphabet = Messages::new(deployment, system, &program).alphabet_at(loc, &reach)?;
         let explore = |process| {
-            reach
-                .explore(loc, process, alphabet)
-                .map_err(|unfinished| Refusal::infinite(deployment, loc, &unfinished.processes))
+            reach.explore(loc, process, alphabet).map_err(|unfinished| {
+                Refusal::too_many_states(deployment, loc, &unfinished.processes)
+            })
         };
         let (processes, table, same, reasons) = if options.explains {
-            let conditions = Conditions::of(system, &deployment.analysis.sources);
+            let conditions = Conditions::instrument(system, &deployment.analysis.sources);
             let marked = deployment.program(&conditions.system)?.at(loc);
             let marked = marked.ok().flatten().expect("marks do not change where processes are");
             let Explored { table, processes } = explore(marked)?;
-            let unmarked = Unmarked::of(&table, &conditions);
+            let unmarked = Unmarked::from_marked_table(&table, &conditions);
             let (table, same) = unmarked.table.merged();
-            let reasons = unmarked.reasons(&firsts(&same), &conditions);
+            let reasons = unmarked.deciding_conditions(&class_representatives(&same), &conditions);
             (processes, table, same, reasons)
         } else {
             let Explored { table, processes } = explore(process)?;
             let (table, same) = table.merged();
             (processes, table, same, Vec::new())
         };
-        let mut states = states::merged(&remembered, loc, &processes, &same);
-        states::shorten(&mut states);
+        let mut states = states::merged_state_variables(&remembered, loc, &processes, &same);
+        states::strip_common_class_name(&mut states);
         let schema = program.schema();
-        let letter = |message: &Message| letter(system, &schema, &remembered.spellings, message);
+        let letter =
+            |message: &Message| letter_for_message(system, &schema, &remembered.spellings, message);
         let names = system.params.iter().map(|param| param.name.to_string());
         Ok(Self {
             specification: deployment.name(),
             loc,
             parameters: names.zip(deployment.values.iter().cloned()).collect(),
             reachable: processes.len(),
-            names: states::names(&states),
+            names: states::state_names(&states),
             letters: table.messages().iter().map(letter).collect(),
-            sent: table.effects().iter().map(|effect| sent(&effect.sends, &letter)).collect(),
+            sent: table
+                .effects()
+                .iter()
+                .map(|effect| group_sends(&effect.sends, &letter))
+                .collect(),
             states,
             table,
             reasons,
         })
     }
 
-    /// The transitions of a state.
+    /// Returns the transitions that leave `state`.
     pub fn transitions(&self, state: usize) -> impl Iterator<Item = Transition<'_>> {
         let before = state.checked_sub(1).and_then(|before| self.table.states().get(before));
         let first = before.map_or(0, |before| before.end as usize);
@@ -185,8 +191,9 @@ impl StateMachine {
     }
 }
 
-/// The first state of each class.
-fn firsts(classes: &[u32]) -> Vec<usize> {
+/// Returns the index of the first state of each equivalence class. `classes` gives the class of
+/// each state.
+fn class_representatives(classes: &[u32]) -> Vec<usize> {
     let mut firsts = Vec::new();
     for (state, class) in classes.iter().enumerate() {
         if *class as usize == firsts.len() {
@@ -197,7 +204,11 @@ fn firsts(classes: &[u32]) -> Vec<usize> {
 }
 
 /// The location that the user has chosen, or the first one if all processes are of one kind.
-fn location(deployment: &Deployment, program: &Program, options: &Options) -> Result<Loc, Refusal> {
+fn choose_location(
+    deployment: &Deployment,
+    program: &Program,
+    options: &Options,
+) -> Result<Loc, Refusal> {
     if let Some(name) = &options.at {
         let loc = deployment.named(name)?;
         if deployment.config.external().any(|external| external == loc) {
@@ -226,38 +237,48 @@ fn location(deployment: &Deployment, program: &Program, options: &Options) -> Re
         [(_, first), ..] => {
             let names: Vec<&str> = kinds.iter().map(|(_, loc)| loc.name()).collect();
             Err(Refusal::Other {
-                message: format!("there are processes of {} kinds", kinds.len()),
+                message: format!(
+                    "the specification has {} kinds of process, and this command shows only one",
+                    kinds.len()
+                ),
                 help: format!(
                     "choose a process with `--at {first}`; one location of each kind: {}",
-                    evc_base::listed(&names)
+                    evc_base::quoted_list(&names)
                 ),
             })
         }
     }
 }
 
-/// Checks that the bounds are for variables that some process has.
-fn check(deployment: &Deployment, program: &Program, bounds: &[Bound]) -> Result<(), Refusal> {
+/// Checks that each of `bounds` names a variable that some process has.
+fn check_bound_names(
+    deployment: &Deployment,
+    program: &Program,
+    bounds: &[Bound],
+) -> Result<(), Refusal> {
     let remembered = deployment.remembered();
     let mut names: Vec<String> = Vec::new();
     for loc in deployment.config.internal() {
         let process = program.at(loc).map_err(|fault| DeploymentError::Process { loc, fault })?;
         let variables =
-            process.iter().flat_map(|process| states::variables(&remembered, loc, process));
-        variables.for_each(|var| names.extend((!names.contains(&var.name)).then_some(var.name)));
+            process.iter().flat_map(|process| states::process_variables(&remembered, loc, process));
+        for var in variables {
+            names.extend((!names.contains(&var.name)).then_some(var.name));
+        }
     }
     for name in bounds.iter().filter_map(|bound| bound.variable.as_deref()) {
-        if !names.iter().any(|known| states::is_named(known, name)) {
+        if !names.iter().any(|known| states::matches_name(known, name)) {
             return Err(Refusal::Other {
                 message: format!("no process has a variable `{name}`"),
-                help: evc_base::alternatives(name, "variable", "variables", &names),
+                help: evc_base::unknown_name_hint(name, "variable", "variables", &names),
             });
         }
     }
     Ok(())
 }
 
-fn letter<S: Schema<Msg = Message>>(
+/// Builds the letter for `message`, with its name, label and documentation.
+fn letter_for_message<S: Schema<Msg = Message>>(
     system: &System,
     schema: &S,
     spellings: &Spellings,
@@ -275,8 +296,11 @@ fn letter<S: Schema<Msg = Message>>(
     Letter { label, name, body: message.body.clone(), doc }
 }
 
-/// Groups messages that differ only in their destination.
-fn sent(sends: &[evc_runtime::Send<Message>], letter: &impl Fn(&Message) -> Letter) -> Vec<Sent> {
+/// Groups consecutive `sends` that differ only in their destination.
+fn group_sends(
+    sends: &[evc_runtime::Send<Message>],
+    letter: &impl Fn(&Message) -> Letter,
+) -> Vec<Sent> {
     let equal = |one: &evc_runtime::Send<Message>, other: &evc_runtime::Send<Message>| {
         (one.delay_ms, &one.msg) == (other.delay_ms, &other.msg)
     };

@@ -1,28 +1,29 @@
-//! Machines as interactive pages: the picture, a search, and the text of each state.
+//! Renders state machines as interactive pages, with the picture, a search box, and a description
+//! of each state.
 //!
 //! A page is one file that loads nothing else. Without scripts, it still shows everything.
 
 use crate::machine::automaton::StateMachine;
-use crate::machine::picture::{escaped, picture};
+use crate::machine::picture::{escape_xml, render_svg};
 use crate::machine::text;
 
 const STYLE: &str = include_str!("html/page.css");
 const PROGRAM: &str = include_str!("html/page.js");
 
-/// The machine as an HTML file.
-pub fn html(machine: &StateMachine) -> String {
-    let title = escaped(&text::summary(machine));
+/// Renders `machine` as a self-contained HTML page.
+pub fn render_html(machine: &StateMachine) -> String {
+    let title = escape_xml(&text::summary_line(machine));
     let mut head = String::new();
-    text::heading(machine, &mut head);
-    text::glossary(machine, &mut head);
+    text::write_heading(machine, &mut head);
+    text::write_message_glossary(machine, &mut head);
     let state = |state| {
         let mut out = String::new();
-        text::describe(machine, state, &mut out);
-        format!("<pre id=\"t{state}\">{}</pre>\n", escaped(&out))
+        text::write_state_description(machine, state, &mut out);
+        format!("<pre id=\"t{state}\">{}</pre>\n", escape_xml(&out))
     };
     let states: String = (0..machine.states.len()).map(state).collect();
-    let picture = picture(machine);
-    let head = escaped(&head);
+    let picture = render_svg(machine);
+    let head = escape_xml(&head);
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width\">\n\

@@ -4,8 +4,8 @@ use evc_runtime::json::{write_array, write_number, write_str, write_value};
 
 use crate::machine::automaton::{Sent, StateMachine, Transition};
 
-/// The machine as a JSON object.
-pub fn json(machine: &StateMachine) -> String {
+/// Serialises `machine`, with its states and transitions, as a JSON object.
+pub fn render_json(machine: &StateMachine) -> String {
     let mut out = String::from("{\"specification\":");
     write_str(&machine.specification, &mut out);
     out.push_str(",\"location\":");

@@ -1,9 +1,9 @@
-//! Machines as pictures.
+//! Draws state machines as SVG pictures.
 //!
 //! If a variable is a counter, the states form a grid: the counter's values are the columns, and
 //! all other variables determine the row. So the structure of the protocol is visible even with
-//! hundreds of states. The colour of an arrow shows the message that the process gets, and the dots
-//! on the arrow show the messages that the process sends. Other machines are drawn as
+//! hundreds of states. The colour of an arrow shows the message that the process receives, and the
+//! dots on the arrow show the messages that it sends. Other machines are drawn as
 //! [graphs](crate::graph).
 
 mod arrows;
@@ -16,14 +16,14 @@ mod svg;
 use crate::graph;
 
 use crate::machine::automaton::StateMachine;
-use crate::machine::diagram::diagram;
+use crate::machine::diagram::state_diagram;
 use grid::Grid;
-pub use svg::escaped;
+pub use svg::escape_xml;
 
-/// The machine as an SVG picture.
-pub fn picture(machine: &StateMachine) -> String {
-    match Grid::of(machine) {
+/// Renders `machine` as an SVG picture: as a grid if possible, and otherwise as a graph.
+pub fn render_svg(machine: &StateMachine) -> String {
+    match Grid::for_machine(machine) {
         Some(grid) => svg::draw(machine, &grid),
-        None => graph::svg(&diagram(machine)),
+        None => graph::render_svg(&state_diagram(machine)),
     }
 }

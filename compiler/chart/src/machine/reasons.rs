@@ -1,4 +1,4 @@
-//! For each step, the conditions that decided it.
+//! Determines, for each step, the conditions that decided its outcome.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,7 +16,8 @@ pub struct Reason {
     pub holds: bool,
 }
 
-/// A table whose marks were removed.
+/// A transition table from which the marks (the messages that report conditions) have been
+/// separated.
 pub struct Unmarked {
     /// The table.
     pub table: Table<Message>,
@@ -28,18 +29,18 @@ pub struct Unmarked {
 type Marks = Vec<(u32, bool)>;
 
 impl Unmarked {
-    /// Removes the marks from a table, and the steps that have no other effect.
-    pub fn of(marked: &Table<Message>, conditions: &Conditions) -> Self {
+    /// Removes the marks from the table `marked`, and drops the steps that have no other effect.
+    pub fn from_marked_table(marked: &Table<Message>, conditions: &Conditions) -> Self {
         let mut effects = vec![Effect::NONE];
         let mut numbers = BTreeMap::from([(Effect::NONE, 0)]);
         let split: Vec<(u32, Marks)> = marked
             .effects()
             .iter()
             .map(|effect| {
-                let marks = effect.sends.iter().filter_map(|send| conditions.mark(&send.msg));
+                let marks = effect.sends.iter().filter_map(|send| conditions.as_mark(&send.msg));
                 let marks = marks.collect();
                 let mut rest = effect.clone();
-                rest.sends.retain(|send| conditions.mark(&send.msg).is_none());
+                rest.sends.retain(|send| conditions.as_mark(&send.msg).is_none());
                 let number = *numbers.entry(rest.clone()).or_insert_with(|| {
                     effects.push(rest);
                     effects.len() as u32 - 1
@@ -66,9 +67,13 @@ impl Unmarked {
         Self { table: table.expect("a part of a table is a table"), marks }
     }
 
-    /// For each step of some states, in order, the conditions that decided it. A condition is left
-    /// out if it has the same value in all steps for that message.
-    pub fn reasons(&self, states: &[usize], conditions: &Conditions) -> Vec<Vec<Reason>> {
+    /// Returns the deciding conditions of each step of `states`, in order. A condition is left out
+    /// if it has the same value in all steps for that message.
+    pub fn deciding_conditions(
+        &self,
+        states: &[usize],
+        conditions: &Conditions,
+    ) -> Vec<Vec<Reason>> {
         let mut steps = Vec::new();
         for state in states {
             let before = state.checked_sub(1).and_then(|before| self.table.states().get(before));
@@ -79,13 +84,15 @@ impl Unmarked {
         let mut seen: BTreeMap<(u32, &str), BTreeSet<bool>> = BTreeMap::new();
         for (message, marks) in &steps {
             for (mark, holds) in *marks {
-                seen.entry((*message, conditions.text(*mark))).or_default().insert(*holds);
+                seen.entry((*message, conditions.condition_text(*mark)))
+                    .or_default()
+                    .insert(*holds);
             }
         }
         let reasons = |(message, marks): (u32, &Marks)| {
             let mut reasons: Vec<Reason> = Vec::new();
             for (mark, holds) in marks {
-                let text = conditions.text(*mark);
+                let text = conditions.condition_text(*mark);
                 let differs = seen.get(&(message, text)).is_some_and(|seen| seen.len() == 2);
                 let reason = Reason { condition: text.to_owned(), holds: *holds };
                 if differs && !reasons.contains(&reason) {

@@ -1,5 +1,5 @@
-//! Machines as Rust: a module whose processes follow tables. It has the same interface as the
-//! module that is generated from the specification.
+//! Generates Rust from state machines: a module whose processes are driven by tables. It has the
+//! same interface as the module that is generated from the specification.
 
 use std::fmt::Write as _;
 
@@ -10,22 +10,23 @@ use evc_runtime::{Fault, FaultKind, Header, Schema, Value};
 use crate::machine::automaton::StateMachine;
 use crate::machine::text;
 
-/// The greatest length of a line of numbers.
+/// The maximum length of a line of table entries.
 const COLUMNS_MAX: usize = 96;
 
-/// Prints the machines of some locations as one module. `specification` is the generated module of
-/// the specification, and `schema` has its messages.
+/// Generates one Rust module for `machines`, which has a transition table for each location.
+/// `specification` is the source of the specification's generated module, and `schema` describes
+/// its messages.
 ///
 /// # Errors
-/// A value that cannot be written as Rust: a function, or a message in a message.
-pub fn rust<S: Schema<Msg = Message>>(
+/// Returns a value that cannot be written as Rust: a function, or a message inside a message.
+pub fn render_rust<S: Schema<Msg = Message>>(
     machines: &[StateMachine],
     specification: &str,
     schema: &S,
 ) -> Result<String, Value> {
     let mut out = String::new();
     for machine in machines {
-        let _ = writeln!(out, "//! {}", text::summary(machine));
+        let _ = writeln!(out, "//! {}", text::summary_line(machine));
     }
     out.push_str(HEAD);
     let given = machines.first().map_or(&[][..], |machine| &machine.parameters);
@@ -44,7 +45,7 @@ pub fn rust<S: Schema<Msg = Message>>(
                 && other.table.all_steps() == machine.table.all_steps()
         };
         let shape = shapes.iter().position(is_same).unwrap_or_else(|| {
-            numbers(machine, shapes.len(), &mut out);
+            write_table_constants(machine, shapes.len(), &mut out);
             shapes.push(machine);
             shapes.len() - 1
         });
@@ -151,22 +152,23 @@ pub fn at(_: &Fixed<Params>, loc: Loc) -> Result<Option<Node>, Fault> {
     let table = match loc.name() {
 "#;
 
-/// Prints the states and steps of a machine.
-fn numbers(machine: &StateMachine, shape: usize, out: &mut String) {
+/// Writes the states and steps of `machine` as the Rust constants `STATES{shape}` and
+/// `STEPS{shape}`.
+fn write_table_constants(machine: &StateMachine, shape: usize, out: &mut String) {
     let states = machine.table.states().iter();
     let states =
         states.map(|state| format!("state({}, {}, {})", state.end, state.offers, state.halted));
     let steps = machine.table.all_steps().iter();
     let steps = steps.map(|step| format!("step({}, {}, {})", step.message, step.effect, step.next));
     let _ = write!(out, "\n#[rustfmt::skip]\nconst STATES{shape}: &[State] = &[");
-    items(states, out);
+    write_wrapped_items(states, out);
     let _ = write!(out, "];\n\n#[rustfmt::skip]\nconst STEPS{shape}: &[Step] = &[");
-    items(steps, out);
+    write_wrapped_items(steps, out);
     out.push_str("];\n");
 }
 
-/// Prints items, as many on a line as fit.
-fn items(items: impl Iterator<Item = String>, out: &mut String) {
+/// Writes comma-separated `items`, with as many on each line as fit.
+fn write_wrapped_items(items: impl Iterator<Item = String>, out: &mut String) {
     let mut column = COLUMNS_MAX;
     for item in items {
         if column + item.len() + 2 > COLUMNS_MAX {
@@ -179,6 +181,8 @@ fn items(items: impl Iterator<Item = String>, out: &mut String) {
     out.push('\n');
 }
 
+/// Returns the Rust source for `effect`, as an element of a `vec!`. Fails with a value that cannot
+/// be written as Rust.
 fn effect_code<S: Schema<Msg = Message>>(
     schema: &S,
     effect: &Effect<Message>,
@@ -199,6 +203,7 @@ fn effect_code<S: Schema<Msg = Message>>(
     Ok(out)
 }
 
+/// Returns a Rust expression that builds `message`, such as `message(&["add"], Value::Int(1))`.
 fn message_code<S: Schema<Msg = Message>>(schema: &S, message: &Message) -> Result<String, Value> {
     let header = schema.header(message);
     if *header == Header::boot() {
@@ -209,6 +214,7 @@ fn message_code<S: Schema<Msg = Message>>(schema: &S, message: &Message) -> Resu
     Ok(if message.authentic { format!("Messages::new().mark({code}, true)") } else { code })
 }
 
+/// Returns a Rust expression that builds `fault`, with its kind and source location.
 fn fault_code(fault: &Fault) -> String {
     let kind = match &fault.kind {
         FaultKind::Raised(text) => format!("Raised({text:?}.to_owned())"),
@@ -223,7 +229,8 @@ fn fault_code(fault: &Fault) -> String {
     )
 }
 
-/// A value as a Rust expression.
+/// Returns a Rust expression that builds `value`. For example, `1` becomes `Value::Int(1)`. Fails
+/// for a message or a function.
 fn value_code(value: &Value) -> Result<String, Value> {
     let all = |values: &[Value]| -> Result<String, Value> {
         Ok(values.iter().map(value_code).collect::<Result<Vec<_>, _>>()?.join(", "))

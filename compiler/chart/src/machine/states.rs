@@ -7,7 +7,7 @@ use evc_interp::Machine;
 use evc_runtime::text::{Spelling, Written};
 use evc_runtime::{Loc, Process, Value};
 
-/// The greatest length of a name that is made of a state's values.
+/// The maximum length of a state name that is built from the state's values.
 const NAME_MAX: usize = 40;
 
 /// A part of a state.
@@ -17,33 +17,35 @@ pub struct Variable {
     pub name: String,
     /// Its value. If several states were merged, this is the value in the first of them.
     pub value: Value,
-    /// The common part of the values of all merged states: where they differ, it has a hole.
+    /// The part of the value that all merged states share, with a wildcard wherever they differ.
     pub common: Value,
     /// How its values are written.
     pub spelling: Spelling,
 }
 
 impl Variable {
-    /// Whether merged states have different values.
+    /// Returns whether the variable has different values in the merged states.
     pub fn varies(&self) -> bool {
         self.common != self.value
     }
 
-    /// Whether merged states have nothing in common.
-    pub fn is_open(&self) -> bool {
-        self.common == hole()
+    /// Returns whether the variable's values in the merged states have nothing in common.
+    pub fn is_unconstrained(&self) -> bool {
+        self.common == wildcard()
     }
 }
 
-/// The part of a value in which merged states differ. It is the only value printed as `*`.
-fn hole() -> Value {
+/// Returns the wildcard that replaces a part of a value in which merged states differ. It is the
+/// only value printed as `*`.
+fn wildcard() -> Value {
     Value::Real("*".into())
 }
 
-/// The common part of two values.
-fn common(one: &Value, other: &Value) -> Value {
+/// Returns the structure that `one` and `other` share, with a wildcard wherever they differ. For
+/// example, `(1, 2)` and `(1, 3)` give `(1, *)`.
+fn common_part(one: &Value, other: &Value) -> Value {
     let all = |these: &[Value], those: &[Value]| {
-        let parts = these.iter().zip(those).map(|(one, other)| common(one, other));
+        let parts = these.iter().zip(those).map(|(one, other)| common_part(one, other));
         (these.len() == those.len()).then(|| parts.collect())
     };
     let joined = match (one, other) {
@@ -54,18 +56,18 @@ fn common(one: &Value, other: &Value) -> Value {
             values.map(|values| this.fields().with(values.iter().cloned()))
         }
         (Value::List(these), Value::List(those)) => all(these, those).map(Value::List),
-        (Value::Inl(one), Value::Inl(other)) => Some(Value::Inl(common(one, other).into())),
-        (Value::Inr(one), Value::Inr(other)) => Some(Value::Inr(common(one, other).into())),
+        (Value::Inl(one), Value::Inl(other)) => Some(Value::Inl(common_part(one, other).into())),
+        (Value::Inr(one), Value::Inr(other)) => Some(Value::Inr(common_part(one, other).into())),
         (Value::Data(name, one), Value::Data(other_name, other)) if name == other_name => {
-            Some(Value::Data(name.clone(), common(one, other).into()))
+            Some(Value::Data(name.clone(), common_part(one, other).into()))
         }
         _ => None,
     };
-    joined.unwrap_or_else(hole)
+    joined.unwrap_or_else(wildcard)
 }
 
-/// The variables that a process can change at its location.
-pub fn variables(remembered: &Remembered, loc: Loc, process: &Machine) -> Vec<Variable> {
+/// Returns the state variables, with their current values, that `process` can change at `loc`.
+pub fn process_variables(remembered: &Remembered, loc: Loc, process: &Machine) -> Vec<Variable> {
     let state = remembered.shown(loc, process.state());
     let variable = |(name, value): (String, Value)| {
         let spelling = remembered.spellings.variable(&name).clone();
@@ -74,8 +76,9 @@ pub fn variables(remembered: &Remembered, loc: Loc, process: &Machine) -> Vec<Va
     state.into_iter().map(variable).collect()
 }
 
-/// The variables of merged states. `classes` has the index of the merged state of each process.
-pub fn merged(
+/// Returns the variables of each merged state. `classes` gives the index of the merged state for
+/// each of `processes`.
+pub fn merged_state_variables(
     remembered: &Remembered,
     loc: Loc,
     processes: &[Machine],
@@ -83,11 +86,11 @@ pub fn merged(
 ) -> Vec<Vec<Variable>> {
     let mut states: Vec<Vec<Variable>> = Vec::new();
     for (process, class) in processes.iter().zip(classes) {
-        let vars = variables(remembered, loc, process);
+        let vars = process_variables(remembered, loc, process);
         match states.get_mut(*class as usize) {
             Some(first) => {
                 for (first, var) in first.iter_mut().zip(vars) {
-                    first.common = common(&first.common, &var.value);
+                    first.common = common_part(&first.common, &var.value);
                 }
             }
             // Classes are numbered in the order of their first processes.
@@ -97,20 +100,20 @@ pub fn merged(
     states
 }
 
-/// Whether a name that the user gives refers to a variable: by the variable's whole name, its class
-/// or its component.
-pub fn is_named(variable: &str, name: &str) -> bool {
+/// Returns whether the user-supplied `name` refers to `variable`. For `Class.component`, the whole
+/// name, `Class` and `component` all match.
+pub fn matches_name(variable: &str, name: &str) -> bool {
     let parts = variable.split_once('.');
     variable == name || parts.is_some_and(|(class, component)| class == name || component == name)
 }
 
-/// A name as words.
+/// Replaces the underscores and hyphens in `name` with spaces.
 pub fn words(name: &str) -> String {
     name.replace(['_', '-'], " ")
 }
 
-/// Removes the name of the class if all variables have the same one.
-pub fn shorten(states: &mut [Vec<Variable>]) {
+/// Removes the prefix `Class.` from the variable names if all variables have the same prefix.
+pub fn strip_common_class_name(states: &mut [Vec<Variable>]) {
     let class =
         |variable: &Variable| variable.name.split_once('.').map(|(class, _)| class.to_owned());
     let Some(Some(first)) = states.first().and_then(|state| state.first()).map(class) else {
@@ -124,15 +127,19 @@ pub fn shorten(states: &mut [Vec<Variable>]) {
     }
 }
 
-/// A name for each state: its values if they are short, or its number.
-pub fn names(states: &[Vec<Variable>]) -> Vec<String> {
-    let common = |variable: &Variable| brief(variable.spelling.write(&variable.common));
-    let first = |variable: &Variable| brief(variable.spelling.write(&variable.value));
+/// Returns a name for each state: its values, as in `T/3`, if they are short and distinct, or else
+/// its index.
+pub fn state_names(states: &[Vec<Variable>]) -> Vec<String> {
+    let common = |variable: &Variable| abbreviate_value(variable.spelling.write(&variable.common));
+    let first = |variable: &Variable| abbreviate_value(variable.spelling.write(&variable.value));
     let numbers = || (0..states.len()).map(|number| number.to_string()).collect();
-    named(states, common).or_else(|| named(states, first)).unwrap_or_else(numbers)
+    names_from_values(states, common)
+        .or_else(|| names_from_values(states, first))
+        .unwrap_or_else(numbers)
 }
 
-fn brief(value: Written<'_>) -> String {
+/// Formats `value` for a state name, with Booleans abbreviated to `T` and `F`.
+fn abbreviate_value(value: Written<'_>) -> String {
     match value.value() {
         Value::Bool(true) => "T".to_owned(),
         Value::Bool(false) => "F".to_owned(),
@@ -140,8 +147,12 @@ fn brief(value: Written<'_>) -> String {
     }
 }
 
-/// The names that consist of the parts of the variables, if they are short and distinct.
-fn named(states: &[Vec<Variable>], part: impl Fn(&Variable) -> String) -> Option<Vec<String>> {
+/// Names each state by joining `part` of each of its variables with `/`. Returns `None` unless the
+/// names are short and distinct.
+fn names_from_values(
+    states: &[Vec<Variable>],
+    part: impl Fn(&Variable) -> String,
+) -> Option<Vec<String>> {
     let name = |state: &Vec<Variable>| state.iter().map(&part).collect::<Vec<_>>().join("/");
     let named: Vec<String> = states.iter().map(name).collect();
     let is_short = named.iter().all(|name| !name.is_empty() && name.chars().count() <= NAME_MAX);

@@ -1,10 +1,10 @@
-//! Machines as text: for each state what has happened, what the process waits for, and its
-//! transitions.
+//! Renders state machines as text. For each state, the text says what has happened, what the
+//! process waits for, and which transitions it has.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
-use evc_deployment::columns::lines;
+use evc_deployment::columns::wrap_lines;
 use evc_runtime::Value;
 use evc_runtime::text::Written;
 
@@ -12,23 +12,25 @@ use crate::machine::automaton::{Sent, StateMachine, Transition};
 use crate::machine::reasons::Reason;
 use crate::machine::states::{Variable, words};
 
-/// The greatest length of a line.
+/// The maximum length of a line.
 const COLUMNS_MAX: usize = 100;
 
-/// The machine as text.
-pub fn text(machine: &StateMachine) -> String {
+/// Renders `machine` as text: a heading, the documented messages, and each state with its
+/// transitions.
+pub fn render_text(machine: &StateMachine) -> String {
     let mut out = String::new();
-    heading(machine, &mut out);
-    glossary(machine, &mut out);
+    write_heading(machine, &mut out);
+    write_message_glossary(machine, &mut out);
     for state in 0..machine.states.len() {
         out.push('\n');
-        describe(machine, state, &mut out);
+        write_state_description(machine, state, &mut out);
     }
     out
 }
 
-/// A summary of the machine, in a line or two.
-pub fn summary(machine: &StateMachine) -> String {
+/// Returns a one-line summary of `machine`, such as `ring at a with n = 3: 4 states, merged from
+/// 9`.
+pub fn summary_line(machine: &StateMachine) -> String {
     let StateMachine { specification, loc, parameters, reachable, states, .. } = machine;
     // Functions cannot be printed.
     let parameters = parameters.iter().filter(|param| !matches!(param.1, Value::Function(_)));
@@ -46,18 +48,23 @@ pub fn summary(machine: &StateMachine) -> String {
 }
 
 /// Writes the summary of the machine, and how its states are named.
-pub fn heading(machine: &StateMachine, out: &mut String) {
-    wrapped(out, "", "  ", &summary(machine));
+pub fn write_heading(machine: &StateMachine, out: &mut String) {
+    write_wrapped(out, "", "  ", &summary_line(machine));
     let names = machine.states.first().into_iter().flatten().map(|var| var.name.as_str());
     let names: Vec<&str> = names.collect();
     let is_named = machine.names.first().is_some_and(|name| name.contains('/'));
     if is_named {
-        wrapped(out, "", "  ", &format!("The name of a state consists of {}.", names.join(", ")));
+        write_wrapped(
+            out,
+            "",
+            "  ",
+            &format!("The name of a state consists of {}.", names.join(", ")),
+        );
     }
 }
 
-/// The messages with their documentation.
-pub fn glossary(machine: &StateMachine, out: &mut String) {
+/// Writes each documented message that `machine` receives or sends, with its documentation.
+pub fn write_message_glossary(machine: &StateMachine, out: &mut String) {
     let sent = machine.sent.iter().flatten().map(|sent| &sent.letter);
     let steps = machine.table.all_steps();
     let got: BTreeSet<usize> = steps.iter().map(|step| step.message as usize).collect();
@@ -77,24 +84,24 @@ pub fn glossary(machine: &StateMachine, out: &mut String) {
     let width = known.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
     for (name, doc) in known {
         let margin = " ".repeat(width + 4);
-        wrapped(out, &format!("  {name:width$}  "), &margin, doc);
+        write_wrapped(out, &format!("  {name:width$}  "), &margin, doc);
     }
 }
 
-/// A state with its transitions.
-pub fn describe(machine: &StateMachine, state: usize, out: &mut String) {
+/// Writes the description of `state`: its variables, what it waits for, and its transitions.
+pub fn write_state_description(machine: &StateMachine, state: usize, out: &mut String) {
     let name = machine.names.get(state).map_or("", String::as_str);
     let _ = writeln!(out, "state {name}{}", if state == 0 { ", the initial one" } else { "" });
-    for line in happened(machine.states.get(state).map_or(&[], Vec::as_slice)) {
-        wrapped(out, "  ", "    ", &line);
+    for line in describe_variables(machine.states.get(state).map_or(&[], Vec::as_slice)) {
+        write_wrapped(out, "  ", "    ", &line);
     }
     if machine.table.steps(state).is_empty() {
         out.push_str("  finished: it ignores all messages\n");
         return;
     }
-    let waits = prospects(machine, state);
+    let waits = describe_awaited_messages(machine, state);
     if !waits.is_empty() {
-        wrapped(out, "  ", "    ", &format!("waits for {}", waits.join("; ")));
+        write_wrapped(out, "  ", "    ", &format!("waits for {}", waits.join("; ")));
     }
     out.push('\n');
     let width = machine.transitions(state).map(|step| step.letter.label.chars().count()).max();
@@ -103,9 +110,9 @@ pub fn describe(machine: &StateMachine, state: usize, out: &mut String) {
     }
 }
 
-/// Describes a state in the words of the specification. Variables that differ between the states
-/// that were merged come last.
-pub fn happened(state: &[Variable]) -> Vec<String> {
+/// Returns lines that describe the variables of `state` in the specification's terms. Variables
+/// whose values have nothing in common across the merged states come last.
+pub fn describe_variables(state: &[Variable]) -> Vec<String> {
     let part = |var: &Variable| match var.value {
         Value::Bool(_) => words(&var.name),
         _ => format!("{} {}", words(&var.name), var.spelling.write(&var.common)),
@@ -114,23 +121,23 @@ pub fn happened(state: &[Variable]) -> Vec<String> {
         let parts: Vec<String> = state.iter().filter(|var| holds(var)).map(part).collect();
         parts.join(", ")
     };
-    let yes = parts(|var| !var.is_open() && var.value != Value::Bool(false));
-    let no = parts(|var| !var.is_open() && var.value == Value::Bool(false));
+    let yes = parts(|var| !var.is_unconstrained() && var.value != Value::Bool(false));
+    let no = parts(|var| !var.is_unconstrained() && var.value == Value::Bool(false));
     let any: Vec<String> =
-        state.iter().filter(|var| var.is_open()).map(|var| words(&var.name)).collect();
-    let lines = [("", yes), ("not: ", no), ("no longer matters: ", any.join(", "))];
+        state.iter().filter(|var| var.is_unconstrained()).map(|var| words(&var.name)).collect();
+    let lines = [("", yes), ("false: ", no), ("no longer matters: ", any.join(", "))];
     let lines = lines.into_iter().filter(|(_, line)| !line.is_empty());
     lines.map(|(head, line)| format!("{head}{line}")).collect()
 }
 
-/// For each message, how many copies of it make the process send something or finish, if the
-/// process gets no other message.
-pub fn prospects(machine: &StateMachine, state: usize) -> Vec<String> {
+/// Describes what `state` waits for, as in `2 × vote to send commit`. For each message, it counts
+/// the copies that make the process send something or finish, if no other message arrives.
+pub fn describe_awaited_messages(machine: &StateMachine, state: usize) -> Vec<String> {
     let mut found = Vec::new();
     for letter in &machine.letters {
         let mut at = state;
         let mut needed = 0;
-        // A run without an effect can only be as long as there are states.
+        // A longer run without an effect would repeat a state.
         while needed <= machine.states.len() {
             let Some(step) = machine.transitions(at).find(|step| step.letter == letter) else {
                 break;
@@ -172,33 +179,35 @@ fn write_transition(
         Some(next) => machine.names.get(next).map_or("", String::as_str),
         None => "a state beyond the bound",
     };
-    let because = because(transition.reasons);
+    let because = because_clause(transition.reasons);
     let margin = " ".repeat(width + 4);
-    wrapped(out, &format!("  {label:width$}  "), &margin, &format!("-> {next}{because}"));
-    for effect in effects(transition) {
-        wrapped(out, &margin, &format!("{margin}  "), &effect);
+    write_wrapped(out, &format!("  {label:width$}  "), &margin, &format!("-> {next}{because}"));
+    for effect in describe_effects(transition) {
+        write_wrapped(out, &margin, &format!("{margin}  "), &effect);
     }
 }
 
-/// The conditions that hold, or the first one that does not.
-pub fn because(reasons: &[Reason]) -> String {
+/// Returns a clause `, because …` that lists the `reasons` that hold, or else negates the first
+/// one. It is empty if there are no reasons.
+pub fn because_clause(reasons: &[Reason]) -> String {
     let held = reasons.iter().filter(|reason| reason.holds).map(|reason| reason.condition.as_str());
     let held: Vec<&str> = held.collect();
     match (held.as_slice(), reasons.first()) {
         ([], None) => String::new(),
         ([], Some(Reason { condition, .. })) => {
             let is_compound = condition.contains('&') || condition.contains(" or ");
-            match is_compound {
-                true => format!(", because not ({condition})"),
-                false => format!(", because not {condition}"),
+            if is_compound {
+                format!(", because not ({condition})")
+            } else {
+                format!(", because not {condition}")
             }
         }
         (held, _) => format!(", because {}", held.join(", ")),
     }
 }
 
-/// The effects of a transition besides the change of the state.
-pub fn effects(transition: &Transition<'_>) -> Vec<String> {
+/// Describes the sends and any run-time error of `transition`, as in `sends pong to a, b`.
+pub fn describe_effects(transition: &Transition<'_>) -> Vec<String> {
     let send = |sent: &Sent| {
         let to: Vec<&str> = sent.to.iter().map(|to| to.name()).collect();
         let delay = match sent.delay_ms {
@@ -211,14 +220,15 @@ pub fn effects(transition: &Transition<'_>) -> Vec<String> {
     transition.sent.iter().map(send).chain(fault).collect()
 }
 
-/// Writes a text in lines, the first after `head` and the others after `margin`.
-fn wrapped(out: &mut String, head: &str, margin: &str, text: &str) {
-    for line in lines(head, margin, text, COLUMNS_MAX) {
+/// Writes `text` wrapped into lines. The first line begins with `head`, and the others with
+/// `margin`.
+fn write_wrapped(out: &mut String, head: &str, margin: &str, text: &str) {
+    for line in wrap_lines(head, margin, text, COLUMNS_MAX) {
         let _ = writeln!(out, "{line}");
     }
 }
 
-/// A number with a noun.
+/// Formats `number` with the singular or plural of `noun`, as in `3 states`.
 pub fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -14,30 +14,30 @@ use super::colours::{COUNT, Colours};
 use super::label::Labels;
 use super::{Arrow, Boot, Change, Chart, End, Event, Label, Lane, Point, Row, Scene, Sent};
 use evc_deployment::columns::printable;
-use evc_deployment::history::{Deed, Entry, Moment, Variables, entries, originals};
+use evc_deployment::history::{Deed, Entry, Moment, Variables, entries, originals_of_duplicates};
 
 /// Builds the chart of a run. If `is_brief` holds, messages that are pending at the end are
 /// omitted.
-pub(super) fn chart(
+pub(super) fn build_chart(
     trace: &Trace,
     scene: &Scene<'_>,
     spellings: Option<&Spellings>,
     is_brief: bool,
 ) -> Chart {
     let mut builder = Builder { is_brief, ..Builder::new(trace, scene, spellings) };
-    let boots = builder.boots(trace);
+    let boots = builder.add_boot_row(trace);
     for entry in entries(trace, scene.incidents.unwrap_or_default()) {
         match entry {
-            Entry::Deed(deed) => builder.deed(deed),
+            Entry::Deed(deed) => builder.add_incident_row(deed),
             Entry::Event(record) => {
                 if !boots.contains(&record.event) {
-                    builder.event(record);
+                    builder.add_event_row(record);
                 }
-                builder.unreceived(record);
+                builder.add_unreceived_rows(record);
             }
         }
     }
-    let (starts, events) = builder.journal(trace, scene);
+    let (starts, events) = builder.starts_and_events(trace, scene);
     let count = trace.records().last().map_or(0, |last| last.event + 1);
     let seed = scene.seed.map_or(String::new(), |seed| format!(", seed {seed}"));
     let plural = if count == 1 { "" } else { "s" };
@@ -74,7 +74,7 @@ struct Builder {
     delays: BTreeMap<Cause, u64>,
     /// The nodes that are currently down.
     down: BTreeSet<Loc>,
-    /// The fate of messages that were neither received nor reported as lost.
+    /// The outcome shown for messages that were neither received nor reported as lost.
     otherwise: End,
     /// Whether to omit messages that are pending at the end.
     is_brief: bool,
@@ -93,7 +93,7 @@ impl Builder {
                 *lost.entry(cause).or_default() += 1;
             }
         }
-        let (lanes, lane_of) = lanes(trace, scene);
+        let (lanes, lane_of) = create_lanes(trace, scene);
         Self {
             lanes,
             lane_of,
@@ -104,7 +104,7 @@ impl Builder {
             received: trace.records().iter().filter_map(|record| record.cause).collect(),
             drawn: BTreeSet::new(),
             drawn_first: BTreeSet::new(),
-            originals: originals(trace),
+            originals: originals_of_duplicates(trace),
             lost,
             delays: BTreeMap::new(),
             down: BTreeSet::new(),
@@ -113,10 +113,10 @@ impl Builder {
         }
     }
 
-    /// Adds the row of boot events, and returns their numbers. The row contains the boot events at
-    /// the start of the run, and later boot events that send nothing and are the first event of
-    /// their node.
-    fn boots(&mut self, trace: &Trace) -> BTreeSet<u64> {
+    /// Adds the row of boot events, and returns their event numbers. The row contains the boot
+    /// events at the start of the run, and later boot events that send nothing and are the first
+    /// event of their node.
+    fn add_boot_row(&mut self, trace: &Trace) -> BTreeSet<u64> {
         let boot_header = Header::boot();
         let mut boots = Vec::new();
         let mut events = BTreeSet::new();
@@ -142,7 +142,7 @@ impl Builder {
 
     /// Adds a row for an action of the environment. The loss of a sent message is shown below its
     /// send.
-    fn deed(&mut self, deed: &Deed) {
+    fn add_incident_row(&mut self, deed: &Deed) {
         let lane = |loc: &Loc| self.lane_of.get(loc).copied();
         let lanes = |groups: &[Vec<Loc>]| {
             groups.iter().map(|group| group.iter().filter_map(lane).collect()).collect()
@@ -163,8 +163,8 @@ impl Builder {
             }
             Deed::LostFirst { to, header, body } => {
                 let to = lane(to);
-                let label = self.labels.label(header, body, vec!["lost".to_owned()]);
-                let colour = self.colours.of(header);
+                let label = self.labels.build_label(header, body, vec!["lost".to_owned()]);
+                let colour = self.colours.colour_of(header);
                 self.rows.push(Row::Arrow(Arrow { from: None, to, end: End::Lost, label, colour }));
                 None
             }
@@ -177,37 +177,41 @@ impl Builder {
         self.rows.extend(change.map(Row::Change));
     }
 
-    /// The initial states by lane, and the facts about each event.
-    fn journal(&self, trace: &Trace, scene: &Scene<'_>) -> (Vec<Variables>, Vec<Event>) {
+    /// Returns the initial state of each lane and the details of each event, taken from the scene's
+    /// journal. Both are empty without a journal.
+    fn starts_and_events(&self, trace: &Trace, scene: &Scene<'_>) -> (Vec<Variables>, Vec<Event>) {
         let Some(journal) = scene.journal else { return (Vec::new(), Vec::new()) };
         let mut starts = vec![Variables::new(); self.lanes.len()];
         for (loc, variables) in &journal.starts {
             let lane = self.lane_of.get(loc).and_then(|lane| starts.get_mut(*lane));
-            lane.into_iter().for_each(|lane| lane.clone_from(variables));
+            if let Some(lane) = lane {
+                lane.clone_from(variables);
+            }
         }
         let event = |(record, moment): (&Record, &Moment)| {
             let lane = *self.lane_of.get(&record.loc)?;
-            let sends = record.sends.iter().map(|send| self.sent(send)).collect();
+            let sends = record.sends.iter().map(|send| self.sent_message(send)).collect();
             Some(Event { lane, moment: moment.clone(), sends })
         };
         let events = trace.records().iter().zip(&journal.moments).filter_map(event).collect();
         (starts, events)
     }
 
-    fn sent(&self, send: &SendRecord) -> Sent {
+    /// Converts `send` to its chart form, with a destination, a label and a colour.
+    fn sent_message(&self, send: &SendRecord) -> Sent {
         let mut notes = Vec::new();
         if send.delay_ms > 0 {
             notes.push(format!("after {} ms", send.delay_ms));
         }
         Sent {
             to: printable(send.to.name()),
-            label: self.labels.label(&send.header, &send.value, notes),
-            colour: self.colours.of(&send.header),
+            label: self.labels.build_label(&send.header, &send.value, notes),
+            colour: self.colours.colour_of(&send.header),
         }
     }
 
-    /// Adds the row of an event: the arrow of the message that it received.
-    fn event(&mut self, record: &Record) {
+    /// Adds the row for the event `record`, which is the arrow of the message that it received.
+    fn add_event_row(&mut self, record: &Record) {
         let mut notes = Vec::new();
         if let Some(cause) = record.cause {
             notes.extend(self.delays.get(&cause).map(|ms| format!("after {ms} ms")));
@@ -223,10 +227,12 @@ impl Builder {
         if record.signed {
             notes.push("signed".to_owned());
         }
-        notes.extend(record.liar.map(|liar| format!("{} lies", printable(liar.name()))));
+        notes.extend(
+            record.liar.map(|liar| format!("sent by Byzantine {}", printable(liar.name()))),
+        );
         if record.halted {
             let why = if self.down.contains(&record.loc) { "crashed" } else { "halted" };
-            notes.push(why.to_owned());
+            notes.push(format!("receiver {why}"));
         }
         let to = self.lane_of.get(&record.loc).copied();
         if let Some(lane) = to {
@@ -241,42 +247,44 @@ impl Builder {
             fault: fault.map(|fault| printable(&fault)),
             is_action: record.action.is_some(),
         };
-        let colour = self.colours.of(&record.header);
+        let colour = self.colours.colour_of(&record.header);
         self.rows.push(Row::Arrow(Arrow {
             from: record.cause.and_then(|cause| self.points.get(&cause.event).copied()),
             to,
             end,
-            label: self.labels.label(&record.header, &record.value, notes),
+            label: self.labels.build_label(&record.header, &record.value, notes),
             colour,
         }));
     }
 
-    /// Adds the rows of messages that an event sent and no event received.
-    fn unreceived(&mut self, record: &Record) {
+    /// Adds a row for each message that the event `record` sent and that no event received.
+    fn add_unreceived_rows(&mut self, record: &Record) {
         for (index, send) in record.sends.iter().enumerate() {
             let cause = Cause { event: record.event, send: index };
             if send.delay_ms > 0 {
                 self.delays.insert(cause, send.delay_ms);
             }
             if send.unknown {
-                self.send(record, send, End::Lost);
+                self.add_send_row(record, send, End::Lost);
             } else if send.external {
-                self.send(record, send, End::Output);
+                self.add_send_row(record, send, End::Output);
             } else {
                 let lost = self.lost.get(&cause).copied().unwrap_or(0);
                 for _ in 0..lost {
                     self.drawn.insert(cause);
-                    self.send(record, send, End::Lost);
+                    self.add_send_row(record, send, End::Lost);
                 }
                 let is_told = !self.is_brief || self.otherwise != End::Pending;
                 if lost == 0 && is_told && !self.received.contains(&cause) {
-                    self.send(record, send, self.otherwise.clone());
+                    self.add_send_row(record, send, self.otherwise.clone());
                 }
             }
         }
     }
 
-    fn send(&mut self, record: &Record, send: &SendRecord, end: End) {
+    /// Adds the arrow for `send`, a message of the event `record` that no event received. `end`
+    /// says what happened to it.
+    fn add_send_row(&mut self, record: &Record, send: &SendRecord, end: End) {
         let mut notes = Vec::new();
         if send.delay_ms > 0 {
             notes.push(format!("after {} ms", send.delay_ms));
@@ -296,19 +304,19 @@ impl Builder {
             End::Undelivered => notes.push("undelivered".to_owned()),
             End::Output | End::Event { .. } => {}
         }
-        let colour = self.colours.of(&send.header);
+        let colour = self.colours.colour_of(&send.header);
         self.rows.push(Row::Arrow(Arrow {
             from: self.points.get(&record.event).copied(),
             to: if send.unknown { None } else { self.lane_of.get(&send.to).copied() },
             end,
-            label: self.labels.label(&send.header, &send.value, notes),
+            label: self.labels.build_label(&send.header, &send.value, notes),
             colour,
         }));
     }
 }
 
 /// Creates a lane for each location of the scene and of the trace, and maps locations to lanes.
-fn lanes(trace: &Trace, scene: &Scene<'_>) -> (Vec<Lane>, BTreeMap<Loc, usize>) {
+fn create_lanes(trace: &Trace, scene: &Scene<'_>) -> (Vec<Lane>, BTreeMap<Loc, usize>) {
     let events = trace.records().iter().map(|record| record.loc);
     let inner = trace.records().iter().flat_map(|record| &record.sends);
     let outer = inner.clone().filter(|send| send.external).map(|send| send.to);

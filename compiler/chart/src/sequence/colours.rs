@@ -86,26 +86,28 @@ impl Colours {
         let mut taken = [false; COUNT];
         let mut colours = BTreeMap::new();
         for header in headers {
-            let wish = hash(header) % HUES.len();
+            let wish = hash_header(header) % HUES.len();
             // Tries the other hues of the same tone first.
             let others =
                 (0..COUNT).map(|at| at / HUES.len() * HUES.len() + (wish + at) % HUES.len());
             let free = others.clone().find(|colour| taken.get(*colour) == Some(&false));
             let colour = free.unwrap_or(wish);
-            taken.get_mut(colour).into_iter().for_each(|is_taken| *is_taken = true);
+            if let Some(is_taken) = taken.get_mut(colour) {
+                *is_taken = true;
+            }
             colours.entry(header.clone()).or_insert(colour);
         }
         Self(colours)
     }
 
-    /// The colour of a header.
-    pub fn of(&self, header: &Header) -> usize {
+    /// Returns the colour index of `header`, or `COUNT` if the header is not declared.
+    pub fn colour_of(&self, header: &Header) -> usize {
         self.0.get(header).copied().unwrap_or(COUNT)
     }
 }
 
 /// A hash of the header's text (FNV-1a).
-fn hash(header: &Header) -> usize {
+fn hash_header(header: &Header) -> usize {
     let mut hash: u32 = 0x811c_9dc5;
     for byte in header.to_string().bytes() {
         hash = (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193);
@@ -113,8 +115,8 @@ fn hash(header: &Header) -> usize {
     (hash >> 8) as usize
 }
 
-/// A colour for light and for dark backgrounds, in CSS syntax.
-pub fn on_paper(colour: usize) -> (&'static str, &'static str) {
+/// Returns the CSS values of the colour with index `colour`, for light and for dark backgrounds.
+pub fn css_colours(colour: usize) -> (&'static str, &'static str) {
     let hue = HUES.get(colour % HUES.len());
     let tone = colour / HUES.len();
     let of = |tones: &[&'static str; TONES]| tones.get(tone).copied();
@@ -122,9 +124,9 @@ pub fn on_paper(colour: usize) -> (&'static str, &'static str) {
     found.unwrap_or(("#57606a", "#9aa6b2"))
 }
 
-/// A colour on a terminal.
-pub fn on_terminal(colour: usize) -> Style {
-    let hue = HUES.get(colour % HUES.len()).filter(|_| colour < COUNT);
+/// Returns the terminal style of the colour with index `colour`.
+pub fn terminal_style(colour: usize) -> Style {
+    let hue = if colour < COUNT { HUES.get(colour % HUES.len()) } else { None };
     let style = Style::new().fg_color(hue.map(|hue| Ansi256Color(hue.terminal).into()));
     match colour / HUES.len() {
         0 => style.bold(),

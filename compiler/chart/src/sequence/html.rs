@@ -4,14 +4,14 @@
 //! events opens at once. It loads nothing from a network, and its security policy forbids that. For
 //! readers without scripts or pictures, it ends with the run as text.
 
-use super::colours::{COUNT, on_paper};
-use super::{Chart, text};
+use super::colours::{COUNT, css_colours};
+use super::{Chart, render_text};
 
 mod data;
 #[cfg(test)]
 mod tests;
 
-/// The greatest number of events in the text version.
+/// The maximum number of events in the page's text version of the run.
 const TEXT_EVENTS_MAX: u64 = 300;
 
 const PAGE: &str = include_str!("html/page.html");
@@ -26,21 +26,21 @@ const PROGRAM: [&str; 5] = [
 ];
 
 /// Renders a chart as an HTML file.
-pub fn html(chart: &Chart) -> String {
-    let title = escaped(&format!("{}: {}", chart.spec, chart.circumstances));
+pub fn render_html(chart: &Chart) -> String {
+    let title = escape_html(&format!("{}: {}", chart.spec, chart.circumstances));
     // A width of 0 forces the list form, because lanes drawn with characters are useless to screen
     // readers.
-    let listing = escaped(&text(&chart.folded(TEXT_EVENTS_MAX), Some(0)));
+    let listing = escape_html(&render_text(&chart.folded(TEXT_EVENTS_MAX), Some(0)));
     let violated = chart.violated.as_ref();
-    let violated = violated.map(|claim| format!(" <b>{}</b>", escaped(&claim.title)));
+    let violated = violated.map(|claim| format!(" <b>{}</b>", escape_html(&claim.title)));
     let parts = [
         ("title", title),
-        ("style", format!("{STYLE}{}", colours())),
-        ("spec", escaped(&chart.spec)),
-        ("circumstances", escaped(&chart.circumstances)),
+        ("style", format!("{STYLE}{}", colour_css())),
+        ("spec", escape_html(&chart.spec)),
+        ("circumstances", escape_html(&chart.circumstances)),
         ("violated", violated.unwrap_or_default()),
         ("listing", listing),
-        ("data", data::json(chart)),
+        ("data", data::chart_json(chart)),
         ("program", PROGRAM.concat()),
     ];
     let mut page = String::new();
@@ -57,11 +57,11 @@ pub fn html(chart: &Chart) -> String {
 }
 
 /// The CSS for the colours of messages, on light and dark backgrounds.
-fn colours() -> String {
+fn colour_css() -> String {
     let all = |paper: fn((&'static str, &'static str)) -> &'static str| -> String {
         let class = |colour: usize| match colour {
-            COUNT => format!(".kn{{--k:{}}}", paper(on_paper(colour))),
-            _ => format!(".k{colour}{{--k:{}}}", paper(on_paper(colour))),
+            COUNT => format!(".kn{{--k:{}}}", paper(css_colours(colour))),
+            _ => format!(".k{colour}{{--k:{}}}", paper(css_colours(colour))),
         };
         (0..=COUNT).map(class).collect()
     };
@@ -71,6 +71,6 @@ fn colours() -> String {
 }
 
 /// Escapes a text for HTML.
-fn escaped(text: &str) -> String {
+fn escape_html(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }

@@ -1,4 +1,4 @@
-//! The texts of arrows.
+//! Builds the labels of arrows.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,14 +8,15 @@ use evc_runtime::trace::Trace;
 use evc_runtime::value::Value;
 
 use evc_deployment::columns::{columns, printable};
-use evc_deployment::contrast::{Widths, contrasted, shortened};
+use evc_deployment::contrast::{Widths, shorten_together, shortened};
 
-/// The widths of a value.
+/// The width limits for shortening a message body.
 const VALUE_WIDTHS: Widths = Widths { shared: 40, differing: 40, distinct: 100 };
-/// The greatest width of a header.
+/// The maximum width of a header.
 const HEADER_COLUMNS_MAX: usize = 40;
 
-/// The information that the labels of a chart share, used to show how messages differ.
+/// Builds the labels of a chart. It shortens long message bodies so that their differences stay
+/// visible.
 pub(super) struct Labels {
     /// The name of the specification, which is the first token of its internal headers.
     spec: String,
@@ -41,7 +42,8 @@ pub struct Label {
 }
 
 impl Labels {
-    /// Compares the messages of a run.
+    /// Collects the message bodies of `trace`, and computes distinguishable short forms for the
+    /// long ones.
     pub(super) fn new(
         trace: &Trace,
         spec: &str,
@@ -61,7 +63,7 @@ impl Labels {
         }
         let texts = long.into_iter().map(|(header, bodies)| {
             let bodies = Vec::from_iter(bodies);
-            let short = contrasted(&bodies, VALUE_WIDTHS);
+            let short = shorten_together(&bodies, VALUE_WIDTHS);
             (header.clone(), bodies.into_iter().zip(short).collect())
         });
         let shortened = texts.collect();
@@ -69,17 +71,17 @@ impl Labels {
         Self { spec: spec.to_owned(), headers, spellings, shortened }
     }
 
-    /// The label of a message.
-    pub(super) fn label(&self, header: &Header, value: &Value, notes: Vec<String>) -> Label {
+    /// Builds the label of the message with `header` and the body `value`.
+    pub(super) fn build_label(&self, header: &Header, value: &Value, notes: Vec<String>) -> Label {
         let body = printable(&self.spellings.body(header, value).to_string());
         let value = match (value, self.shortened.get(header).and_then(|texts| texts.get(&body))) {
             (Value::Unit, _) => String::new(),
             (_, Some(text)) => text.clone(),
-            // It is short, or it was lost before any event could send or receive it.
+            // The body is short, or the message was lost before any event could send or receive it.
             (_, None) => shortened(&body, VALUE_WIDTHS.differing),
         };
         Label {
-            header: shortened(&self.name(header), HEADER_COLUMNS_MAX),
+            header: shortened(&self.short_header(header), HEADER_COLUMNS_MAX),
             value,
             notes,
             full_header: printable(&header.to_string()),
@@ -87,9 +89,9 @@ impl Labels {
         }
     }
 
-    /// A header without the name of the specification, unless that would be another message's
-    /// header.
-    fn name(&self, header: &Header) -> String {
+    /// Formats `header` without its leading specification name, unless the result would be another
+    /// message's header.
+    fn short_header(&self, header: &Header) -> String {
         let short = match header.tokens() {
             [spec, rest @ ..] if spec.as_str() == self.spec && !rest.is_empty() => {
                 Header::new(rest.iter().map(|token| token.as_str()))
@@ -114,17 +116,18 @@ impl Label {
         }
     }
 
-    /// The complete header and body.
+    /// Returns the unshortened header and body, separated by a space.
     pub fn full(&self) -> String {
         format!("{} {}", self.full_header, self.full_value).trim_end().to_owned()
     }
 
-    /// The notes, in parentheses; empty if there are none.
+    /// Returns the notes in parentheses, as in `(signed, lost)`, or an empty string if there are
+    /// none.
     pub fn remarks(&self) -> String {
         if self.notes.is_empty() { String::new() } else { format!("({})", self.notes.join(", ")) }
     }
 
-    /// Header, value and notes on one line.
+    /// Returns the shortened header, the shortened value and the notes on one line.
     pub fn line(&self) -> String {
         let mut line = self.header.clone();
         for part in [&self.value, &self.remarks()] {

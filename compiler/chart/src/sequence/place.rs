@@ -21,21 +21,21 @@ const TOP: i64 = 62;
 const SPACE: i64 = 24;
 /// The margin of the picture.
 pub(super) const MARGIN: i64 = 16;
-/// The least width of the column of event numbers.
+/// The minimum width of the column of event numbers.
 const NUMBERS: i64 = 44;
-/// The greatest width of a claim's names for an event, in columns.
+/// The maximum width, in columns, of the label with which a violated claim marks an event.
 pub(super) const MARK_COLUMNS_MAX: usize = 24;
-/// The width of such names that fit into the narrowest column of numbers.
+/// The width of an event's mark that fits into the column of event numbers without widening it.
 const MARK_COLUMNS_FREE: usize = 6;
-/// The least distance between two lifelines.
+/// The minimum distance between two lifelines.
 const GAP_MIN: i64 = 130;
 /// How far the background of external locations extends beyond their names.
 pub(super) const GROUND_EDGE: i64 = 10;
 /// The number of rows after which the lane names are repeated.
 const REPEAT_ROWS: usize = 40;
-/// The least number of rows between the last two bands of names.
+/// The minimum number of rows between the last two bands of lane names.
 const LAST_ROWS_MIN: usize = 10;
-/// The greatest width of a banner in columns.
+/// The maximum width of a banner in columns.
 pub(super) const BANNER_COLUMNS_MAX: usize = 100;
 /// The height of a label's letters above and below the base line.
 #[cfg(test)]
@@ -46,17 +46,18 @@ const LIFT: i64 = 5;
 const BESIDE: i64 = 4;
 
 /// The width of a text in pixels, in the 12 pixel fixed-width font of labels.
-pub(super) fn advance(text: &str) -> i64 {
-    (pixels(columns(text)) * 29 + 3) / 4
+pub(super) fn text_width(text: &str) -> i64 {
+    (to_pixels(columns(text)) * 29 + 3) / 4
 }
 
 /// The width of the box with a lane's name.
 pub(super) fn name_width(name: &str) -> i64 {
-    pixels(columns(name)) * 8 + 24
+    to_pixels(columns(name)) * 8 + 24
 }
 
-/// Converts a count to pixels. The limit is never reached in practice.
-pub(super) fn pixels(count: usize) -> i64 {
+/// Converts `count` to the integer type of pixel coordinates. It saturates at `i32::MAX`, which is
+/// never reached in practice.
+pub(super) fn to_pixels(count: usize) -> i64 {
     i64::from(i32::try_from(count).unwrap_or(i32::MAX))
 }
 
@@ -67,7 +68,7 @@ pub(super) struct Label {
     pub(super) x: i64,
     /// Its base line.
     pub(super) y: i64,
-    /// Its greatest width.
+    /// Its maximum width.
     pub(super) width: i64,
 }
 
@@ -132,8 +133,8 @@ pub(super) enum Side {
 }
 
 impl Side {
-    /// The position of an arrow's label; `None` if the arrow touches no lane.
-    pub(super) fn of(arrow: &Arrow) -> Option<Self> {
+    /// Chooses where the label of `arrow` goes. Returns `None` if the arrow touches no lane.
+    pub(super) fn for_arrow(arrow: &Arrow) -> Option<Self> {
         match (arrow.from, arrow.to) {
             (None, Some(to)) if arrow.is_action() => Some(Self::CloseRight(to)),
             (None, Some(to)) => Some(Self::CloseLeft(to)),
@@ -145,15 +146,17 @@ impl Side {
         }
     }
 
-    /// The index of the gap, which is the number of lanes to its left.
-    fn gap(self) -> usize {
+    /// Returns the index of the gap that contains this position, which is the number of lanes to
+    /// its left.
+    fn gap_index(self) -> usize {
         match self {
             Self::Left(lane) | Self::CloseLeft(lane) => lane,
             Self::Right(lane) | Self::CloseRight(lane) => lane + 1,
         }
     }
 
-    /// The position of an event's error message, opposite the incoming arrow.
+    /// Returns the position on the other side of the same lane. An event's error message goes
+    /// there, opposite the incoming arrow.
     fn opposite(self) -> Self {
         match self {
             Self::Left(lane) | Self::CloseLeft(lane) => Self::CloseRight(lane),
@@ -162,8 +165,8 @@ impl Side {
     }
 }
 
-/// The error message of a row, with its position.
-pub(super) fn alarm(row: &Row) -> Option<(Side, String)> {
+/// Returns the status text of `row` with its position: `crashed`, `recovered` or a run-time error.
+pub(super) fn status_text(row: &Row) -> Option<(Side, String)> {
     match row {
         Row::Change(Change::Crash(lane)) => Some((Side::CloseRight(*lane), "crashed".to_owned())),
         Row::Change(Change::Recovery(lane)) => {
@@ -171,7 +174,7 @@ pub(super) fn alarm(row: &Row) -> Option<(Side, String)> {
         }
         Row::Arrow(arrow) => match &arrow.end {
             End::Event { fault: Some(fault), .. } => {
-                Some((Side::of(arrow)?.opposite(), shortened(fault, 48)))
+                Some((Side::for_arrow(arrow)?.opposite(), shortened(fault, 48)))
             }
             _ => None,
         },
@@ -179,8 +182,8 @@ pub(super) fn alarm(row: &Row) -> Option<(Side, String)> {
     }
 }
 
-/// The text of a row that spans all lanes.
-pub(super) fn banner(chart: &Chart, row: &Row) -> Option<String> {
+/// Returns the text of `row` if the row spans all lanes, as a partition or a fold does.
+pub(super) fn banner_text(chart: &Chart, row: &Row) -> Option<String> {
     match row {
         Row::Change(change) if change.lane().is_none() => Some(change.words(chart)),
         Row::Fold(fold) => Some(fold.advice()),
@@ -189,27 +192,28 @@ pub(super) fn banner(chart: &Chart, row: &Row) -> Option<String> {
 }
 
 /// Computes the layout of a chart.
-pub(super) fn place(chart: &Chart) -> Placement {
-    let gaps = gaps(chart);
+pub(super) fn compute_placement(chart: &Chart) -> Placement {
+    let gaps = compute_gaps(chart);
     let mut edges = gaps.iter();
     let marked = chart.violated.iter().flat_map(|violated| &violated.events);
     let marks = marked.filter_map(|(event, _)| chart.mark(*event));
     let widest = marks.map(|mark| columns(&mark).min(MARK_COLUMNS_MAX)).max().unwrap_or(0);
-    let numbers = MARGIN + NUMBERS + 7 * pixels(widest.saturating_sub(MARK_COLUMNS_FREE));
+    let numbers = MARGIN + NUMBERS + 7 * to_pixels(widest.saturating_sub(MARK_COLUMNS_FREE));
     let mut x = numbers + edges.next().map_or(0, |gap| gap.width);
     let mut lanes = Vec::with_capacity(chart.lanes.len());
     for gap in edges {
         lanes.push(x);
         x += gap.width;
     }
-    let (rows, bands) = heights(chart.rows.len());
+    let (rows, bands) = row_and_band_positions(chart.rows.len());
     let height = rows.last().max(bands.last()).map_or(0, |last| last + SPACE);
     let violated = chart.violated.as_ref().map_or(0, |claim| columns(&claim.title) + 1);
-    let about = pixels(columns(&chart.circumstances) + violated) * 8;
-    let title = pixels(columns(&chart.spec)) * 11 + about;
-    let banners = chart.rows.iter().filter_map(|row| banner(chart, row));
-    let banners = banners.map(|words| advance(&shortened(&words, BANNER_COLUMNS_MAX))).max();
-    let texts = chart.rows.iter().zip(&rows).map(|(row, y)| texts(row, *y, &lanes, &gaps));
+    let about = to_pixels(columns(&chart.circumstances) + violated) * 8;
+    let title = to_pixels(columns(&chart.spec)) * 11 + about;
+    let banners = chart.rows.iter().filter_map(|row| banner_text(chart, row));
+    let banners = banners.map(|words| text_width(&shortened(&words, BANNER_COLUMNS_MAX))).max();
+    let texts =
+        chart.rows.iter().zip(&rows).map(|(row, y)| place_row_texts(row, *y, &lanes, &gaps));
     Placement {
         width: (x + MARGIN)
             .max(title + 4 * MARGIN)
@@ -231,34 +235,36 @@ struct Gap {
     inset: i64,
 }
 
-/// The gaps: before the first lane, between neighbours, and after the last lane.
-fn gaps(chart: &Chart) -> Vec<Gap> {
-    let mut gaps: Vec<Gap> = (0..=chart.lanes.len()).map(|number| gap(chart, number)).collect();
+/// Computes the gaps before the first lane, between neighbouring lanes and after the last lane.
+/// Each gap is wide enough for its labels.
+fn compute_gaps(chart: &Chart) -> Vec<Gap> {
+    let mut gaps: Vec<Gap> =
+        (0..=chart.lanes.len()).map(|number| minimum_gap(chart, number)).collect();
     let mut widen = |side: Side, text: &str| {
         let sides = match side {
             Side::Left(_) | Side::Right(_) => 2 * GUTTER + 4,
             Side::CloseLeft(_) => 2 * GUTTER + 12,
             Side::CloseRight(_) => 2 * GUTTER + 22,
         };
-        if let Some(gap) = gaps.get_mut(side.gap()) {
-            gap.width = gap.width.max(advance(text) + sides + gap.inset);
+        if let Some(gap) = gaps.get_mut(side.gap_index()) {
+            gap.width = gap.width.max(text_width(text) + sides + gap.inset);
         }
     };
     for row in &chart.rows {
         if let Row::Arrow(arrow) = row
-            && let Some(side) = Side::of(arrow)
+            && let Some(side) = Side::for_arrow(arrow)
         {
             widen(side, &arrow.label.line());
         }
-        if let Some((side, text)) = alarm(row) {
+        if let Some((side, text)) = status_text(row) {
             widen(side, &text);
         }
     }
     gaps
 }
 
-/// The gap that has `number` lanes to its left, at its least width.
-fn gap(chart: &Chart, number: usize) -> Gap {
+/// Returns the gap that has `number` lanes to its left, at its minimum width.
+fn minimum_gap(chart: &Chart, number: usize) -> Gap {
     let half = |lane: Option<&Lane>| lane.map_or(0, |lane| name_width(&lane.name) / 2);
     let before = number.checked_sub(1).and_then(|lane| chart.lanes.get(lane));
     let after = chart.lanes.get(number);
@@ -273,8 +279,8 @@ fn gap(chart: &Chart, number: usize) -> Gap {
     }
 }
 
-/// The vertical positions of this number of rows, and of the bands of lane names.
-fn heights(count: usize) -> (Vec<i64>, Vec<i64>) {
+/// Returns the vertical positions of `count` rows, and those of the bands of lane names.
+fn row_and_band_positions(count: usize) -> (Vec<i64>, Vec<i64>) {
     let mut bands = vec![TOP];
     let mut rows = Vec::with_capacity(count);
     let mut y = TOP + NAME_BOX / 2 + SPACE;
@@ -293,23 +299,26 @@ fn heights(count: usize) -> (Vec<i64>, Vec<i64>) {
     (rows, bands)
 }
 
-fn texts(row: &Row, y: i64, lanes: &[i64], gaps: &[Gap]) -> Texts {
+/// Positions the arrow label and the status text of `row`, whose vertical position is `y`.
+fn place_row_texts(row: &Row, y: i64, lanes: &[i64], gaps: &[Gap]) -> Texts {
     let label = match row {
         Row::Arrow(arrow) => {
             let is_beside = arrow.returns() || arrow.is_action();
             let y = if is_beside { y + BESIDE } else { y - LIFT };
-            let place = |side| text_at(side, &arrow.label.line(), y, lanes, gaps);
-            Side::of(arrow).and_then(place)
+            let place = |side| place_text(side, &arrow.label.line(), y, lanes, gaps);
+            Side::for_arrow(arrow).and_then(place)
         }
         Row::Boots(_) | Row::Change(_) | Row::Fold(_) => None,
     };
-    let alarm = alarm(row).and_then(|(side, text)| text_at(side, &text, y + BESIDE, lanes, gaps));
+    let alarm =
+        status_text(row).and_then(|(side, text)| place_text(side, &text, y + BESIDE, lanes, gaps));
     Texts { label, alarm }
 }
 
-fn text_at(side: Side, text: &str, y: i64, lanes: &[i64], gaps: &[Gap]) -> Option<Label> {
-    let width = advance(text);
-    let gap = gaps.get(side.gap())?;
+/// Positions `text` on the baseline `y`, in the gap that `side` selects.
+fn place_text(side: Side, text: &str, y: i64, lanes: &[i64], gaps: &[Gap]) -> Option<Label> {
+    let width = text_width(text);
+    let gap = gaps.get(side.gap_index())?;
     let room = gap.width - gap.inset;
     let x = match side {
         Side::Left(lane) => lanes.get(lane)? - gap.width + (room - width) / 2,

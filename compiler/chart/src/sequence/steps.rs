@@ -1,12 +1,12 @@
 //! Lists the effects of each step of a run as text: the received message, the changed state
-//! variables, and the sent messages. A message is whole where the list first has it, and later has
-//! the short form of its arrow.
+//! variables, and the sent messages. A message is shown in full at its first occurrence, and
+//! afterwards in the short form that its arrow has.
 
 use std::collections::BTreeSet;
 
 use anstyle::Style;
 
-use super::colours::on_terminal;
+use super::colours::terminal_style;
 use super::{Arrow, Boot, Change, Chart, End, Event, Label, Row, Sent};
 use crate::palette::Palette;
 use evc_deployment::columns::columns;
@@ -14,24 +14,25 @@ use evc_deployment::columns::columns;
 #[cfg(test)]
 mod tests;
 
-/// The greatest width of a line with both an event and its sends. A wider line is split in two.
+/// The maximum width of a line with both an event and its sends. A wider line is split in two.
 const LINE_COLUMNS_MAX: usize = 78;
 
-/// The steps of a chart with recorded states, on one or more lines each.
-pub fn steps(chart: &Chart, palette: &Palette) -> String {
-    let numbers = chart.events.len().saturating_sub(1).to_string().len();
-    let marks = (0..chart.events.len()).filter_map(|event| chart.mark(event as u64));
-    let marks = marks.map(|mark| columns(&mark) + 1).max().unwrap_or(0);
-    let mut list = List { chart, palette, margin: marks + numbers, listed: BTreeSet::new() };
+/// Lists each step of `chart`, which must have recorded states, with its received message, changed
+/// variables and sends.
+pub fn render_steps(chart: &Chart, palette: &Palette) -> String {
+    let margin = chart.events.len().saturating_sub(1).to_string().len();
+    let mut list = List { chart, palette, margin, listed: BTreeSet::new() };
     let mut out = String::new();
-    chart.rows.iter().for_each(|row| list.row(row, &mut out));
+    for row in &chart.rows {
+        list.write_row(row, &mut out);
+    }
     out
 }
 
 struct List<'a> {
     chart: &'a Chart,
     palette: &'a Palette,
-    /// The width of the margin.
+    /// The width of the column of event numbers.
     margin: usize,
     /// The full texts of the messages so far.
     listed: BTreeSet<String>,
@@ -44,25 +45,25 @@ struct Words {
 }
 
 impl Words {
-    fn add(mut self, style: Style, text: impl Into<String>) -> Self {
+    fn append_styled(mut self, style: Style, text: impl Into<String>) -> Self {
         self.parts.push((style, text.into()));
         self
     }
 
-    fn plain(self, text: impl Into<String>) -> Self {
-        self.add(Style::new(), text)
+    fn append_plain(self, text: impl Into<String>) -> Self {
+        self.append_styled(Style::new(), text)
     }
 
-    fn and(mut self, other: Self) -> Self {
+    fn append_words(mut self, other: Self) -> Self {
         self.parts.extend(other.parts);
         self
     }
 
-    fn columns(&self) -> usize {
+    fn width_in_columns(&self) -> usize {
         self.parts.iter().map(|(_, text)| columns(text)).sum()
     }
 
-    fn write(&self, out: &mut String) {
+    fn write_line(&self, out: &mut String) {
         for (style, text) in &self.parts {
             out.push_str(&format!("{style}{text}{style:#}"));
         }
@@ -71,127 +72,150 @@ impl Words {
 }
 
 impl<'a> List<'a> {
-    fn row(&mut self, row: &Row, out: &mut String) {
+    fn write_row(&mut self, row: &Row, out: &mut String) {
         match row {
-            Row::Boots(boots) => boots.iter().for_each(|boot| self.boot(boot, out)),
-            Row::Arrow(arrow) => self.arrow(arrow, out),
-            Row::Change(change) => self.change(change, out),
-            Row::Fold(fold) => {
-                self.line(Words::default().plain(format!("… {}", fold.words())), out)
+            Row::Boots(boots) => {
+                for boot in boots {
+                    self.write_boot(boot, out);
+                }
             }
+            Row::Arrow(arrow) => self.write_arrow(arrow, out),
+            Row::Change(change) => self.write_environment_change(change, out),
+            Row::Fold(fold) => self.write_unnumbered_line(
+                Words::default().append_plain(format!("… {}", fold.words())),
+                out,
+            ),
         }
     }
 
     /// Prints a line without an event number.
-    fn line(&self, words: Words, out: &mut String) {
-        Words::default().plain(" ".repeat(self.margin + 2)).and(words).write(out);
+    fn write_unnumbered_line(&self, words: Words, out: &mut String) {
+        Words::default()
+            .append_plain(" ".repeat(self.margin + 2))
+            .append_words(words)
+            .write_line(out);
     }
 
     /// Prints a further line about the previous event.
-    fn below(&self, words: Words, out: &mut String) {
-        self.line(Words::default().plain("   ").and(words), out);
+    fn write_detail_line(&self, words: Words, out: &mut String) {
+        self.write_unnumbered_line(Words::default().append_plain("   ").append_words(words), out);
     }
 
-    fn name(&self, lane: usize) -> &'a str {
+    fn lane_name(&self, lane: usize) -> &'a str {
         self.chart.lanes.get(lane).map_or("", |lane| lane.name.as_str())
     }
 
     /// Prints a boot event if it had an effect.
-    fn boot(&mut self, boot: &Boot, out: &mut String) {
+    fn write_boot(&mut self, boot: &Boot, out: &mut String) {
         let event = usize::try_from(boot.event).ok().and_then(|event| self.chart.events.get(event));
         let does = |event: &Event| !event.moment.changes.is_empty() || !event.sends.is_empty();
         if event.is_some_and(does) {
-            let words = Words::default().add(self.palette.strong, self.name(boot.lane));
-            self.event(boot.event, words.plain(" boots"), out);
+            let words =
+                Words::default().append_styled(self.palette.strong, self.lane_name(boot.lane));
+            self.write_event(boot.event, words.append_plain(" boots"), out);
         }
     }
 
-    fn arrow(&mut self, arrow: &Arrow, out: &mut String) {
-        let to = arrow.to.map_or("nobody", |lane| self.name(lane));
+    /// Prints the event that received the message `arrow`, or a line that says that the message is
+    /// lost.
+    fn write_arrow(&mut self, arrow: &Arrow, out: &mut String) {
+        let to = arrow.to.map_or("nobody", |lane| self.lane_name(lane));
         match &arrow.end {
             End::Event { number, fault, .. } => {
                 let from = match arrow.from {
                     Some(_) if arrow.returns() => " from itself".to_owned(),
-                    Some(point) => format!(" from {}", self.name(point.lane)),
+                    Some(point) => format!(" from {}", self.lane_name(point.lane)),
                     None => String::new(),
                 };
                 let does = if arrow.is_action() { " acts: " } else { " receives " };
-                let words = Words::default().add(self.palette.strong, to).plain(does);
-                let words = words.and(self.message(&arrow.label, arrow.colour)).plain(from);
-                self.event(*number, words, out);
+                let words =
+                    Words::default().append_styled(self.palette.strong, to).append_plain(does);
+                let words = words
+                    .append_words(self.format_message(&arrow.label, arrow.colour))
+                    .append_plain(from);
+                self.write_event(*number, words, out);
                 if let Some(fault) = fault {
-                    let words = Words::default().add(self.palette.bad, format!("fault: {fault}"));
-                    self.below(words, out);
+                    let words =
+                        Words::default().append_styled(self.palette.bad, format!("fault: {fault}"));
+                    self.write_detail_line(words, out);
                 }
             }
             End::Lost => {
                 let label = Label { notes: Vec::new(), ..arrow.label.clone() };
-                let words = self.message(&label, arrow.colour).plain(format!(" to {to}"));
-                let words = words.add(self.palette.bad, " is lost");
-                self.line(words, out);
+                let words =
+                    self.format_message(&label, arrow.colour).append_plain(format!(" to {to}"));
+                let words = words.append_styled(self.palette.bad, " is lost");
+                self.write_unnumbered_line(words, out);
             }
             // These are listed with the sending event.
             End::Output | End::Pending | End::Undelivered => {}
         }
     }
 
-    fn change(&self, change: &Change, out: &mut String) {
+    /// Prints a line for an action of the environment, such as a crash or a partition.
+    fn write_environment_change(&self, change: &Change, out: &mut String) {
         let words = Words::default();
         let words = match change.lane() {
-            Some(lane) => words.add(self.palette.strong, self.name(lane)).plain(" "),
+            Some(lane) => {
+                words.append_styled(self.palette.strong, self.lane_name(lane)).append_plain(" ")
+            }
             None => words,
         };
         let style = match change {
             Change::Recovery(_) | Change::Heal(_) => self.palette.good,
             _ => self.palette.bad,
         };
-        self.line(words.add(style, change.words(self.chart)), out);
+        self.write_unnumbered_line(words.append_styled(style, change.words(self.chart)), out);
     }
 
-    /// Prints an event with its changes and sent messages.
-    fn event(&mut self, number: u64, words: Words, out: &mut String) {
-        let mark = self.chart.mark(number).unwrap_or_default();
+    /// Prints an event with its changes and sent messages. If variables of a violated claim stand
+    /// for the event, they end its line, as in `6  b receives ask from a  ← e1`.
+    fn write_event(&mut self, number: u64, words: Words, out: &mut String) {
+        let mark = self.chart.mark(number);
+        let style = if mark.is_some() { self.palette.bad } else { self.palette.faint };
         let digits = number.to_string();
-        let gap = self.margin - columns(&mark) - digits.len();
-        let head = match mark.is_empty() {
-            true => Words::default().plain(" ".repeat(gap)).add(self.palette.faint, digits),
-            false => {
-                let text = format!("{mark}{}{digits}", " ".repeat(gap));
-                Words::default().add(self.palette.bad, text)
-            }
-        };
-        let head = head.plain("  ").and(words);
+        let mut head = Words::default()
+            .append_plain(" ".repeat(self.margin - digits.len()))
+            .append_styled(style, digits)
+            .append_plain("  ")
+            .append_words(words);
         let event = usize::try_from(number).ok().and_then(|event| self.chart.events.get(event));
-        let Some(event) = event else { return head.write(out) };
-        let sends = self.sends(&event.sends);
-        let fits = |sends: &Words| head.columns() + 2 + sends.columns() <= LINE_COLUMNS_MAX;
-        match sends {
-            Some(sends) if fits(&sends) => {
-                head.plain("; ").and(sends).write(out);
-                self.changes(event, out);
-            }
-            sends => {
-                head.write(out);
-                self.changes(event, out);
-                sends.into_iter().for_each(|sends| self.below(sends, out));
-            }
+        let mut sends = event.and_then(|event| self.format_sends(&event.sends));
+        let fits = |sends: &mut Words| {
+            head.width_in_columns() + 2 + sends.width_in_columns() <= LINE_COLUMNS_MAX
+        };
+        if let Some(sends) = sends.take_if(fits) {
+            head = head.append_plain("; ").append_words(sends);
+        }
+        if let Some(mark) = mark {
+            head = head.append_plain("  ").append_styled(style, format!("← {mark}"));
+        }
+        head.write_line(out);
+        if let Some(event) = event {
+            self.write_changed_variables(event, out);
+        }
+        if let Some(sends) = sends {
+            self.write_detail_line(sends, out);
         }
     }
 
-    fn changes(&self, event: &Event, out: &mut String) {
+    /// Prints a line `name: before → after` for each state variable that `event` changed.
+    fn write_changed_variables(&self, event: &Event, out: &mut String) {
         for changed in &event.moment.changes {
-            let words = Words::default().plain(format!("{}: ", changed.name));
-            let before = match changed.before.is_empty() {
-                true => String::new(),
-                false => format!("{} → ", changed.before),
+            let words = Words::default().append_plain(format!("{}: ", changed.name));
+            let before = if changed.before.is_empty() {
+                String::new()
+            } else {
+                format!("{} → ", changed.before)
             };
-            let words = words.add(self.palette.faint, before);
-            self.below(words.add(self.palette.strong, &changed.after), out);
+            let words = words.append_styled(self.palette.faint, before);
+            self.write_detail_line(words.append_styled(self.palette.strong, &changed.after), out);
         }
     }
 
-    /// The messages that an event sent. A message to several destinations is listed once.
-    fn sends(&mut self, sends: &[Sent]) -> Option<Words> {
+    /// Formats `sends` as in `sends ping to a, b`, or returns `None` if there are none. A message
+    /// to several destinations is listed once.
+    fn format_sends(&mut self, sends: &[Sent]) -> Option<Words> {
         let mut told: Vec<(&Sent, Vec<&str>)> = Vec::new();
         for send in sends {
             match told.iter_mut().find(|(known, _)| known.label == send.label) {
@@ -200,24 +224,26 @@ impl<'a> List<'a> {
             }
         }
         let each = told.into_iter().map(|(send, to)| {
-            self.message(&send.label, send.colour).plain(format!(" to {}", to.join(", ")))
+            self.format_message(&send.label, send.colour)
+                .append_plain(format!(" to {}", to.join(", ")))
         });
-        let joined = each.reduce(|words, next| words.plain("; ").and(next))?;
-        Some(Words::default().plain("sends ").and(joined))
+        let joined = each.reduce(|words, next| words.append_plain("; ").append_words(next))?;
+        Some(Words::default().append_plain("sends ").append_words(joined))
     }
 
-    fn message(&mut self, label: &Label, colour: usize) -> Words {
-        let style = if self.palette.is_coloured { on_terminal(colour) } else { Style::new() };
-        let words = Words::default().add(style, &label.header);
+    /// Formats a message in its colour. Its body is shown in full the first time, and shortened
+    /// afterwards.
+    fn format_message(&mut self, label: &Label, colour: usize) -> Words {
+        let style = if self.palette.is_coloured { terminal_style(colour) } else { Style::new() };
+        let words = Words::default().append_styled(style, &label.header);
         let is_new = self.listed.insert(label.full());
-        let words = match label.value.is_empty() {
-            true => words,
-            false if is_new => words.plain(format!(" {}", label.full_value)),
-            false => words.plain(format!(" {}", label.value)),
-        };
-        match label.notes.is_empty() {
-            true => words,
-            false => words.add(self.palette.faint, format!(" {}", label.remarks())),
+        let value = if is_new { &label.full_value } else { &label.value };
+        let words =
+            if label.value.is_empty() { words } else { words.append_plain(format!(" {value}")) };
+        if label.notes.is_empty() {
+            words
+        } else {
+            words.append_styled(self.palette.faint, format!(" {}", label.remarks()))
         }
     }
 }

@@ -7,10 +7,10 @@
 use std::collections::BTreeSet;
 use std::fmt::{self, Display, Formatter};
 
-use super::colours::on_paper;
+use super::colours::css_colours;
 use super::place::{
     BANNER_COLUMNS_MAX, GROUND_EDGE, GUTTER, MARGIN, MARK_COLUMNS_MAX, NAME_BOX, Placement, ROW,
-    Side, Texts, banner, name_width, place,
+    Side, Texts, banner_text, compute_placement, name_width,
 };
 use super::{Arrow, Boot, Change, Chart, End, Lane, Row};
 use evc_deployment::contrast::shortened;
@@ -45,8 +45,8 @@ text{fill:#e6edf3}.paper{fill:#0d1117}.outside{fill:#161b22}.about,.note{fill:#8
 ";
 
 /// Renders a chart as an SVG file.
-pub fn svg(chart: &Chart) -> String {
-    Picture { chart, placement: place(chart) }.to_string()
+pub fn render_svg(chart: &Chart) -> String {
+    Picture { chart, placement: compute_placement(chart) }.to_string()
 }
 
 /// Escapes a text for XML.
@@ -84,10 +84,10 @@ impl Display for Picture<'_> {
              viewBox=\"0 0 {width} {height}\" role=\"img\" xml:space=\"preserve\">"
         )?;
         writeln!(f, "<title>{spec}: {about}</title>")?;
-        self.style(f)?;
+        self.write_style_sheet(f)?;
         writeln!(f, "<rect class=\"paper\" width=\"{width}\" height=\"{height}\"/>")?;
-        self.outside(f)?;
-        self.partitions(f)?;
+        self.draw_external_background(f)?;
+        self.draw_partitions(f)?;
         write!(
             f,
             "<text class=\"title\" x=\"{MARGIN}\" y=\"28\">{spec}\
@@ -99,31 +99,31 @@ impl Display for Picture<'_> {
         }
         f.write_str("</text>\n")?;
         for (lane, x) in self.chart.lanes.iter().zip(&self.placement.lanes) {
-            self.lifeline(lane, *x, f)?;
+            self.draw_lifeline(lane, *x, f)?;
         }
-        self.downs(f)?;
+        self.draw_downtimes(f)?;
         let rows = self.chart.rows.iter().zip(&self.placement.rows);
         for ((row, y), texts) in rows.zip(&self.placement.texts) {
-            self.row(row, *y, texts, f)?;
+            self.draw_row(row, *y, texts, f)?;
         }
         // Dots are drawn over the lines that start at them.
         for (row, y) in self.chart.rows.iter().zip(&self.placement.rows) {
             match row {
-                Row::Arrow(arrow) => self.dot(arrow, *y, f)?,
+                Row::Arrow(arrow) => self.draw_event_dot(arrow, *y, f)?,
                 // Lines must not cross the text of a fold.
-                Row::Fold(fold) => self.banner("fold", &fold.advice(), *y, f)?,
+                Row::Fold(fold) => self.draw_banner("fold", &fold.advice(), *y, f)?,
                 Row::Boots(_) | Row::Change(_) => {}
             }
         }
         for y in &self.placement.bands {
-            self.names(*y, f)?;
+            self.draw_lane_names(*y, f)?;
         }
         f.write_str("</svg>\n")
     }
 }
 
 impl Picture<'_> {
-    fn style(&self, f: &mut Formatter<'_>) -> fmt::Result {
+    fn write_style_sheet(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let colour = |f: &mut Formatter<'_>, number: usize, colour: &str| {
             writeln!(
                 f,
@@ -138,21 +138,21 @@ impl Picture<'_> {
         let colours: BTreeSet<usize> = arrows.collect();
         write!(f, "<style>\n{STYLE}")?;
         for number in &colours {
-            colour(f, *number, on_paper(*number).0)?;
+            colour(f, *number, css_colours(*number).0)?;
         }
         write!(f, "@media (prefers-color-scheme:dark){{\n{DARK_STYLE}")?;
         for number in &colours {
-            colour(f, *number, on_paper(*number).1)?;
+            colour(f, *number, css_colours(*number).1)?;
         }
         f.write_str("}\n</style>\n")
     }
 
     /// Draws the background of external lanes.
-    fn outside(&self, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_external_background(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let mut lanes = self.chart.lanes.iter().zip(&self.placement.lanes);
         let Some((lane, x)) = lanes.find(|(lane, _)| lane.external) else { return Ok(()) };
         let left = x - name_width(&lane.name) / 2 - GROUND_EDGE;
-        let (top, bottom) = self.ends();
+        let (top, bottom) = self.lifeline_extent();
         let right = self.placement.width - left - MARGIN / 2;
         let height = bottom - top;
         writeln!(
@@ -165,28 +165,28 @@ impl Picture<'_> {
     }
 
     /// The vertical positions of the start and the end of lifelines.
-    fn ends(&self) -> (i64, i64) {
+    fn lifeline_extent(&self) -> (i64, i64) {
         let bands = &self.placement.bands;
         (bands.first().copied().unwrap_or(0), bands.last().copied().unwrap_or(0))
     }
 
-    fn lifeline(&self, lane: &Lane, x: i64, f: &mut Formatter<'_>) -> fmt::Result {
-        let (top, bottom) = self.ends();
+    fn draw_lifeline(&self, lane: &Lane, x: i64, f: &mut Formatter<'_>) -> fmt::Result {
+        let (top, bottom) = self.lifeline_extent();
         let class = if lane.external { "life ext" } else { "life" };
         writeln!(f, "<path class=\"{class}\" d=\"M{x} {top}V{bottom}\"/>")
     }
 
-    /// The vertical position of a row, or of the end of the lifelines.
-    fn height_of(&self, row: Option<usize>) -> i64 {
-        row.map_or(self.ends().1, |row| self.y_of(row))
+    /// Returns the vertical position of `row`, or the bottom of the lifelines if `row` is `None`.
+    fn y_of_row_or_bottom(&self, row: Option<usize>) -> i64 {
+        row.map_or(self.lifeline_extent().1, |row| self.y_of_row(row))
     }
 
-    /// Interrupts the lifelines of nodes that are down.
-    fn downs(&self, f: &mut Formatter<'_>) -> fmt::Result {
+    /// Draws the lifelines of crashed nodes as dashed for as long as the nodes are down.
+    fn draw_downtimes(&self, f: &mut Formatter<'_>) -> fmt::Result {
         for (lane, row, end) in self.chart.downs() {
             let Some(x) = self.placement.lanes.get(lane) else { continue };
-            let y = self.y_of(row);
-            let bottom = self.height_of(end);
+            let y = self.y_of_row(row);
+            let bottom = self.y_of_row_or_bottom(end);
             writeln!(
                 f,
                 "<path class=\"paper\" d=\"M{} {y}h4V{bottom}h-4z\"/>\
@@ -198,12 +198,12 @@ impl Picture<'_> {
     }
 
     /// Draws the backgrounds of the periods in which the network was partitioned.
-    fn partitions(&self, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_partitions(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let left = self.placement.numbers - 8;
         let right = self.placement.width - MARGIN / 2;
         for (row, end) in self.chart.partitions() {
-            let y = self.y_of(row);
-            let bottom = self.height_of(end);
+            let y = self.y_of_row(row);
+            let bottom = self.y_of_row_or_bottom(end);
             writeln!(
                 f,
                 "<rect class=\"parted\" x=\"{left}\" y=\"{y}\" width=\"{}\" height=\"{}\"/>",
@@ -214,7 +214,7 @@ impl Picture<'_> {
         Ok(())
     }
 
-    fn names(&self, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_lane_names(&self, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
         for (lane, x) in self.chart.lanes.iter().zip(&self.placement.lanes) {
             let width = name_width(&lane.name);
             let class = if lane.external { "box ext" } else { "box" };
@@ -231,16 +231,18 @@ impl Picture<'_> {
         Ok(())
     }
 
-    fn row(&self, row: &Row, y: i64, texts: &Texts, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_row(&self, row: &Row, y: i64, texts: &Texts, f: &mut Formatter<'_>) -> fmt::Result {
         match row {
-            Row::Boots(boots) => self.boots(boots, y, f),
-            Row::Arrow(arrow) => self.message(arrow, y, texts, f),
-            Row::Change(change) => self.change(row, change, y, texts, f),
+            Row::Boots(boots) => self.draw_boot_row(boots, y, f),
+            Row::Arrow(arrow) => self.draw_message(arrow, y, texts, f),
+            Row::Change(change) => self.draw_environment_change(row, change, y, texts, f),
             Row::Fold(_) => Ok(()),
         }
     }
 
-    fn change(
+    /// Draws an action of the environment: a cross for a crash, a dot for a recovery, or else a
+    /// banner.
+    fn draw_environment_change(
         &self,
         row: &Row,
         change: &Change,
@@ -249,20 +251,25 @@ impl Picture<'_> {
         f: &mut Formatter<'_>,
     ) -> fmt::Result {
         let Some(x) = change.lane().and_then(|lane| self.placement.lanes.get(lane)) else {
-            return self.banner("parting", &banner(self.chart, row).unwrap_or_default(), y, f);
+            return self.draw_banner(
+                "parting",
+                &banner_text(self.chart, row).unwrap_or_default(),
+                y,
+                f,
+            );
         };
         let class = if matches!(change, Change::Recovery(_)) {
             writeln!(f, "<circle class=\"risen\" cx=\"{x}\" cy=\"{y}\" r=\"5\"/>")?;
             "risen"
         } else {
-            cross(*x, y, 7, f)?;
+            draw_cross(*x, y, 7, f)?;
             "alarm"
         };
-        self.remark(class, &change.words(self.chart), texts, f)
+        self.draw_status_text(class, &change.words(self.chart), texts, f)
     }
 
     /// Draws a text across all lanes.
-    fn banner(&self, class: &str, words: &str, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_banner(&self, class: &str, words: &str, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
         let left = self.placement.numbers - 8;
         let top = y - ROW / 2 + 3;
         let height = ROW - 6;
@@ -284,7 +291,7 @@ impl Picture<'_> {
         self.placement.numbers - 14
     }
 
-    fn boots(&self, boots: &[Boot], y: i64, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_boot_row(&self, boots: &[Boot], y: i64, f: &mut Formatter<'_>) -> fmt::Result {
         let x = self.numbers_end();
         writeln!(f, "<text class=\"no\" x=\"{x}\" y=\"{}\">boot</text>", y + 4)?;
         for boot in boots {
@@ -295,11 +302,19 @@ impl Picture<'_> {
         Ok(())
     }
 
-    fn message(&self, arrow: &Arrow, y: i64, texts: &Texts, f: &mut Formatter<'_>) -> fmt::Result {
+    /// Draws the message `arrow` with its tooltip, its label, and the number of the event that
+    /// received it.
+    fn draw_message(
+        &self,
+        arrow: &Arrow,
+        y: i64,
+        texts: &Texts,
+        f: &mut Formatter<'_>,
+    ) -> fmt::Result {
         let open = if arrow.arrives() { "" } else { " open" };
         writeln!(f, "<g class=\"m c{}{open}\">", arrow.colour)?;
-        writeln!(f, "<title>{}</title>", Escaped(&self.tooltip(arrow)))?;
-        self.stroke(arrow, y, texts, f)?;
+        writeln!(f, "<title>{}</title>", Escaped(&self.tooltip_text(arrow)))?;
+        self.draw_arrow_line(arrow, y, texts, f)?;
         if let Some(at) = &texts.label {
             let label = &arrow.label;
             let header = Escaped(&label.header);
@@ -324,23 +339,29 @@ impl Picture<'_> {
                 writeln!(f, "<text class=\"no alarm\" x=\"{x}\" y=\"{y}\">{mark}</text>")?;
             }
             if fault.is_some()
-                && let Some((_, text)) = super::place::alarm(&Row::Arrow(arrow.clone()))
+                && let Some((_, text)) = super::place::status_text(&Row::Arrow(arrow.clone()))
             {
-                self.remark("alarm", &text, texts, f)?;
+                self.draw_status_text("alarm", &text, texts, f)?;
             }
         }
         f.write_str("</g>\n")
     }
 
     /// Draws a note beside a lifeline.
-    fn remark(&self, class: &str, text: &str, texts: &Texts, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_status_text(
+        &self,
+        class: &str,
+        text: &str,
+        texts: &Texts,
+        f: &mut Formatter<'_>,
+    ) -> fmt::Result {
         let Some(at) = &texts.alarm else { return Ok(()) };
         let text = Escaped(text);
         writeln!(f, "<text class=\"{class}\" x=\"{}\" y=\"{}\">{text}</text>", at.x, at.y)
     }
 
-    /// The complete description of a message.
-    fn tooltip(&self, arrow: &Arrow) -> String {
+    /// Returns the tooltip of `arrow`, with its event, sender, receiver and unshortened text.
+    fn tooltip_text(&self, arrow: &Arrow) -> String {
         let name = |lane: usize| self.chart.lanes.get(lane).map_or("", |lane| lane.name.as_str());
         let from = arrow.from.map_or("outside", |point| name(point.lane));
         let to = arrow.to.map_or("nobody", name);
@@ -363,11 +384,17 @@ impl Picture<'_> {
     }
 
     /// Draws the line and the head of a message's arrow.
-    fn stroke(&self, arrow: &Arrow, y: i64, texts: &Texts, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_arrow_line(
+        &self,
+        arrow: &Arrow,
+        y: i64,
+        texts: &Texts,
+        f: &mut Formatter<'_>,
+    ) -> fmt::Result {
         let x_of = |lane: usize| self.placement.lanes.get(lane).copied().unwrap_or(0);
         let label = texts.label.as_ref();
         let (label_x, label_width) = label.map_or((0, 0), |label| (label.x, label.width));
-        match (Side::of(arrow), arrow.from) {
+        match (Side::for_arrow(arrow), arrow.from) {
             (Some(Side::CloseLeft(to)), _) => {
                 let x = x_of(to);
                 let start = label_x - 6;
@@ -375,33 +402,33 @@ impl Picture<'_> {
                 if !arrow.arrives() {
                     let end = x - (GUTTER - 10);
                     writeln!(f, "<path class=\"line\" d=\"M{start} {y}H{end}\"/>")?;
-                    return self.stop(arrow, end, y, f);
+                    return self.draw_undelivered_end(arrow, end, y, f);
                 }
                 writeln!(f, "<path class=\"line\" d=\"M{start} {y}H{}\"/>", x - 10)?;
-                head(x - 4, y, 1, f)?;
+                draw_arrowhead(x - 4, y, 1, f)?;
             }
             (Some(Side::CloseRight(_)), Some(from)) => {
                 let x = x_of(from.lane);
-                let y_from = self.y_of(from.row);
+                let y_from = self.y_of_row(from.row);
                 if arrow.returns() {
-                    return loop_back(x, y_from, y, f);
+                    return draw_self_message(x, y_from, y, f);
                 }
                 let end = label_x + label_width + 4;
-                self.turn(x, y_from, y, 1, f)?;
+                self.begin_arrow_path(x, y_from, y, 1, f)?;
                 writeln!(f, "H{end}\"/>")?;
-                self.stop(arrow, end, y, f)?;
+                self.draw_undelivered_end(arrow, end, y, f)?;
             }
             (Some(side), Some(from)) => {
                 let dir = if matches!(side, Side::Left(_)) { 1 } else { -1 };
                 let x = arrow.to.map_or(0, x_of);
-                self.turn(x_of(from.lane), self.y_of(from.row), y, dir, f)?;
+                self.begin_arrow_path(x_of(from.lane), self.y_of_row(from.row), y, dir, f)?;
                 if arrow.arrives() {
                     writeln!(f, "H{}\"/>", x - dir * 10)?;
-                    head(x - dir * 4, y, dir, f)?;
+                    draw_arrowhead(x - dir * 4, y, dir, f)?;
                 } else {
                     let end = x - dir * (GUTTER - 10);
                     writeln!(f, "H{end}\"/>")?;
-                    self.stop(arrow, end, y, f)?;
+                    self.draw_undelivered_end(arrow, end, y, f)?;
                 }
             }
             _ => {}
@@ -409,12 +436,20 @@ impl Picture<'_> {
         Ok(())
     }
 
-    fn y_of(&self, row: usize) -> i64 {
+    fn y_of_row(&self, row: usize) -> i64 {
         self.placement.rows.get(row).copied().unwrap_or(0)
     }
 
-    /// Starts the line of a message: down the gutter beside its lifeline, then horizontally.
-    fn turn(&self, x: i64, y: i64, to_y: i64, dir: i64, f: &mut Formatter<'_>) -> fmt::Result {
+    /// Writes the start of a message's SVG path, which runs down the gutter beside the lifeline and
+    /// then turns horizontal at `to_y`. The caller closes the element.
+    fn begin_arrow_path(
+        &self,
+        x: i64,
+        y: i64,
+        to_y: i64,
+        dir: i64,
+        f: &mut Formatter<'_>,
+    ) -> fmt::Result {
         let steep = (to_y - y - 8).max(1);
         let side = GUTTER - 16;
         let bend = side + (8 * side / steep).min(8);
@@ -429,15 +464,21 @@ impl Picture<'_> {
     }
 
     /// Draws the end of an arrow whose message did not arrive.
-    fn stop(&self, arrow: &Arrow, x: i64, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_undelivered_end(
+        &self,
+        arrow: &Arrow,
+        x: i64,
+        y: i64,
+        f: &mut Formatter<'_>,
+    ) -> fmt::Result {
         match arrow.end {
-            End::Lost => cross(x, y, 5, f),
+            End::Lost => draw_cross(x, y, 5, f),
             _ => writeln!(f, "<circle class=\"ring\" cx=\"{x}\" cy=\"{y}\" r=\"3\"/>"),
         }
     }
 
     /// Draws the dot of the event that received a message, or the diamond of an action.
-    fn dot(&self, arrow: &Arrow, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
+    fn draw_event_dot(&self, arrow: &Arrow, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
         let End::Event { halted, fault, .. } = &arrow.end else { return Ok(()) };
         let x = arrow.to.and_then(|lane| self.placement.lanes.get(lane)).copied().unwrap_or(0);
         if let End::Event { number, .. } = arrow.end
@@ -446,7 +487,7 @@ impl Picture<'_> {
             writeln!(f, "<circle class=\"seen\" cx=\"{x}\" cy=\"{y}\" r=\"8\"/>")?;
         }
         if fault.is_some() {
-            return cross(x, y, 5, f);
+            return draw_cross(x, y, 5, f);
         }
         let class = if *halted { "ring" } else { "dot" };
         let colour = arrow.colour;
@@ -460,12 +501,12 @@ impl Picture<'_> {
 
 /// Draws an arrowhead with its tip at this point. It points right if `dir` is 1, and left if it is
 /// -1.
-fn head(x: i64, y: i64, dir: i64, f: &mut Formatter<'_>) -> fmt::Result {
+fn draw_arrowhead(x: i64, y: i64, dir: i64, f: &mut Formatter<'_>) -> fmt::Result {
     let back = x - dir * 9;
     writeln!(f, "<path class=\"head\" d=\"M{x} {y}L{back} {}V{}z\"/>", y - 4, y + 4)
 }
 
-fn cross(x: i64, y: i64, arm: i64, f: &mut Formatter<'_>) -> fmt::Result {
+fn draw_cross(x: i64, y: i64, arm: i64, f: &mut Formatter<'_>) -> fmt::Result {
     let left = x - arm;
     let top = y - arm;
     let both = 2 * arm;
@@ -476,7 +517,7 @@ fn cross(x: i64, y: i64, arm: i64, f: &mut Formatter<'_>) -> fmt::Result {
 }
 
 /// Draws a message that a node sent to itself.
-fn loop_back(x: i64, from: i64, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
+fn draw_self_message(x: i64, from: i64, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
     let side = x + GUTTER - 6;
     let top = from + 8;
     let bottom = y - 8;
@@ -487,5 +528,5 @@ fn loop_back(x: i64, from: i64, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
         side - 8,
         x + 10
     )?;
-    head(x + 4, y, -1, f)
+    draw_arrowhead(x + 4, y, -1, f)
 }

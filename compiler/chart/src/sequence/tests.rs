@@ -6,7 +6,7 @@ use evc_runtime::trace::{Cause, Record, SendRecord, Summary};
 use evc_runtime::value::Value;
 use expect_test::expect;
 
-use super::place::{Label as Placed, Placement, place};
+use super::place::{Label as Placed, Placement, compute_placement};
 use super::*;
 use evc_deployment::columns::columns;
 use evc_deployment::history::Deed;
@@ -239,10 +239,11 @@ fn text_where_labels_fit_on_arrows() {
            6                        │<─╯ tick (after 100 ms)        │       │       ┊
                                     ! sorts.evml:3:7: integer overflow      │       ┊
                                     │                               │       ╳ crashed
-           7                        ├── ask (1, 42) (duplicate, crashed) ──>│       ┊
+                                    │ ask (1, 42) (duplicate, receiver crashed)     ┊
+           7                        ├───────────────────────────────┼──────>│       ┊
                                    n1                              n2      n3    client
     "#]]
-    .assert_eq(&text(&all_sorts_chart(), Some(90)));
+    .assert_eq(&render_text(&all_sorts_chart(), Some(90)));
 }
 
 #[test]
@@ -266,11 +267,11 @@ fn text_at_sixty_columns() {
            6       │<─╯ tick (after 100 ms)    │       │       ┊
                    ! sorts.evml:3:7: integer overflow  │       ┊
                    │                           │       ╳ crashed
-                   │ ask (1, 42) (duplicate, crashed)  │       ┊
+                   │ ask (1, 42) (duplicate, receiver crashed) ┊
            7       ├───────────────────────────┼──────>│       ┊
                   n1                          n2      n3    client
     "#]]
-    .assert_eq(&text(&all_sorts_chart(), Some(60)));
+    .assert_eq(&render_text(&all_sorts_chart(), Some(60)));
 }
 
 #[test]
@@ -289,26 +290,31 @@ fn text_as_a_list() {
             6  n1     ──> n1      tick (after 100 ms)
                ! sorts.evml:3:7: integer overflow
                n3 crashed
-            7  n1     ──> n3      ask (1, 42) (duplicate, crashed)
+            7  n1     ──> n3      ask (1, 42) (duplicate, receiver crashed)
     "#]]
-    .assert_eq(&text(&all_sorts_chart(), Some(30)));
+    .assert_eq(&render_text(&all_sorts_chart(), Some(30)));
 }
 
 #[test]
 fn text_keeps_to_the_width() {
     let chart = jumble(&SEVEN, 100);
     for width in [75, 80, 100, 120, 200] {
-        let text = text(&chart, Some(width));
+        let text = render_text(&chart, Some(width));
         assert!(text.contains('│'), "{width} columns are enough for lanes");
         assert!(text.lines().all(|line| columns(line) <= width), "{text}");
     }
-    assert!(!text(&chart, Some(40)).contains('│'));
+    assert!(!render_text(&chart, Some(40)).contains('│'));
 }
 
 #[test]
 fn every_message_is_shown() {
     let chart = all_sorts_chart();
-    for shown in [svg(&chart), text(&chart, None), text(&chart, Some(60)), text(&chart, Some(30))] {
+    for shown in [
+        render_svg(&chart),
+        render_text(&chart, None),
+        render_text(&chart, Some(60)),
+        render_text(&chart, Some(30)),
+    ] {
         for label in ["start", "ask", "(1, 17)", "(1, 42)", "gossip", "tick", "hello", "answer"] {
             assert!(shown.contains(label), "{label} is missing in {shown}");
         }
@@ -325,9 +331,9 @@ fn svg_is_well_formed_and_escaped() {
     let hundred: Vec<&str> = hundred.iter().map(String::as_str).collect();
     let many = jumble(&hundred, 150);
     for chart in [all_sorts_chart(), jumble(&SEVEN, 100), jumble(&[], 0), jumble(&["n"], 9), many] {
-        assert_well_formed(&svg(&chart));
+        assert_well_formed(&render_svg(&chart));
     }
-    let svg = svg(&all_sorts_chart());
+    let svg = render_svg(&all_sorts_chart());
     assert!(svg.contains("all &lt;sorts&gt;"));
     assert!(svg.contains("&quot;&lt;&amp;\\&quot;&apos;&gt;&quot;"));
 }
@@ -335,7 +341,7 @@ fn svg_is_well_formed_and_escaped() {
 #[test]
 fn what_is_shortened_is_told_in_full() {
     let full = Value::list((0..40).map(Value::Int)).to_string();
-    let svg = svg(&all_sorts_chart());
+    let svg = render_svg(&all_sorts_chart());
     assert!(svg.contains(&format!("n2 → client: answer {full}</title>")));
     assert_eq!(svg.matches(&full).count(), 1);
 }
@@ -354,7 +360,7 @@ fn different_values_have_different_labels() {
         run.event("n1", None, "list", value.clone());
     }
     let labels = label::Labels::new(&run.trace(0), "lists", &[], None);
-    let text = |value| labels.label(&Header::new(["list"]), value, Vec::new()).value;
+    let text = |value| labels.build_label(&Header::new(["list"]), value, Vec::new()).value;
     let texts: std::collections::BTreeSet<String> = values.iter().map(text).collect();
     assert_eq!(texts.len(), values.len(), "{texts:?}");
     assert!(texts.iter().all(|text| columns(text) <= 50), "{texts:?}");
@@ -363,7 +369,7 @@ fn different_values_have_different_labels() {
 #[test]
 fn labels_are_apart_and_inside() {
     for chart in [all_sorts_chart(), jumble(&SEVEN, 150), jumble(&["a", "a-very-long-name"], 60)] {
-        let placement = place(&chart);
+        let placement = compute_placement(&chart);
         let labels = placed(&placement);
         for (number, label) in labels.iter().enumerate() {
             let (top, bottom) = label.extent();
@@ -373,7 +379,9 @@ fn labels_are_apart_and_inside() {
                 placement.lanes.iter().any(|x| label.x <= *x && *x <= label.x + label.width);
             assert!(!crossed, "{label:?} is on a lifeline");
             let near = labels.iter().skip(number + 1);
-            near.for_each(|other| assert!(!label.overlaps(other), "{label:?} {other:?}"));
+            for other in near {
+                assert!(!label.overlaps(other), "{label:?} {other:?}");
+            }
         }
     }
 }
@@ -382,9 +390,9 @@ fn labels_are_apart_and_inside() {
 fn equal_runs_give_equal_bytes() {
     let one = jumble(&SEVEN, 2000);
     let other = jumble(&SEVEN, 2000);
-    assert_eq!(svg(&one), svg(&other));
-    assert_eq!(text(&one, Some(120)), text(&other, Some(120)));
-    assert_well_formed(&svg(&one));
+    assert_eq!(render_svg(&one), render_svg(&other));
+    assert_eq!(render_text(&one, Some(120)), render_text(&other, Some(120)));
+    assert_well_formed(&render_svg(&one));
 }
 
 #[test]
@@ -465,9 +473,9 @@ fn who_has_halted_and_who_has_crashed_are_told_apart() {
         headers: &[],
         violated: None,
     };
-    let shown = text(&Chart::new(&run.trace(0), &scene), None);
-    assert!(shown.contains("ask (halted) ──>│ "), "{shown}");
-    assert!(shown.contains("ask (crashed) ──>│\n"), "{shown}");
+    let shown = render_text(&Chart::new(&run.trace(0), &scene), None);
+    assert!(shown.contains("ask (receiver halted) ──>│ "), "{shown}");
+    assert!(shown.contains("ask (receiver crashed) ──>│\n"), "{shown}");
 }
 
 /// Nobody sends an action, so it has no arrow.
@@ -500,7 +508,7 @@ fn a_step_that_a_process_takes_by_itself_is_a_mark() {
         2       │               ◆ tick
                n1              n2
     "#]]
-    .assert_eq(&text(&chart, None));
+    .assert_eq(&render_text(&chart, None));
     expect![[r#"
         voting: timed schedule, 3 events
 
@@ -517,8 +525,8 @@ fn a_step_that_a_process_takes_by_itself_is_a_mark() {
         2       │        ◆
                n1       n2
     "#]]
-    .assert_eq(&text(&chart, Some(20)));
-    let picture = svg(&chart);
+    .assert_eq(&render_text(&chart, Some(20)));
+    let picture = render_svg(&chart);
     assert!(picture.contains("<title>event 2: n2 acts: tick ()</title>"), "{picture}");
     assert_eq!(picture.matches("l7 -7l7 7l-7 7z").count(), 1, "the other one is crossed out");
 }
@@ -551,7 +559,7 @@ fn widths_count_columns() {
 #[test]
 fn characters_that_confuse_are_replaced() {
     let header = Header::new(["a\u{1b}[31m", "\u{202e}b"]);
-    let label = label::Labels::new(&Run::default().trace(0), "", &[], None).label(
+    let label = label::Labels::new(&Run::default().trace(0), "", &[], None).build_label(
         &header,
         &Value::Unit,
         Vec::new(),
@@ -562,9 +570,12 @@ fn characters_that_confuse_are_replaced() {
 #[test]
 fn the_margin_has_room_for_the_names_of_an_event() {
     let mut chart = jumble(&["n1", "n2"], 4);
-    let narrow = place(&chart);
+    let narrow = compute_placement(&chart);
     let events = vec![(3, "request".to_owned()), (3, "answer".to_owned())];
     chart.violated = Some(Violated { title: String::new(), events });
-    assert_eq!(place(&chart).lanes[0] - narrow.lanes[0], 56);
-    assert!(svg(&chart).contains("x=\"102\" y=") && svg(&chart).contains(">request answer<"));
+    assert_eq!(compute_placement(&chart).lanes[0] - narrow.lanes[0], 56);
+    assert!(
+        render_svg(&chart).contains("x=\"102\" y=")
+            && render_svg(&chart).contains(">request answer<")
+    );
 }

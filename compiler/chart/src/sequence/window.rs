@@ -12,15 +12,16 @@ use super::{Arrow, Change, Chart, End, Fold, Point, Row};
 mod tests;
 
 impl Chart {
-    /// The chart with only the events in this range, and the messages that they sent. The row of
-    /// boot events remains.
+    /// Returns the chart with only the events in the range `events`, and the messages that they
+    /// sent. The row of boot events is kept.
     pub fn window(&self, events: &RangeInclusive<u64>) -> Self {
-        self.keep(std::slice::from_ref(events))
+        self.keep_event_ranges(std::slice::from_ref(events))
     }
 
-    /// The chart, reduced to its first and last events if it has more than `events_max`.
+    /// Returns the chart reduced to its first and last events if it has more than `events_max`
+    /// events.
     pub fn folded(&self, events_max: u64) -> Self {
-        let numbers = self.rows.iter().filter_map(number);
+        let numbers = self.rows.iter().filter_map(event_number);
         let (Some(first), Some(last)) = (numbers.clone().min(), numbers.max()) else {
             return self.clone();
         };
@@ -29,23 +30,27 @@ impl Chart {
         }
         let head = events_max * 2 / 3;
         let tail = events_max - head;
-        self.keep(&[0..=first + head.saturating_sub(1), last.saturating_sub(tail) + 1..=last])
+        self.keep_event_ranges(&[
+            0..=first + head.saturating_sub(1),
+            last.saturating_sub(tail) + 1..=last,
+        ])
     }
 
-    /// The chart with only the events in these ranges.
-    fn keep(&self, ranges: &[RangeInclusive<u64>]) -> Self {
+    /// Returns the chart with only the events in `ranges`. Each omitted stretch of rows becomes a
+    /// fold.
+    fn keep_event_ranges(&self, ranges: &[RangeInclusive<u64>]) -> Self {
         let mut rows: Vec<Row> = Vec::new();
         let mut moved = Vec::with_capacity(self.rows.len());
         let mut event = 0;
         for row in &self.rows {
-            event = number(row).unwrap_or(event);
+            event = event_number(row).unwrap_or(event);
             let boots = matches!(row, Row::Boots(_));
             if boots || ranges.iter().any(|range| range.contains(&event)) {
                 rows.push(row.clone());
             } else {
                 match rows.last_mut() {
-                    Some(Row::Fold(fold)) => fold.take(row),
-                    _ => rows.push(Row::Fold(Fold::of(row))),
+                    Some(Row::Fold(fold)) => fold.absorb_row(row),
+                    _ => rows.push(Row::Fold(Fold::from_row(row))),
                 }
             }
             moved.push(rows.len() - 1);
@@ -69,16 +74,17 @@ impl Chart {
 }
 
 impl Fold {
-    fn of(row: &Row) -> Self {
+    fn from_row(row: &Row) -> Self {
         let mut fold = Self { events: None, messages: 0, changes: Vec::new() };
-        fold.take(row);
+        fold.absorb_row(row);
         fold
     }
 
-    fn take(&mut self, row: &Row) {
+    /// Adds the omitted `row` to this fold.
+    fn absorb_row(&mut self, row: &Row) {
         match row {
             Row::Arrow(_) => {
-                if let Some(number) = number(row) {
+                if let Some(number) = event_number(row) {
                     let first = self.events.map_or(number, |(first, _)| first);
                     self.events = Some((first, number));
                 } else {
@@ -97,7 +103,7 @@ impl Fold {
         }
     }
 
-    /// Describes the omitted part, and how to show it.
+    /// Describes the omitted part, and names the options that would show it.
     pub fn advice(&self) -> String {
         let words = self.words();
         match self.events {
@@ -108,7 +114,7 @@ impl Fold {
         }
     }
 
-    /// Describes the omitted part.
+    /// Describes the omitted part, as in `events 3 to 9, 1 crash left out`.
     pub fn words(&self) -> String {
         let mut parts = Vec::new();
         match self.events {
@@ -133,6 +139,7 @@ impl Fold {
     }
 }
 
+/// Formats `count` with the singular or plural of `what`, as in `2 crashes`.
 fn counted(count: usize, what: &str) -> String {
     let plural = match what {
         "crash" => "crashes".to_owned(),
@@ -142,8 +149,8 @@ fn counted(count: usize, what: &str) -> String {
     if count == 1 { format!("1 {what}") } else { format!("{count} {plural}") }
 }
 
-/// The number of the row's event.
-fn number(row: &Row) -> Option<u64> {
+/// Returns the number of the event in `row`, if the row has one.
+fn event_number(row: &Row) -> Option<u64> {
     match row {
         Row::Arrow(Arrow { end: End::Event { number, .. }, .. }) => Some(*number),
         _ => None,

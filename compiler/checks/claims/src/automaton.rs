@@ -1,4 +1,4 @@
-//! The violation of a claim as an automaton over what a search observes.
+//! An automaton that reads the steps of a run, and accepts the runs that violate a claim.
 //!
 //! Its states are residuals, and it is nondeterministic: a run violates the claim if it leads to a
 //! state that counts as a violation. Steps that have the same effect on each quantifier of the
@@ -25,37 +25,40 @@ use crate::statement::Statement;
 use crate::step::{Event, EventKind, Observed, Seen};
 use crate::term::{Constant, Table};
 
-/// The observation of a claim in a step, by its number in an [`Automaton`].
+/// An input symbol of an [`Automaton`]: the ID of a class of steps that the claim cannot
+/// distinguish.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Letter(u32);
 
-/// The signature of an event for a claim: its location if its order matters, its kind, and the body
-/// of each quantifier with the event substituted.
+/// Everything about an event that matters to a claim: its location (if the order of events
+/// matters), its kind, and the body of each event quantifier with the event substituted.
 type Profile = (Option<Loc>, EventKind, Vec<Formula>);
 
-/// A letter, with the colours of its events if causes are followed.
+/// A letter, with the colours of its events if causality is tracked.
 type Label = (Letter, Option<Box<[u64]>>);
 
-/// The transitions with one label, as far as they are computed.
+/// The transitions for one label that have been computed so far.
 #[derive(Clone, Default)]
 struct Transitions {
     successors: Table<Formula, Arc<[Formula]>>,
     residuals: Known,
 }
 
-/// The automaton of the runs of which a statement about a claim is true.
+/// The automaton that accepts the runs in which a `Statement` about a claim is true, such as its
+/// violation.
 #[derive(Clone)]
 pub struct Automaton {
     pub(crate) formulas: Formulas,
     /// The classes that the claim observes.
     pub observed: Arc<[Observed]>,
-    /// The statement.
+    /// The statement as a formula.
     pub formula: Formula,
-    /// The properties that follow from its form.
+    /// The properties that follow from the form of the formula.
     pub form: Form,
-    /// Whether the statement lacks an assumption of the claim, because that has no translation.
+    /// Whether the formula omits an assumption of the claim, because that assumption cannot be
+    /// translated.
     pub omits_assumptions: bool,
-    /// Its quantifiers over events, each with its body.
+    /// The quantifiers over events in the formula, each with its variable and its body.
     quantifiers: Vec<(Events, LocalId, Formula)>,
     letters: Vec<Vec<Event<Constant>>>,
     numbers: Table<Vec<Profile>, Letter>,
@@ -63,8 +66,8 @@ pub struct Automaton {
 }
 
 impl Automaton {
-    /// The automaton of a statement about a claim. `universe` has the values that occur, and the
-    /// observed classes begin with `observed`.
+    /// Builds the automaton for `statement` about `claim`. `universe` contains the values that
+    /// occur. The list of observed classes begins with `observed`.
     ///
     /// # Errors
     /// If the claim contains something that cannot be translated.
@@ -78,14 +81,14 @@ impl Automaton {
         let mut formulas = Formulas::new(reference, universe);
         let mut translation = Translation::new(reference.hir(), &mut formulas);
         translation.observed = observed.to_vec();
-        let formula = translation.claim(claim, statement)?;
+        let formula = translation.translate_claim(claim, statement)?;
         let Translation { mut observed, omits_assumptions, .. } = translation;
-        formulas.select(formula, &Idle::default(), &mut observed);
+        formulas.select_read_parts(formula, &Idle::default(), &mut observed);
         let mut quantifiers = Vec::new();
-        formulas.quantifiers(formula, &mut quantifiers);
-        let alternatives = formulas.alternatives(formula);
+        formulas.collect_event_quantifiers(formula, &mut quantifiers);
+        let alternatives = formulas.split_into_alternatives(formula);
         Ok(Self {
-            form: formulas.form(formula, &alternatives),
+            form: formulas.analyse_form(formula, &alternatives),
             formulas,
             observed: observed.into(),
             formula,
@@ -97,7 +100,8 @@ impl Automaton {
         })
     }
 
-    /// The automaton of the runs that violate a claim, to ask for its form and its classes.
+    /// Builds the automaton for the violation of `claim`, for callers that only need its form and
+    /// its observed classes.
     ///
     /// # Errors
     /// As [`Automaton::new`].
@@ -105,32 +109,35 @@ impl Automaton {
         Self::new(reference, Universe::new(reference, &[]), claim, Statement::Violation, &[])
     }
 
-    /// The states before any event. They become finer when more values are known.
-    pub fn initial(&mut self) -> Vec<Formula> {
-        self.formulas.alternatives(self.formula)
+    /// Returns the initial states. They are split more finely once more values are known.
+    pub fn initial_states(&mut self) -> Vec<Formula> {
+        self.formulas.split_into_alternatives(self.formula)
     }
 
-    /// Adds the values in a message to those that occur.
-    pub fn hear(&mut self, msg: &Msg) {
+    /// Adds the values in `msg` to the values that are known to occur.
+    pub fn add_message_values(&mut self, msg: &Msg) {
         self.formulas.universe.add_message(&self.formulas.reference, msg);
     }
 
-    /// The letter of a step; `None` if the step makes no difference to the claim.
+    /// Returns the letter for the step `seen`, or `None` if the step does not affect the claim.
     ///
     /// # Errors
-    /// If it is unknown what the claim observes.
-    pub fn letter(&mut self, seen: &Seen) -> Result<Option<Letter>, Refused> {
+    /// If the values that the claim observes in the step cannot be determined.
+    pub fn letter_of_step(&mut self, seen: &Seen) -> Result<Option<Letter>, Refused> {
         let mut events = Vec::new();
         let mut profiles = Vec::new();
         for Event { loc, kind, values } in seen.events(&self.formulas.reference, &self.observed)? {
             let Formulas { reference, universe, values: known, .. } = &mut self.formulas;
             let mut constants = Vec::new();
             for (observed, values) in self.observed.iter().zip(values) {
-                values.iter().for_each(|value| observed.add_to(universe, reference, value));
-                constants.push(values.into_iter().map(|value| known.constant(value)).collect());
+                for value in &values {
+                    observed.add_to_universe(universe, reference, value);
+                }
+                constants
+                    .push(values.into_iter().map(|value| known.intern_constant(value)).collect());
             }
             let event = Event { loc, kind, values: constants };
-            if let Some(profile) = self.profile(&event) {
+            if let Some(profile) = self.event_profile(&event) {
                 events.push(event);
                 profiles.push(profile);
             }
@@ -145,48 +152,50 @@ impl Automaton {
         Ok(Some(*letter))
     }
 
-    /// The signature of an event, if it makes a difference to any quantifier.
-    fn profile(&mut self, event: &Event<Constant>) -> Option<Profile> {
+    /// Returns the `Profile` of `event`, or `None` if the event affects no quantifier.
+    fn event_profile(&mut self, event: &Event<Constant>) -> Option<Profile> {
         let mut bodies = Vec::new();
         let mut matters = false;
         for (events, variable, body) in &self.quantifiers {
-            let body = self.formulas.at(*body, *variable, event);
-            matters |= body != Formulas::is(*events != Events::Some);
+            let body = self.formulas.substitute_event(*body, *variable, event);
+            matters |= body != Formulas::from_bool(*events != Events::Some);
             bodies.push(body);
         }
         let is_ordered = self.form.has_causes || self.form.needs_order;
         matters.then(|| (is_ordered.then_some(event.loc), event.kind, bodies))
     }
 
-    /// The work for its transitions so far, as the number of formulas that were rewritten.
-    pub fn work(&self) -> u64 {
+    /// Returns the work spent on transitions so far, as the number of formulas that were rewritten.
+    pub fn work_done(&self) -> u64 {
         self.formulas.rewritings
     }
 
-    /// Whether a letter has an output. Outputs of different nodes can happen at one location.
+    /// Returns whether some letter so far contains an output. Outputs of different nodes can happen
+    /// at the same location.
     pub fn has_outputs(&self) -> bool {
         self.letters.iter().flatten().any(|event| event.kind != EventKind::Receipt)
     }
 
-    /// The states after a step, with `before` read as "earlier in the run".
-    pub fn after(&mut self, state: Formula, letter: Letter) -> Arc<[Formula]> {
-        self.follow(state, (letter, None))
+    /// Returns the successors of `state` on `letter`, with `before` read as "earlier in the run".
+    pub fn successors(&mut self, state: Formula, letter: Letter) -> Arc<[Formula]> {
+        self.cached_successors(state, (letter, None))
     }
 
-    /// The states after a step, with `before` as the causal order. `colours` returns the colours
-    /// that the events of the step have at each location; the receipt adds
-    /// [one](crate::NEW_COLOUR).
-    pub fn after_coloured(
+    /// Returns the successors of `state` on `letter`, with `before` read as the causal order.
+    /// `colours` returns the colours that the events of the step have at each location; the receipt
+    /// adds [a new colour](crate::NEW_COLOUR).
+    pub fn coloured_successors(
         &mut self,
         state: Formula,
         letter: Letter,
         colours: impl Fn(Loc) -> u64,
     ) -> Arc<[Formula]> {
         let colours = self.letters[letter.0 as usize].iter().map(|event| colours(event.loc));
-        self.follow(state, (letter, Some(colours.collect())))
+        self.cached_successors(state, (letter, Some(colours.collect())))
     }
 
-    fn follow(&mut self, state: Formula, label: Label) -> Arc<[Formula]> {
+    /// Returns the successors of `state` on `label`, computing and caching them on first use.
+    fn cached_successors(&mut self, state: Formula, label: Label) -> Arc<[Formula]> {
         if let Some(known) = self.transitions.get(&label).and_then(|row| row.successors.get(&state))
         {
             return known.clone();
@@ -195,17 +204,18 @@ impl Automaton {
             self.transitions.entry(label.clone()).or_default();
         let (letter, colours) = label;
         let step = Step { events: &self.letters[letter.0 as usize], colours: colours.as_deref() };
-        let residual = self.formulas.after(state, step, &mut Vec::new(), residuals);
+        let residual = self.formulas.residual_after(state, step, &mut Vec::new(), residuals);
         let parts = match &**self.formulas.node(residual) {
             Node::Any(parts) => parts.to_vec(),
             _ => vec![residual],
         };
         let mut after = Vec::new();
         for part in parts {
-            // A state that a step does not change stays as it is.
-            match part == state {
-                true => after.push(part),
-                false => after.extend(self.formulas.alternatives(part)),
+            // A state that the step leaves unchanged is not split again.
+            if part == state {
+                after.push(part)
+            } else {
+                after.extend(self.formulas.split_into_alternatives(part))
             }
         }
         after.sort_unstable();
@@ -216,52 +226,63 @@ impl Automaton {
         successors.entry(state).or_insert(after.into()).clone()
     }
 
-    /// Renames the colours of a state so that it has as few as possible. `places` has the colours
-    /// at each location and in each message. Returns the state and the renaming; `None` if there
-    /// are too many colours.
-    pub fn recoloured(&mut self, state: Formula, places: &[u64]) -> Option<(Formula, Renaming)> {
+    /// Renumbers the colours of `state` so that it uses as few as possible. `places` lists the
+    /// colours at each location and in each message. Returns the new state and the renaming, or
+    /// `None` if there are too many colours.
+    pub fn minimise_colours(
+        &mut self,
+        state: Formula,
+        places: &[u64],
+    ) -> Option<(Formula, Renaming)> {
         let renaming = Renaming::new(self.formulas.contents(state).colours, places)?;
-        Some((self.formulas.recoloured(state, &renaming), renaming))
+        Some((self.formulas.rename_colours(state, &renaming), renaming))
     }
 
-    /// Like [`Automaton::recoloured`], for all states to which one run leads.
-    pub fn all_recoloured(
+    /// Like [`Automaton::minimise_colours`], with one renaming for all `states` that a run leads
+    /// to.
+    pub fn minimise_colours_of_all(
         &mut self,
         states: &[Formula],
         places: &[u64],
     ) -> Option<(Vec<Formula>, Renaming)> {
         let colours = states.iter().map(|state| self.formulas.contents(*state).colours);
         let renaming = Renaming::new(colours.fold(0, |all, own| all | own), places)?;
-        let states = states.iter().map(|state| self.formulas.recoloured(*state, &renaming));
+        let states = states.iter().map(|state| self.formulas.rename_colours(*state, &renaming));
         Some((states.collect(), renaming))
     }
 
-    /// Whether the statement is true of a run that leads to a state, whatever follows.
+    /// Returns whether the statement is true of a run that leads to `state`, whatever events
+    /// follow.
     pub fn is_true_now(&mut self, state: Formula, samples: &mut Samples) -> Truth {
         self.formulas.decide(state, Moment::Now, samples)
     }
 
-    /// Whether the statement is true of a run that leads to a state, if nothing more happens.
+    /// Returns whether the statement is true of a run that leads to `state`, if no more events
+    /// follow.
     pub fn is_true_at_end(&mut self, state: Formula, samples: &mut Samples) -> Truth {
         self.formulas.decide(state, Moment::End, samples)
     }
 
-    /// Whether a state requires an event infinitely often, so that an infinite run can satisfy the
-    /// state although none of its prefixes does.
-    pub fn recurs(&mut self, state: Formula) -> bool {
-        self.formulas.recurs(state)
+    /// Returns whether `state` requires an event infinitely often, so that an infinite run can
+    /// satisfy it although none of its prefixes does.
+    pub fn needs_recurring_event(&mut self, state: Formula) -> bool {
+        self.formulas.needs_recurring_event(state)
     }
 
-    /// Whether a state only waits for events, so that no step ends it.
-    pub fn is_lasting(&self, state: Formula) -> bool {
+    /// Returns whether `state` only waits for events, so that no step can make it false.
+    pub fn only_waits_for_events(&self, state: Formula) -> bool {
         let contents = self.formulas.contents(state);
         contents.some && !contents.every
     }
 }
 
 impl Formulas {
-    /// Adds the quantifiers over events in a formula, each with its body.
-    fn quantifiers(&self, formula: Formula, found: &mut Vec<(Events, LocalId, Formula)>) {
+    /// Appends to `found` each quantifier over events in `formula`, with its variable and its body.
+    fn collect_event_quantifiers(
+        &self,
+        formula: Formula,
+        found: &mut Vec<(Events, LocalId, Formula)>,
+    ) {
         let node = &**self.node(formula);
         if let Node::Event(events, variable, body) = *node {
             if found.contains(&(events, variable, body)) {
@@ -269,6 +290,8 @@ impl Formulas {
             }
             found.push((events, variable, body));
         }
-        node.parts().iter().for_each(|part| self.quantifiers(*part, found));
+        for part in node.subformulas() {
+            self.collect_event_quantifiers(*part, found);
+        }
     }
 }

@@ -1,40 +1,43 @@
-//! The properties of a violation that follow from its form, before any event.
+//! Derives the properties of a violation that follow from the form of its formula, without looking
+//! at any run.
 
 use evc_hir::LocalId;
 
 use crate::formula::{Atom, Events, Formula, Formulas, Node};
 
-/// The form of a violation.
+/// The properties of a violation that follow from the form of its formula.
 #[derive(Clone, Copy, Debug)]
 pub struct Form {
-    /// Whether "earlier in the run" can stand for `before`.
+    /// Whether a search may read `before` as "earlier in the run".
     pub reading: Reading,
-    /// Whether it asks for causes.
+    /// Whether the violation uses the causal order between events.
     pub has_causes: bool,
-    /// Whether it compares the order of events at a location, or requires a cause.
+    /// Whether the violation compares the order of events at a location, or requires that one event
+    /// causes another.
     pub needs_order: bool,
-    /// Whether it is one event.
+    /// Whether the violation consists of a single event.
     pub is_single: bool,
-    /// Whether all its events happen at one location.
+    /// Whether all events of the violation happen at one location.
     pub is_local: bool,
-    /// Whether it requires something of events that are still to come, so that only complete runs
-    /// violate the claim.
+    /// Whether the violation constrains future events, so that only complete runs violate the
+    /// claim.
     pub is_liveness: bool,
-    /// Whether some way to violate the claim does.
+    /// Whether at least one way to violate the claim constrains future events.
     pub may_stay_open: bool,
-    /// Whether it requires a later event after each event, so that no run with a last event
+    /// Whether the violation requires a later event after each event, so that no finite run
     /// violates the claim.
     pub is_endless: bool,
 }
 
 /// Whether a search finds every violation if it reads `before` as "earlier in the run".
 ///
-/// Each cause is earlier, so a violation that needs causes is found; the definition of the language
-/// refutes runs in which the events are only earlier. A violation that needs an event not to be a
-/// cause is found if independent steps can be exchanged until this event is later.
+/// Each cause is earlier than its effect, so a violation that needs causes is found; the reference
+/// interpreter rejects the runs in which the events are merely earlier. A violation that needs an
+/// event not to be a cause is found if independent steps can be reordered until that event is
+/// later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reading {
-    /// It does: the violation never needs an event not to be a cause of another.
+    /// Every violation is found, since none needs an event not to be a cause of another.
     Complete,
     /// The violation needs some events not to be causes of one particular event. In some order of
     /// the run, only the causes of that event come before it.
@@ -46,12 +49,12 @@ pub enum Reading {
     Incomplete,
 }
 
-/// One side of `first before second`.
+/// A function that selects one side of `first before second`.
 type Side = fn(LocalId, LocalId) -> LocalId;
 
 impl Formulas {
-    /// The form of a violation with these alternatives.
-    pub(crate) fn form(&mut self, violation: Formula, alternatives: &[Formula]) -> Form {
+    /// Derives the `Form` of `violation`, whose disjuncts are `alternatives`.
+    pub(crate) fn analyse_form(&mut self, violation: Formula, alternatives: &[Formula]) -> Form {
         let reading = if !self.has_atom(violation, &denies_cause) {
             Reading::Complete
         } else if self.has_pivot(violation, |_, second| second) {
@@ -65,7 +68,7 @@ impl Formulas {
         let is_order =
             |atom: &Atom, truth| matches!(atom, Atom::Before { .. }) && !denies_cause(atom, truth);
         let needed: Vec<Needed> =
-            alternatives.iter().map(|formula| self.needed(*formula)).collect();
+            alternatives.iter().map(|formula| self.required_events(*formula)).collect();
         Form {
             reading,
             has_causes: self.has_atom(violation, &is_cause),
@@ -79,11 +82,12 @@ impl Formulas {
         }
     }
 
-    /// Whether each way to satisfy a formula chooses one event that is on this side of every
-    /// `before` that has to be false.
+    /// Returns whether each way to satisfy `formula` has a pivot: one existentially chosen event
+    /// that is on the given `side` of every causal `before` that has to be false.
     fn has_pivot(&self, formula: Formula, side: Side) -> bool {
         let node = &**self.node(formula);
-        let mut denying = node.parts().iter().filter(|part| self.has_atom(**part, &denies_cause));
+        let mut denying =
+            node.subformulas().iter().filter(|part| self.has_atom(**part, &denies_cause));
         match node {
             Node::Any(_) => denying.all(|part| self.has_pivot(*part, side)),
             Node::Event(Events::Some, variable, body) => {
@@ -103,8 +107,8 @@ impl Formulas {
         }
     }
 
-    /// The events that a formula needs.
-    fn needed(&self, formula: Formula) -> Needed {
+    /// Returns the events whose existence `formula` requires, and which of them share a location.
+    fn required_events(&self, formula: Formula) -> Needed {
         let mut needed = Needed::default();
         let mut left = vec![formula];
         while let Some(formula) = left.pop() {
@@ -130,7 +134,7 @@ impl Formulas {
         needed
     }
 
-    /// Whether a formula requires something of all events, also of those that are still to come.
+    /// Returns whether `formula` constrains all events, including future events.
     fn is_liveness(&mut self, formula: Formula) -> bool {
         match &*self.node(formula).clone() {
             Node::All(parts) => parts.iter().any(|part| self.is_liveness(*part)),
@@ -138,23 +142,24 @@ impl Formulas {
                 self.is_liveness(*body)
             }
             Node::Event(Events::Every, variable, body) => {
-                self.of_later(*body, *variable) != Formula::TRUE
+                self.assume_event_is_last(*body, *variable) != Formula::TRUE
             }
             _ => false,
         }
     }
 
-    /// Whether a formula requires an event for each of the events that are still to come.
-    pub(crate) fn recurs(&mut self, formula: Formula) -> bool {
+    /// Returns whether `formula` requires a further event for each future event.
+    pub(crate) fn needs_recurring_event(&mut self, formula: Formula) -> bool {
         let contents = self.contents(formula);
         match &*self.node(formula).clone() {
             _ if !(contents.some && contents.every) => false,
             Node::Event(Events::Every, variable, body) => {
-                let later = self.of_later(*body, *variable);
+                let later = self.assume_event_is_last(*body, *variable);
                 self.contents(later).some
             }
             Node::Event(Events::EverySoFar, ..) => false,
-            // An infinite run can satisfy an assumption that is open after each of its prefixes.
+            // An infinite run can satisfy an assumption that none of its prefixes has satisfied
+            // yet.
             Node::All(parts)
                 if parts
                     .iter()
@@ -163,30 +168,31 @@ impl Formulas {
             {
                 true
             }
-            node => node.parts().iter().any(|part| self.recurs(*part)),
+            node => node.subformulas().iter().any(|part| self.needs_recurring_event(*part)),
         }
     }
 
-    /// Whether a formula has an assumption that requires an event for each event.
+    /// Returns whether `formula` contains an assumption of the form "for each event there is an
+    /// event".
     fn assumes_responses(&self, formula: Formula) -> bool {
         match &**self.node(formula) {
             Node::Event(Events::EverySoFar, _, body) => self.contents(*body).some,
-            node => node.parts().iter().any(|part| self.assumes_responses(*part)),
+            node => node.subformulas().iter().any(|part| self.assumes_responses(*part)),
         }
     }
 
-    /// A formula for an event that is later than all others.
-    fn of_later(&mut self, formula: Formula, event: LocalId) -> Formula {
-        self.map(formula, event, &mut |_, atom, truth| match atom {
-            Atom::Before { first, .. } if *first == event => Some(Self::is(!truth)),
-            Atom::Before { here: None, .. } => Some(Self::is(truth)),
-            Atom::Same(..) => Some(Self::is(!truth)),
+    /// Simplifies `formula` under the assumption that `event` is later than all other events.
+    fn assume_event_is_last(&mut self, formula: Formula, event: LocalId) -> Formula {
+        self.map_literals(formula, event, &mut |_, atom, truth| match atom {
+            Atom::Before { first, .. } if *first == event => Some(Self::from_bool(!truth)),
+            Atom::Before { here: None, .. } => Some(Self::from_bool(truth)),
+            Atom::Same(..) => Some(Self::from_bool(!truth)),
             _ => None,
         })
     }
 
-    /// Whether a formula requires something after each event. `every` has the variables of the
-    /// enclosing quantifiers over all events.
+    /// Returns whether `formula` requires a later event after each event. `every` lists the
+    /// variables of the enclosing universal quantifiers over events.
     fn is_endless(&self, formula: Formula, every: &[LocalId]) -> bool {
         match &**self.node(formula) {
             Node::Any(parts) => parts.iter().all(|part| self.is_endless(*part, every)),
@@ -194,12 +200,13 @@ impl Formulas {
                 self.is_endless(*body, &[every, &[*variable]].concat())
             }
             Node::Literal(Atom::Before { first, .. }, true) => every.contains(first),
-            node => node.parts().iter().any(|part| self.is_endless(*part, every)),
+            node => node.subformulas().iter().any(|part| self.is_endless(*part, every)),
         }
     }
 }
 
-/// Whether a literal says that an event is no cause of another one.
+/// Returns whether the literal `atom` with the value `truth` says that an event is not a cause of
+/// another event.
 fn denies_cause(atom: &Atom, truth: bool) -> bool {
     !truth && matches!(atom, Atom::Before { here: None, .. })
 }
@@ -208,14 +215,14 @@ fn denies_cause(atom: &Atom, truth: bool) -> bool {
 #[derive(Default)]
 struct Needed {
     events: Vec<LocalId>,
-    /// Pairs of them that happen at one location.
+    /// The pairs of events that must happen at the same location.
     together: Vec<[LocalId; 2]>,
-    /// Whether it may need others.
+    /// Whether the violation may need further events besides `events`.
     is_open: bool,
 }
 
 impl Needed {
-    /// Whether all of them happen at one location.
+    /// Returns whether all the needed events must happen at one location.
     fn is_local(&self) -> bool {
         let mut linked: Vec<LocalId> = self.events.iter().copied().take(1).collect();
         while let Some(pair) =

@@ -1,8 +1,8 @@
 //! Formulas of first-order logic over the events of a run, in a normal form.
 //!
-//! Negation stands only before atoms, and quantifiers over values stand as far inside as possible:
-//! there, an event determines the value. Equal formulas are stored once, so that a search can
-//! compare and number them.
+//! Negation appears only before atoms. Quantifiers over values are pushed inward as far as
+//! possible, to where an event determines the value. Formulas are interned, so that a search can
+//! compare them by ID.
 
 use std::fmt::Display;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use evc_reference::datum::Universe;
 use crate::refused::{BOUND_IT, Refused};
 use crate::term::{Constant, Table, Term, Values};
 
-/// A formula, by its number in an automaton. Equal formulas have equal numbers.
+/// The ID of a formula that is interned in an automaton. Equal formulas have equal IDs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Formula(u32);
 
@@ -35,28 +35,28 @@ pub(crate) enum Events {
     Some,
     /// Every event.
     Every,
-    /// Every event so far, in an assumption: a run may end at any step, so an assumption speaks of
-    /// what has happened.
+    /// Every event so far. Assumptions use this: a run may end at any step, so an assumption is
+    /// only about what has happened.
     EverySoFar,
 }
 
-/// A statement about events and values without parts that are statements.
+/// An atomic statement about events and values.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Atom {
-    /// A class, by its number among the observed ones, produces the value at the event.
+    /// The observed class with the index `class` produces `value` at `event`.
     Observes { class: u32, value: Term, event: LocalId },
     /// The first event is a cause of the second. If `here` is given, it is the location of the
     /// second event, and the first is an earlier event at that location.
     Before { first: LocalId, second: LocalId, here: Option<Term> },
     /// The event has the colour of an earlier event, so the earlier event is its cause.
     Coloured(u32, LocalId),
-    /// Both are the same event.
+    /// Both variables denote the same event.
     Same(LocalId, LocalId),
     /// The event happens at the location.
     At(LocalId, Term),
     /// Both values are equal.
     Equal(Term, Term),
-    /// The value is an element of the list, which is not known yet.
+    /// `value` is an element of `list`, whose value is not known yet.
     Member { value: Term, list: Term },
     /// The boolean is true.
     Holds(Term),
@@ -67,15 +67,16 @@ pub(crate) enum Atom {
 pub(crate) enum Node {
     False,
     True,
-    /// Its truth value is not known, for the reason with that number.
+    /// The truth value is not known. The payload is the index of the reason.
     Unknown(u32),
-    /// All of these are true.
+    /// A conjunction.
     All(Box<[Formula]>),
-    /// One of these is true.
+    /// A disjunction.
     Any(Box<[Formula]>),
     /// A quantifier over events.
     Event(Events, LocalId, Formula),
-    /// Some or every value that is none of `others`.
+    /// A quantifier over the values outside `others`: existential if `is_some`, and otherwise
+    /// universal.
     Value {
         is_some: bool,
         variable: LocalId,
@@ -87,8 +88,8 @@ pub(crate) enum Node {
 }
 
 impl Node {
-    /// The formulas in it.
-    pub(crate) fn parts(&self) -> &[Formula] {
+    /// Returns the direct subformulas.
+    pub(crate) fn subformulas(&self) -> &[Formula] {
         match self {
             Self::All(parts) | Self::Any(parts) => parts,
             Self::Event(_, _, body) | Self::Value { body, .. } => std::slice::from_ref(body),
@@ -100,11 +101,11 @@ impl Node {
 /// The quantifiers and colours in a formula.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Contents {
-    /// A quantifier that requires an event.
+    /// Whether the formula contains an existential quantifier over events.
     pub(crate) some: bool,
-    /// A quantifier over all events.
+    /// Whether the formula contains a universal quantifier over events.
     pub(crate) every: bool,
-    /// The colours of its atoms.
+    /// The bit set of the colours in the formula's atoms.
     pub(crate) colours: u64,
 }
 
@@ -112,9 +113,9 @@ pub(crate) struct Contents {
 #[derive(Clone)]
 pub(crate) struct Variable {
     pub(crate) range: Range,
-    /// The variable of the text that it stands for, if there is one.
+    /// The source variable that this variable represents, if any.
     pub(crate) origin: Option<LocalId>,
-    /// The values with which it was compared.
+    /// The values that the variable has been compared with.
     pub(crate) met: Vec<Constant>,
 }
 
@@ -123,13 +124,14 @@ pub(crate) struct Variable {
 pub(crate) enum Range {
     /// All values, listed.
     Few(Vec<Constant>),
-    /// The values of the type `ty`. The text introduces the variable at `span`. After `exists`, the
-    /// definition of the language also tries a value that does not occur in the run. A leading
-    /// quantifier comes before all those over events.
+    /// All values of the type `ty`. The variable is declared at `span`. If `is_existential`, the
+    /// source binds it with `exists`, for which the reference interpreter also tries a value that
+    /// does not occur in the run. If `is_leading`, its quantifier precedes all quantifiers over
+    /// events.
     Many { ty: TyId, span: Span, is_existential: bool, is_leading: bool },
 }
 
-/// A table of formulas.
+/// The table of interned formulas, with their variables and values.
 #[derive(Clone)]
 pub struct Formulas {
     pub(crate) reference: Reference,
@@ -137,16 +139,16 @@ pub struct Formulas {
     /// The values that occur in messages, parameters and observations.
     pub(crate) universe: Universe,
     pub(crate) variables: Table<LocalId, Variable>,
-    /// For each variable for an event, the one for its location.
+    /// Maps each event variable to the variable for its location.
     pub(crate) locations: Table<LocalId, LocalId>,
     nodes: Vec<Arc<Node>>,
     /// For each formula, its free variables and its contents.
     facts: Vec<(Box<[LocalId]>, Contents)>,
     numbers: Table<Arc<Node>, Formula>,
     reasons: Vec<Refused>,
-    /// Results of substitutions.
+    /// A cache of the results of substitutions.
     substituted: Table<(Formula, LocalId, Constant), Formula>,
-    /// The normal forms of quantifiers over values.
+    /// A cache of the normal forms of quantifiers over values.
     quantified: Table<Node, Formula>,
     /// The number of times that a step has rewritten a formula.
     pub(crate) rewritings: u64,
@@ -173,7 +175,7 @@ impl Formulas {
         formulas
     }
 
-    /// The form of a formula.
+    /// Returns the root node of `formula`.
     pub(crate) fn node(&self, formula: Formula) -> &Arc<Node> {
         &self.nodes[formula.0 as usize]
     }
@@ -182,15 +184,16 @@ impl Formulas {
         self.facts[formula.0 as usize].1
     }
 
-    pub(crate) fn free(&self, formula: Formula) -> &[LocalId] {
+    pub(crate) fn free_variables(&self, formula: Formula) -> &[LocalId] {
         &self.facts[formula.0 as usize].0
     }
 
+    /// Returns whether `variable` is free in `formula`.
     pub(crate) fn mentions(&self, formula: Formula, variable: LocalId) -> bool {
-        self.free(formula).binary_search(&variable).is_ok()
+        self.free_variables(formula).binary_search(&variable).is_ok()
     }
 
-    /// Whether a formula has a literal of some kind.
+    /// Returns whether `formula` contains a literal whose atom and truth value satisfy `is_wanted`.
     pub(crate) fn has_atom(
         &self,
         formula: Formula,
@@ -198,7 +201,7 @@ impl Formulas {
     ) -> bool {
         match &**self.node(formula) {
             Node::Literal(atom, truth) => is_wanted(atom, *truth),
-            node => node.parts().iter().any(|part| self.has_atom(*part, is_wanted)),
+            node => node.subformulas().iter().any(|part| self.has_atom(*part, is_wanted)),
         }
     }
 
@@ -206,7 +209,7 @@ impl Formulas {
         if let Some(known) = self.numbers.get(&node) {
             return *known;
         }
-        let facts = self.facts_of(&node);
+        let facts = self.compute_facts(&node);
         let formula = Formula(self.nodes.len() as u32);
         let node = Arc::new(node);
         self.nodes.push(node.clone());
@@ -215,12 +218,14 @@ impl Formulas {
         formula
     }
 
-    fn facts_of(&self, node: &Node) -> (Box<[LocalId]>, Contents) {
+    /// Computes the sorted free variables and the `Contents` of `node` from those of its
+    /// subformulas.
+    fn compute_facts(&self, node: &Node) -> (Box<[LocalId]>, Contents) {
         let mut free = Vec::new();
         let mut contents = Contents::default();
-        for part in node.parts() {
+        for part in node.subformulas() {
             let inner = self.contents(*part);
-            free.extend(self.free(*part));
+            free.extend(self.free_variables(*part));
             contents.some |= inner.some;
             contents.every |= inner.every;
             contents.colours |= inner.colours;
@@ -237,7 +242,7 @@ impl Formulas {
             }
             Node::Value { variable, .. } => free.retain(|other| other != variable),
             Node::Literal(atom, _) => {
-                atom.variables(&self.values, &mut free);
+                atom.collect_variables(&self.values, &mut free);
                 if let Atom::Coloured(colour, _) = atom {
                     contents.colours = 1 << colour;
                 }
@@ -248,8 +253,8 @@ impl Formulas {
         (free.into(), contents)
     }
 
-    /// A formula with an unknown truth value.
-    pub(crate) fn unknown(&mut self, reason: impl Display) -> Formula {
+    /// Returns a formula whose truth value is unknown for `reason`.
+    pub(crate) fn unknown_formula(&mut self, reason: impl Display) -> Formula {
         let reason = Refused::new(reason);
         let known = self.reasons.iter().position(|other| *other == reason);
         let number = known.unwrap_or_else(|| {
@@ -259,23 +264,24 @@ impl Formulas {
         self.intern(Node::Unknown(number as u32))
     }
 
-    pub(crate) fn reason(&self, number: u32) -> &Refused {
+    pub(crate) fn reason_at(&self, number: u32) -> &Refused {
         &self.reasons[number as usize]
     }
 
     /// The constant formula with the value `truth`.
-    pub(crate) fn is(truth: bool) -> Formula {
+    pub(crate) fn from_bool(truth: bool) -> Formula {
         if truth { Formula::TRUE } else { Formula::FALSE }
     }
 
-    /// All of these, or any of them.
-    pub(crate) fn join(
+    /// Returns the simplified conjunction of `parts` if `is_all` is set, and otherwise their
+    /// disjunction.
+    pub(crate) fn join_formulas(
         &mut self,
         is_all: bool,
         parts: impl IntoIterator<Item = Formula>,
     ) -> Formula {
-        let decisive = Self::is(!is_all);
-        let neutral = Self::is(is_all);
+        let decisive = Self::from_bool(!is_all);
+        let neutral = Self::from_bool(is_all);
         let mut found = Vec::new();
         for part in parts {
             match &**self.node(part) {
@@ -312,79 +318,90 @@ impl Formulas {
         }
     }
 
-    /// A quantifier over events. There may be no event, so `exists e. true` is not yet true.
-    pub(crate) fn event(&mut self, events: Events, variable: LocalId, body: Formula) -> Formula {
-        let neutral = Self::is(events != Events::Some);
+    /// Binds the event `variable` in `body` with the quantifier `events`. There may be no event, so
+    /// `exists e. true` does not simplify to true.
+    pub(crate) fn quantify_event(
+        &mut self,
+        events: Events,
+        variable: LocalId,
+        body: Formula,
+    ) -> Formula {
+        let neutral = Self::from_bool(events != Events::Some);
         if body == neutral { neutral } else { self.intern(Node::Event(events, variable, body)) }
     }
 
-    /// An atom with a truth value.
+    /// Returns the simplified formula that `atom` has the value `truth`.
     pub(crate) fn literal(&mut self, atom: Atom, truth: bool) -> Formula {
         match atom {
             Atom::Equal(a, b) => self.equation(a, b, truth),
             Atom::Holds(Term::Constant(constant)) => {
                 let holds = self.values.datum(constant).as_bool();
-                Self::is(holds.expect("the type checker accepts only booleans") == truth)
+                Self::from_bool(holds.expect("the type checker accepts only booleans") == truth)
             }
             Atom::Member { value, list: Term::Constant(list) }
-                if let Some(elements) = self.values.parts(list) =>
+                if let Some(elements) = self.values.constant_parts(list) =>
             {
                 let equations: Vec<Formula> = elements
                     .into_iter()
                     .map(|element| self.equation(value.clone(), element, truth))
                     .collect();
-                self.join(!truth, equations)
+                self.join_formulas(!truth, equations)
             }
-            Atom::Same(a, b) if a == b => Self::is(truth),
+            Atom::Same(a, b) if a == b => Self::from_bool(truth),
             Atom::Same(a, b) if b < a => self.intern(Node::Literal(Atom::Same(b, a), truth)),
-            Atom::Before { first, second, .. } if first == second => Self::is(!truth),
+            Atom::Before { first, second, .. } if first == second => Self::from_bool(!truth),
             atom => self.intern(Node::Literal(atom, truth)),
         }
     }
 
-    /// Whether two terms are equal or, if `truth` is false, different.
+    /// Returns the formula `a = b`, or `a <> b` if `truth` is false. Tuples, records and
+    /// constructors are compared by their parts: `(x, y) = (1, 2)` becomes `x = 1 /\ y = 2`.
     pub(crate) fn equation(&mut self, a: Term, b: Term, truth: bool) -> Formula {
         if a == b {
-            return Self::is(truth);
+            return Self::from_bool(truth);
         }
         match (a, b) {
-            (Term::Constant(_), Term::Constant(_)) => Self::is(!truth),
+            (Term::Constant(_), Term::Constant(_)) => Self::from_bool(!truth),
             (known @ Term::Constant(_), other) => self.equation(other, known, truth),
             (Term::Tuple(parts), Term::Constant(known)) => {
                 match self.values.datum(known).components(parts.len()) {
                     Some(known) => {
-                        let known = known.into_iter().map(|datum| self.values.constant(datum));
+                        let known =
+                            known.into_iter().map(|datum| self.values.intern_constant(datum));
                         let known: Vec<Term> = known.map(Term::Constant).collect();
-                        self.equations(&parts, &known, truth)
+                        self.pairwise_equations(&parts, &known, truth)
                     }
-                    None => Self::is(!truth),
+                    None => Self::from_bool(!truth),
                 }
             }
             (Term::Tuple(these), Term::Tuple(those)) if these.len() == those.len() => {
-                self.equations(&these, &those, truth)
+                self.pairwise_equations(&these, &those, truth)
             }
-            (Term::Record(_, parts), Term::Constant(known)) => match self.values.parts(known) {
-                Some(known) => self.equations(&parts, &known, truth),
-                None => Self::is(!truth),
-            },
+            (Term::Record(_, parts), Term::Constant(known)) => {
+                match self.values.constant_parts(known) {
+                    Some(known) => self.pairwise_equations(&parts, &known, truth),
+                    None => Self::from_bool(!truth),
+                }
+            }
             (Term::Record(_, these), Term::Record(_, those)) => {
-                self.equations(&these, &those, truth)
+                self.pairwise_equations(&these, &those, truth)
             }
             (Term::Built(constructor, args), Term::Constant(known)) => {
-                match self.values.arguments(constructor, known) {
-                    Some(known) => self.equations(&args, &known, truth),
-                    None => Self::is(!truth),
+                match self.values.constructor_arguments(constructor, known) {
+                    Some(known) => self.pairwise_equations(&args, &known, truth),
+                    None => Self::from_bool(!truth),
                 }
             }
             (Term::Built(a, these), Term::Built(b, those)) if a == b => {
-                self.equations(&these, &those, truth)
+                self.pairwise_equations(&these, &those, truth)
             }
-            // Two declarations of messages can have one header.
+            // Two message declarations can have the same header, so different message constructors
+            // may be equal.
             (Term::Built(a, _), Term::Built(..)) if !matches!(a, Constructor::Message { .. }) => {
-                Self::is(!truth)
+                Self::from_bool(!truth)
             }
             (a, b) => {
-                // A constant stands on the right.
+                // A constant goes on the right.
                 let is_ordered = matches!(b, Term::Constant(_)) || a < b;
                 let atom = if is_ordered { Atom::Equal(a, b) } else { Atom::Equal(b, a) };
                 self.intern(Node::Literal(atom, truth))
@@ -392,19 +409,21 @@ impl Formulas {
         }
     }
 
-    fn equations(&mut self, these: &[Term], those: &[Term], truth: bool) -> Formula {
+    /// Returns the formula that `these` and `those` are pairwise equal, or its negation if `truth`
+    /// is false.
+    fn pairwise_equations(&mut self, these: &[Term], those: &[Term], truth: bool) -> Formula {
         let both = these.iter().zip(those);
         let parts: Vec<Formula> =
             both.map(|(a, b)| self.equation(a.clone(), b.clone(), truth)).collect();
-        self.join(truth, parts)
+        self.join_formulas(truth, parts)
     }
 
-    /// The formula that says that the body is true for some value, or for every value, outside
-    /// `others`.
+    /// Binds `variable` in `body` over the values outside `others`: existentially if `is_some` is
+    /// set, and otherwise universally. The quantifier is pushed inward as far as possible.
     ///
-    /// Each value with which the variable is compared becomes an instance of its own. The
-    /// quantifier over the remaining values then needs no comparisons with these values.
-    pub(crate) fn value(
+    /// Each value that the variable is compared with becomes a separate instance. The quantifier
+    /// over the remaining values then needs no comparisons with these values.
+    pub(crate) fn quantify_value(
         &mut self,
         is_some: bool,
         variable: LocalId,
@@ -412,39 +431,44 @@ impl Formulas {
         body: Formula,
     ) -> Formula {
         if !self.mentions(body, variable) {
-            return self.without_variable(is_some, variable, others, body);
+            return self.drop_unused_quantifier(is_some, variable, others, body);
         }
         match &*self.node(body).clone() {
             Node::Any(parts) if is_some => {
-                let parts: Vec<_> =
-                    parts.iter().map(|part| self.value(is_some, variable, others, *part)).collect();
-                return self.join(false, parts);
+                let parts: Vec<_> = parts
+                    .iter()
+                    .map(|part| self.quantify_value(is_some, variable, others, *part))
+                    .collect();
+                return self.join_formulas(false, parts);
             }
             Node::All(parts) if !is_some => {
-                let parts: Vec<_> =
-                    parts.iter().map(|part| self.value(is_some, variable, others, *part)).collect();
-                return self.join(true, parts);
+                let parts: Vec<_> = parts
+                    .iter()
+                    .map(|part| self.quantify_value(is_some, variable, others, *part))
+                    .collect();
+                return self.join_formulas(true, parts);
             }
             Node::All(parts) | Node::Any(parts) => {
                 let (within, without): (Vec<_>, Vec<_>) =
                     parts.iter().copied().partition(|part| self.mentions(*part, variable));
                 if !without.is_empty() {
-                    let within = self.join(is_some, within);
-                    let within = self.value(is_some, variable, others, within);
-                    return self.join(is_some, without.into_iter().chain([within]));
+                    let within = self.join_formulas(is_some, within);
+                    let within = self.quantify_value(is_some, variable, others, within);
+                    return self.join_formulas(is_some, without.into_iter().chain([within]));
                 }
             }
             Node::Event(events, event, inner) if is_some == (*events == Events::Some) => {
-                let inner = self.value(is_some, variable, others, *inner);
-                return self.event(*events, *event, inner);
+                let inner = self.quantify_value(is_some, variable, others, *inner);
+                return self.quantify_event(*events, *event, inner);
             }
             _ => {}
         }
-        self.instances(is_some, variable, others, body)
+        self.split_off_instances(is_some, variable, others, body)
     }
 
-    /// A quantifier over values whose body cannot be taken apart.
-    fn instances(
+    /// Builds a quantifier over values that cannot be pushed further into `body`. Splits off an
+    /// instance for each value that `body` compares `variable` with.
+    fn split_off_instances(
         &mut self,
         is_some: bool,
         variable: LocalId,
@@ -456,8 +480,9 @@ impl Formulas {
             return *known;
         }
         let mut new = Vec::new();
-        self.compared(body, variable, &mut new);
-        // Events can exclude some values of a small type, or bring them about one by one.
+        self.collect_compared_values(body, variable, &mut new);
+        // For a small type, events can rule out values or supply them one at a time, so each value
+        // gets an instance.
         let contents = self.contents(body);
         let recurs = if is_some { contents.every } else { contents.some };
         let declared = self.variables.get_mut(&variable).expect("each variable is declared");
@@ -470,18 +495,19 @@ impl Formulas {
         declared.met.extend(new.iter().filter(|value| !self.values.datum(**value).is_fresh()));
         declared.met.sort_unstable();
         declared.met.dedup();
-        let mut parts = vec![self.remainder(is_some, variable, [others, &new].concat(), body)];
+        let mut parts =
+            vec![self.quantify_remaining_values(is_some, variable, [others, &new].concat(), body)];
         for value in new {
-            parts.push(self.instance(is_some, variable, value, body));
+            parts.push(self.quantifier_instance(is_some, variable, value, body));
         }
-        let found = self.join(!is_some, parts);
+        let found = self.join_formulas(!is_some, parts);
         self.quantified.insert(key, found);
         found
     }
 
-    /// The quantifier over some or every value outside `others`. `others` includes every value with
-    /// which the body compares the variable.
-    pub(crate) fn remainder(
+    /// Builds the quantifier over the values outside `others`, which must include every value that
+    /// `body` compares `variable` with. These comparisons are replaced by constants.
+    pub(crate) fn quantify_remaining_values(
         &mut self,
         is_some: bool,
         variable: LocalId,
@@ -491,44 +517,45 @@ impl Formulas {
         others.sort_unstable();
         let is_other = |value: &Constant| others.binary_search(value).is_ok();
         if matches!(&self.variables[&variable].range, Range::Few(all) if all.iter().all(is_other)) {
-            return Self::is(!is_some);
+            return Self::from_bool(!is_some);
         }
-        let body = self.map(body, variable, &mut |_, atom, truth| match atom {
+        let body = self.map_literals(body, variable, &mut |_, atom, truth| match atom {
             Atom::Equal(Term::Variable(_), Term::Constant(value)) if is_other(value) => {
-                Some(Self::is(!truth))
+                Some(Self::from_bool(!truth))
             }
             _ => None,
         });
-        match self.mentions(body, variable) {
-            true => self.intern(Node::Value { is_some, variable, others: others.into(), body }),
-            false => self.without_variable(is_some, variable, &others, body),
+        if self.mentions(body, variable) {
+            self.intern(Node::Value { is_some, variable, others: others.into(), body })
+        } else {
+            self.drop_unused_quantifier(is_some, variable, &others, body)
         }
     }
 
-    /// The instance of a quantifier for a value, which counts only if the value belongs to the
-    /// variable's type.
-    pub(crate) fn instance(
+    /// Returns the instance of a quantifier's `body` for `value`. If `value` is not in the type of
+    /// `variable`, returns the quantifier's neutral element instead.
+    pub(crate) fn quantifier_instance(
         &mut self,
         is_some: bool,
         variable: LocalId,
         value: Constant,
         body: Formula,
     ) -> Formula {
-        let instance = self.with(body, variable, value);
+        let instance = self.substitute(body, variable, value);
         let Range::Many { ty, span, .. } = self.variables[&variable].range else { return instance };
         match self.reference.has_value(ty, self.values.datum(value)) {
             Some(true) => instance,
-            Some(false) => Self::is(!is_some),
+            Some(false) => Self::from_bool(!is_some),
             None => {
-                let unknown = self.unknown(self.all_values_matter(ty, span));
-                self.join(is_some, [unknown, instance])
+                let unknown = self.unknown_formula(self.unbounded_variable_error(ty, span));
+                self.join_formulas(is_some, [unknown, instance])
             }
         }
     }
 
-    /// A quantifier whose body does not mention its variable. It equals the body if the type has a
-    /// value outside `others`.
-    fn without_variable(
+    /// Simplifies a quantifier whose `body` does not mention `variable`. The result is `body` if
+    /// the type has a value outside `others`.
+    fn drop_unused_quantifier(
         &mut self,
         is_some: bool,
         variable: LocalId,
@@ -538,25 +565,31 @@ impl Formulas {
         match self.variables[&variable].range {
             Range::Many { ty, span, .. } if others.len() >= self.reference.size(ty) => {
                 if self.reference.is_listable(ty) {
-                    return Self::is(!is_some);
+                    return Self::from_bool(!is_some);
                 }
-                let unknown = self.unknown(self.all_values_matter(ty, span));
-                self.join(is_some, [unknown, body])
+                let unknown = self.unknown_formula(self.unbounded_variable_error(ty, span));
+                self.join_formulas(is_some, [unknown, body])
             }
             Range::Many { .. } | Range::Few(_) => body,
         }
     }
 
-    /// The reason for which a quantifier at a place is not decided.
-    pub(crate) fn all_values_matter(&self, ty: TyId, span: Span) -> Refused {
+    /// Returns the error that the quantifier at `span` cannot be decided, because it depends on all
+    /// values of `ty`.
+    pub(crate) fn unbounded_variable_error(&self, ty: TyId, span: Span) -> Refused {
         let ty = self.reference.hir().types.show(ty);
         let reason = format!("it depends on all values of the type `{ty}`: {BOUND_IT}");
         Refused::at(&self.reference, span, reason)
     }
 
-    /// Adds the values with which a formula compares a variable. If it is compared with an inner
-    /// variable, also adds the values that the inner quantifier excludes.
-    fn compared(&self, formula: Formula, variable: LocalId, found: &mut Vec<Constant>) {
+    /// Appends to `found` the values that `formula` compares `variable` with. If it is compared
+    /// with an inner variable, also appends the values that the inner quantifier excludes.
+    fn collect_compared_values(
+        &self,
+        formula: Formula,
+        variable: LocalId,
+        found: &mut Vec<Constant>,
+    ) {
         if !self.mentions(formula, variable) {
             return;
         }
@@ -577,11 +610,18 @@ impl Formulas {
             }
             _ => {}
         }
-        node.parts().iter().for_each(|part| self.compared(*part, variable, found));
+        for part in node.subformulas() {
+            self.collect_compared_values(*part, variable, found);
+        }
     }
 
-    /// A formula with a value for a variable.
-    pub(crate) fn with(&mut self, formula: Formula, variable: LocalId, value: Constant) -> Formula {
+    /// Returns `formula` with `value` substituted for `variable`.
+    pub(crate) fn substitute(
+        &mut self,
+        formula: Formula,
+        variable: LocalId,
+        value: Constant,
+    ) -> Formula {
         if !self.mentions(formula, variable) {
             return formula;
         }
@@ -590,61 +630,64 @@ impl Formulas {
             return *known;
         }
         let found = match &*self.node(formula).clone() {
-            Node::Literal(atom, truth) => self.literal_with(atom, *truth, variable, value),
-            _ => self.rebuilt(formula, &mut |formulas, part| formulas.with(part, variable, value)),
+            Node::Literal(atom, truth) => self.substitute_in_literal(atom, *truth, variable, value),
+            _ => self.map_subformulas(formula, &mut |formulas, part| {
+                formulas.substitute(part, variable, value)
+            }),
         };
         self.substituted.insert(key, found);
         found
     }
 
-    /// An atom with a value for a variable.
-    fn literal_with(
+    /// Returns the literal for `atom` and `truth`, with `value` substituted for `variable`.
+    fn substitute_in_literal(
         &mut self,
         atom: &Atom,
         truth: bool,
         variable: LocalId,
         value: Constant,
     ) -> Formula {
-        // An equation passes on a fresh value, with which nothing can be computed.
+        // A fresh value can be passed on through equations, but nothing can be computed from it.
         if self.values.datum(value).is_fresh()
             && self.atom_computes_with(atom, variable)
             && let Range::Many { ty, span, .. } = self.variables[&variable].range
         {
-            return self.unknown(self.all_values_matter(ty, span));
+            return self.unknown_formula(self.unbounded_variable_error(ty, span));
         }
         let atom = match atom {
             Atom::Observes { class, value: term, event } => self
                 .values
-                .with_value(term, variable, value)
+                .substitute(term, variable, value)
                 .map(|value| Atom::Observes { class: *class, value, event: *event }),
             Atom::Equal(a, b) => {
-                let a = self.values.with_value(a, variable, value);
-                let b = self.values.with_value(b, variable, value);
+                let a = self.values.substitute(a, variable, value);
+                let b = self.values.substitute(b, variable, value);
                 a.and_then(|a| Ok(Atom::Equal(a, b?)))
             }
             Atom::Member { value: element, list } => {
-                let element = self.values.with_value(element, variable, value);
-                let list = self.values.with_value(list, variable, value);
+                let element = self.values.substitute(element, variable, value);
+                let list = self.values.substitute(list, variable, value);
                 element.and_then(|value| Ok(Atom::Member { value, list: list? }))
             }
-            Atom::Holds(term) => self.values.with_value(term, variable, value).map(Atom::Holds),
+            Atom::Holds(term) => self.values.substitute(term, variable, value).map(Atom::Holds),
             Atom::At(event, here) => {
-                self.values.with_value(here, variable, value).map(|here| Atom::At(*event, here))
+                self.values.substitute(here, variable, value).map(|here| Atom::At(*event, here))
             }
             Atom::Before { first, second, here: Some(here) } => self
                 .values
-                .with_value(here, variable, value)
+                .substitute(here, variable, value)
                 .map(|here| Atom::Before { first: *first, second: *second, here: Some(here) }),
             Atom::Before { .. } | Atom::Coloured(..) | Atom::Same(..) => Ok(atom.clone()),
         };
         match atom {
             Ok(atom) => self.literal(atom, truth),
-            Err(reason) => self.unknown(reason),
+            Err(reason) => self.unknown_formula(reason),
         }
     }
 
-    /// A formula in which `change` has replaced each literal with a variable.
-    pub(crate) fn map(
+    /// Rebuilds `formula`, replacing each literal that mentions `variable` by the result of
+    /// `change`. A literal stays if `change` returns `None`.
+    pub(crate) fn map_literals(
         &mut self,
         formula: Formula,
         variable: LocalId,
@@ -655,25 +698,28 @@ impl Formulas {
         }
         match &*self.node(formula).clone() {
             Node::Literal(atom, truth) => change(self, atom, *truth).unwrap_or(formula),
-            _ => self.rebuilt(formula, &mut |formulas, part| formulas.map(part, variable, change)),
+            _ => self.map_subformulas(formula, &mut |formulas, part| {
+                formulas.map_literals(part, variable, change)
+            }),
         }
     }
 
-    /// A formula in which `change` has replaced each part.
-    pub(crate) fn rebuilt(
+    /// Applies `change` to each direct subformula of `formula`, and simplifies the result.
+    pub(crate) fn map_subformulas(
         &mut self,
         formula: Formula,
         change: &mut dyn FnMut(&mut Self, Formula) -> Formula,
     ) -> Formula {
         let node = self.node(formula).clone();
-        let parts: Vec<Formula> = node.parts().iter().map(|part| change(self, *part)).collect();
+        let parts: Vec<Formula> =
+            node.subformulas().iter().map(|part| change(self, *part)).collect();
         match &*node {
-            _ if parts == node.parts() => formula,
-            Node::All(_) => self.join(true, parts),
-            Node::Any(_) => self.join(false, parts),
-            Node::Event(events, variable, _) => self.event(*events, *variable, parts[0]),
+            _ if parts == node.subformulas() => formula,
+            Node::All(_) => self.join_formulas(true, parts),
+            Node::Any(_) => self.join_formulas(false, parts),
+            Node::Event(events, variable, _) => self.quantify_event(*events, *variable, parts[0]),
             Node::Value { is_some, variable, others, .. } => {
-                self.value(*is_some, *variable, others, parts[0])
+                self.quantify_value(*is_some, *variable, others, parts[0])
             }
             Node::False | Node::True | Node::Unknown(_) | Node::Literal(..) => formula,
         }
@@ -681,28 +727,30 @@ impl Formulas {
 }
 
 impl Atom {
-    /// Adds the variables for events and values.
-    pub(crate) fn variables(&self, values: &Values, found: &mut Vec<LocalId>) {
+    /// Appends the event and value variables of the atom to `found`.
+    pub(crate) fn collect_variables(&self, values: &Values, found: &mut Vec<LocalId>) {
         match self {
             Self::Observes { value, event, .. } => {
-                value.variables(values, found);
+                value.collect_variables(values, found);
                 found.push(*event);
             }
             Self::Before { first, second, here } => {
                 found.extend([*first, *second]);
-                here.iter().for_each(|here| here.variables(values, found));
+                if let Some(here) = here {
+                    here.collect_variables(values, found);
+                }
             }
             Self::Coloured(_, event) => found.push(*event),
             Self::Same(a, b) => found.extend([*a, *b]),
             Self::At(event, here) => {
                 found.push(*event);
-                here.variables(values, found);
+                here.collect_variables(values, found);
             }
             Self::Equal(a, b) | Self::Member { value: a, list: b } => {
-                a.variables(values, found);
-                b.variables(values, found);
+                a.collect_variables(values, found);
+                b.collect_variables(values, found);
             }
-            Self::Holds(term) => term.variables(values, found),
+            Self::Holds(term) => term.collect_variables(values, found),
         }
     }
 }

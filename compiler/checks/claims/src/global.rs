@@ -12,23 +12,24 @@ use crate::normal::ARGUMENTS;
 use crate::refused::Refused;
 use crate::step::Observed;
 
-/// The classes, the nodes and the fields that a global invariant reads. A convergence `on all` and
-/// a condition read the same.
+/// The classes, the nodes and the fields that a global invariant reads. It also describes a
+/// convergence `on all` or a condition, which read the same things.
 #[derive(Clone)]
 pub struct GlobalInvariant {
     /// The claim.
     pub claim: Claim,
-    /// The class of each binder that is about states, with the values after each event.
+    /// For each binder over states, the class whose values after each event it reads.
     pub observed: Vec<Observed>,
-    /// The nodes of each of these binders, with their values before any event.
+    /// For each binder over states, its nodes with their initial values.
     first: Vec<BTreeMap<Loc, Vec<Value>>>,
-    /// The fields that it does not read, each with its index and a value that stands for all
-    /// others.
+    /// The record fields that the invariant does not read, each with its index and a placeholder
+    /// value.
     unread: Vec<(usize, Value)>,
 }
 
 impl GlobalInvariant {
-    /// A global invariant in a system with these honest nodes and liars.
+    /// Finds what the global invariant `claim` reads in a system with the honest `nodes` and the
+    /// Byzantine nodes `liars`.
     ///
     /// # Errors
     /// If the arguments of its class have variables, or its nodes do not have that class.
@@ -49,30 +50,37 @@ impl GlobalInvariant {
         }
         let observed = property.state_binders().map(|BinderRef { class, .. }| {
             let class = hir.state_of_memory(class).unwrap_or_else(|| class.clone());
-            Observed::whole(reference.adopt(class))
+            Observed::whole(reference, class)
         });
         let first = reference.first_values_of_binders(claim, nodes, liars).map_err(Refused::new)?;
         let unread = match first.iter().flat_map(BTreeMap::values).flatten().next() {
-            Some(it) if property.kind == PropertyKind::PairInvariant => unread(hir, property, it),
+            Some(it) if property.kind == PropertyKind::PairInvariant => {
+                unread_fields(hir, property, it)
+            }
             _ => Vec::new(),
         };
         Ok(Self { claim, observed: observed.collect(), first, unread })
     }
 
-    /// The values that it reads at a node before any event.
-    pub fn first(&self, node: Loc) -> NodeValues {
+    /// Returns the initial values that the invariant reads at `node`.
+    pub fn initial_values(&self, node: Loc) -> NodeValues {
         let values = |(binder, first): (usize, &BTreeMap<Loc, Vec<Value>>)| {
-            self.read(binder, node, first.get(&node).into_iter().flatten().cloned().collect())
+            self.project_values(
+                binder,
+                node,
+                first.get(&node).into_iter().flatten().cloned().collect(),
+            )
         };
         self.first.iter().enumerate().map(values).collect()
     }
 
-    /// The part that the binder with an index reads of the values at a node: nothing, if it is
-    /// about other nodes.
+    /// Reduces the `values` of a class at `node` to what the binder with the index `binder` reads:
+    /// unread fields become placeholders. Returns no values if the binder does not range over
+    /// `node`.
     ///
     /// # Panics
-    /// If the values are not those of its class.
-    pub fn read(&self, binder: usize, node: Loc, mut values: Vec<Value>) -> Vec<Value> {
+    /// If `values` do not belong to the class of the binder.
+    pub fn project_values(&self, binder: usize, node: Loc, mut values: Vec<Value>) -> Vec<Value> {
         if !self.first[binder].contains_key(&node) {
             return Vec::new();
         }
@@ -80,7 +88,9 @@ impl GlobalInvariant {
             for value in &mut values {
                 let Value::Record(record) = &*value else { panic!("only records have fields") };
                 let mut fields = record.values().to_vec();
-                self.unread.iter().for_each(|(index, filler)| fields[*index] = filler.clone());
+                for (index, filler) in &self.unread {
+                    fields[*index] = filler.clone();
+                }
                 *value = record.fields().with(fields);
             }
         }
@@ -90,13 +100,14 @@ impl GlobalInvariant {
     }
 }
 
-/// The fields of a value that an invariant about two nodes does not read, with their indices.
-fn unread(hir: &Hir, property: &Property, value: &Value) -> Vec<(usize, Value)> {
+/// Returns the index and the value of each field of the record `value` that `property`, an
+/// invariant about two nodes, does not read.
+fn unread_fields(hir: &Hir, property: &Property, value: &Value) -> Vec<(usize, Value)> {
     let Value::Record(record) = value else { return Vec::new() };
     let mut read = BTreeSet::new();
     for pat in [&property.first].into_iter().chain(&property.second) {
         let Some(fields) = read_fields(pat, &property.body) else { return Vec::new() };
-        read.extend(fields.into_iter().map(|field| hir.position(pat.ty, field)));
+        read.extend(fields.into_iter().map(|field| hir.field_index(pat.ty, field)));
     }
     let all = record.values().iter().cloned().enumerate();
     all.filter(|(index, _)| !read.contains(index)).collect()
@@ -106,8 +117,8 @@ fn is_variable(expr: &Expr, variable: LocalId) -> bool {
     matches!(expr.kind, ExprKind::Local(id, _) if id == variable)
 }
 
-/// The fields that a body reads of the record that a pattern matches; `None` if it uses the whole
-/// record.
+/// Returns the fields that `body` reads of the record that `pat` matches, or `None` if it uses the
+/// whole record.
 fn read_fields<'h>(pat: &'h Pat, body: &'h Expr) -> Option<Vec<&'h str>> {
     match &pat.kind {
         PatKind::Wild => Some(Vec::new()),
@@ -115,7 +126,7 @@ fn read_fields<'h>(pat: &'h Pat, body: &'h Expr) -> Option<Vec<&'h str>> {
         PatKind::Var(variable) => {
             let mut uses = 0;
             let mut fields = Vec::new();
-            body.each(&mut |part| match &part.kind {
+            body.for_each_subexpr(&mut |part| match &part.kind {
                 ExprKind::Access(record, field) if is_variable(record, *variable) => {
                     fields.push(field.as_str());
                 }

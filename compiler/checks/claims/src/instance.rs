@@ -14,13 +14,14 @@ use evc_runtime::Value;
 
 use crate::decision::Samples;
 use crate::formula::Formulas;
-use crate::keys::{Choice, Compared, Composed, KeyValues, Scope, TooMany, all_values, as_key};
+use crate::keys::{Choice, Compared, Composed, KeyValues, Scope, TooMany, all_values, analyse_key};
 use crate::normal::Translation;
 use crate::refused::{BOUND_IT, Refused};
 use crate::statement::Statement;
 use crate::step::Observed;
 
-/// The factor by which combinations with unused parts may exceed the limit on instances.
+/// The factor by which the number of instances may exceed its limit when those with unused values
+/// are counted too.
 const UNUSED_FACTOR: usize = 4;
 
 /// The variables in the arguments of the classes that a claim observes.
@@ -28,27 +29,29 @@ const UNUSED_FACTOR: usize = 4;
 pub struct Arguments {
     /// The variables of the outermost `forall`, which instances replace.
     pub general: Vec<LocalId>,
-    /// Whether there are others. They can stand for a location that is the value of a parameter.
+    /// Whether the arguments also contain other variables. Such a variable can denote a location
+    /// that is the value of a parameter.
     pub has_others: bool,
-    /// The classes that compute values with which keys are compared. These values count as ones
-    /// that occur, although no message may have them.
+    /// The classes that compute values that keys are compared with. These values count as
+    /// occurring, even if no message contains them.
     pub compared: Vec<Observed>,
-    /// The values that matter for each general variable.
+    /// The values that matter for each variable in `general`.
     relevant: Vec<Relevant>,
-    /// The types whose keys take the combinations of the values of their parts.
+    /// The types for which a key is tried with all combinations of the values of its parts.
     composed: Composed,
 }
 
-/// The values of a general variable that can violate its claim.
+/// The values of an outermost `forall` variable that can violate the claim.
 #[derive(Clone, Debug)]
 enum Relevant {
-    /// These, which the text lists.
+    /// Only these values, which the specification lists.
     Listed(BTreeSet<Datum>),
-    /// These, and some of those that occur.
+    /// These values, and some of the values that occur.
     Occurring(BTreeSet<Datum>),
-    /// Any, but the variable is a key. It is compared with data, and with these values.
+    /// Any value, but the variable is a key: it is only compared with data from messages and
+    /// parameters, and with these values.
     Keys(Compared),
-    /// Any.
+    /// Any value.
     Any,
 }
 
@@ -57,38 +60,40 @@ enum Relevant {
 pub struct Candidates {
     /// The values of each variable.
     pub values: Vec<Vec<Value>>,
-    /// For each variable, if it is a key, values that occur nowhere or have such a part. They
-    /// stand for all such values.
+    /// For each variable that is a key, values that occur nowhere, or that have a part that occurs
+    /// nowhere. They represent all such values.
     pub unused: Vec<Vec<Value>>,
     /// The types of which only the values that occur are included.
     pub samples: Samples,
-    /// Whether other values could matter, as they do for a variable that is more than a key.
+    /// Whether values that are not listed could matter, as for a variable that is not just a key.
     pub is_open: bool,
-    /// Whether the text or the types list all values, so that none depends on what occurs.
+    /// Whether the specification or the types list all values, so that the candidates do not depend
+    /// on which values occur.
     pub is_listed: bool,
-    /// Why keys take only the values that occur whole, if their parts have too many combinations.
+    /// Set if the parts of keys have too many combinations, so that keys take only the values that
+    /// occur as a whole. It explains that limit.
     pub excess: Option<Refused>,
 }
 
 impl Candidates {
-    /// The number of instances without unused values.
-    pub fn count(&self) -> usize {
+    /// Returns the number of instances, not counting those with unused values.
+    pub fn instance_count(&self) -> usize {
         self.values.iter().map(Vec::len).fold(1, usize::saturating_mul)
     }
 
-    /// The number of all instances.
-    fn total(&self) -> usize {
+    /// Returns the number of instances, including those with unused values.
+    fn total_instance_count(&self) -> usize {
         let both = self.values.iter().zip(&self.unused);
         both.map(|(values, unused)| values.len() + unused.len()).fold(1, usize::saturating_mul)
     }
 }
 
 impl Arguments {
-    /// The arguments of a claim.
-    pub fn of(reference: &Reference, claim: Claim) -> Self {
+    /// Finds the variables in the class arguments of `claim`, and which of their values matter.
+    pub fn of_claim(reference: &Reference, claim: Claim) -> Self {
         let hir = reference.hir();
         let mut general = Vec::new();
-        let mut body = reference.proposition(claim).map(|expr| unnamed(hir, expr));
+        let mut body = reference.proposition(claim).map(|expr| resolve_names(hir, expr));
         while let Some(ExprKind::Quantified(Quantifier::Forall, variables, inner)) =
             body.map(|body| &body.kind)
         {
@@ -99,8 +104,8 @@ impl Arguments {
         let mut formulas = Formulas::new(reference, Universe::new(reference, &[]));
         let mut translation = Translation::new(hir, &mut formulas);
         translation.arguments = Some(Vec::new());
-        // The translation for a search reports why a claim is refused.
-        let _ = translation.claim(claim, Statement::Violation);
+        // Errors are ignored here: the translation for a search reports them.
+        let _ = translation.translate_claim(claim, Statement::Violation);
         let used = translation.arguments.expect("they were collected");
         general.retain(|variable| used.contains(&Some(*variable)));
         if let Claim::Property(id) = claim {
@@ -114,12 +119,12 @@ impl Arguments {
         };
         let mut relevant: Vec<Relevant> = general.iter().map(bounded).collect();
         let listed = |(variable, relevant): (&LocalId, &Relevant)| {
-            Some((*variable, relevant.listed(reference, *variable)?))
+            Some((*variable, relevant.listed_values(reference, *variable)?))
         };
         let listed = general.iter().zip(&relevant).filter_map(listed).collect();
         let (quantified, exprs) = match claim {
             _ if general.is_empty() => (&leading, Vec::new()),
-            Claim::Property(id) => (&hir[id].variables, expressions(&hir[id])),
+            Claim::Property(id) => (&hir[id].variables, property_expressions(&hir[id])),
             _ => (&leading, vec![body()]),
         };
         let mut compared = BTreeSet::new();
@@ -130,50 +135,54 @@ impl Arguments {
                 continue;
             }
             let scope = Scope { quantified, listed: &listed };
-            if let Some(key) = as_key(hir, *variable, &scope, &exprs) {
+            if let Some(key) = analyse_key(reference, *variable, &scope, &exprs) {
                 compared.extend(key.classes.iter().cloned());
                 carriers.extend(&key.carriers);
                 *relevant = Relevant::Keys(key);
             }
         }
-        let composed = Composed::of(hir, &exprs, &carriers);
+        let composed = Composed::find_in(hir, &exprs, &carriers);
         Self { general, has_others, compared: compared.into_iter().collect(), relevant, composed }
     }
 
-    /// The values of the general variables: all that matter if they are known, otherwise those that
-    /// occur. The parts of keys are combined unless that gives more than `most` instances.
+    /// Returns the values to try for the `general` variables: all values that matter if these are
+    /// known, and otherwise the values that occur. The parts of keys are combined unless that gives
+    /// more than `most` instances.
     ///
     /// # Errors
     /// If no value of a type occurs, or its values cannot be compared.
-    pub fn candidates(
+    pub fn candidate_values(
         &self,
         reference: &Reference,
         universe: &Universe,
         most: usize,
     ) -> Result<Candidates, Refused> {
-        let universe = &self.with_literals(reference, universe);
+        let universe = &self.universe_with_literals(reference, universe);
         let total_max = most.saturating_mul(UNUSED_FACTOR);
         let mut keys = KeyValues::new(reference, universe, &self.composed, total_max);
-        if let Ok(choices) = self.choices(reference, &mut keys) {
-            let mut candidates = self.with_choices(reference, universe, choices)?;
+        if let Ok(choices) = self.key_choices(reference, &mut keys) {
+            let mut candidates = self.candidates_from_choices(reference, universe, choices)?;
             candidates.samples.extend(keys.samples);
             candidates.is_open |= keys.is_open;
-            if !keys.has_combined || candidates.count() <= most && candidates.total() <= total_max {
+            if !keys.has_combined
+                || candidates.instance_count() <= most
+                    && candidates.total_instance_count() <= total_max
+            {
                 return Ok(candidates);
             }
         }
-        // A value that occurs whole may still violate the claim.
+        // A value that occurs as a whole may still violate the claim.
         let excess = Refused::new(format!(
             "the parts of its arguments have more than {most} combinations to check: {BOUND_IT}"
         ));
-        match self.with_choices(reference, universe, BTreeMap::new()) {
+        match self.candidates_from_choices(reference, universe, BTreeMap::new()) {
             Ok(candidates) => Ok(Candidates { excess: Some(excess), ..candidates }),
             Err(_) => Err(excess),
         }
     }
 
-    /// The values of the variables that are keys.
-    fn choices(
+    /// Returns the values to try for each variable that is a key.
+    fn key_choices(
         &self,
         reference: &Reference,
         keys: &mut KeyValues<'_>,
@@ -182,15 +191,15 @@ impl Arguments {
         for (variable, relevant) in self.general.iter().zip(&self.relevant) {
             if let Relevant::Keys(_) = relevant {
                 let local = &reference.hir()[*variable];
-                choices.insert(*variable, keys.of(local.scheme.ty, local.span)?);
+                choices.insert(*variable, keys.values_for_key(local.scheme.ty, local.span)?);
             }
         }
         Ok(choices)
     }
 
-    /// The values of the general variables, given those of some keys. Other keys count as variables
-    /// for which any value may matter.
-    fn with_choices(
+    /// Returns the values to try for the `general` variables, using `choices` for the keys. A key
+    /// without an entry is treated as a variable for which any value may matter.
+    fn candidates_from_choices(
         &self,
         reference: &Reference,
         universe: &Universe,
@@ -216,7 +225,7 @@ impl Arguments {
                 (Relevant::Occurring(listed), _) => {
                     let mut values = listed.clone();
                     values.extend(universe.values(reference, ty).into_iter().flatten());
-                    // Only an instance observes classes, so there has to be one.
+                    // Classes are observed only through instances, so at least one value is needed.
                     (!values.is_empty()).then(|| values.into_iter().collect())
                 }
                 (Relevant::Keys(_), Some(choices)) => {
@@ -247,9 +256,9 @@ impl Arguments {
         Ok(candidates)
     }
 
-    /// A universe with the literals that keys are compared with. All keys get them, because one key
-    /// may be compared with another.
-    fn with_literals(&self, reference: &Reference, universe: &Universe) -> Universe {
+    /// Returns `universe` extended with the literals that keys are compared with. All keys get all
+    /// literals, because one key may be compared with another.
+    fn universe_with_literals(&self, reference: &Reference, universe: &Universe) -> Universe {
         let mut universe = universe.clone();
         for (variable, relevant) in self.general.iter().zip(&self.relevant) {
             let Relevant::Keys(Compared { literals, .. }) = relevant else { continue };
@@ -264,13 +273,15 @@ impl Arguments {
 }
 
 impl Relevant {
+    /// Finds the values of `variable` that can violate `property`.
     fn in_property(reference: &Reference, property: &Property, variable: LocalId) -> Self {
         let others: Vec<LocalId> = property.body.free_variables().into_iter().collect();
         let listed = reference.listed_exceptions(variable, &others, &property.body);
         listed.map_or(Self::Any, Self::Occurring)
     }
 
-    /// For one of the `leading` variables of `forall` before a body.
+    /// Finds the values of `variable` that can violate `forall leading. body`. `variable` is one of
+    /// `leading`.
     fn in_proposition(
         reference: &Reference,
         variable: LocalId,
@@ -287,20 +298,21 @@ impl Relevant {
         listed.map_or(Self::Any, Self::Occurring)
     }
 
-    /// The values that the text lists for a variable, unless its type has few.
-    fn listed(&self, reference: &Reference, variable: LocalId) -> Option<Vec<Value>> {
+    /// Returns the values that the specification lists for `variable`, or `None` if it lists none
+    /// or the type has only a few values.
+    fn listed_values(&self, reference: &Reference, variable: LocalId) -> Option<Vec<Value>> {
         let (Self::Listed(values) | Self::Occurring(values)) = self else { return None };
         let local = &reference.hir()[variable];
         if all_values(reference, local.scheme.ty).is_some() {
             return None;
         }
-        // `candidates` refuses the claim if a value cannot be exported.
+        // `candidate_values` rejects the claim if a value cannot be exported.
         values.iter().map(|value| reference.exported(value, local.scheme.ty, local.span)).collect()
     }
 }
 
-/// The expressions of a property.
-fn expressions(property: &Property) -> Vec<&Expr> {
+/// Returns the classes, the body and the `with` clause of `property`.
+fn property_expressions(property: &Property) -> Vec<&Expr> {
     let mut exprs = Vec::from_iter(property.classes().chain([&property.body]));
     if let Some(with) = &property.with {
         exprs.push(&with.class);
@@ -309,14 +321,18 @@ fn expressions(property: &Property) -> Vec<&Expr> {
     exprs
 }
 
-/// Adds to a specification a copy of one of its claims, with parameters in place of the general
-/// variables.
-pub fn instantiate(hir: &mut Hir, claim: Claim, params: &BTreeMap<LocalId, ParamId>) -> Claim {
+/// Adds a copy of `claim` to `hir` in which the parameters in `params` replace its outermost
+/// `forall` variables, and returns the copy.
+pub fn instantiate_claim(
+    hir: &mut Hir,
+    claim: Claim,
+    params: &BTreeMap<LocalId, ParamId>,
+) -> Claim {
     let (expr, assumptions) = match claim {
         Claim::Property(id) => {
             let mut property = hir[id].clone();
             property.variables.clear();
-            property.apply(params);
+            property.replace_locals_by_params(params);
             hir.properties.push(property);
             return Claim::Property(PropertyId(hir.properties.len() as u32 - 1));
         }
@@ -327,22 +343,23 @@ pub fn instantiate(hir: &mut Hir, claim: Claim, params: &BTreeMap<LocalId, Param
         }
         Claim::Refinement(_) => panic!("a refinement has no variables"),
     };
-    let mut expr = unnamed(hir, expr).clone();
+    let mut expr = resolve_names(hir, expr).clone();
     remove_quantifiers(&mut expr, params);
-    expr.apply(params);
+    expr.replace_locals_by_params(params);
     hir.guarantees.push(Guarantee { proposition: expr, assumptions });
     Claim::Guarantee(hir.guarantees.len() as u32 - 1)
 }
 
-/// The proposition that a name stands for.
-fn unnamed<'h>(hir: &'h Hir, expr: &'h Expr) -> &'h Expr {
+/// If `expr` is the name of a definition, returns its body, following further names. Otherwise
+/// returns `expr`.
+fn resolve_names<'h>(hir: &'h Hir, expr: &'h Expr) -> &'h Expr {
     match &expr.kind {
-        ExprKind::Global(id, _) => unnamed(hir, &hir[*id].body),
+        ExprKind::Global(id, _) => resolve_names(hir, &hir[*id].body),
         _ => expr,
     }
 }
 
-/// Removes from the outermost quantifiers the variables that parameters replace.
+/// Removes the variables that `params` replaces from the outermost `forall` quantifiers of `expr`.
 fn remove_quantifiers(expr: &mut Expr, params: &BTreeMap<LocalId, ParamId>) {
     let ExprKind::Quantified(Quantifier::Forall, variables, body) = &mut expr.kind else { return };
     remove_quantifiers(body, params);

@@ -1,9 +1,9 @@
 //! Joins: the [rules](crate::rule) of a violation, evaluated along single runs.
 //!
 //! A *fact* is a value that a class has produced in the run. Each new fact is joined with the
-//! earlier ones, as in the semi-naive evaluation of Datalog (F. Bancilhon, 1986). Residuals give
-//! the same verdicts, but each new pair of values costs them a new formula. That suits an
-//! exhaustive search, whose values recur, and not long runs.
+//! earlier facts, as in the semi-naive evaluation of Datalog (F. Bancilhon, 1986). Residuals give
+//! the same verdicts, but need a new formula for each new pair of values. That suits an exhaustive
+//! search, in which values recur, but not long runs.
 
 use std::sync::Arc;
 
@@ -31,18 +31,18 @@ struct Match {
     bindings: Arc<Bindings>,
 }
 
-/// The origin of facts.
+/// An observation that gives rise to facts.
 #[derive(PartialEq, Eq, Hash)]
 enum Origin {
-    /// A value of the class with that index; with its location, if a rule asks for one.
+    /// A value of the class with this index, with its location if some rule needs locations.
     Value(usize, Value, Option<Loc>),
     Output(Output),
 }
 
-/// The facts of one origin.
+/// The premises that one observation matches.
 struct Facts {
     matches: Arc<[Match]>,
-    /// The number of the last run that had them.
+    /// The number of the last run in which the observation occurred.
     run: u64,
 }
 
@@ -57,11 +57,11 @@ pub enum Effect {
     Violation,
 }
 
-/// Follows the rules of a claim along one run after the other.
+/// Evaluates the rules of a claim on one run after another.
 pub struct Joins {
     /// The classes that the claim observes.
     pub observed: Arc<[Observed]>,
-    /// The types of which conditions have tried only some values.
+    /// The types for which conditions have tried only some values.
     pub samples: Samples,
     formulas: Formulas,
     rules: Arc<[Rule]>,
@@ -71,16 +71,18 @@ pub struct Joins {
     /// For each rule and premise, the matches of the current run.
     matched: Vec<Vec<Vec<Arc<Bindings>>>>,
     facts: Table<Origin, Facts>,
-    /// The values of expressions, by their numbers and the values of their variables.
+    /// A cache of the values of expressions, keyed by the expression and the values of its
+    /// variables.
     computed: Table<Code, Table<Bindings, Constant>>,
     /// A buffer for the values of the variables of an expression.
     arguments: Bindings,
 }
 
 impl Joins {
-    /// The joins for the violation that an automaton accepts, if it consists of rules.
+    /// Creates the joins for the violation that `automaton` accepts. Returns `None` if it cannot be
+    /// written as rules.
     pub fn new(automaton: &Automaton) -> Option<Self> {
-        let rules = automaton.formulas.rules(automaton.formula)?;
+        let rules = automaton.formulas.to_rules(automaton.formula)?;
         let mut premises = rules.iter().flat_map(|rule| &rule.premises);
         Some(Self {
             observed: automaton.observed.clone(),
@@ -96,35 +98,36 @@ impl Joins {
         })
     }
 
-    /// Begins a run.
-    pub fn begin(&mut self) {
+    /// Begins a new run, forgetting the matches of the previous run.
+    pub fn begin_run(&mut self) {
         self.run += 1;
         self.matched.iter_mut().flatten().for_each(Vec::clear);
     }
 
-    /// Adds the facts of a step. `last` is an earlier step of the run at the same location, whose
-    /// values need not be looked at again.
+    /// Adds the facts of the step `seen`, and reports whether they violate the claim. `last` is an
+    /// earlier step of the run at the same location; values that it already had are skipped.
     ///
     /// # Errors
     /// If a value or a condition cannot be evaluated.
-    pub fn see(&mut self, seen: &Seen, last: Option<&Seen>) -> Result<Effect, Refused> {
+    pub fn observe_step(&mut self, seen: &Seen, last: Option<&Seen>) -> Result<Effect, Refused> {
         let place = self.has_places.then_some(seen.loc);
         let mut effect = Effect::Nothing;
         for (class, values) in seen.values.iter().enumerate() {
             let known = last.map_or(&[][..], |last| &last.values[class]);
             for (_, value) in values.iter().enumerate().filter(|it| known.get(it.0) != Some(it.1)) {
-                effect =
-                    effect.max(self.add(Origin::Value(class, value.clone(), place), seen.loc)?);
+                effect = effect
+                    .max(self.add_facts(Origin::Value(class, value.clone(), place), seen.loc)?);
             }
         }
         for output in &seen.outputs {
-            effect = effect.max(self.add(Origin::Output(output.clone()), seen.loc)?);
+            effect = effect.max(self.add_facts(Origin::Output(output.clone()), seen.loc)?);
         }
         Ok(effect)
     }
 
-    /// Adds the facts of an origin in a step at a location, unless the run has them.
-    fn add(&mut self, origin: Origin, loc: Loc) -> Result<Effect, Refused> {
+    /// Adds the facts of `origin`, observed in a step at `loc`, and joins them with the earlier
+    /// facts. Does nothing if the run has them already.
+    fn add_facts(&mut self, origin: Origin, loc: Loc) -> Result<Effect, Refused> {
         let matches = match self.facts.get_mut(&origin) {
             Some(facts) if facts.run == self.run => return Ok(Effect::Nothing),
             Some(facts) => {
@@ -132,7 +135,7 @@ impl Joins {
                 facts.matches.clone()
             }
             None => {
-                let matches: Arc<[Match]> = self.matches(&origin, loc)?.into();
+                let matches: Arc<[Match]> = self.matching_premises(&origin, loc)?.into();
                 self.facts.insert(origin, Facts { matches: matches.clone(), run: self.run });
                 matches
             }
@@ -145,15 +148,15 @@ impl Joins {
             }
             known.push(bindings.clone());
             effect = Effect::Facts;
-            if self.join(found, 0, &mut Bindings::clone(bindings))? {
+            if self.join_premises(found, 0, &mut Bindings::clone(bindings))? {
                 return Ok(Effect::Violation);
             }
         }
         Ok(effect)
     }
 
-    /// The premises that the facts of an origin match.
-    fn matches(&mut self, origin: &Origin, loc: Loc) -> Result<Vec<Match>, Refused> {
+    /// Returns the premises that the facts of `origin` match, with the bindings of each match.
+    fn matching_premises(&mut self, origin: &Origin, loc: Loc) -> Result<Vec<Match>, Refused> {
         let mut seen = Seen { loc, values: vec![Vec::new(); self.observed.len()], outputs: vec![] };
         match origin {
             Origin::Value(class, value, _) => seen.values[*class].push(value.clone()),
@@ -166,7 +169,8 @@ impl Joins {
             for (rule, own) in rules.iter().enumerate() {
                 for (premise, pattern) in own.premises.iter().enumerate() {
                     for value in &event.values[pattern.class as usize] {
-                        let bindings = self.bindings(own, pattern, value, &place).map(Arc::new);
+                        let bindings =
+                            self.match_premise(own, pattern, value, &place).map(Arc::new);
                         found.extend(bindings.map(|bindings| Match { rule, premise, bindings }));
                     }
                 }
@@ -175,8 +179,9 @@ impl Joins {
         Ok(found)
     }
 
-    /// The values of the variables of a premise, if a value at a location matches it.
-    fn bindings(
+    /// Matches `value`, observed at the location `place`, against `premise`. Returns the bindings
+    /// of its variables, or `None` if it does not match.
+    fn match_premise(
         &mut self,
         rule: &Rule,
         premise: &Premise,
@@ -184,13 +189,17 @@ impl Joins {
         place: &Datum,
     ) -> Option<Bindings> {
         let mut bindings = Bindings::new();
-        self.bind(rule, &premise.value, value, &mut bindings)?;
-        premise.places.iter().try_for_each(|it| self.bind(rule, it, place, &mut bindings))?;
+        self.match_pattern(rule, &premise.value, value, &mut bindings)?;
+        premise
+            .places
+            .iter()
+            .try_for_each(|it| self.match_pattern(rule, it, place, &mut bindings))?;
         Some(bindings)
     }
 
-    /// Adds the values with which a pattern of a rule equals a value, if there are any.
-    fn bind(
+    /// Matches `value` against `pattern`, a term of `rule`, and adds the values of its variables to
+    /// `bindings`. Returns `None` if it does not match.
+    fn match_pattern(
         &mut self,
         rule: &Rule,
         pattern: &Term,
@@ -199,8 +208,10 @@ impl Joins {
     ) -> Option<()> {
         let Formulas { variables, reference, values, .. } = &mut self.formulas;
         let (patterns, parts) = match pattern {
-            Term::Constant(own) => return (*own == values.constant(value.clone())).then_some(()),
-            // An observation has the unit in place of a field that the claim does not read.
+            Term::Constant(own) => {
+                return (*own == values.intern_constant(value.clone())).then_some(());
+            }
+            // In an observation, `()` replaces each field that the claim does not read.
             Term::Variable(variable)
                 if rule.unread.contains(variable) && *value == Datum::unit() =>
             {
@@ -208,17 +219,17 @@ impl Joins {
             }
             Term::Variable(variable) => {
                 let is_in_range = match &variables[variable].range {
-                    Range::Few(all) => all.contains(&values.constant(value.clone())),
+                    Range::Few(all) => all.contains(&values.intern_constant(value.clone())),
                     Range::Many { ty, .. } => reference.has_value(*ty, value) != Some(false),
                 };
                 if !is_in_range || rule.unread.contains(variable) {
                     return is_in_range.then_some(());
                 }
-                let value = values.constant(value.clone());
+                let value = values.intern_constant(value.clone());
                 let excludes =
                     |(other, all): &(_, Box<[_]>)| other == variable && all.contains(&value);
                 (!rule.variables.iter().any(excludes)).then_some(())?;
-                return unify(bindings, &[(*variable, value)]);
+                return merge_bindings(bindings, &[(*variable, value)]);
             }
             Term::Tuple(patterns) => (patterns, value.components(patterns.len())?),
             Term::Record(_, patterns) => (patterns, value.parts()?),
@@ -226,11 +237,12 @@ impl Joins {
             Term::Computed(..) => panic!("the premises of rules compute nothing"),
         };
         let mut both = patterns.iter().zip(&parts);
-        both.try_for_each(|(pattern, part)| self.bind(rule, pattern, part, bindings))
+        both.try_for_each(|(pattern, part)| self.match_pattern(rule, pattern, part, bindings))
     }
 
-    /// Whether the rule of a new match holds with some matches of its premises from an index on.
-    fn join(
+    /// Returns whether the rule of the match `new` holds for some choice of earlier matches, for
+    /// the premises from the index `premise` on. `bindings` holds the values chosen so far.
+    fn join_premises(
         &mut self,
         new: &Match,
         premise: usize,
@@ -238,18 +250,18 @@ impl Joins {
     ) -> Result<bool, Refused> {
         let Some(count) = self.matched[new.rule].get(premise).map(Vec::len) else {
             let rules = self.rules.clone();
-            return match self.together(false, &rules[new.rule].conditions, bindings) {
+            return match self.evaluate_conditions(false, &rules[new.rule].conditions, bindings) {
                 Truth::Unknown(reason) => Err(reason),
                 truth => Ok(truth == Truth::True),
             };
         };
         if premise == new.premise {
-            return self.join(new, premise + 1, bindings);
+            return self.join_premises(new, premise + 1, bindings);
         }
         let known = bindings.len();
         for at in 0..count {
-            let fits = unify(bindings, &self.matched[new.rule][premise][at]).is_some();
-            if fits && self.join(new, premise + 1, bindings)? {
+            let fits = merge_bindings(bindings, &self.matched[new.rule][premise][at]).is_some();
+            if fits && self.join_premises(new, premise + 1, bindings)? {
                 return Ok(true);
             }
             bindings.truncate(known);
@@ -257,12 +269,18 @@ impl Joins {
         Ok(false)
     }
 
-    /// The disjunction of some conditions if `is_any`, and otherwise their conjunction.
-    fn together(&mut self, is_any: bool, parts: &[Formula], bindings: &Bindings) -> Truth {
-        let mut found = Truth::of(!is_any);
+    /// Evaluates the disjunction of the conditions `parts` if `is_any` is set, and otherwise their
+    /// conjunction.
+    fn evaluate_conditions(
+        &mut self,
+        is_any: bool,
+        parts: &[Formula],
+        bindings: &Bindings,
+    ) -> Truth {
+        let mut found = Truth::from_bool(!is_any);
         for part in parts {
-            match self.truth(*part, bindings) {
-                truth if truth == Truth::of(is_any) => return truth,
+            match self.evaluate_condition(*part, bindings) {
+                truth if truth == Truth::from_bool(is_any) => return truth,
                 unknown @ Truth::Unknown(_) => found = unknown,
                 _ => {}
             }
@@ -270,46 +288,51 @@ impl Joins {
         found
     }
 
-    /// The truth value of a condition.
-    fn truth(&mut self, condition: Formula, bindings: &Bindings) -> Truth {
+    /// Evaluates `condition` under `bindings`.
+    fn evaluate_condition(&mut self, condition: Formula, bindings: &Bindings) -> Truth {
         let known = match &*self.formulas.node(condition).clone() {
-            Node::All(parts) => return self.together(false, parts, bindings),
-            Node::Any(parts) => return self.together(true, parts, bindings),
+            Node::All(parts) => return self.evaluate_conditions(false, parts, bindings),
+            Node::Any(parts) => return self.evaluate_conditions(true, parts, bindings),
             Node::Literal(Atom::Equal(a, b), truth) => self
-                .value(a, bindings)
-                .zip(self.value(b, bindings))
+                .evaluate_term(a, bindings)
+                .zip(self.evaluate_term(b, bindings))
                 .map(|(a, b)| (a == b) == *truth),
             Node::Literal(Atom::Holds(term), truth) => {
-                let value = self.value(term, bindings);
+                let value = self.evaluate_term(term, bindings);
                 value.map(|value| self.formulas.values.datum(value).as_bool() == Some(*truth))
             }
             _ => None,
         };
-        known.map(Truth::of).unwrap_or_else(|| {
-            let with =
-                |formula, (variable, value): &_| self.formulas.with(formula, *variable, *value);
+        known.map(Truth::from_bool).unwrap_or_else(|| {
+            let with = |formula, (variable, value): &_| {
+                self.formulas.substitute(formula, *variable, *value)
+            };
             let closed = bindings.iter().fold(condition, with);
             self.formulas.decide(closed, Moment::Now, &mut self.samples)
         })
     }
 
-    /// The value of a variable or an expression; `None` for other terms, and if there is none.
-    fn value(&mut self, term: &Term, bindings: &Bindings) -> Option<Constant> {
+    /// Evaluates a constant, a variable or an expression under `bindings`. Returns `None` for any
+    /// other term, or if there is no value.
+    fn evaluate_term(&mut self, term: &Term, bindings: &Bindings) -> Option<Constant> {
         let values = &mut self.formulas.values;
         match term {
             Term::Constant(value) => Some(*value),
-            Term::Variable(variable) => bound(bindings, *variable),
+            Term::Variable(variable) => lookup_binding(bindings, *variable),
             Term::Computed(code, given) => {
                 let all = &mut self.arguments;
                 all.clear();
                 for variable in values.variables_of(*code) {
-                    all.push((*variable, bound(given, *variable).or(bound(bindings, *variable))?));
+                    all.push((
+                        *variable,
+                        lookup_binding(given, *variable).or(lookup_binding(bindings, *variable))?,
+                    ));
                 }
                 let known = self.computed.entry(*code).or_default();
                 if let Some(value) = known.get(all) {
                     return Some(*value);
                 }
-                let Ok(Term::Constant(value)) = values.computed(*code, all[..].into()) else {
+                let Ok(Term::Constant(value)) = values.computed_term(*code, all[..].into()) else {
                     return None;
                 };
                 Some(*known.entry(all.clone()).or_insert(value))
@@ -319,15 +342,16 @@ impl Joins {
     }
 }
 
-/// The value of a variable, if it has one.
-fn bound(bindings: &[(LocalId, Constant)], variable: LocalId) -> Option<Constant> {
+/// Returns the value of `variable` in `bindings`, if it has one.
+fn lookup_binding(bindings: &[(LocalId, Constant)], variable: LocalId) -> Option<Constant> {
     bindings.iter().find(|(other, _)| *other == variable).map(|(_, value)| *value)
 }
 
-/// Adds further values of variables, unless one contradicts a known value.
-fn unify(bindings: &mut Bindings, more: &[(LocalId, Constant)]) -> Option<()> {
+/// Adds the bindings `more` to `bindings`. Returns `None` if they give a variable a conflicting
+/// value.
+fn merge_bindings(bindings: &mut Bindings, more: &[(LocalId, Constant)]) -> Option<()> {
     for (variable, value) in more {
-        match bound(bindings, *variable) {
+        match lookup_binding(bindings, *variable) {
             Some(known) if known != *value => return None,
             Some(_) => {}
             None => bindings.push((*variable, *value)),

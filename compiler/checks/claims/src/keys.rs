@@ -1,17 +1,19 @@
 //! Decides whether an argument of a class is a key: a value that only selects an instance.
 //!
-//! A key is passed on and compared for equality with data, as `n` is in
-//! `class Votes n = (\slf. \(m, v). if m = n then {v} else {}) o vote'base`. So the instances for
-//! the values that occur react to something, and one more instance stands for all others. An
-//! argument with which the text computes, or which it stores, can make a difference for any value.
+//! A key is only passed on and compared for equality with data, like `n` in `class Votes n = (\slf.
+//! \(m, v). if m = n then {v} else {}) o vote'base`. So only the instances for values that occur
+//! react to anything, and one more instance represents all other values. If the specification
+//! computes with an argument or stores it, any value can make a difference.
 //!
-//! Data are the parts of messages and parameters, because searches see these. A key that is
-//! compared with a literal, such as the first value of a state, needs an instance for it. A class
-//! that computes, such as a counter, has yet other values. If a key is compared with them, searches
-//! have to observe that class, too. `interpretation` finds which parts of a value are which.
+//! *Data* are the parts of messages and parameters, because searches see these. A key that is
+//! compared with a literal, such as the initial value of a state, needs an instance for that
+//! literal. A class that computes, such as a counter, has further values. If a key is compared with
+//! these, searches have to observe that class too. `interpretation` finds which parts of a value
+//! are data, literals or computed.
 //!
-//! A key with parts may equal a value that occurs nowhere although all its parts do. `composition`
-//! finds the types for which that is so, and `values` lists what is tried for a key.
+//! A compound key may equal a value that occurs nowhere, although all its parts do. `composition`
+//! finds the types for which this can happen, and `values` lists the values that are tried for a
+//! key.
 
 mod composition;
 mod interpretation;
@@ -23,12 +25,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ptr::from_ref;
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, ClassForm, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
+use evc_hir::{
+    Builtin, ClassForm, Expr, ExprKind, Hir, LocalId, Pat, PatKind, conversion, global_name,
+    literal,
+};
+use evc_reference::Reference;
 use evc_reference::constructor::{Constructor, Instruction};
 use evc_runtime::Value;
 
 pub(crate) use self::composition::Composed;
-use self::interpretation::{Interpreter, Variables, fields, primitive};
+use self::interpretation::{Interpreter, Variables, primitive_name, record_fields};
 use self::origin::{Origin, Part};
 pub(crate) use self::values::{Choice, KeyValues, TooMany, all_values};
 use crate::step::Observed;
@@ -36,11 +42,11 @@ use crate::step::Observed;
 /// The primitives of the library that only compare their first argument.
 const LOOKUPS: [&str; 2] = ["map-find", "map-remove"];
 
-/// The values beside data with which a key may be compared.
+/// The values other than data from messages and parameters that a key may be compared with.
 #[derive(Clone, Debug)]
 pub(crate) struct Compared {
     pub(crate) literals: BTreeSet<Value>,
-    /// The classes that compute the others.
+    /// The classes that compute further values that the key is compared with.
     pub(crate) classes: Vec<Observed>,
     /// The variables whose values contain the key, or a part of it.
     pub(crate) carriers: BTreeSet<LocalId>,
@@ -50,11 +56,11 @@ pub(crate) struct Compared {
 pub(crate) struct Scope<'a> {
     /// The variables of the quantifiers.
     pub(crate) quantified: &'a [LocalId],
-    /// Those for which the text lists values, with these values.
+    /// The quantified variables for which the specification lists values, with these values.
     pub(crate) listed: &'a BTreeMap<LocalId, Vec<Value>>,
 }
 
-/// The flow of a key through the text.
+/// A data-flow analysis that follows a key through the specification.
 struct Flow<'h> {
     hir: &'h Hir,
     interpreter: Interpreter<'h>,
@@ -63,9 +69,11 @@ struct Flow<'h> {
     is_atom: bool,
     /// The variables whose values contain the key, or a part of it.
     carriers: BTreeSet<LocalId>,
-    /// The variables of quantifiers and of predicates. An equation passes the key on to them.
+    /// The variables of quantifiers and of predicates. If such a variable is equated with the key,
+    /// it carries the key too.
     quantified: BTreeSet<LocalId>,
-    /// The variables whose values depend on an argument, such as a class that a helper gets.
+    /// The variables whose values depend on an argument, such as a class that is passed to a
+    /// helper.
     dependent: BTreeSet<LocalId>,
     /// The origins of the values of variables.
     origins: Variables<'h>,
@@ -77,20 +85,23 @@ struct Flow<'h> {
     followed: BTreeSet<usize>,
     /// The functions whose parameters this pass has marked, each with the origins of its arguments.
     fed: BTreeSet<(usize, Vec<Origin<'h>>)>,
-    /// The computing classes whose values count as data, if that is allowed.
-    observed: Option<BTreeSet<Observed>>,
-    /// Whether the expressions begin a class later than at the first event, or on other events.
-    /// That class then has other values than a search would observe.
+    /// The classes whose computed values count as data because searches will observe them; `None`
+    /// if that is not allowed.
+    observed: Option<BTreeSet<&'h Expr>>,
+    /// Whether the expressions start a class later than at the first event, or run it on other
+    /// events. Such a class has different values than a search would observe.
     has_late_classes: bool,
 }
 
-/// If some expressions use a variable only as a key, returns with what they may compare it.
-pub(crate) fn as_key<'h>(
-    hir: &'h Hir,
+/// If `exprs` use `variable` only as a key, returns the values other than data that they may
+/// compare it with. Otherwise returns `None`.
+pub(crate) fn analyse_key<'h>(
+    reference: &'h Reference,
     variable: LocalId,
     scope: &Scope<'_>,
     exprs: &[&'h Expr],
 ) -> Option<Compared> {
+    let hir = reference.hir();
     let origin = |value: &Value| match value {
         Value::Int(_) | Value::Str(_) | Value::Tok(_) => Origin::literal(value.clone()),
         _ => Origin::computed(),
@@ -116,52 +127,57 @@ pub(crate) fn as_key<'h>(
             has_late_classes: false,
         };
         let is_key = flow.is_key(exprs) && !(flow.observed.is_some() && flow.has_late_classes);
-        let classes = flow.observed.into_iter().flatten().collect();
-        is_key.then_some(Compared { literals: flow.literals, classes, carriers: flow.carriers })
+        if !is_key {
+            return None;
+        }
+        let observe = |class: &Expr| Observed::whole(reference, class.clone());
+        let classes = flow.observed.into_iter().flatten().map(observe).collect();
+        Some(Compared { literals: flow.literals, classes, carriers: flow.carriers })
     };
     compared(None).or_else(|| compared(Some(BTreeSet::new())))
 }
 
 impl<'h> Flow<'h> {
-    /// Whether some expressions only compare the key.
+    /// Returns whether `exprs` only compare the key. Repeats the analysis until it reaches a fixed
+    /// point.
     fn is_key(&mut self, exprs: &[&'h Expr]) -> bool {
-        // What one pass learns of a variable may concern a use that it has left behind.
+        // What one pass learns about a variable may affect a use that it has already visited.
         loop {
-            let known = self.size();
+            let known = self.fact_count();
             self.followed.clear();
             self.fed.clear();
             if !exprs.iter().all(|expr| self.only_compares(expr)) {
                 return false;
             }
-            if self.size() == known {
+            if self.fact_count() == known {
                 return true;
             }
         }
     }
 
-    /// How much is known of the variables.
-    fn size(&self) -> usize {
-        let sources: usize = self.origins.values().map(Origin::size).sum();
+    /// Returns the number of facts known about the variables. It stops growing at the fixed point.
+    fn fact_count(&self) -> usize {
+        let sources: usize = self.origins.values().map(Origin::source_count).sum();
         self.carriers.len() + self.quantified.len() + self.dependent.len() + sources
     }
 
-    /// Whether an expression does nothing with the key but to compare it.
+    /// Returns whether `expr` does nothing with the key except compare it.
     fn only_compares(&mut self, expr: &'h Expr) -> bool {
         match &expr.kind {
             ExprKind::Local(id, _) => !self.carriers.contains(id),
             ExprKind::Observes(class, value, _) => {
-                self.observation(class, value)
+                self.check_observation(class, value)
                     && self.only_compares(class)
                     && self.only_carries(value)
             }
-            ExprKind::Member(value, list) => self.equation(value, list),
+            ExprKind::Member(value, list) => self.check_equation(value, list),
             ExprKind::Quantified(_, variables, body) => {
                 self.quantified.extend(variables);
                 self.only_compares(body)
             }
             ExprKind::Lambda(pat, body) => {
                 if let View::Con(Con::Prop, _) = self.hir.types.view(body.ty) {
-                    pat.each_variable(&mut |id| self.quantified.extend([id]));
+                    pat.for_each_variable(&mut |id| self.quantified.extend([id]));
                 }
                 self.only_compares(body)
             }
@@ -169,60 +185,62 @@ impl<'h> Flow<'h> {
                 if let PatKind::Var(id) = pat.kind {
                     self.definitions.insert(id, value);
                 }
-                self.binds(pat, value) && self.only_compares(body)
+                self.check_binding(pat, value) && self.only_compares(body)
             }
             ExprKind::LetRec(id, function, body) => {
                 self.definitions.insert(*id, function);
                 self.only_compares(function) && self.only_compares(body)
             }
             ExprKind::Case(value, arms) => {
-                self.feed_all(value);
-                arms.iter().all(|(pat, arm)| self.binds(pat, value) && self.only_compares(arm))
+                self.propagate_any_arguments(value);
+                arms.iter()
+                    .all(|(pat, arm)| self.check_binding(pat, value) && self.only_compares(arm))
             }
-            ExprKind::Apply(..) => self.application(expr),
+            ExprKind::Apply(..) => self.check_application(expr),
             _ => {
-                // This call names every form, so a new one has to say what it applies.
-                self.feed_functions(expr);
+                // This function matches every kind of expression, so a new kind has to say which
+                // functions it applies.
+                self.propagate_to_functions(expr);
                 children(expr).into_iter().all(|child| self.only_compares(child))
             }
         }
     }
 
-    /// Marks the parameters of the functions that a form of class applies. A function in a tuple, a
-    /// record, a collection or a message may get any arguments.
+    /// Records the origins of the arguments that the class form `class` passes to its functions. A
+    /// function in a tuple, a record, a collection or a message may receive any arguments.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn feed_functions(&mut self, class: &'h Expr) {
+    fn propagate_to_functions(&mut self, class: &'h Expr) {
         // The first argument is the location.
         let mut args = vec![Origin::data()];
         match &class.kind {
             ExprKind::Compose(function, inputs, own) => {
-                args.extend(inputs.iter().map(|input| self.unobserved(input)));
-                args.extend(own.iter().map(|_| self.origin(class)));
-                self.feed(function, &args);
+                args.extend(inputs.iter().map(|input| self.class_input_origin(input)));
+                args.extend(own.iter().map(|_| self.origin_of(class)));
+                self.propagate_arguments(function, &args);
             }
             ExprKind::ComposeBags(function, inputs) => {
-                args.extend(inputs.iter().map(|input| self.unobserved(input)));
-                self.feed(function, &args);
+                args.extend(inputs.iter().map(|input| self.class_input_origin(input)));
+                self.propagate_arguments(function, &args);
             }
             ExprKind::State(_, _, transitions, reset) => {
-                let state = self.origin(class);
+                let state = self.origin_of(class);
                 if let Some(reset) = reset {
-                    self.feed(&reset.function, &[Origin::data(), state.clone()]);
+                    self.propagate_arguments(&reset.function, &[Origin::data(), state.clone()]);
                 }
                 for (function, input) in transitions {
-                    let args = [Origin::data(), self.unobserved(input), state.clone()];
-                    self.feed(function, &args);
+                    let args = [Origin::data(), self.class_input_origin(input), state.clone()];
+                    self.propagate_arguments(function, &args);
                 }
             }
             ExprKind::Delegate(input, function) => {
                 self.has_late_classes = true;
-                let args = [self.origin(input)];
-                self.feed(function, &args);
+                let args = [self.origin_of(input)];
+                self.propagate_arguments(function, &args);
             }
             ExprKind::ClassRec(pat, _, next) => {
                 self.has_late_classes = true;
-                let origin = self.origin(next);
-                self.mark(pat, origin);
+                let origin = self.origin_of(next);
+                self.record_origins(pat, origin);
             }
             ExprKind::Simulated(..) | ExprKind::Form(ClassForm::Skip, _) => {
                 self.has_late_classes = true;
@@ -232,7 +250,11 @@ impl<'h> Flow<'h> {
             | ExprKind::Update(..)
             | ExprKind::List(_)
             | ExprKind::Bag(_)
-            | ExprKind::Msg(..) => children(class).into_iter().for_each(|part| self.feed_all(part)),
+            | ExprKind::Msg(..) => {
+                for part in children(class) {
+                    self.propagate_any_arguments(part);
+                }
+            }
             // These apply a function only to the location.
             ExprKind::Default(..) | ExprKind::Form(ClassForm::Output | ClassForm::OnLoc, _) => {}
             // `only_compares` follows what these bind or apply.
@@ -243,26 +265,13 @@ impl<'h> Flow<'h> {
             | ExprKind::Case(..)
             | ExprKind::Quantified(..) => {}
             ExprKind::Local(..)
-            | ExprKind::Global(..)
-            | ExprKind::Param(_)
-            | ExprKind::Constant(..)
-            | ExprKind::Builtin(_)
-            | ExprKind::Component(..)
-            | ExprKind::Data(..)
-            | ExprKind::Abstract(..)
+            | global_name!()
             | ExprKind::Operation(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            | literal!()
             | ExprKind::Type(_)
             | ExprKind::Access(..)
-            | ExprKind::Elements(_)
+            | conversion!()
             | ExprKind::Member(..)
-            | ExprKind::ToBag(_)
-            | ExprKind::ToInt(_)
             | ExprKind::If(..)
             | ExprKind::Parallel(..)
             | ExprKind::At(..)
@@ -279,61 +288,71 @@ impl<'h> Flow<'h> {
         }
     }
 
-    /// The origin of the values of a class. They count as data if searches can observe them.
-    fn unobserved(&mut self, class: &'h Expr) -> Origin<'h> {
-        let origin = self.origin(class);
+    /// Returns the origin of the values of `class`. If searches can observe the class, adds it to
+    /// `observed`, and its values count as data.
+    fn class_input_origin(&mut self, class: &'h Expr) -> Origin<'h> {
+        let origin = self.origin_of(class);
         if origin.is_data() {
             return origin;
         }
         let is_generic = |view: View<'_>| matches!(view, View::Var | View::Generic(_));
         let mut is_closed = class.free_variables().is_empty();
-        class.each(&mut |part| is_closed &= !self.hir.types.any(part.ty, &is_generic));
+        class.for_each_subexpr(&mut |part| {
+            is_closed &= !self.hir.types.any_part(part.ty, &is_generic)
+        });
         if is_closed && let Some(observed) = &mut self.observed {
-            observed.insert(Observed::whole(class.clone().into()));
+            observed.insert(class);
             return Origin::data();
         }
         origin
     }
 
-    /// Adds to the origins of the variables of a pattern.
-    fn mark(&mut self, pat: &Pat, origin: Origin<'h>) {
+    /// Adds the parts of `origin` to the recorded origins of the corresponding variables of `pat`.
+    fn record_origins(&mut self, pat: &Pat, origin: Origin<'h>) {
         origin.each_variable(pat, &mut |id, origin| {
             let known = self.origins.entry(id).or_default();
-            *known = std::mem::take(known).or(origin);
+            *known = std::mem::take(known).union(origin);
         });
     }
 
-    /// Marks the parameters of a function with the origins of its arguments.
-    fn feed(&mut self, function: &'h Expr, args: &[Origin<'h>]) {
+    /// Records that the parameters of `function` may receive values with the origins `args`.
+    fn propagate_arguments(&mut self, function: &'h Expr, args: &[Origin<'h>]) {
         let address = from_ref(function).addr();
         if args.iter().all(Origin::is_data) || !self.fed.insert((address, args.to_vec())) {
             return;
         }
-        let (head, given) = function.spine();
+        let (head, given) = function.head_and_args();
         let args = [&vec![Origin::data(); given.len()], args].concat();
         match &head.kind {
             ExprKind::Lambda(pat, body) => {
-                self.mark(pat, args[0].clone());
-                self.feed(body, &args[1..]);
+                self.record_origins(pat, args[0].clone());
+                self.propagate_arguments(body, &args[1..]);
             }
-            ExprKind::ClassRec(pat, ..) => self.mark(pat, args[0].clone()),
-            ExprKind::Global(id, _) => self.feed(&self.hir[*id].body, &args),
+            ExprKind::ClassRec(pat, ..) => self.record_origins(pat, args[0].clone()),
+            ExprKind::Global(id, _) => self.propagate_arguments(&self.hir[*id].body, &args),
             ExprKind::Local(id, _) if let Some(body) = self.definitions.get(id) => {
-                self.feed(body, &args);
+                self.propagate_arguments(body, &args);
             }
-            // Such forms as `let` and `if` have a function as their result.
-            _ => children(head).into_iter().for_each(|part| self.feed(part, &args)),
+            // Forms such as `let` and `if` can have a function as their result.
+            _ => {
+                for part in children(head) {
+                    self.propagate_arguments(part, &args);
+                }
+            }
         }
-        // The function may pass these values on to the functions that it has got.
-        given.into_iter().for_each(|argument| self.feed_all(argument));
+        // The function may pass these values on to the functions that it has received.
+        for argument in given {
+            self.propagate_any_arguments(argument);
+        }
     }
 
-    /// Marks all parameters of an expression, if it is a function.
-    fn feed_all(&mut self, function: &'h Expr) {
-        self.feed(function, &vec![Origin::computed(); self.arity(function)]);
+    /// Records that all parameters of `function` may receive computed values. Does nothing if it is
+    /// not a function.
+    fn propagate_any_arguments(&mut self, function: &'h Expr) {
+        self.propagate_arguments(function, &vec![Origin::computed(); self.arity(function)]);
     }
 
-    /// The number of arguments that the value of an expression takes.
+    /// Returns the number of arguments that `expr` takes, which is 0 unless it is a function.
     fn arity(&self, expr: &Expr) -> usize {
         let result = |ty: &TyId| match self.hir.types.view(*ty) {
             View::Con(Con::Arrow, [_, result]) => Some(*result),
@@ -342,19 +361,22 @@ impl<'h> Flow<'h> {
         std::iter::successors(result(&expr.ty), result).count()
     }
 
-    /// Marks the parameters of a head. Also marks those of the functions among the arguments, if
-    /// the head may store them, or apply them to other values than data: to another argument, to
-    /// their own results as in a fold, or to its own.
-    fn feed_arguments(&mut self, head: &'h Expr, args: &[&'h Expr]) {
+    /// Records the origins of the parameters of `head` for a call with `args`. A function among
+    /// `args` may receive any values if `head` may store it, or may apply it to values other than
+    /// data: to another argument, to the function's own results as in a fold, or to values of
+    /// `head` itself.
+    fn propagate_call(&mut self, head: &'h Expr, args: &[&'h Expr]) {
         let is_library = match head.kind {
             ExprKind::Global(id, _) => (id.0 as usize) < self.hir.library,
             ExprKind::Constant(..) | ExprKind::Builtin(_) => true,
             _ => false,
         };
-        let origins: Vec<Origin<'h>> = args.iter().map(|arg| self.origin(arg)).collect();
-        // A definition that does not get the key compares nothing with it.
-        if !matches!(head.kind, ExprKind::Global(..)) || args.iter().any(|arg| self.carries(arg)) {
-            self.feed(head, &origins);
+        let origins: Vec<Origin<'h>> = args.iter().map(|arg| self.origin_of(arg)).collect();
+        // A definition that does not receive the key cannot compare anything with it.
+        if !matches!(head.kind, ExprKind::Global(..))
+            || args.iter().any(|arg| self.carries_key(arg))
+        {
+            self.propagate_arguments(head, &origins);
         }
         let may_store = matches!(
             head.kind,
@@ -362,59 +384,64 @@ impl<'h> Flow<'h> {
                 | ExprKind::Builtin(_)
                 | ExprKind::Abstract(..)
                 | ExprKind::Local(..)
-        ) || primitive(self.hir, head) == Some("map-put");
+        ) || primitive_name(self.hir, head) == Some("map-put");
         for (at, arg) in args.iter().enumerate() {
             let arity = self.arity(arg);
             let mut sources = origins.iter().enumerate().filter(|(_, origin)| !origin.is_data());
             let is_fed = may_store || sources.any(|(other, _)| other != at || arity > 1);
-            if arity > 0 && (is_fed || !is_library && !self.origin(head).is_data()) {
-                self.feed_all(arg);
+            if arity > 0 && (is_fed || !is_library && !self.origin_of(head).is_data()) {
+                self.propagate_any_arguments(arg);
             }
         }
     }
 
-    /// The origin of the value of an expression, as far as the key can tell its parts apart.
-    fn origin(&mut self, expr: &'h Expr) -> Origin<'h> {
+    /// Returns the origin of the value of `expr`. Parts and literals are distinguished only if the
+    /// key is an integer, a string or a token.
+    fn origin_of(&mut self, expr: &'h Expr) -> Origin<'h> {
         if self.is_atom {
-            self.interpreter.origin(expr, &self.origins)
-        } else if self.interpreter.mixture(expr, &self.origins).is_data() {
+            self.interpreter.origin_of(expr, &self.origins)
+        } else if self.interpreter.mixed_origin_of(expr, &self.origins).is_data() {
             Origin::data()
         } else {
             Origin::computed()
         }
     }
 
-    /// Notes the literals in a value where the key is in an expression that it is compared with.
-    /// Returns whether nothing is computed there.
-    fn compare(&mut self, side: &Expr, other: Origin<'h>) -> bool {
-        if !self.carries(side) {
+    /// Handles a comparison of `side`, which may contain the key, with a value of the origin
+    /// `other`. Records the literals that the key is compared with, and returns false if it is
+    /// compared with a computed value.
+    fn check_comparison(&mut self, side: &Expr, other: Origin<'h>) -> bool {
+        if !self.carries_key(side) {
             return true;
         }
         let (parts, origins) = match &side.kind {
             ExprKind::Tuple(parts) => (parts, other.components(parts.len())),
-            ExprKind::Record(parts) => {
-                (parts, fields(self.hir, side).map(|field| other.part(field)).collect())
-            }
+            ExprKind::Record(parts) => (
+                parts,
+                record_fields(self.hir, side).map(|field| other.select_part(field)).collect(),
+            ),
             _ => {
-                let Some(literals) = other.literals() else { return false };
+                let Some(literals) = other.into_literals() else { return false };
                 self.literals.extend(literals);
                 return true;
             }
         };
-        parts.iter().zip(origins).all(|(part, origin)| self.compare(part, origin))
+        parts.iter().zip(origins).all(|(part, origin)| self.check_comparison(part, origin))
     }
 
-    /// Whether an observation compares the key only with values that searches see. They do not
-    /// count the values of a class that has the arguments of an instance.
-    fn observation(&mut self, class: &'h Expr, value: &Expr) -> bool {
+    /// Returns whether observing `value` from `class` compares the key only with values that
+    /// searches see. Searches do not collect the values of a class that takes the arguments of an
+    /// instance.
+    fn check_observation(&mut self, class: &'h Expr, value: &Expr) -> bool {
         if !self.has_argument(class) {
             return true;
         }
-        let origin = self.origin(class);
-        self.compare(value, origin)
+        let origin = self.origin_of(class);
+        self.check_comparison(value, origin)
     }
 
-    /// Whether an expression has a variable that stands for anything but a class without arguments.
+    /// Returns whether `expr` has a free variable that denotes anything other than a class without
+    /// arguments.
     fn has_argument(&self, expr: &Expr) -> bool {
         let is_argument = |id: LocalId| {
             self.dependent.contains(&id)
@@ -423,30 +450,37 @@ impl<'h> Flow<'h> {
         expr.free_variables().into_iter().any(is_argument)
     }
 
-    fn application(&mut self, expr: &'h Expr) -> bool {
-        let (head, args) = expr.spine();
+    /// Returns whether the application `expr` only compares the key. Equality tests and map
+    /// look-ups count as comparisons.
+    fn check_application(&mut self, expr: &'h Expr) -> bool {
+        let (head, args) = expr.head_and_args();
         match (&head.kind, &args[..]) {
             (ExprKind::Builtin(Builtin::Equal | Builtin::Unequal | Builtin::Decider), &[a, b]) => {
-                self.equation(a, b)
+                self.check_equation(a, b)
             }
             (ExprKind::Builtin(Builtin::EqualBy), &[decider, a, b]) => {
-                self.only_compares(decider) && self.equation(a, b)
+                self.only_compares(decider) && self.check_equation(a, b)
             }
-            (_, &[a, b]) if primitive(self.hir, head) == Some("identical") => self.equation(a, b),
+            (_, &[a, b]) if primitive_name(self.hir, head) == Some("identical") => {
+                self.check_equation(a, b)
+            }
             (_, &[key, map])
-                if primitive(self.hir, head).is_some_and(|it| LOOKUPS.contains(&it)) =>
+                if primitive_name(self.hir, head).is_some_and(|it| LOOKUPS.contains(&it)) =>
             {
-                let keys = self.origin(map).part(Part::First);
-                self.compare(key, keys) && self.only_carries(key) && self.only_compares(map)
+                let keys = self.origin_of(map).select_part(Part::First);
+                self.check_comparison(key, keys)
+                    && self.only_carries(key)
+                    && self.only_compares(map)
             }
-            _ => self.call(head, &args),
+            _ => self.check_call(head, &args),
         }
     }
 
-    /// Whether the application of a function only compares the key.
-    fn call(&mut self, head: &'h Expr, args: &[&'h Expr]) -> bool {
-        self.feed_arguments(head, args);
-        let is_passed = args.iter().any(|arg| self.carries(arg));
+    /// Returns whether calling `head` with `args` only compares the key, following the key into the
+    /// body of the function.
+    fn check_call(&mut self, head: &'h Expr, args: &[&'h Expr]) -> bool {
+        self.propagate_call(head, args);
+        let is_passed = args.iter().any(|arg| self.carries_key(arg));
         let function = match &head.kind {
             ExprKind::Global(id, _) if is_passed => &self.hir[*id].body,
             ExprKind::Local(id, _) if let Some(function) = self.definitions.get(id) => function,
@@ -463,19 +497,20 @@ impl<'h> Flow<'h> {
                 _ if self.only_compares(arg) => continue,
                 _ => return false,
             };
-            if !self.binds(pat, arg) {
+            if !self.check_binding(pat, arg) {
                 return false;
             }
         }
         !self.followed.insert(from_ref(function).addr()) || self.only_compares(function)
     }
 
-    /// Whether an equation compares the key with data, or passes it on.
-    fn equation(&mut self, a: &'h Expr, b: &'h Expr) -> bool {
+    /// Returns whether the equation `a = b` only compares the key with data and literals, or passes
+    /// it on to quantified variables.
+    fn check_equation(&mut self, a: &'h Expr, b: &'h Expr) -> bool {
         for (side, other) in [(a, b), (b, a)] {
-            if self.carries(side) {
-                let origin = self.origin(other);
-                if !self.compare(side, origin) {
+            if self.carries_key(side) {
+                let origin = self.origin_of(other);
+                if !self.check_comparison(side, origin) {
                     return false;
                 }
                 self.carriers.extend(other.free_variables().intersection(&self.quantified));
@@ -484,40 +519,43 @@ impl<'h> Flow<'h> {
         self.only_carries(a) && self.only_carries(b)
     }
 
-    /// Passes the key from a value to the variables of a pattern. Returns whether that is all that
-    /// happens to it.
-    fn binds(&mut self, pat: &Pat, value: &'h Expr) -> bool {
+    /// Propagates the key from `value` to the variables of `pat`. Returns whether the binding does
+    /// nothing else with the key.
+    fn check_binding(&mut self, pat: &Pat, value: &'h Expr) -> bool {
         if let (PatKind::Tuple(pats), ExprKind::Tuple(parts)) = (&pat.kind, &value.kind)
             && pats.len() == parts.len()
         {
-            self.feed_functions(value);
-            return pats.iter().zip(parts).all(|(pat, part)| self.binds(pat, part));
+            self.propagate_to_functions(value);
+            return pats.iter().zip(parts).all(|(pat, part)| self.check_binding(pat, part));
         }
-        let origin = self.origin(value);
-        self.mark(pat, origin);
+        let origin = self.origin_of(value);
+        self.record_origins(pat, origin);
         if self.has_argument(value) {
-            pat.each_variable(&mut |id| self.dependent.extend([id]));
+            pat.for_each_variable(&mut |id| self.dependent.extend([id]));
         }
-        if !self.carries(value) {
+        if !self.carries_key(value) {
             return self.only_compares(value);
         }
-        pat.each_variable(&mut |id| self.carriers.extend([id]));
+        pat.for_each_variable(&mut |id| self.carriers.extend([id]));
         is_irrefutable(pat) && self.only_carries(value)
     }
 
-    /// Whether the value of an expression contains the key, or a part of it.
-    fn carries(&self, expr: &Expr) -> bool {
+    /// Returns whether the value of `expr` contains the key, or a part of it.
+    fn carries_key(&self, expr: &Expr) -> bool {
         match &expr.kind {
             ExprKind::Local(id, _) => self.carriers.contains(id),
-            _ => components(expr).is_some_and(|parts| parts.iter().any(|part| self.carries(part))),
+            _ => structural_operands(expr)
+                .is_some_and(|parts| parts.iter().any(|part| self.carries_key(part))),
         }
     }
 
-    /// Whether an expression carries the key or compares it, and does nothing else with it.
+    /// Returns whether `expr` only contains or compares the key, and does nothing else with it.
     fn only_carries(&mut self, expr: &'h Expr) -> bool {
-        match components(expr) {
+        match structural_operands(expr) {
             Some(parts) => {
-                parts.iter().for_each(|part| self.feed_all(part));
+                for part in &parts {
+                    self.propagate_any_arguments(part);
+                }
                 parts.into_iter().all(|part| self.only_carries(part))
             }
             None => matches!(expr.kind, ExprKind::Local(..)) || self.only_compares(expr),
@@ -525,8 +563,9 @@ impl<'h> Flow<'h> {
     }
 }
 
-/// The operands of an expression that only combines values, or selects a part of one.
-fn components(expr: &Expr) -> Option<Vec<&Expr>> {
+/// Returns the operands of `expr` if it only combines values or selects a part, like a tuple, a
+/// constructor or a field access.
+fn structural_operands(expr: &Expr) -> Option<Vec<&Expr>> {
     match &expr.kind {
         ExprKind::Tuple(parts) | ExprKind::Record(parts) => Some(parts.iter().collect()),
         ExprKind::Access(whole, _) | ExprKind::ToInt(whole) => Some(vec![whole]),
@@ -535,7 +574,7 @@ fn components(expr: &Expr) -> Option<Vec<&Expr>> {
         {
             Some(vec![pair])
         }
-        _ if let Some(Instruction { delay: None, to, body, .. }) = Instruction::of(expr) => {
+        _ if let Some(Instruction { delay: None, to, body, .. }) = Instruction::from_expr(expr) => {
             Some(vec![to, body])
         }
         _ => Constructor::of(expr).map(|(_, args)| args),
@@ -544,11 +583,11 @@ fn components(expr: &Expr) -> Option<Vec<&Expr>> {
 
 fn children(expr: &Expr) -> Vec<&Expr> {
     let mut found = Vec::new();
-    expr.each_child(&mut |child| found.push(child));
+    expr.for_each_child(&mut |child| found.push(child));
     found
 }
 
-/// Whether a pattern matches every value of its type.
+/// Returns whether `pat` matches every value of its type.
 fn is_irrefutable(pat: &Pat) -> bool {
     match &pat.kind {
         PatKind::Wild | PatKind::Var(_) | PatKind::Unit => true,

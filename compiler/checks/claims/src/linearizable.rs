@@ -1,14 +1,14 @@
 //! The library's `linearizable` as a deterministic automaton over the steps of a run.
 //!
-//! An output with a delay leaves at an unknown later time. A run is linearizable if it is so with
-//! each delayed answer at its send, and it is not if it is not even with these answers at its end.
-//! In between, the verdict is unknown.
+//! An output with a delay leaves at an unknown later time. A run is certainly linearizable if it is
+//! so with each delayed answer placed at its send. It is certainly not if it fails even with these
+//! answers placed at the end of the run. Otherwise the verdict is unknown.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use evc_hir::Expr;
-use evc_hir::semantics::linearizability;
+use evc_hir::semantics::linearizable_arguments;
 use evc_reference::datum::Datum;
 use evc_reference::linearizability::{History, Stop};
 use evc_reference::{Claim, Reference};
@@ -21,53 +21,56 @@ use crate::step::{Event, EventKind, Observed, Seen};
 /// The calls of a run.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Calls {
-    /// The history with each answer at its send; `None` if that is not linearizable.
+    /// The history with each answer placed at the time it was sent; `None` if that is not
+    /// linearizable.
     prompt: Option<History<Datum>>,
     /// The history without the delayed answers, if there are any.
     late: Option<History<Datum>>,
-    /// The delayed answers: their calls and results.
+    /// The delayed answers, each as its call and its result.
     delayed: BTreeSet<(Datum, Datum)>,
 }
 
-/// The histories of calls that runs have, as states. The first state has the number 0.
+/// An automaton whose states are the call histories of runs. The initial state has the index 0.
 pub struct Linearizable {
     reference: Reference,
-    /// The requests and the answers.
+    /// The class of the requests, and the class of the answers.
     pub observed: [Observed; 2],
     perform: Arc<Expr>,
     states: Vec<Calls>,
     numbers: BTreeMap<Calls, u32>,
-    /// Whether a step had an answer.
+    /// Whether any step so far has had an answer.
     pub has_answers: bool,
-    /// Why some run that the automaton has not refused may not be linearizable.
+    /// The reason why some run that the automaton has not rejected may still not be linearizable.
     pub doubt: Option<Refused>,
 }
 
 impl Linearizable {
-    /// Whether a claim says that runs are linearizable, and nothing else.
-    pub fn is(reference: &Reference, claim: Claim) -> bool {
+    /// Returns whether `claim` says only that runs are linearizable.
+    pub fn is_linearizability_claim(reference: &Reference, claim: Claim) -> bool {
         let expr = reference.proposition(claim);
-        expr.and_then(|expr| linearizability(reference.hir(), expr)).is_some()
+        expr.and_then(|expr| linearizable_arguments(reference.hir(), expr)).is_some()
     }
 
-    /// The automaton of such a claim.
+    /// Builds the automaton for `claim`, which must be a linearizability claim.
     ///
     /// # Errors
-    /// If its arguments have variables, or the first state has no value.
+    /// If the arguments of the claim have variables, or the initial state of the object cannot be
+    /// evaluated.
     pub fn new(reference: &Reference, claim: Claim) -> Result<Self, Refused> {
         let expr = reference.proposition(claim);
-        let args = expr.and_then(|expr| linearizability(reference.hir(), expr));
+        let args = expr.and_then(|expr| linearizable_arguments(reference.hir(), expr));
         let args = args.expect("the claim is one of linearizability");
         if let Some(open) = args.iter().find(|arg| !arg.free_variables().is_empty()) {
             return Err(Refused::at(reference, open.span, ARGUMENTS));
         }
-        let [requests, answers, first, perform] = args.map(|arg| reference.adopt(arg.clone()));
+        let [requests, answers, first, perform] = args.map(Expr::clone);
+        let first = reference.adopt(first);
         let history = History::new(reference.evaluate(&first, []).map_err(Refused::new)?);
         let calls = Calls { prompt: Some(history), late: None, delayed: BTreeSet::new() };
         Ok(Self {
             reference: reference.clone(),
-            observed: [requests, answers].map(Observed::whole),
-            perform,
+            observed: [requests, answers].map(|class| Observed::whole(reference, class)),
+            perform: reference.adopt(perform),
             states: vec![calls.clone()],
             numbers: [(calls, 0)].into(),
             has_answers: false,
@@ -75,19 +78,20 @@ impl Linearizable {
         })
     }
 
-    /// The state after a step; `None` if the run is not linearizable then.
+    /// Returns the successor of `state` after the step `seen`, or `None` if the run is then not
+    /// linearizable.
     ///
     /// # Errors
-    /// If that is not known.
-    pub fn after(&mut self, state: u32, seen: &Seen) -> Result<Option<u32>, Refused> {
+    /// If the step cannot be evaluated, or too many calls are open at the same time.
+    pub fn successor(&mut self, state: u32, seen: &Seen) -> Result<Option<u32>, Refused> {
         let mut calls = self.states[state as usize].clone();
         for event in seen.events(&self.reference, &self.observed)? {
-            self.add(&mut calls, &event)?;
+            self.add_event(&mut calls, &event)?;
         }
         if calls.prompt.is_none() {
             let mut whole = calls.late.clone();
             for (call, result) in &calls.delayed {
-                self.answer(&mut whole, call, result)?;
+                self.add_answer(&mut whole, call, result)?;
             }
             if whole.is_none() {
                 return Ok(None);
@@ -101,8 +105,8 @@ impl Linearizable {
         Ok(Some(*number))
     }
 
-    /// Adds the requests and the answers of an event.
-    fn add(&mut self, calls: &mut Calls, event: &Event<Datum>) -> Result<(), Refused> {
+    /// Adds the requests and the answers of `event` to `calls`.
+    fn add_event(&mut self, calls: &mut Calls, event: &Event<Datum>) -> Result<(), Refused> {
         let pair = |value: &Datum| value.pair().expect("the type checker accepts only pairs");
         let is_delayed = event.kind == EventKind::Delayed;
         for (call, operation) in event.values[0].iter().map(pair) {
@@ -111,7 +115,7 @@ impl Linearizable {
                 self.doubt = Some(Refused::new(DELAYED));
             }
             for history in [&mut calls.prompt, &mut calls.late] {
-                history.take_if(|it| it.request(call.clone(), operation.clone()).is_err());
+                history.take_if(|it| it.add_request(call.clone(), operation.clone()).is_err());
             }
         }
         for (call, result) in event.values[1].iter().map(pair) {
@@ -119,18 +123,19 @@ impl Linearizable {
             if is_delayed && calls.delayed.is_empty() {
                 calls.late.clone_from(&calls.prompt);
             }
-            self.answer(&mut calls.prompt, &call, &result)?;
+            self.add_answer(&mut calls.prompt, &call, &result)?;
             if is_delayed {
                 calls.delayed.insert((call, result));
             } else {
-                self.answer(&mut calls.late, &call, &result)?;
+                self.add_answer(&mut calls.late, &call, &result)?;
             }
         }
         Ok(())
     }
 
-    /// Adds an answer to a history, which becomes `None` if it is not linearizable then.
-    fn answer(
+    /// Adds `result` as the answer to `call`. Sets `history` to `None` if it is then not
+    /// linearizable.
+    fn add_answer(
         &self,
         history: &mut Option<History<Datum>>,
         call: &Datum,
@@ -139,7 +144,7 @@ impl Linearizable {
         let mut object = |_: &Datum, operation: &Datum, state: &Datum| {
             self.reference.perform(&self.perform, operation, state).map(Some)
         };
-        match history.as_mut().map(|history| history.answer(call, result, &mut object)) {
+        match history.as_mut().map(|history| history.add_answer(call, result, &mut object)) {
             None | Some(Ok(())) => {}
             Some(Err(Stop::Conflict(_))) => *history = None,
             Some(Err(Stop::Object(reason))) => return Err(Refused::new(reason)),

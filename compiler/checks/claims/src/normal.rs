@@ -1,16 +1,21 @@
 //! Translates propositions to formulas.
 //!
-//! Names, predicates with their arguments, `if`, `case` and local definitions are replaced by what
-//! they stand for. A construct that cannot be replaced is refused with a reason, never guessed.
+//! Names, applied predicates, `if`, `case` and local definitions are expanded. A construct that
+//! cannot be expanded is rejected with a reason, never guessed.
 
 use std::collections::BTreeSet;
 
 use evc_base::Span;
 use evc_hir::normal::{Cases, NormalForm};
-use evc_hir::scope::{Scope, bound, name, reduced, resolved};
+use evc_hir::scope::{
+    Scope, apply_scope, local_variable_expr, reduce_application, scope_with_pattern,
+};
 use evc_hir::semantics::{depends_on_events, is_linearizable};
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier};
+use evc_hir::{
+    Builtin, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier, aggregate, class_combinator,
+    conversion, global_name,
+};
 use evc_reference::judge::Containment;
 
 use crate::formula::{Atom, Formula, Formulas};
@@ -23,10 +28,10 @@ mod variables;
 /// The maximum nesting depth of definitions.
 const DEPTH_MAX: u32 = 500;
 
-/// The maximum number of parts that a claim has when its definitions are replaced.
+/// The maximum number of subexpressions in a claim after its definitions are expanded.
 const PARTS_MAX: u32 = 200_000;
 
-/// Why a class with variable arguments cannot be observed.
+/// The error message for observing a class whose arguments are variables.
 pub(crate) const ARGUMENTS: &str = "it observes a class whose arguments are variables: bind \
                                     these variables with `forall` at the start of the claim";
 
@@ -38,17 +43,17 @@ pub(crate) struct Translation<'a> {
     pub(crate) formulas: &'a mut Formulas,
     /// The classes that the claim observes.
     pub(crate) observed: Vec<Observed>,
-    /// Whether `forall` speaks of the events so far, as in an assumption.
+    /// Whether `forall` ranges only over the events so far, as in an assumption.
     pub(crate) is_so_far: bool,
-    /// Whether an assumption is left out, because it has no translation.
+    /// Whether an assumption was omitted because it cannot be translated.
     pub(crate) omits_assumptions: bool,
-    /// The variables in the arguments of classes, collected if the translation only looks for them.
-    /// Each entry is the corresponding variable of the text, if there is one.
+    /// If this is `Some`, the translation only collects the variables in the arguments of classes
+    /// here. Each entry is the corresponding source variable, if there is one.
     pub(crate) arguments: Option<Vec<Option<LocalId>>>,
     /// The variables for events.
     events: BTreeSet<LocalId>,
-    /// The number of the next variable of a quantifier. Each such variable gets a number that no
-    /// variable of the text has.
+    /// The ID for the next quantified variable. These IDs differ from those of all source
+    /// variables.
     next: u32,
     /// The innermost enclosing proposition outside the library.
     place: Option<Span>,
@@ -73,66 +78,85 @@ impl<'a> Translation<'a> {
         }
     }
 
-    /// A place in the user's text: `span` itself or, if `span` is in the library, the place where
-    /// the text enters the library.
-    fn own_place(&self, span: Span) -> Span {
-        self.place.filter(|_| self.formulas.reference.is_library(span)).unwrap_or(span)
+    /// Returns a location in the user's source for `span`: `span` itself or, if it is in the
+    /// library, the location where the user's code calls into the library.
+    fn user_span(&self, span: Span) -> Span {
+        match self.place {
+            Some(place) if self.formulas.reference.is_library(span) => place,
+            _ => span,
+        }
     }
 
-    fn refuse<T>(&self, span: Span, reason: &str) -> Built<T> {
-        Err(Refused::at(&self.formulas.reference, self.own_place(span), reason))
+    /// Returns an error that rejects the claim for `reason`, located in the user's source for
+    /// `span`.
+    fn reject<T>(&self, span: Span, reason: &str) -> Built<T> {
+        Err(Refused::at(&self.formulas.reference, self.user_span(span), reason))
     }
 
+    /// Returns the formula that the proposition `expr` has the value `truth`, by cases on the kind
+    /// of `expr`.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn form(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+    fn translate_by_kind(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
         match &expr.kind {
-            ExprKind::Logic(connective, a, b) => self.logic(*connective, a, b, truth, scope),
+            ExprKind::Logic(connective, a, b) => {
+                self.translate_connective(*connective, a, b, truth, scope)
+            }
             // A false `forall` is an `exists` of the false body, and the reverse.
             ExprKind::Quantified(quantifier, variables, body) => {
                 let is_existential = *quantifier == Quantifier::Exists;
                 let mut made = Vec::new();
-                let scope = self.declare(variables, is_existential, scope, &mut made)?;
-                let body = self.proposition(body, truth, &scope)?;
+                let scope = self.declare_variables(variables, is_existential, scope, &mut made)?;
+                let body = self.translate_proposition(body, truth, &scope)?;
                 Ok(self.quantify(truth == is_existential, &made, body))
             }
             ExprKind::Observes(class, value, event) => {
-                let event = self.event(event, scope)?;
-                self.observes(&resolved(class, scope), false, &resolved(value, scope), event, truth)
+                let event = self.event_variable(event, scope)?;
+                self.translate_observation(
+                    &apply_scope(class, scope),
+                    false,
+                    &apply_scope(value, scope),
+                    event,
+                    truth,
+                )
             }
-            ExprKind::Holds(inner) => self.proposition(inner, truth, scope),
-            ExprKind::Member(value, list) => {
-                self.member(&resolved(value, scope), &resolved(list, scope), truth)
-            }
-            ExprKind::Bool(value) => Ok(Formulas::is(*value == truth)),
+            ExprKind::Holds(inner) => self.translate_proposition(inner, truth, scope),
+            ExprKind::Member(value, list) => self.translate_membership(
+                &apply_scope(value, scope),
+                &apply_scope(list, scope),
+                truth,
+            ),
+            ExprKind::Bool(value) => Ok(Formulas::from_bool(*value == truth)),
             ExprKind::If(condition, yes, no) => {
-                self.cases(condition, (yes, truth), (no, truth), scope)
+                self.translate_cases(condition, (yes, truth), (no, truth), scope)
             }
-            // A boolean that uses nothing of events but their locations is a value like any other.
-            _ if self.is(expr.ty, &Con::Bool) => self.boolean(expr, truth, scope),
+            // A boolean that depends on events only through their locations is an ordinary value.
+            _ if self.has_type_constructor(expr.ty, &Con::Bool) => {
+                self.translate_boolean(expr, truth, scope)
+            }
             // Expressions have no effects, so a name can be replaced by its value.
-            ExprKind::Let(pat, value, body) => {
-                self.proposition(body, truth, &bound(self.hir, pat, resolved(value, scope), scope))
-            }
+            ExprKind::Let(pat, value, body) => self.translate_proposition(
+                body,
+                truth,
+                &scope_with_pattern(self.hir, pat, apply_scope(value, scope), scope),
+            ),
             ExprKind::LetRec(local, function, body) => {
                 let name =
                     Expr { kind: ExprKind::Local(*local, Vec::new()), ..(**function).clone() };
-                let kind =
-                    ExprKind::LetRec(*local, resolved(function, scope).into(), name.clone().into());
+                let kind = ExprKind::LetRec(
+                    *local,
+                    apply_scope(function, scope).into(),
+                    name.clone().into(),
+                );
                 let mut scope = scope.clone();
                 scope.insert(*local, Expr { kind, ..name });
-                self.proposition(body, truth, &scope)
+                self.translate_proposition(body, truth, &scope)
             }
-            ExprKind::Case(value, arms) => self.case(&resolved(value, scope), arms, truth, scope),
-            // Any other expression is replaced by what it stands for, has nothing to do with
-            // events, or is refused.
+            ExprKind::Case(value, arms) => {
+                self.translate_case(&apply_scope(value, scope), arms, truth, scope)
+            }
+            // Any other expression is expanded, is independent of events, or is rejected.
             ExprKind::Local(..)
-            | ExprKind::Global(..)
-            | ExprKind::Param(_)
-            | ExprKind::Constant(..)
-            | ExprKind::Builtin(_)
-            | ExprKind::Component(..)
-            | ExprKind::Data(..)
-            | ExprKind::Abstract(..)
+            | global_name!()
             | ExprKind::Operation(..)
             | ExprKind::Int(_)
             | ExprKind::Real(_)
@@ -140,40 +164,30 @@ impl<'a> Translation<'a> {
             | ExprKind::Str(_)
             | ExprKind::Tok(_)
             | ExprKind::Type(_)
-            | ExprKind::Tuple(_)
-            | ExprKind::Record(_)
+            | aggregate!()
             | ExprKind::Update(..)
             | ExprKind::Access(..)
-            | ExprKind::Elements(_)
-            | ExprKind::List(_)
-            | ExprKind::Bag(_)
-            | ExprKind::ToBag(_)
-            | ExprKind::ToInt(_)
+            | conversion!()
             | ExprKind::Apply(..)
             | ExprKind::Lambda(..)
-            | ExprKind::Compose(..)
-            | ExprKind::ComposeBags(..)
-            | ExprKind::State(..)
-            | ExprKind::Parallel(..)
-            | ExprKind::At(..)
-            | ExprKind::Delegate(..)
-            | ExprKind::Until(..)
-            | ExprKind::Default(..)
-            | ExprKind::Otherwise(..)
-            | ExprKind::Form(..)
-            | ExprKind::Null
-            | ExprKind::Simulated(..)
+            | class_combinator!()
             | ExprKind::ClassRec(..)
             | ExprKind::Msg(..)
             | ExprKind::Wait(..)
             | ExprKind::Any(_)
-            | ExprKind::Error => self.application(expr, truth, scope),
+            | ExprKind::Error => self.translate_application(expr, truth, scope),
         }
     }
 
-    /// A choice by patterns: some arm matches, no earlier one does, and its proposition has the
-    /// truth value.
-    fn case(&mut self, value: &Expr, arms: &[(Pat, Expr)], truth: bool, scope: &Scope) -> Built {
+    /// Translates a `case` on `value` into a disjunction over `arms`: the arm matches, no earlier
+    /// arm does, and its body has the value `truth`.
+    fn translate_case(
+        &mut self,
+        value: &Expr,
+        arms: &[(Pat, Expr)],
+        truth: bool,
+        scope: &Scope,
+    ) -> Built {
         let mut parts = Vec::new();
         for (at, (pat, body)) in arms.iter().enumerate() {
             let like = |kind| Expr { kind, ty: body.ty, span: body.span };
@@ -182,81 +196,92 @@ impl<'a> Translation<'a> {
                 arms.iter().take(at).map(|(pat, _)| (pat.clone(), bool(false))).collect();
             tests.push((pat.clone(), bool(true)));
             tests.push((Pat { kind: PatKind::Wild, ..pat.clone() }, bool(false)));
-            let matches = self.holds(&like(ExprKind::Case(value.clone().into(), tests)), true)?;
+            let matches =
+                self.translate_condition(&like(ExprKind::Case(value.clone().into(), tests)), true)?;
             let mut inner = scope.clone();
-            pat.each_variable(&mut |id| {
-                let kind =
-                    ExprKind::Case(value.clone().into(), vec![(pat.clone(), name(self.hir, id))]);
-                inner.insert(id, Expr { kind, ..name(self.hir, id) });
+            pat.for_each_variable(&mut |id| {
+                let kind = ExprKind::Case(
+                    value.clone().into(),
+                    vec![(pat.clone(), local_variable_expr(self.hir, id))],
+                );
+                inner.insert(id, Expr { kind, ..local_variable_expr(self.hir, id) });
             });
-            let body = self.proposition(body, truth, &inner)?;
-            parts.push(self.formulas.join(true, [matches, body]));
+            let body = self.translate_proposition(body, truth, &inner)?;
+            parts.push(self.formulas.join_formulas(true, [matches, body]));
         }
-        Ok(self.formulas.join(false, parts))
+        Ok(self.formulas.join_formulas(false, parts))
     }
 
-    /// A predicate with its arguments, or a name.
-    fn application(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
-        let (head, args) = expr.spine();
+    /// Returns the formula that `expr`, an applied predicate or a name, has the value `truth`.
+    fn translate_application(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+        let (head, args) = expr.head_and_args();
         match (&head.kind, &args[..]) {
             (ExprKind::Builtin(Builtin::Negation), [operand]) => {
-                return self.proposition(operand, !truth, scope);
+                return self.translate_proposition(operand, !truth, scope);
             }
             (ExprKind::Builtin(order @ (Builtin::Before | Builtin::LocallyBefore)), [a, b]) => {
-                let first = self.event(a, scope)?;
-                let second = self.event(b, scope)?;
-                let here = (*order == Builtin::LocallyBefore).then(|| self.location(second));
+                let first = self.event_variable(a, scope)?;
+                let second = self.event_variable(b, scope)?;
+                let here = (*order == Builtin::LocallyBefore).then(|| self.event_location(second));
                 return Ok(self.formulas.literal(Atom::Before { first, second, here }, truth));
             }
-            // The name of the relation tells which values of a variable matter.
-            _ if Containment::of(&self.formulas.reference, expr).is_some() => {
-                return self.holds(&resolved(expr, scope), truth);
+            // Do not expand the relation: its name shows which values of a variable matter.
+            _ if Containment::from_call(&self.formulas.reference, expr).is_some() => {
+                return self.translate_condition(&apply_scope(expr, scope), truth);
             }
             _ if is_linearizable(self.hir, head) => {
-                args.iter().for_each(|arg| self.note_arguments(&resolved(arg, scope)));
+                for arg in &args {
+                    self.note_arguments(&apply_scope(arg, scope));
+                }
                 let reason = "`linearizable` is a part of it: make that a claim of its own";
-                return self.refuse(expr.span, reason);
+                return self.reject(expr.span, reason);
             }
             _ => {}
         }
-        if let Some((body, scope)) = reduced(self.hir, expr, Vec::new(), scope) {
-            return self.proposition(&body, truth, &scope);
+        if let Some((body, scope)) = reduce_application(self.hir, expr, Vec::new(), scope) {
+            return self.translate_proposition(&body, truth, &scope);
         }
-        let expr = resolved(expr, scope);
+        let expr = apply_scope(expr, scope);
         if depends_on_events(self.hir, &expr) {
-            let reason = "it computes a proposition about events, with recursion or a fold: write \
-                          it with `forall` and `exists`";
-            return self.refuse(expr.span, reason);
+            let reason = "a proposition about events is built with recursion or a fold: write it \
+                          with `forall` and `exists`";
+            return self.reject(expr.span, reason);
         }
-        self.holds(&expr, truth)
+        self.translate_condition(&expr, truth)
     }
 
-    /// The formula that says that an expression of type `Bool` has this truth value.
-    fn boolean(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
-        let (head, args) = expr.spine();
+    /// Returns the formula that `expr`, of type `Bool`, has the value `truth`.
+    fn translate_boolean(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+        let (head, args) = expr.head_and_args();
         match (&head.kind, &args[..]) {
             (ExprKind::Builtin(Builtin::Not), [operand]) => {
-                return self.proposition(operand, !truth, scope);
+                return self.translate_proposition(operand, !truth, scope);
             }
             (ExprKind::Builtin(builtin @ (Builtin::Equal | Builtin::Unequal)), [a, b]) => {
                 let is_equal = truth == (*builtin == Builtin::Equal);
-                if let Some(formula) =
-                    self.equation(&resolved(a, scope), &resolved(b, scope), is_equal)?
-                {
+                if let Some(formula) = self.translate_equation(
+                    &apply_scope(a, scope),
+                    &apply_scope(b, scope),
+                    is_equal,
+                )? {
                     return Ok(formula);
                 }
             }
             _ => {}
         }
-        let value = resolved(expr, scope);
-        match self.has_events(&value).then(|| reduced(self.hir, expr, Vec::new(), scope)).flatten()
+        let value = apply_scope(expr, scope);
+        match self
+            .has_events(&value)
+            .then(|| reduce_application(self.hir, expr, Vec::new(), scope))
+            .flatten()
         {
-            Some((body, scope)) => self.proposition(&body, truth, &scope),
-            None => self.holds(&value, truth),
+            Some((body, scope)) => self.translate_proposition(&body, truth, &scope),
+            None => self.translate_condition(&value, truth),
         }
     }
 
-    fn is(&self, ty: TyId, con: &Con) -> bool {
+    /// Returns whether the outermost constructor of `ty` is `con`.
+    fn has_type_constructor(&self, ty: TyId, con: &Con) -> bool {
         matches!(self.hir.types.view(ty), View::Con(head, _) if head == con)
     }
 }
@@ -267,20 +292,20 @@ impl NormalForm for Translation<'_> {
     // The alternatives of a formula are the states of its automaton.
     const CASES: Cases = Cases::Disjunctive;
 
-    fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+    fn translate_proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
         self.parts += 1;
         if self.depth == DEPTH_MAX || self.parts > PARTS_MAX {
-            return self.refuse(expr.span, "it is too large when its definitions are written out");
+            return self.reject(expr.span, "it is too large when its definitions are written out");
         }
-        let outer = self.place.replace(self.own_place(expr.span));
+        let outer = self.place.replace(self.user_span(expr.span));
         self.depth += 1;
-        let built = self.form(expr, truth, scope);
+        let built = self.translate_by_kind(expr, truth, scope);
         self.depth -= 1;
         self.place = outer;
         built
     }
 
     fn join(&mut self, is_all: bool, parts: [Formula; 2]) -> Formula {
-        self.formulas.join(is_all, parts)
+        self.formulas.join_formulas(is_all, parts)
     }
 }

@@ -1,7 +1,7 @@
-//! The values of a variable that can decide a quantifier in a residual.
+//! Finds the values of a variable that can decide a quantifier in a residual.
 //!
 //! When a residual is decided, each quantifier over events has a fixed truth value. So only the
-//! atoms outside them count, and these speak of values alone.
+//! atoms outside these quantifiers matter, and such atoms are only about values.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +23,8 @@ pub(crate) enum Moment {
     End,
 }
 
-/// A quantifier over some or every value that is none of `others`.
+/// A quantifier over the values outside `others`: existential if `is_some`, and otherwise
+/// universal.
 #[derive(Clone, Copy)]
 pub(crate) struct Quantified<'a> {
     pub(crate) is_some: bool,
@@ -35,7 +36,7 @@ pub(crate) struct Quantified<'a> {
 /// The bounds of some variables.
 type Bounds = BTreeMap<LocalId, Interval>;
 
-/// The question for which values of a variable a formula can have a truth value.
+/// A query for the values of `variable` with which a formula can have the value `truth`.
 #[derive(Clone, Copy)]
 struct Query<'a> {
     variable: LocalId,
@@ -45,8 +46,8 @@ struct Query<'a> {
 }
 
 impl Moment {
-    /// The truth value of a quantifier over the events that are still to come.
-    pub(crate) fn truth(self, events: Events) -> bool {
+    /// Returns the truth value at this moment of the quantifier `events` over future events.
+    pub(crate) fn quantifier_truth(self, events: Events) -> bool {
         match events {
             Events::Some => false,
             Events::Every => self == Self::End,
@@ -56,59 +57,74 @@ impl Moment {
 }
 
 impl Formulas {
-    /// The values that can decide a quantifier, given the bounds of outer variables.
-    pub(crate) fn extent(&self, quantified: Quantified, moment: Moment, bounds: &Bounds) -> Extent {
+    /// Returns a superset of the values that can decide `quantified`: its witnesses or its
+    /// counterexamples. `bounds` limits the outer variables.
+    pub(crate) fn deciding_values(
+        &self,
+        quantified: Quantified,
+        moment: Moment,
+        bounds: &Bounds,
+    ) -> Extent {
         let Quantified { is_some, variable, body, .. } = quantified;
-        let extent = self.candidates(body, Query { variable, truth: is_some, moment, bounds });
+        let extent =
+            self.candidate_extent(body, Query { variable, truth: is_some, moment, bounds });
         match self.variables[&variable].range {
             Range::Many { ty, .. } => extent.meet(self.reference.extent_of(ty)),
             Range::Few(_) => extent,
         }
     }
 
-    fn candidates(&self, formula: Formula, query: Query) -> Extent {
-        if let Some(truth) = self.fixed(formula, query.moment) {
+    /// Returns a superset of the values of the queried variable with which `formula` can have the
+    /// queried truth value.
+    fn candidate_extent(&self, formula: Formula, query: Query) -> Extent {
+        if let Some(truth) = self.fixed_truth_value(formula, query.moment) {
             return Extent::given(truth == query.truth);
         }
         match &**self.node(formula) {
             node @ (Node::All(parts) | Node::Any(parts)) => {
-                let extents = parts.iter().map(|part| self.candidates(*part, query));
-                match matches!(node, Node::All(_)) == query.truth {
-                    true => extents.fold(Extent::ALL, Extent::meet),
-                    false => extents.fold(Extent::EMPTY, Extent::join),
+                let extents = parts.iter().map(|part| self.candidate_extent(*part, query));
+                if matches!(node, Node::All(_)) == query.truth {
+                    extents.fold(Extent::ALL, Extent::meet)
+                } else {
+                    extents.fold(Extent::EMPTY, Extent::join)
                 }
             }
-            // The bounds of an inner variable can bound this one, as `j < 3` does in `i < j`.
+            // The bounds of an inner variable can bound the queried variable, as `j < 3` does in
+            // `i < j`.
             Node::Value { is_some, variable, others, body } if *is_some == query.truth => {
                 let inner =
                     Quantified { is_some: *is_some, variable: *variable, others, body: *body };
                 let mut bounds = query.bounds.clone();
-                bounds.insert(*variable, self.extent(inner, query.moment, query.bounds).hull());
-                self.candidates(*body, Query { bounds: &bounds, ..query })
+                bounds.insert(
+                    *variable,
+                    self.deciding_values(inner, query.moment, query.bounds).hull(),
+                );
+                self.candidate_extent(*body, Query { bounds: &bounds, ..query })
             }
             Node::Literal(atom, truth) if self.mentions(formula, query.variable) => {
-                self.candidates_of_atom(atom, *truth == query.truth, query)
+                self.candidate_extent_of_atom(atom, *truth == query.truth, query)
             }
             _ => Extent::ALL,
         }
     }
 
-    /// The values for which an atom can have a truth value.
-    fn candidates_of_atom(&self, atom: &Atom, truth: bool, query: Query) -> Extent {
+    /// Returns a superset of the values of the queried variable with which `atom` can have the
+    /// value `truth`.
+    fn candidate_extent_of_atom(&self, atom: &Atom, truth: bool, query: Query) -> Extent {
         let is_left = |term: &Term| matches!(term, Term::Built(Constructor::Left, _));
         match (atom, truth) {
-            (Atom::Holds(term), _) => self.solutions(term, Demand::Truth(truth), query),
+            (Atom::Holds(term), _) => self.solution_extent(term, Demand::Truth(truth), query),
             (Atom::Equal(term, Term::Constant(value)), true) => {
-                self.solutions(term, Demand::Value(self.values.datum(*value)), query)
+                self.solution_extent(term, Demand::Value(self.values.datum(*value)), query)
             }
             (Atom::Equal(a, b), true) if is_left(a) || is_left(b) => {
-                self.solutions(if is_left(a) { b } else { a }, Demand::Something, query)
+                self.solution_extent(if is_left(a) { b } else { a }, Demand::Something, query)
             }
-            // Two options are equal where both are `none`.
+            // Two options can differ only if at least one of them is not `none`.
             (Atom::Equal(a, b), false) => {
                 let something = |term: &Term| match term {
                     Term::Constant(value) => Extent::given(!self.values.datum(*value).is_right()),
-                    _ => self.solutions(term, Demand::Something, query),
+                    _ => self.solution_extent(term, Demand::Something, query),
                 };
                 something(a).join(something(b))
             }
@@ -116,8 +132,9 @@ impl Formulas {
         }
     }
 
-    /// The values for which a term can meet a demand.
-    fn solutions(&self, term: &Term, demand: Demand, query: Query) -> Extent {
+    /// Returns a superset of the values of the queried variable with which `term` can meet
+    /// `demand`.
+    fn solution_extent(&self, term: &Term, demand: Demand, query: Query) -> Extent {
         let Term::Computed(code, known) = term else { return Extent::ALL };
         if !term.computes_with(&self.values, query.variable) {
             return Extent::ALL;
@@ -131,18 +148,18 @@ impl Formulas {
         self.reference.extent(&unknown, demand)
     }
 
-    /// The truth value that a formula has for all values of its variables, if that follows from its
-    /// quantifiers over events.
-    fn fixed(&self, formula: Formula, moment: Moment) -> Option<bool> {
+    /// Returns the truth value of `formula` at `moment`, if its quantifiers over events determine
+    /// it for all values of its variables.
+    fn fixed_truth_value(&self, formula: Formula, moment: Moment) -> Option<bool> {
         match &**self.node(formula) {
             Node::False => Some(false),
             Node::True => Some(true),
-            Node::Event(events, ..) => Some(moment.truth(*events)),
+            Node::Event(events, ..) => Some(moment.quantifier_truth(*events)),
             node @ (Node::All(parts) | Node::Any(parts)) => {
                 let decisive = matches!(node, Node::Any(_));
                 let mut found = Some(!decisive);
                 for part in parts {
-                    match self.fixed(*part, moment) {
+                    match self.fixed_truth_value(*part, moment) {
                         Some(truth) if truth == decisive => return Some(decisive),
                         Some(_) => {}
                         None => found = None,
@@ -152,15 +169,15 @@ impl Formulas {
             }
             // There may be no value that decides the quantifier.
             Node::Value { is_some, body, .. } => {
-                self.fixed(*body, moment).filter(|truth| truth != is_some)
+                self.fixed_truth_value(*body, moment).filter(|truth| truth != is_some)
             }
             Node::Unknown(_) | Node::Literal(..) => None,
         }
     }
 
-    /// The values of a variable in an extent, or else all values of its type; `None` if neither can
-    /// be listed with `values_left`, from which their number is subtracted.
-    pub(crate) fn relevant(
+    /// Lists the values of `variable` in `extent`, or else all values of its type, and subtracts
+    /// their number from `values_left`. Returns `None` if neither can be listed within that limit.
+    pub(crate) fn list_relevant_values(
         &mut self,
         variable: LocalId,
         extent: Extent,
@@ -176,45 +193,52 @@ impl Formulas {
         };
         *values_left = values_left.checked_sub(values.len())?;
         values.retain(|value: &Datum| self.reference.has_value(ty, value) == Some(true));
-        Some(self.constants(values))
+        Some(self.intern_values(values))
     }
 
-    /// The numbers of some values.
-    pub(crate) fn constants(&mut self, values: impl IntoIterator<Item = Datum>) -> Vec<Constant> {
-        values.into_iter().map(|value| self.values.constant(value)).collect()
+    /// Interns `values`, and returns their IDs.
+    pub(crate) fn intern_values(
+        &mut self,
+        values: impl IntoIterator<Item = Datum>,
+    ) -> Vec<Constant> {
+        values.into_iter().map(|value| self.values.intern_constant(value)).collect()
     }
 
-    /// A formula in which the instances of an inner quantifier replace it, if there is one whose
-    /// values can be listed. In `exists n. exists i. 0 <= i < 3 /\ n = f i`, that determines `n`.
-    pub(crate) fn expanded(
+    /// Replaces the inner quantifiers of `formula` whose values can be listed by their instances,
+    /// or returns `None` if there are none. In `exists n. exists i. 0 <= i < 3 /\ n = f i`,
+    /// expanding `i` determines `n`.
+    pub(crate) fn expand_inner_quantifiers(
         &mut self,
         formula: Formula,
         moment: Moment,
         values_left: &mut usize,
     ) -> Option<Formula> {
-        if self.fixed(formula, moment).is_some() {
+        if self.fixed_truth_value(formula, moment).is_some() {
             return None;
         }
         if let Node::Value { is_some, variable, others, body } = &*self.node(formula).clone() {
             let inner = Quantified { is_some: *is_some, variable: *variable, others, body: *body };
-            let extent = self.extent(inner, moment, &Bounds::new());
-            if let Some(mut values) = self.relevant(*variable, extent, values_left) {
+            let extent = self.deciding_values(inner, moment, &Bounds::new());
+            if let Some(mut values) = self.list_relevant_values(*variable, extent, values_left) {
                 values.retain(|value| !others.contains(value));
-                let instances: Vec<Formula> =
-                    values.into_iter().map(|value| self.with(*body, *variable, value)).collect();
-                return Some(self.join(!is_some, instances));
+                let instances: Vec<Formula> = values
+                    .into_iter()
+                    .map(|value| self.substitute(*body, *variable, value))
+                    .collect();
+                return Some(self.join_formulas(!is_some, instances));
             }
         }
         let mut is_changed = false;
-        let found = self.rebuilt(formula, &mut |formulas, part| {
-            let expanded = formulas.expanded(part, moment, values_left);
+        let found = self.map_subformulas(formula, &mut |formulas, part| {
+            let expanded = formulas.expand_inner_quantifiers(part, moment, values_left);
             is_changed |= expanded.is_some();
             expanded.unwrap_or(part)
         });
         is_changed.then_some(found)
     }
 
-    /// Whether the value of a variable matters, not only with which other values it is equal.
+    /// Returns whether `formula` depends on the actual value of `variable`, and not only on which
+    /// values it equals.
     pub(crate) fn computes_with(
         &self,
         formula: Formula,
@@ -224,7 +248,8 @@ impl Formulas {
         self.open_atoms(formula, moment).iter().any(|atom| self.atom_computes_with(atom, variable))
     }
 
-    /// Whether that is so for the variable, or for one to which equations pass its value.
+    /// Returns whether `formula` computes with `variable`, or with a variable that equations link
+    /// to it.
     pub(crate) fn is_computed(&self, formula: Formula, variable: LocalId, moment: Moment) -> bool {
         let atoms = self.open_atoms(formula, moment);
         let mut linked = BTreeSet::from([variable]);
@@ -239,24 +264,28 @@ impl Formulas {
         linked.iter().any(|id| atoms.iter().any(|atom| self.atom_computes_with(atom, *id)))
     }
 
-    /// The atoms on which the truth value of a formula depends.
+    /// Returns the atoms on which the truth value of `formula` still depends at `moment`.
     fn open_atoms(&self, formula: Formula, moment: Moment) -> Vec<&Atom> {
         match &**self.node(formula) {
-            _ if self.fixed(formula, moment).is_some() => Vec::new(),
+            _ if self.fixed_truth_value(formula, moment).is_some() => Vec::new(),
             Node::Literal(atom, _) => vec![atom],
-            node => node.parts().iter().flat_map(|part| self.open_atoms(*part, moment)).collect(),
+            node => {
+                node.subformulas().iter().flat_map(|part| self.open_atoms(*part, moment)).collect()
+            }
         }
     }
 
-    /// Whether an atom does more with a variable than to compare it with a constant or a variable.
+    /// Returns whether `atom` does more with `variable` than compare it with a constant or another
+    /// variable.
     pub(crate) fn atom_computes_with(&self, atom: &Atom, variable: LocalId) -> bool {
         let is_plain = |term: &Term| matches!(term, Term::Constant(_) | Term::Variable(_));
         match atom {
             Atom::Equal(a, b) if is_plain(a) && is_plain(b) => false,
-            // A value that occurs nowhere is unequal to every constant, but not to every result.
+            // A value that occurs nowhere differs from every constant, but not from every computed
+            // result.
             Atom::Equal(..) | Atom::Member { .. } | Atom::Holds(_) => {
                 let mut variables = Vec::new();
-                atom.variables(&self.values, &mut variables);
+                atom.collect_variables(&self.values, &mut variables);
                 variables.contains(&variable)
             }
             Atom::Observes { value, .. } | Atom::At(_, value) => {

@@ -1,25 +1,27 @@
-//! The reason for which a search cannot judge a claim.
+//! The error for a claim that a search cannot check.
 
 use std::fmt::Display;
 
 use evc_base::Span;
 use evc_reference::Reference;
 
-/// The fix for a variable that has too many values.
-pub const BOUND_IT: &str = "take the variable from an observation, or bound it on both sides";
+/// The fix that is suggested for a variable with too many values.
+pub const BOUND_IT: &str =
+    "bind the quantified variable with `observes`, or give it a lower and an upper bound";
 
-/// Why a search cannot judge a claim, with the place in its text if there is one.
+/// The reason why a search cannot check a claim, prefixed by a source location if there is one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Refused(String);
 
 impl Refused {
-    /// A reason about the whole claim, or one that has its place already.
+    /// Creates an error about the whole claim, or from a `reason` that already includes its source
+    /// location.
     pub fn new(reason: impl Display) -> Self {
         Self(reason.to_string())
     }
 
-    /// A reason about a part of the text.
+    /// Creates an error about the source code at `span`.
     pub fn at(reference: &Reference, span: Span, reason: impl Display) -> Self {
         Self(format!("{}: {reason}", reference.site(span)))
     }

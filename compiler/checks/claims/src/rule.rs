@@ -1,8 +1,8 @@
 //! Rules: violations that only need some values to be observed, at any events in any order.
 //!
-//! Most invariants of protocols have this form: "if one node decides `a` and one decides `b`, then
-//! `a = b`". Their violation is a conjunctive query, as in Datalog. Each *premise* matches a value
-//! of a class at some event, and the *conditions* speak only of the matched values.
+//! Most invariants of protocols have this form: "if one node decides `a` and another decides `b`,
+//! then `a = b`". Their violation is a conjunctive query, as in Datalog. Each *premise* matches a
+//! value of a class at some event, and the *conditions* refer only to the matched values.
 
 use evc_hir::LocalId;
 
@@ -12,7 +12,7 @@ use crate::term::{Constant, Term};
 /// The maximum number of rules for one violation.
 const RULES_MAX: usize = 64;
 
-/// A value that a class produces at an event.
+/// A pattern for a value that a class produces at some event.
 #[derive(Clone)]
 pub(crate) struct Premise {
     pub(crate) event: LocalId,
@@ -27,26 +27,32 @@ pub(crate) struct Premise {
 pub(crate) struct Rule {
     /// One premise for each event.
     pub(crate) premises: Vec<Premise>,
-    /// Formulas without events.
+    /// The conditions on the matched values. They mention no events.
     pub(crate) conditions: Vec<Formula>,
-    /// The variables for values, each with the values that it must not have. Each occurs in a
+    /// The value variables, each with the values that it must not take. Each variable occurs in a
     /// premise.
     pub(crate) variables: Vec<(LocalId, Box<[Constant]>)>,
     /// The variables whose values matter only to the premise that matches them.
     pub(crate) unread: Vec<LocalId>,
     events: Vec<LocalId>,
-    /// The locations of events, until they are part of their premises.
+    /// The patterns for the locations of events, until they are moved into their premises.
     places: Vec<(LocalId, Term)>,
 }
 
 impl Formulas {
-    /// The rules of which one holds just if a violation does; `None` if it has no such form.
-    pub(crate) fn rules(&self, violation: Formula) -> Option<Vec<Rule>> {
-        self.conjunctions(violation)?.into_iter().map(|rule| self.completed(rule)).collect()
+    /// Translates `violation` into rules, so that it holds exactly if one of the rules does.
+    /// Returns `None` if it has no such form.
+    pub(crate) fn to_rules(&self, violation: Formula) -> Option<Vec<Rule>> {
+        self.disjunctive_normal_form(violation)?
+            .into_iter()
+            .map(|rule| self.complete_rule(rule))
+            .collect()
     }
 
-    /// The disjunctive normal form of a formula, with its quantifiers in front.
-    fn conjunctions(&self, formula: Formula) -> Option<Vec<Rule>> {
+    /// Converts `formula` to disjunctive normal form with leading existential quantifiers, as one
+    /// unfinished rule for each disjunct. Returns `None` if rules cannot express it, or if there
+    /// are too many.
+    fn disjunctive_normal_form(&self, formula: Formula) -> Option<Vec<Rule>> {
         let is_of_event = |atom: &Atom, _| {
             !matches!(atom, Atom::Equal(..) | Atom::Member { .. } | Atom::Holds(_))
         };
@@ -57,21 +63,22 @@ impl Formulas {
                 rule.conditions.push(formula);
             }
             Node::Any(parts) => {
-                let parts = parts.iter().map(|part| self.conjunctions(*part));
+                let parts = parts.iter().map(|part| self.disjunctive_normal_form(*part));
                 return Some(parts.collect::<Option<Vec<_>>>()?.concat());
             }
             Node::All(parts) => {
-                let add =
-                    |rules: Vec<Rule>, part: &Formula| product(&rules, &self.conjunctions(*part)?);
+                let add = |rules: Vec<Rule>, part: &Formula| {
+                    conjoin_rules(&rules, &self.disjunctive_normal_form(*part)?)
+                };
                 return parts.iter().try_fold(vec![rule], add);
             }
             Node::Event(Events::Some, event, body) => {
                 rule.events.push(*event);
-                return product(&[rule], &self.conjunctions(*body)?);
+                return conjoin_rules(&[rule], &self.disjunctive_normal_form(*body)?);
             }
             Node::Value { is_some: true, variable, others, body } => {
                 rule.variables.push((*variable, others.clone()));
-                return product(&[rule], &self.conjunctions(*body)?);
+                return conjoin_rules(&[rule], &self.disjunctive_normal_form(*body)?);
             }
             Node::Literal(Atom::Observes { class, value, event }, true) => {
                 let value = value.clone();
@@ -85,18 +92,19 @@ impl Formulas {
         Some(vec![rule])
     }
 
-    /// A rule with the locations in its premises, if these determine all its events and values.
-    fn completed(&self, mut rule: Rule) -> Option<Rule> {
+    /// Moves the locations of `rule` into its premises, and finds its unread variables. Returns
+    /// `None` unless the premises determine all its events and values.
+    fn complete_rule(&self, mut rule: Rule) -> Option<Rule> {
         for (event, place) in std::mem::take(&mut rule.places) {
             rule.premises.iter_mut().find(|premise| premise.event == event)?.places.push(place);
         }
         let mut bound = Vec::new();
         for premise in &rule.premises {
             for pattern in premise.places.iter().chain([&premise.value]) {
-                is_pattern(pattern).then(|| pattern.variables(&self.values, &mut bound))?;
+                is_pattern(pattern).then(|| pattern.collect_variables(&self.values, &mut bound))?;
             }
         }
-        // Instances of one quantifier have the same variable, which a rule cannot tell apart.
+        // Instances of one quantifier have the same variable, so a rule cannot distinguish them.
         let has_one_premise = |event: &LocalId| {
             rule.premises.iter().filter(|premise| premise.event == *event).count() == 1
                 && rule.events.iter().filter(|other| *other == event).count() == 1
@@ -118,8 +126,9 @@ impl Formulas {
     }
 }
 
-/// The conjunction of each first rule with each second one, if there are few.
-fn product(first: &[Rule], second: &[Rule]) -> Option<Vec<Rule>> {
+/// Returns the conjunction of each rule in `first` with each rule in `second`, or `None` if there
+/// are too many.
+fn conjoin_rules(first: &[Rule], second: &[Rule]) -> Option<Vec<Rule>> {
     let both = |one: &Rule, other: &Rule| Rule {
         premises: [&one.premises[..], &other.premises].concat(),
         conditions: [&one.conditions[..], &other.conditions].concat(),
@@ -132,7 +141,7 @@ fn product(first: &[Rule], second: &[Rule]) -> Option<Vec<Rule>> {
     (first.len() * second.len() <= RULES_MAX).then(|| all.collect())
 }
 
-/// Whether a value determines the variables of a term.
+/// Returns whether `term` can be matched against a value: it contains no computed expression.
 fn is_pattern(term: &Term) -> bool {
     match term {
         Term::Constant(_) | Term::Variable(_) => true,

@@ -1,7 +1,7 @@
 //! State predicates: the bodies of global invariants and of convergences.
 //!
-//! The definition of the language evaluates a body once for each distinct value, pair of values, or
-//! map. Millions of states have only few of these.
+//! The reference interpreter evaluates a body once for each distinct value, pair of values, or map.
+//! Millions of states have only a few of these.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,11 +15,11 @@ use indexmap::IndexSet;
 use crate::decision::Samples;
 use crate::refused::Refused;
 
-/// Why the values of the nodes do not decide a claim.
-const ABOUT_EVENTS: &str = "its body is about events, but a search knows only states: keep the \
-                            values that the body needs in the observed class";
+/// The error message for a body that the states of the nodes do not decide.
+const ABOUT_EVENTS: &str = "it refers to events, but the search sees only states: store the values \
+                            that it needs in the class that it observes";
 
-/// The number of results for moments with undelivered messages at which all are forgotten.
+/// The cache of results for states with undelivered messages is cleared when it reaches this size.
 const TRUTHS_WITH_MESSAGES_MAX: usize = 1 << 16;
 
 /// The body of a claim about the values that a class has at the nodes at one moment.
@@ -31,25 +31,28 @@ pub struct StatePredicate {
     messages: Vec<Msg>,
     /// The distinct values that the classes have at a node.
     values: IndexSet<NodeValues, FixedState>,
-    /// The distinct lists of nodes that the body was asked about, if it reads them as a map.
+    /// The distinct lists of nodes that the body has been evaluated for, if it reads the nodes as a
+    /// map.
     node_lists: IndexSet<Vec<Loc>, FixedState>,
-    /// The truth of the body, by the numbers of the values, and of a map's nodes; `None` if they do
-    /// not decide it.
+    /// A cache of the truth value of the body, keyed by the IDs of the values and, for a map, the
+    /// ID of its node list. `None` means that these do not decide the body.
     truths: BTreeMap<Vec<u32>, Option<bool>>,
-    /// The same for each bag of undelivered messages, if the claim reads some.
+    /// Like `truths`, but also keyed by the bag of undelivered messages, for a claim that reads
+    /// some.
     truths_with_messages: BTreeMap<(Vec<u32>, Vec<Addressed>), Option<bool>>,
-    /// The headers of these messages.
+    /// The headers of the undelivered messages that the claim reads.
     headers: BTreeSet<Header>,
     /// Whether the claim applies to some state so far.
     pub applies: bool,
-    /// The types of which only the occurring values were tried, with their maximum number.
+    /// The types for which only the occurring values were tried, each with the maximum number of
+    /// values tried.
     pub samples: Samples,
-    /// The reason, if some state has not decided the body.
+    /// The reason why the body could not be evaluated in some state, if that has happened.
     pub obstacle: Option<Refused>,
 }
 
 impl StatePredicate {
-    /// The body of a global invariant or of a convergence.
+    /// Creates the predicate for the body of `claim`, a global invariant or a convergence.
     pub fn new(reference: &Reference, claim: Claim, messages: Vec<Msg>) -> Self {
         Self {
             reference: reference.clone(),
@@ -66,8 +69,8 @@ impl StatePredicate {
         }
     }
 
-    /// The number of the values that the classes have at a node.
-    pub fn number(&mut self, values: &[Vec<Value>]) -> u32 {
+    /// Interns `values`, the values that the classes have at a node, and returns their ID.
+    pub fn intern_node_values(&mut self, values: &[Vec<Value>]) -> u32 {
         let known = self.values.get_index_of(values);
         known.unwrap_or_else(|| self.values.insert_full(values.to_vec()).0) as u32
     }
@@ -77,10 +80,10 @@ impl StatePredicate {
         &self.headers
     }
 
-    /// Whether the claim holds if the nodes have the values with these numbers; `None` if that is
-    /// unknown. `undelivered` has at least the messages that the claim reads, sorted. `changed` is
-    /// the index of the only node that differs from a state in which the claim holds, if the caller
-    /// knows one.
+    /// Returns whether the claim holds in `state`, which gives the ID of each node's values, or
+    /// `None` if that is unknown. `undelivered` is sorted, and contains at least the messages that
+    /// the claim reads. If the caller knows that the claim holds in a state that differs in only
+    /// one node, `changed` is the index of that node.
     pub fn holds(
         &mut self,
         state: &[(Loc, u32)],
@@ -94,15 +97,15 @@ impl StatePredicate {
         let mut truths = Vec::new();
         for node in changed.map_or(0..state.len(), |node| node..node + 1) {
             if !relates_two {
-                truths.push(self.truth(&[state[node]]));
+                truths.push(self.truth_for_nodes(&[state[node]]));
                 continue;
             }
             let end = if changed.is_some() { state.len() } else { node };
             for other in (0..end).filter(|other| *other != node) {
-                // The definition tries a pair in both orders.
+                // The reference interpreter tries a pair in both orders.
                 let mut pair = [state[other], state[node]];
                 pair.sort_by_key(|(_, number)| *number);
-                truths.push(self.truth(&pair));
+                truths.push(self.truth_for_nodes(&pair));
             }
         }
         if truths.contains(&Some(false)) {
@@ -111,12 +114,14 @@ impl StatePredicate {
         (!truths.contains(&None)).then_some(true)
     }
 
-    /// The truth for one node, or for a pair. It does not depend on which nodes these are.
-    fn truth(&mut self, nodes: &[(Loc, u32)]) -> Option<bool> {
+    /// Returns the truth value of the body for one node or a pair of nodes. It depends only on
+    /// their values, not on their locations.
+    fn truth_for_nodes(&mut self, nodes: &[(Loc, u32)]) -> Option<bool> {
         self.cached_truth(nodes.iter().map(|(_, number)| *number).collect(), nodes)
     }
 
-    /// The truth for a head with `all`. Its maps depend on the nodes, which differ if some stop.
+    /// Returns the truth value of the body of a claim with `all`, which reads the nodes as maps.
+    /// The cache key includes the list of nodes, because it changes if some nodes stop.
     fn truth_for_maps(&mut self, nodes: &[(Loc, u32)], undelivered: &[Addressed]) -> Option<bool> {
         let (list, _) = self.node_lists.insert_full(nodes.iter().map(|(node, _)| *node).collect());
         let numbers = nodes.iter().map(|(_, number)| *number).chain([list as u32]).collect();
@@ -128,8 +133,8 @@ impl StatePredicate {
         if let Some(known) = self.truths_with_messages.get(&key) {
             return *known;
         }
-        let truth = self.evaluate(nodes, &key.1);
-        // Few moments share their messages, and the search keeps the results for its states.
+        let truth = self.evaluate_body(nodes, &key.1);
+        // Few states have the same messages, and the search keeps the results for its own states.
         if self.truths_with_messages.len() >= TRUTHS_WITH_MESSAGES_MAX {
             self.truths_with_messages.clear();
         }
@@ -137,17 +142,20 @@ impl StatePredicate {
         truth
     }
 
+    /// Returns the truth value of the body for `nodes`, evaluating it only if the cache has no
+    /// entry for `key`.
     fn cached_truth(&mut self, key: Vec<u32>, nodes: &[(Loc, u32)]) -> Option<bool> {
         if let Some(known) = self.truths.get(&key) {
             return *known;
         }
-        let truth = self.evaluate(nodes, &[]);
+        let truth = self.evaluate_body(nodes, &[]);
         self.truths.insert(key, truth);
         truth
     }
 
-    /// Lets the definition of the language judge a moment.
-    fn evaluate(&mut self, nodes: &[(Loc, u32)], undelivered: &[Addressed]) -> Option<bool> {
+    /// Evaluates the body with the reference interpreter, for the values of `nodes` and the
+    /// `undelivered` messages. Also updates `applies`, `samples` and `obstacle`.
+    fn evaluate_body(&mut self, nodes: &[(Loc, u32)], undelivered: &[Addressed]) -> Option<bool> {
         let values = |(loc, number): &(Loc, u32)| (*loc, self.values[*number as usize].clone());
         let values: Vec<_> = nodes.iter().map(values).collect();
         let verdict = self.reference.judge_moment(self.claim, &values, undelivered, &self.messages);

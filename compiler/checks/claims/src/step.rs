@@ -1,4 +1,4 @@
-//! The observations of a claim in a step of a process.
+//! The values that a claim observes in one step of a process.
 
 use std::sync::Arc;
 
@@ -13,39 +13,47 @@ use crate::refused::Refused;
 /// A class that a claim observes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Observed {
-    /// The class, an expression without variables.
+    /// The class, an expression without variables. The reference interpreter has
+    /// [adopted](Reference::adopt) it.
     pub class: Arc<Expr>,
-    /// Whether the claim uses its values before the event, rather than after it.
+    /// Whether the claim uses the values of the class before the event, rather than after it.
     pub before: bool,
-    /// The parts of its values that the claim reads.
+    /// The parts of the class's values that the claim reads.
     pub selection: Selection,
 }
 
 impl Observed {
-    /// The whole values of a class after each event.
-    pub fn whole(class: Arc<Expr>) -> Self {
-        Self { class, before: false, selection: Selection::Whole }
+    /// Returns the observation of all parts of the values that `class` has after each event.
+    pub fn whole(reference: &Reference, class: Expr) -> Self {
+        Self { class: reference.adopt(class), before: false, selection: Selection::Whole }
     }
 
-    /// The type of the values of the class.
-    fn ty(&self, reference: &Reference) -> TyId {
+    /// Returns the type of the values of the class.
+    fn value_type(&self, reference: &Reference) -> TyId {
         let View::Con(Con::Class, [ty]) = reference.hir().types.view(self.class.ty) else {
             panic!("the type checker accepts only classes here");
         };
         *ty
     }
 
-    /// The values of the class at some outputs. Where they are unknown, the claim is refused.
-    pub fn sent(&self, reference: &Reference, outputs: &[Output]) -> Vec<Value> {
+    /// Returns the values that the class produces at `outputs`. Unknown values are skipped, since
+    /// the claim is rejected in that case.
+    pub fn values_at_outputs(&self, reference: &Reference, outputs: &[Output]) -> Vec<Value> {
         let values = outputs.iter().flat_map(|output| reference.produced_at(&self.class, output));
         let exported =
-            |value: Datum| reference.exported(&value, self.ty(reference), self.class.span);
+            |value: Datum| reference.exported(&value, self.value_type(reference), self.class.span);
         values.flatten().filter_map(exported).collect()
     }
 
-    /// Adds the selected parts of a value of the class to the values that occur.
-    pub(crate) fn add_to(&self, universe: &mut Universe, reference: &Reference, value: &Datum) {
-        let mut left = vec![(&self.selection, self.ty(reference), value.clone())];
+    /// Adds the selected parts of `value`, a value of the class, to the values that occur in
+    /// `universe`.
+    pub(crate) fn add_to_universe(
+        &self,
+        universe: &mut Universe,
+        reference: &Reference,
+        value: &Datum,
+    ) {
+        let mut left = vec![(&self.selection, self.value_type(reference), value.clone())];
         while let Some((selection, ty, value)) = left.pop() {
             match selection {
                 Selection::Nothing => {}
@@ -67,8 +75,9 @@ fn field_types(reference: &Reference, record: TyId) -> &[TyId] {
     types
 }
 
-/// The selected parts of a value, with the unit for all others; `None` if they contain a function.
-fn selected(
+/// Returns `value` with `()` in place of each part that `selection` omits, or `None` if the
+/// selected parts contain a function.
+fn keep_selected_parts(
     reference: &Reference,
     ty: TyId,
     selection: &Selection,
@@ -79,8 +88,9 @@ fn selected(
         (Selection::Whole, _) => reference.datum(ty, value),
         (Selection::Fields(selections), Value::Record(record)) => {
             let fields = selections.iter().zip(field_types(reference, ty)).zip(record.values());
-            let values =
-                fields.map(|((selection, ty), value)| selected(reference, *ty, selection, value));
+            let values = fields.map(|((selection, ty), value)| {
+                keep_selected_parts(reference, *ty, selection, value)
+            });
             Some(Datum::record(reference.fields(ty), values.collect::<Option<Vec<_>>>()?))
         }
         (Selection::Fields(_), _) => panic!("only records have fields"),
@@ -117,7 +127,8 @@ pub(crate) enum EventKind {
 }
 
 impl Seen {
-    /// The receipt, followed by the outputs.
+    /// Returns the events of the step with the values of the `observed` classes: the receipt,
+    /// followed by the outputs.
     pub(crate) fn events(
         &self,
         reference: &Reference,
@@ -128,19 +139,23 @@ impl Seen {
             unseen => Refused::at(reference, observed.class.span, unseen),
         };
         let received = |(observed, values): (&Observed, &Vec<Value>)| {
-            let ty = observed.ty(reference);
-            let values =
-                values.iter().map(|value| selected(reference, ty, &observed.selection, value));
+            let ty = observed.value_type(reference);
+            let values = values
+                .iter()
+                .map(|value| keep_selected_parts(reference, ty, &observed.selection, value));
             values.collect::<Option<_>>().ok_or_else(|| refused(observed, Unseen::Function))
         };
         let values = observed.iter().zip(&self.values).map(received).collect::<Result<_, _>>()?;
         let mut events = vec![Event { loc: self.loc, kind: EventKind::Receipt, values }];
         for output in &self.outputs {
-            let sent = |observed: &Observed| match observed.before {
-                true => Ok(Vec::new()),
-                false => reference
-                    .produced_at(&observed.class, output)
-                    .map_err(|why| refused(observed, why)),
+            let sent = |observed: &Observed| {
+                if observed.before {
+                    Ok(Vec::new())
+                } else {
+                    reference
+                        .produced_at(&observed.class, output)
+                        .map_err(|why| refused(observed, why))
+                }
             };
             let kind = if output.is_delayed { EventKind::Delayed } else { EventKind::Output };
             let values = observed.iter().map(sent).collect::<Result<_, _>>()?;

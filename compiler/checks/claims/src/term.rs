@@ -1,4 +1,4 @@
-//! Terms: values in formulas, some of which are still unknown.
+//! Terms: the values in formulas, which may contain variables.
 
 use std::sync::Arc;
 
@@ -13,11 +13,11 @@ use foldhash::fast::FixedState;
 /// A table that is never iterated.
 pub(crate) type Table<K, V> = hashbrown::HashMap<K, V, FixedState>;
 
-/// A known value, by its number in [`Values`]. Equal values have equal numbers.
+/// The ID of a known value that is interned in [`Values`]. Equal values have equal IDs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Constant(u32);
 
-/// A value, as far as it is known.
+/// A value that may be partly unknown.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Term {
     /// A known value.
@@ -30,11 +30,11 @@ pub(crate) enum Term {
     Record(Fields, Box<[Term]>),
     /// A constructor with its arguments.
     Built(Constructor, Box<[Term]>),
-    /// An expression, with values of some of its variables.
+    /// An unevaluated expression, with the values of those of its variables that are known.
     Computed(Code, Box<[(LocalId, Constant)]>),
 }
 
-/// An expression, by its number in [`Values`].
+/// The ID of an expression that is stored in [`Values`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Code(u32);
 
@@ -42,7 +42,7 @@ pub(crate) struct Code(u32);
 #[derive(Clone)]
 pub(crate) struct Values {
     reference: Reference,
-    /// The constants by number, and their numbers.
+    /// The interned values by ID. `numbers` is the reverse map.
     constants: Vec<Datum>,
     numbers: Table<Value, Constant>,
     /// Each expression with its variables.
@@ -55,8 +55,8 @@ impl Values {
         Self { reference, constants: Vec::new(), numbers: Table::default(), codes: Vec::new() }
     }
 
-    /// The number of a value.
-    pub(crate) fn constant(&mut self, datum: Datum) -> Constant {
+    /// Interns `datum`, and returns its ID.
+    pub(crate) fn intern_constant(&mut self, datum: Datum) -> Constant {
         let next = Constant(self.constants.len() as u32);
         let number = *self.numbers.entry(datum.structure().clone()).or_insert(next);
         if number == next {
@@ -65,36 +65,38 @@ impl Values {
         number
     }
 
-    /// The value with that number.
+    /// Returns the value with the ID `constant`.
     pub(crate) fn datum(&self, constant: Constant) -> &Datum {
         &self.constants[constant.0 as usize]
     }
 
-    /// Stores an expression with these variables, and returns its number.
-    pub(crate) fn code(&mut self, expr: Arc<Expr>, variables: Box<[LocalId]>) -> Code {
+    /// Stores `expr` with its free `variables`, and returns its ID.
+    pub(crate) fn store_expression(&mut self, expr: Arc<Expr>, variables: Box<[LocalId]>) -> Code {
         self.codes.push((expr, variables));
         Code(self.codes.len() as u32 - 1)
     }
 
-    /// The expression with that number.
+    /// Returns the expression with the ID `code`.
     pub(crate) fn expression(&self, code: Code) -> &Expr {
         &self.codes[code.0 as usize].0
     }
 
-    /// The variables of an expression.
+    /// Returns the free variables of the expression with the ID `code`.
     pub(crate) fn variables_of(&self, code: Code) -> &[LocalId] {
         &self.codes[code.0 as usize].1
     }
 }
 
 impl Term {
-    /// Adds the variables without a value.
-    pub(crate) fn variables(&self, values: &Values, found: &mut Vec<LocalId>) {
+    /// Appends the variables of the term that have no value yet to `found`.
+    pub(crate) fn collect_variables(&self, values: &Values, found: &mut Vec<LocalId>) {
         match self {
             Self::Constant(_) => {}
             Self::Variable(variable) => found.push(*variable),
             Self::Tuple(parts) | Self::Record(_, parts) | Self::Built(_, parts) => {
-                parts.iter().for_each(|part| part.variables(values, found));
+                for part in parts {
+                    part.collect_variables(values, found);
+                }
             }
             Self::Computed(code, known) => {
                 let is_known =
@@ -106,7 +108,8 @@ impl Term {
         }
     }
 
-    /// Whether a variable occurs in an expression, so that it matters what its value is.
+    /// Returns whether `variable` occurs in an unevaluated expression of the term, so that its
+    /// actual value matters.
     pub(crate) fn computes_with(&self, values: &Values, variable: LocalId) -> bool {
         match self {
             Self::Constant(_) | Self::Variable(_) => false,
@@ -122,11 +125,12 @@ impl Term {
 }
 
 impl Values {
-    /// A term with a value for a variable.
+    /// Substitutes `value` for `variable` in `term`, and evaluates the expressions whose variables
+    /// are then all known.
     ///
     /// # Errors
-    /// If the term then has no value.
-    pub(crate) fn with_value(
+    /// If such an expression has no value.
+    pub(crate) fn substitute(
         &mut self,
         term: &Term,
         variable: LocalId,
@@ -136,19 +140,19 @@ impl Values {
             Term::Variable(other) if *other == variable => Term::Constant(value),
             Term::Constant(_) | Term::Variable(_) => term.clone(),
             Term::Tuple(parts) => {
-                let parts = parts.iter().map(|part| self.with_value(part, variable, value));
+                let parts = parts.iter().map(|part| self.substitute(part, variable, value));
                 let parts: Vec<Term> = parts.collect::<Result<_, _>>()?;
-                self.tuple(parts)
+                self.tuple_term(parts)
             }
             Term::Record(fields, parts) => {
-                let parts = parts.iter().map(|part| self.with_value(part, variable, value));
+                let parts = parts.iter().map(|part| self.substitute(part, variable, value));
                 let parts: Vec<Term> = parts.collect::<Result<_, _>>()?;
-                self.record(fields.clone(), parts)
+                self.record_term(fields.clone(), parts)
             }
             Term::Built(constructor, args) => {
-                let args = args.iter().map(|arg| self.with_value(arg, variable, value));
+                let args = args.iter().map(|arg| self.substitute(arg, variable, value));
                 let args: Vec<Term> = args.collect::<Result<_, _>>()?;
-                self.built(*constructor, args)
+                self.constructor_term(*constructor, args)
             }
             Term::Computed(code, known) => {
                 if !term.computes_with(self, variable) {
@@ -157,16 +161,17 @@ impl Values {
                 let mut known = known.to_vec();
                 known.push((variable, value));
                 known.sort_unstable();
-                self.computed(*code, known.into())?
+                self.computed_term(*code, known.into())?
             }
         })
     }
 
-    /// The term of an expression with values of some of its variables.
+    /// Returns the term for the expression `code` with the `known` values of its variables. It is
+    /// evaluated to a constant if all its variables are known.
     ///
     /// # Errors
     /// If all variables are known and the expression has no value.
-    pub(crate) fn computed(
+    pub(crate) fn computed_term(
         &mut self,
         code: Code,
         known: Box<[(LocalId, Constant)]>,
@@ -177,31 +182,32 @@ impl Values {
         }
         let given = known.iter().map(|(variable, value)| (*variable, self.datum(*value)));
         let datum = self.reference.evaluate(expr, given)?;
-        Ok(Term::Constant(self.constant(datum)))
+        Ok(Term::Constant(self.intern_constant(datum)))
     }
 
-    /// A tuple of these parts.
-    pub(crate) fn tuple(&mut self, mut parts: Vec<Term>) -> Term {
+    /// Returns the tuple of `parts`, as a constant if all parts are known.
+    pub(crate) fn tuple_term(&mut self, mut parts: Vec<Term>) -> Term {
         if let Some(Term::Tuple(last)) = parts.last().cloned() {
             parts.pop();
             parts.extend(last);
         }
-        match self.known(&parts) {
-            Some(known) => Term::Constant(self.constant(Datum::tuple(known))),
+        match self.known_values(&parts) {
+            Some(known) => Term::Constant(self.intern_constant(Datum::tuple(known))),
             None => Term::Tuple(parts.into()),
         }
     }
 
-    /// A record with these values.
-    pub(crate) fn record(&mut self, fields: Fields, parts: Vec<Term>) -> Term {
-        match self.known(&parts) {
-            Some(known) => Term::Constant(self.constant(Datum::record(fields, known))),
+    /// Returns the record with `parts` as the values of `fields`, as a constant if all parts are
+    /// known.
+    pub(crate) fn record_term(&mut self, fields: Fields, parts: Vec<Term>) -> Term {
+        match self.known_values(&parts) {
+            Some(known) => Term::Constant(self.intern_constant(Datum::record(fields, known))),
             None => Term::Record(fields, parts.into()),
         }
     }
 
-    /// The values of some terms, if all are known.
-    fn known(&self, terms: &[Term]) -> Option<Vec<Datum>> {
+    /// Returns the values of `terms`, if all of them are constants.
+    fn known_values(&self, terms: &[Term]) -> Option<Vec<Datum>> {
         let known = terms.iter().map(|term| match term {
             Term::Constant(constant) => Some(self.datum(*constant).clone()),
             _ => None,
@@ -209,27 +215,32 @@ impl Values {
         known.collect()
     }
 
-    /// The values of the fields of a known record, or the elements of a known list.
-    pub(crate) fn parts(&mut self, whole: Constant) -> Option<Vec<Term>> {
+    /// Returns the fields of the known record `whole`, or the elements of the known list `whole`,
+    /// as constants.
+    pub(crate) fn constant_parts(&mut self, whole: Constant) -> Option<Vec<Term>> {
         let parts = self.datum(whole).parts()?;
-        Some(parts.into_iter().map(|part| Term::Constant(self.constant(part))).collect())
+        Some(parts.into_iter().map(|part| Term::Constant(self.intern_constant(part))).collect())
     }
 
-    /// The result of a constructor.
-    pub(crate) fn built(&mut self, constructor: Constructor, args: Vec<Term>) -> Term {
-        match self.known(&args).and_then(|known| self.reference.construct(constructor, &known)) {
-            Some(datum) => Term::Constant(self.constant(datum)),
+    /// Applies `constructor` to `args`. The result is a constant if all arguments are known.
+    pub(crate) fn constructor_term(&mut self, constructor: Constructor, args: Vec<Term>) -> Term {
+        match self
+            .known_values(&args)
+            .and_then(|known| self.reference.construct(constructor, &known))
+        {
+            Some(datum) => Term::Constant(self.intern_constant(datum)),
             None => Term::Built(constructor, args.into()),
         }
     }
 
-    /// The arguments from which a constructor makes a known value, if there are any.
-    pub(crate) fn arguments(
+    /// Returns the arguments of `constructor` in the known value `whole`, or `None` if `whole` has
+    /// another constructor.
+    pub(crate) fn constructor_arguments(
         &mut self,
         constructor: Constructor,
         whole: Constant,
     ) -> Option<Vec<Term>> {
         let args = self.reference.deconstruct(constructor, self.datum(whole))?;
-        Some(args.into_iter().map(|arg| Term::Constant(self.constant(arg))).collect())
+        Some(args.into_iter().map(|arg| Term::Constant(self.intern_constant(arg))).collect())
     }
 }

@@ -44,14 +44,16 @@ fn form(proposition: &str) -> Form {
 /// violations then.
 fn residuals(proposition: &str, values: &[i64]) -> String {
     let mut automaton = automaton(&format!("let claim = {proposition} ;;"));
-    let mut states = automaton.initial();
+    let mut states = automaton.initial_states();
     let mut text = String::new();
     for value in values {
         let seen =
             Seen { loc: Loc::new("a"), values: vec![vec![Value::Int(*value)]], outputs: vec![] };
-        if let Some(letter) = automaton.letter(&seen).unwrap() {
-            states =
-                states.iter().flat_map(|state| automaton.after(*state, letter).to_vec()).collect();
+        if let Some(letter) = automaton.letter_of_step(&seen).unwrap() {
+            states = states
+                .iter()
+                .flat_map(|state| automaton.successors(*state, letter).to_vec())
+                .collect();
         }
         states.sort_unstable();
         states.dedup();

@@ -1,4 +1,5 @@
-//! Candidates: the entries with which a line can extend the history of its node.
+//! Lists the candidates for a log line: the entries that could extend the history of its node and
+//! explain the line.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -14,9 +15,9 @@ use crate::run::Run;
 use crate::run::entry::{Entry, NodeState, Trigger};
 use crate::run::envelope::Envelope;
 
-/// The candidates for a line, the likeliest first. A receipt takes only messages that `allows`
-/// accepts.
-pub fn candidates(
+/// Returns the history entries that could explain `line`, the likeliest first. Only messages in
+/// flight that `allows` accepts can be received.
+pub fn candidates_for_line(
     run: &Run<'_>,
     line: &Rc<Line>,
     allows: &dyn Fn(&Envelope) -> bool,
@@ -27,16 +28,20 @@ pub fn candidates(
     });
     for candidate in &mut candidates {
         candidate.line = Some(Rc::clone(line));
+        // Records which parts of the state the line has shown with their new values, so that later
+        // lines cannot match the old values.
         for (index, pattern) in &line.state {
-            let (old, _) = variable(&candidate.state, *index).expect("the state matches");
-            let shown = pattern.mismatches(&old).into_iter().map(|path| (*index, path));
+            let (old, _) =
+                variable_before_and_after(&candidate.state, *index).expect("the state matches");
+            let shown = pattern.mismatching_paths(&old).into_iter().map(|path| (*index, path));
             candidate.state.shown.extend(shown);
         }
     }
     candidates
 }
 
-/// The entries that match the statement of a line, whether or not they fault or match its state.
+/// Returns the history entries that match the statement of `line`, even if they fail at run time or
+/// contradict the state that the line logs.
 pub fn candidates_ignoring_state(
     run: &Run<'_>,
     line: &Line,
@@ -44,7 +49,7 @@ pub fn candidates_ignoring_state(
 ) -> Vec<Entry> {
     let node = line.node;
     let state = run.state(node);
-    let event = |trigger| run.event(node, state, trigger);
+    let event = |trigger| run.evaluate_event(node, state, trigger);
     let without_event = || Entry { line: None, event: None, state: state.clone() };
     let may_happen = !line.is_strict || state.unlogged.is_empty();
     let mut candidates: Vec<Entry> = match &line.statement {
@@ -62,7 +67,7 @@ pub fn candidates_ignoring_state(
             let is_sent_by_latest_event = !candidates.is_empty();
             candidates.extend(with_late_send(wanted, &without_event()));
             if !is_sent_by_latest_event && may_happen {
-                for action in senders(run, node, state, wanted) {
+                for action in actions_that_may_send(run, node, state, wanted) {
                     candidates.extend(with_logged_send(wanted, &event(Trigger::Action(action))));
                 }
             }
@@ -70,19 +75,20 @@ pub fn candidates_ignoring_state(
         }
         _ if !may_happen => Vec::new(),
         Statement::Restarts(recovery) => vec![event(Trigger::Restart(*recovery))],
-        Statement::Does(wanted) if let Some(body) = wanted.body.key() => {
+        Statement::Does(wanted) if let Some(body) = wanted.body.as_map_key() => {
             let action = Message { index: Some(wanted.kind.0), body, authentic: false };
             Vec::from_iter(run.is_offered(state, &action).then(|| event(Trigger::Action(action))))
         }
         Statement::Does(wanted) => {
-            let offers = run.offers(node, state);
-            let actions = distinct(offers.iter().filter(|action| wanted.matches(action, None)));
+            let offers = run.offered_actions(node, state);
+            let actions =
+                distinct_messages(offers.iter().filter(|action| wanted.matches(action, None)));
             actions.into_iter().map(Trigger::Action).map(event).collect()
         }
         Statement::Receives(wanted) => {
             let arrived =
                 run.inbox(node).matching(wanted, |sent| run.is_deliverable(sent) && allows(sent));
-            let mut inputs = inputs(run.model, node, wanted);
+            let mut inputs = matching_inputs(run.model, node, wanted);
             inputs.retain(|input| {
                 arrived.iter().all(|sent| sent.from.is_some() || sent.message != *input)
             });
@@ -94,38 +100,46 @@ pub fn candidates_ignoring_state(
     candidates
 }
 
-/// Whether each part of a line's state matches the state before or after the latest event.
+/// Returns whether each part of the state that `line` logs matches its value in `state` before or
+/// after the latest event.
 pub fn matches_state(line: &Line, state: &NodeState) -> bool {
     line.state.iter().all(|(index, pattern)| {
-        variable(state, *index).is_some_and(|(old, new)| pattern.matches_either(&old, new))
+        variable_before_and_after(state, *index)
+            .is_some_and(|(old, new)| pattern.matches_either(&old, new))
     })
 }
 
-/// The value of a variable before and after the latest event; `None` without a process. A part
-/// whose new value a line has shown has that value in both.
-pub fn variable(state: &NodeState, index: usize) -> Option<(Value, &Value)> {
+/// Returns the values of state variable `index` before and after the latest event, or `None` if the
+/// node has no process. If a line has already logged the new value of a component, both results
+/// contain that new value.
+pub fn variable_before_and_after(state: &NodeState, index: usize) -> Option<(Value, &Value)> {
     let before = state.before.machine.as_ref()?.variables().get(index)?;
     let after = state.after.machine.as_ref()?.variables().get(index)?;
     let shown = state.shown.iter().filter(|(variable, _)| *variable == index);
-    Some((shown.fold(before.clone(), |old, (_, path)| updated(&old, after, path)), after))
+    Some((
+        shown.fold(before.clone(), |old, (_, path)| with_component_from(&old, after, path)),
+        after,
+    ))
 }
 
-/// The value `old`, with the part of `new` at a path of components.
-fn updated(old: &Value, new: &Value, path: &[usize]) -> Value {
+/// Returns a copy of `old` in which the component at `path` is taken from `new`.
+fn with_component_from(old: &Value, new: &Value, path: &[usize]) -> Value {
     let [changed, rest @ ..] = path else { return new.clone() };
     let (olds, news) = old.components().zip(new.components()).expect("the path follows the type");
     let part = |(at, (old, new)): (usize, (&Value, &Value))| {
-        if at == *changed { updated(old, new, rest) } else { old.clone() }
+        if at == *changed { with_component_from(old, new, rest) } else { old.clone() }
     };
     let parts: Vec<_> = olds.iter().zip(news).enumerate().map(part).collect();
     Value::product(old.fields().as_ref(), parts)
 }
 
-/// For each unlogged send of `entry` that matches, a copy of `entry` in which that send is logged.
+/// Returns one copy of `entry` for each distinct unlogged send that matches `wanted`, with that
+/// send marked as logged.
 fn with_logged_send(wanted: &MessagePattern, entry: &Entry) -> Vec<Entry> {
     let unlogged = &entry.state.unlogged;
-    let is_first =
-        |at: usize, sent: &Envelope| !unlogged.iter().take(at).any(|other| other.is_like(sent));
+    let is_first = |at: usize, sent: &Envelope| {
+        !unlogged.iter().take(at).any(|other| other.has_same_content_and_target(sent))
+    };
     let matching = unlogged.iter().enumerate();
     let matching = matching
         .filter(|(at, sent)| wanted.matches(&sent.message, Some(sent.to)) && is_first(*at, sent));
@@ -137,24 +151,28 @@ fn with_logged_send(wanted: &MessagePattern, entry: &Entry) -> Vec<Entry> {
     matching.map(without).collect()
 }
 
-/// For each waiting send of an earlier event that matches, a copy of `entry` in which that send is
-/// logged. Of equal sends, the line takes that of the latest event, or else the oldest.
+/// Returns one copy of `entry` for each unlogged send of an earlier event that matches `wanted`,
+/// with that send marked as logged. Among equal sends, a send of the latest event has priority, and
+/// then the oldest send.
 fn with_late_send(wanted: &MessagePattern, entry: &Entry) -> Vec<Entry> {
     let NodeState { unlogged, late, .. } = &entry.state;
     let mut candidates = Vec::new();
     for (position, sent) in late.waiting.iter().enumerate() {
         let mut preferred = unlogged.iter().chain(late.waiting.iter().take(position));
-        if wanted.matches(&sent.message, Some(sent.to)) && !preferred.any(|it| it.is_like(sent)) {
+        if wanted.matches(&sent.message, Some(sent.to))
+            && !preferred.any(|it| it.has_same_content_and_target(sent))
+        {
             let mut candidate = entry.clone();
-            candidate.state.late.log(position);
+            candidate.state.late.mark_logged(position);
             candidates.push(candidate);
         }
     }
     candidates
 }
 
-/// The actions that a node offers in a state, and that may send the wanted message.
-pub fn senders(
+/// Returns the actions that `node` offers in `state` and that may send a message that matches
+/// `wanted`.
+pub fn actions_that_may_send(
     run: &Run<'_>,
     node: Loc,
     state: &NodeState,
@@ -164,11 +182,13 @@ pub fn senders(
     let index = wanted.kind.0;
     let is_sender = |kind: &Kind| {
         let message = model.declaration(*kind);
-        message.direction == Direction::Action && message.summary.mentions(index)
+        message.direction == Direction::Action && message.summary.may_send_kind(index)
     };
+    // If the wanted message determines each action, probing these actions avoids listing all
+    // offers.
     let determined = model.kinds().filter(is_sender).map(|kind| {
         let Declaration { summary, ty, .. } = model.declaration(kind);
-        let body = summary.action_for(ty, index, wanted.peer, &wanted.body)?;
+        let body = summary.infer_action_body(ty, index, wanted.peer, &wanted.body)?;
         Some(Message { index: Some(kind.0), body, authentic: false })
     });
     if let Some(mut actions) = determined.collect::<Option<Vec<_>>>() {
@@ -179,37 +199,38 @@ pub fn senders(
         let summary = &model.declaration(Kind::of(action).expect("an action is declared")).summary;
         summary.may_send(&action.body, Some(index), wanted.peer, &wanted.body)
     };
-    distinct(run.offers(node, state).iter().filter(may_send))
+    distinct_messages(run.offered_actions(node, state).iter().filter(may_send))
 }
 
-/// The messages from outside that match a pattern: the input that the pattern denotes if it has no
-/// wildcard, and the inputs that the configuration lists.
-pub fn inputs(model: &Model, node: Loc, wanted: &MessagePattern) -> Vec<Message> {
+/// Returns the external inputs to `node` that match `wanted`: the requests that the configuration
+/// lists, and the input that `wanted` itself denotes if it has no wildcard.
+pub fn matching_inputs(model: &Model, node: Loc, wanted: &MessagePattern) -> Vec<Message> {
     if wanted.peer.is_some_and(|peer| model.nodes().any(|node| node == peer)) {
         return Vec::new();
     }
     let declared = model.declaration(wanted.kind);
     let is_input = declared.direction == Direction::Input;
-    let given = wanted.body.value().filter(|_| is_input);
+    let given = if is_input { wanted.body.exact_value() } else { None };
     let given = given.and_then(|body| model.schema.message(&declared.header, &body).ok());
     let known = model.setting.requests.iter().filter(|(to, _)| *to == node);
     let known = known.map(|(_, message)| message).filter(|message| wanted.matches(message, None));
-    distinct(known.chain(&given))
+    distinct_messages(known.chain(&given))
 }
 
-/// The inputs of these kinds that are known without a line: inputs without a value, and inputs that
-/// the configuration names.
-pub fn all_inputs(run: &Run<'_>, kinds: &BTreeSet<Kind>, node: Loc) -> Vec<Message> {
+/// Returns the inputs to `node` of the given `kinds` that can be constructed without a log line:
+/// inputs that carry no value, and inputs that the configuration lists.
+pub fn known_inputs(run: &Run<'_>, kinds: &BTreeSet<Kind>, node: Loc) -> Vec<Message> {
     let model = run.model;
     let any = |kind: &Kind| MessagePattern {
         kind: *kind,
-        body: Pattern::any(model.resolved(&model.declaration(*kind).ty)),
+        body: Pattern::any(model.resolve_type(&model.declaration(*kind).ty)),
         peer: None,
     };
-    kinds.iter().flat_map(|kind| inputs(model, node, &any(kind))).collect()
+    kinds.iter().flat_map(|kind| matching_inputs(model, node, &any(kind))).collect()
 }
 
-fn distinct<'m>(messages: impl Iterator<Item = &'m Message>) -> Vec<Message> {
+/// Returns `messages` without duplicates, in their original order.
+fn distinct_messages<'m>(messages: impl Iterator<Item = &'m Message>) -> Vec<Message> {
     let mut seen = BTreeSet::new();
     messages.filter(|message| seen.insert(*message)).cloned().collect()
 }

@@ -2,10 +2,10 @@
 
 use serde_json::Value as Json;
 
-/// The least length of a text that Docker has split. It splits lines at 16 KiB.
+/// The minimum length of a fragment of a line that Docker has split. Docker splits lines at 16 KiB.
 const SPLIT_BYTES_MIN: usize = 16_000;
 
-/// A line of a program, or a part of one.
+/// A line of a program's output, or a fragment of such a line, as a container runtime logs it.
 pub struct ContainerLine {
     pub text: String,
     /// `stdout` or `stderr`.
@@ -16,8 +16,9 @@ pub struct ContainerLine {
 }
 
 impl ContainerLine {
-    /// Reads a line of Docker's driver `json-file`.
-    pub fn of_docker(line: &str) -> Option<Self> {
+    /// Parses a line written by Docker's `json-file` logging driver. Returns `None` if `line` has
+    /// another format.
+    pub fn parse_docker(line: &str) -> Option<Self> {
         (line.starts_with("{\"log\":") && line.contains("\"stream\":")).then_some(())?;
         let object: Json = serde_json::from_str(line).ok()?;
         let [text, stream, time] =
@@ -27,8 +28,9 @@ impl ContainerLine {
         Some(Self { text, stream: stream?, time: time?, is_partial })
     }
 
-    /// Reads a line as Kubernetes stores it: `TIME STREAM F TEXT`, with `P` for a part.
-    pub fn of_kubernetes(line: &str) -> Option<Self> {
+    /// Parses a line in the format that Kubernetes stores: `TIME STREAM F TEXT`, with `P` instead
+    /// of `F` for a partial line.
+    pub fn parse_kubernetes(line: &str) -> Option<Self> {
         let mut words = line.trim_end_matches(['\r', '\n']).splitn(4, ' ');
         let time = words.next().filter(|time| time.starts_with(|c: char| c.is_ascii_digit()))?;
         let stream = words.next().filter(|stream| matches!(*stream, "stdout" | "stderr"))?;

@@ -1,11 +1,11 @@
 //! Model-based testing: a program takes the place of one node in simulated runs.
 //!
-//! Each step of the environment becomes lines of a log, and so does each answer of the program. So
-//! the [`Search`] both simulates the other nodes and checks the program. A failing run is shrunk by
+//! Each step of the environment and each answer of the program is turned into log lines. So the
+//! [`Search`] both simulates the other nodes and checks the program. A failing run is shrunk by
 //! delta debugging (A. Zeller, R. Hildebrandt, 2002).
 //!
-//! Instead of a random run, the driver can play a given history of the node. Its messages then come
-//! from outside, and the other nodes take no steps.
+//! Instead of a random run, the driver can replay a given history of the node. The node's messages
+//! are then injected from outside, and the other nodes take no steps.
 
 mod coverage;
 mod schedule;
@@ -18,8 +18,8 @@ use evc_runtime::trace::Recovery;
 use evc_runtime::{Loc, Value};
 use serde_json::Value as Json;
 
-use crate::candidates::inputs;
-use crate::json::mismatch;
+use crate::candidates::matching_inputs;
+use crate::json::mismatch_message;
 use crate::line::{Line, MessagePattern, Origin, Statement};
 use crate::model::Model;
 use crate::native;
@@ -43,7 +43,8 @@ pub struct Exchange {
 
 /// A run in which the program does not follow the specification.
 pub struct Difference {
-    /// The exchanges of the run. The [number](Origin::number) of a line is that of its exchange.
+    /// The questions and answers of the run. The [number](Origin::number) of a line identifies its
+    /// exchange in this list.
     pub transcript: Vec<Exchange>,
     /// The answer that no run explains.
     pub refusal: Box<Refusal>,
@@ -54,7 +55,7 @@ pub struct Difference {
 pub enum Outcome {
     /// The program has followed the specification.
     Followed {
-        /// Whether the limit of steps has ended the run while another step was possible.
+        /// Whether the step limit ended the run while another step was still possible.
         is_cut: bool,
     },
     /// The program has deviated from the specification.
@@ -75,14 +76,14 @@ pub enum ProtocolError {
     Malformed(Exchange, String),
 }
 
-/// An event of a history that a program is given.
+/// An event in a history that the driver replays to the program.
 #[derive(Clone, Debug)]
 pub enum Event {
     /// The node receives a message. The model has to allow it as a request.
     Receipt {
         /// The message.
         message: Message,
-        /// The sender that the program is told.
+        /// The sender that is reported to the program.
         from: Option<Loc>,
     },
     /// The node restarts.
@@ -99,7 +100,7 @@ pub struct Driver<'a> {
     pub parameters: &'a [(String, Value)],
     /// The milliseconds that pass for the program when it may take an action.
     pub tick_ms: u64,
-    /// Asks the program a question. Returns its answer, or why there is none.
+    /// Sends a question to the program. Returns its answer, or the reason why it did not answer.
     pub ask: &'a mut dyn FnMut(&str) -> Result<String, String>,
     /// What the runs so far have covered.
     pub coverage: Coverage,
@@ -110,12 +111,13 @@ struct Session<'m> {
     search: Search<'m>,
     transcript: Vec<Exchange>,
     steps: Vec<Step>,
-    /// Whether the state in an answer has to be that after the event.
+    /// Whether an answer must report the state after the event, rather than the state before it.
     needs_new_states: bool,
 }
 
 impl<'a> Driver<'a> {
-    /// Makes the random run of a seed, with at most `steps_max` steps.
+    /// Tests the program in one random run that is generated from `seed` and has at most
+    /// `steps_max` steps.
     ///
     /// # Errors
     /// If the program breaks the protocol.
@@ -126,10 +128,11 @@ impl<'a> Driver<'a> {
         steps_max: usize,
     ) -> Result<Outcome, ProtocolError> {
         let mut schedule = Schedule::new(environment, self.node, seed, steps_max);
-        self.play(Session::new(self.model), steps_max, &mut |run| schedule.next(run))
+        self.play_steps(Session::new(self.model), steps_max, &mut |run| schedule.next_step(run))
     }
 
-    /// Gives the program the events of a history, from its start.
+    /// Starts the program and feeds it the events of `history`, checking each answer against the
+    /// specification.
     ///
     /// # Errors
     /// As [`Self::run`].
@@ -140,7 +143,7 @@ impl<'a> Driver<'a> {
             Event::Restart(recovery) => Step::Restart(node, recovery),
         });
         let session = Session { needs_new_states: true, ..Session::new(self.model) };
-        self.play(session, usize::MAX, &mut |_| steps.next())
+        self.play_steps(session, usize::MAX, &mut |_| steps.next())
     }
 
     /// Shrinks a failing run until it is 1-minimal: without any one of its steps, it would pass.
@@ -157,8 +160,8 @@ impl<'a> Driver<'a> {
                 let mut rest = all
                     .filter(|(at, _)| !(start..start + length).contains(at))
                     .map(|(_, step)| step);
-                let next = &mut |run: &Run<'_>| rest.find_map(|step| adapted(run, step));
-                match self.play(Session::new(self.model), usize::MAX, next)? {
+                let next = &mut |run: &Run<'_>| rest.find_map(|step| adapt_step(run, step));
+                match self.play_steps(Session::new(self.model), usize::MAX, next)? {
                     Outcome::Differed(shorter) => difference = shorter,
                     Outcome::Followed { .. } => start += length,
                 }
@@ -170,7 +173,9 @@ impl<'a> Driver<'a> {
         Ok(difference)
     }
 
-    fn play(
+    /// Starts the program and takes the steps that `next` yields, until an answer deviates from the
+    /// specification, `next` returns `None`, or `steps_max` is reached.
+    fn play_steps(
         &mut self,
         mut session: Session<'a>,
         steps_max: usize,
@@ -179,36 +184,38 @@ impl<'a> Driver<'a> {
         let parameters = self
             .parameters
             .iter()
-            .map(|(name, value)| format!("{}:{}", Json::from(&**name), text(value)));
+            .map(|(name, value)| format!("{}:{}", Json::from(&**name), to_json_text(value)));
         let parameters = parameters.collect::<Vec<_>>().join(",");
         let start = format!(
             r#"{{"start":{},"parameters":{{{parameters}}}}}"#,
-            text(&Value::Loc(self.node))
+            to_json_text(&Value::Loc(self.node))
         );
-        self.exchange(&mut session, start, None)?;
+        self.ask_and_log(&mut session, start, None)?;
         let is_cut = loop {
             let before = session.latest_entry(self.node);
             if let Err(refusal) = session.search.explain(u64::MAX) {
                 let Session { transcript, steps, .. } = session;
                 return Ok(Outcome::Differed(Difference { transcript, refusal, steps }));
             }
-            self.coverage.note_unshown_changes(&before, &session.latest_entry(self.node));
+            self.coverage.record_unreported_changes(&before, &session.latest_entry(self.node));
             let Some(step) = next(&session.search.run) else { break false };
             if session.steps.len() == steps_max {
                 break true;
             }
             session.steps.push(step.clone());
-            self.take(&mut session, &step)?;
+            self.take_step(&mut session, &step)?;
         };
-        self.coverage.note_messages(&session.search.run);
+        self.coverage.record_messages(&session.search.run);
         Ok(Outcome::Followed { is_cut })
     }
 
-    fn take(&mut self, session: &mut Session<'a>, step: &Step) -> Result<(), ProtocolError> {
+    /// Takes `step` and adds it to the session's log. If the step is at the program's node, also
+    /// queries the program and logs its answer.
+    fn take_step(&mut self, session: &mut Session<'a>, step: &Step) -> Result<(), ProtocolError> {
         let (node, statement, question) = match step.clone() {
             Step::Time => {
                 self.coverage.count_question(self.model, step);
-                return self.exchange(session, format!(r#"{{"time":{}}}"#, self.tick_ms), None);
+                return self.ask_and_log(session, format!(r#"{{"time":{}}}"#, self.tick_ms), None);
             }
             Step::Deliver { from, to, message } => {
                 let statement = Statement::Receives(MessagePattern::exactly(&message, from));
@@ -226,14 +233,14 @@ impl<'a> Driver<'a> {
                 (node, Statement::Restarts(recovery), Some(format!(r#"{{"restarts":"{state}"}}"#)))
             }
         };
-        match question.filter(|_| node == self.node) {
-            Some(question) => {
+        match question {
+            Some(question) if node == self.node => {
                 self.coverage.count_question(self.model, step);
-                self.exchange(session, question, Some(statement))
+                self.ask_and_log(session, question, Some(statement))
             }
-            None => {
-                // A fault of a simulated node is not a mistake of the program.
-                let line = Line::new(session.origin(), node, statement);
+            _ => {
+                // A run-time error in a simulated node is not a bug in the program.
+                let line = Line::new(session.current_origin(), node, statement);
                 session.search.add(Line { may_fault: true, ..line });
                 Ok(())
             }
@@ -244,21 +251,22 @@ impl<'a> Driver<'a> {
     fn receipt_question(&self, message: &Message, from: Option<Loc>) -> String {
         let name = self.model.name_of(message);
         let mut question = format!(r#"{{"receives":{}"#, Json::from(name));
-        // An include gives its messages other names, which the program does not know.
+        // An include renames its messages, and the program does not know the new names.
         let header = self.model.header_of(message).tokens();
         if header.last().is_none_or(|last| last.as_str() != name) {
             let tokens: Vec<&str> = header.iter().map(|token| token.as_str()).collect();
             question += &format!(r#","header":{}"#, Json::from(tokens.join(" ")));
         }
-        question += &format!(r#","value":{}"#, text(&message.body));
+        question += &format!(r#","value":{}"#, to_json_text(&message.body));
         if let Some(from) = from {
-            question += &format!(r#","from":{}"#, text(&Value::Loc(from)));
+            question += &format!(r#","from":{}"#, to_json_text(&Value::Loc(from)));
         }
         question + "}"
     }
 
-    /// Asks the program about an event, and adds the event and the answer to the log.
-    fn exchange(
+    /// Sends `question` to the program, and adds `event` and the program's answer to the session's
+    /// log.
+    fn ask_and_log(
         &mut self,
         session: &mut Session<'a>,
         question: String,
@@ -270,14 +278,16 @@ impl<'a> Driver<'a> {
         };
         let exchange = Exchange { question, answer };
         session.transcript.push(exchange.clone());
-        let lines = self.lines(session.origin(), event, &exchange.answer);
+        let lines = self.lines_from_answer(session.current_origin(), event, &exchange.answer);
         for line in lines.map_err(|reason| ProtocolError::Malformed(exchange, reason))? {
             session.search.add(Line { has_new_state: session.needs_new_states, ..line });
         }
         Ok(())
     }
 
-    fn lines(
+    /// Converts the program's `answer` to log lines: `event`, the statements of the answer, and a
+    /// final `SendsNoMore` with the reported state. Fails if the answer is malformed.
+    fn lines_from_answer(
         &self,
         origin: Origin,
         event: Option<Statement>,
@@ -286,9 +296,9 @@ impl<'a> Driver<'a> {
         let json: Json =
             serde_json::from_str(answer).map_err(|_| "expected a JSON object on one line")?;
         if !json.get("sends").is_some_and(|sends| sends.is_array() || sends.is_null()) {
-            return Err(mismatch("an object with the array `sends`", &json));
+            return Err(mismatch_message("an object with the array `sends`", &json));
         }
-        let statements = native::statements(self.model, &json)?;
+        let statements = native::parse_statements(self.model, &json)?;
         let is_allowed = |statement: &Statement| match statement {
             Statement::Sends(sent) => sent.peer.is_some(),
             Statement::Does(_) => event.is_none(),
@@ -320,15 +330,15 @@ impl<'m> Session<'m> {
         Rc::clone(self.search.run.history(node).last().expect("the first entry is never undone"))
     }
 
-    /// The origin of the lines of the current step.
-    fn origin(&self) -> Origin {
+    /// Returns the log position to assign to the lines of the current step.
+    fn current_origin(&self) -> Origin {
         Origin { file: 0, number: self.transcript.len(), item: 0, order: self.steps.len() as u64 }
     }
 }
 
 /// Adapts a step of another run so that it can happen in this run. If its message was not sent, the
 /// step delivers the latest message of the same kind on the same link instead.
-fn adapted(run: &Run<'_>, step: &Step) -> Option<Step> {
+fn adapt_step(run: &Run<'_>, step: &Step) -> Option<Step> {
     let similar =
         |message| MessagePattern { body: Pattern::Any, ..MessagePattern::exactly(message, None) };
     match step {
@@ -339,14 +349,16 @@ fn adapted(run: &Run<'_>, step: &Step) -> Option<Step> {
                     envelope.from == *from && run.is_deliverable(envelope)
                 })
             };
-            if !in_flight(&wanted).is_empty() || !inputs(run.model, *to, &wanted).is_empty() {
+            if !in_flight(&wanted).is_empty()
+                || !matching_inputs(run.model, *to, &wanted).is_empty()
+            {
                 return Some(step.clone());
             }
             let message = in_flight(&similar(message)).pop()?.message.clone();
             Some(Step::Deliver { from: *from, to: *to, message })
         }
         Step::Act(node, action) => {
-            let offers = run.offers(*node, run.state(*node));
+            let offers = run.offered_actions(*node, run.state(*node));
             let same = offers.iter().find(|offer| *offer == action);
             let action =
                 same.or_else(|| offers.iter().find(|offer| similar(action).matches(offer, None)))?;
@@ -356,8 +368,8 @@ fn adapted(run: &Run<'_>, step: &Step) -> Option<Step> {
     }
 }
 
-/// A value as JSON, with the fields of records in their order.
-fn text(value: &Value) -> String {
+/// Serialises `value` as JSON, keeping the order of record fields.
+fn to_json_text(value: &Value) -> String {
     let mut text = String::new();
     write_value(value, &mut text);
     text

@@ -9,7 +9,7 @@ use evc_runtime::text::Written;
 
 use crate::line::Origin;
 use crate::model::Model;
-use crate::pattern::alone;
+use crate::pattern::format_shortened;
 use crate::run::Histories;
 use crate::run::entry::{Entry, Trigger};
 
@@ -40,7 +40,7 @@ pub struct Inferred {
 /// Describes an event without naming its node, as in `receives copy 1 from p`.
 pub(crate) fn describe_event(model: &Model, trigger: &Trigger) -> String {
     let shown = |message: &Message| {
-        format!("{} {}", model.name_of(message), alone(Written::untyped(&message.body)))
+        format!("{} {}", model.name_of(message), format_shortened(Written::untyped(&message.body)))
     };
     match trigger {
         Trigger::Boot => "boots".to_owned(),
@@ -55,7 +55,8 @@ pub(crate) fn describe_event(model: &Model, trigger: &Trigger) -> String {
 }
 
 impl Explanation {
-    /// The events of the lines whose order is below `end`, and all events in their causal past.
+    /// Builds an explanation from the events of the lines whose `order` is less than `end`, and
+    /// from all events in their causal past.
     pub(crate) fn new(histories: &Histories, end: u64) -> Self {
         let mut senders = BTreeMap::new();
         let mut lines = Vec::new();
@@ -102,15 +103,16 @@ impl Explanation {
         Self { events }
     }
 
-    /// The entries that have an event, each with its node.
+    /// Returns the history entries that contain an event, each with its node.
     pub(crate) fn events(&self) -> impl Iterator<Item = (Loc, &Rc<Entry>)> {
         self.events.iter().map(|ordered| (ordered.node, &ordered.entry))
     }
 
-    /// The inferred events, in order.
+    /// Returns the events that the search inferred because the log omits them, in the order of the
+    /// run.
     pub fn inferred(&self, model: &Model) -> Vec<Inferred> {
         let inferred = |OrderedEvent { node, entry, next }: &OrderedEvent| {
-            let trigger = entry.inferred()?;
+            let trigger = entry.inferred_trigger()?;
             let name = model.name_of(trigger.message()?).to_owned();
             Some(Inferred {
                 name,

@@ -1,44 +1,46 @@
-//! Guesses: the choices of evc where a log allows several readings.
+//! Guesses: the interpretations that evc chooses where a log is ambiguous.
 
 use evc_runtime::Loc;
 
 use crate::line::Origin;
 
-/// A reading that evc has chosen, and that a key of the mapping overrides.
+/// An interpretation of an ambiguous log that evc has chosen. A key of the mapping can override it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Guess {
-    /// The first line with this reading.
+    /// The first line that was interpreted in this way.
     pub origin: Origin,
-    /// The key of the mapping that overrides it.
+    /// The key of the mapping that overrides the guess.
     pub key: &'static str,
-    /// A sentence that gives the reading, and how to override it.
+    /// A sentence that states the interpretation and how to override it.
     pub text: String,
 }
 
 /// The kinds of guesses.
 #[derive(Clone, Debug)]
 pub enum Reading {
-    /// The object in the value of `key` is only that value, although it has `paths` that the
+    /// The object in `key={…}` is treated as a plain value, although it contains `paths` that the
     /// mapping reads.
     Nested {
         key: String,
         paths: Vec<String>,
     },
-    /// The keys of the object in the value of this key are keys of the line.
+    /// The keys of the object in `key={…}` are treated as keys of the line. Holds `key`.
     Merged(String),
-    /// An inner member is not the key at `path`, which the line lacks.
+    /// The nested field `member` is treated as unrelated to the key `path`, which the line lacks.
     Namesake {
         member: String,
         path: String,
     },
     /// The objects of a line are one event.
     OneEvent,
-    /// The objects of an array are several events, which the text before them names.
+    /// Each object of an array is a separate event, and the text before the array contains their
+    /// name.
     SeveralEvents,
     VectorClock,
     Seconds,
-    /// The time of a node goes back after the line with a number, and its lines are sorted.
+    /// The timestamps of `node` go backwards after line number `after`, so its lines are sorted by
+    /// time.
     Sorted {
         node: Loc,
         after: usize,
@@ -46,58 +48,60 @@ pub enum Reading {
 }
 
 impl Reading {
-    /// The guess for the first line with this reading.
-    pub fn at(&self, origin: Origin) -> Guess {
+    /// Returns the guess that reports this interpretation to the user. `origin` is the first line
+    /// to which it applies.
+    pub fn to_guess(&self, origin: Origin) -> Guess {
         let (key, taken, other, effect) = match self {
             Self::Nested { key, .. } => (
                 "objects",
-                format!("the object after `{key}=` is only `${key}`"),
+                format!("the keys of the object after `{key}=` stay nested under `${key}`"),
                 "merged",
-                "gives its keys to the line",
+                "reads them as top-level keys",
             ),
             Self::Merged(key) => (
                 "objects",
-                format!("the object after `{key}=` gives its keys to the line"),
+                format!("the keys of the object after `{key}=` count as top-level keys"),
                 "nested",
-                "leaves them in that value",
+                "keeps them inside the object",
             ),
             Self::Namesake { member, path } => (
                 "objects",
-                format!("`${member}` is not `${path}`, which no line of this name has"),
+                format!("`${member}` is unrelated to `${path}`, which all lines of this kind lack"),
                 "nested",
-                "says so for all lines",
+                "confirms this for all lines",
             ),
             Self::OneEvent => (
                 "objects",
-                "the objects of this line are one event".to_owned(),
+                "the JSON objects of this line together describe one event".to_owned(),
                 "merged",
-                "makes each an event",
+                "reads each as a separate event",
             ),
             Self::SeveralEvents => (
                 "objects",
                 "each object of this line is an event".to_owned(),
                 "nested",
-                "makes them one",
+                "reads them as one event",
             ),
             Self::VectorClock => (
                 "clock",
                 "the time is a vector clock".to_owned(),
                 "seconds",
-                "reads seconds and nanoseconds",
+                "reads it as seconds and nanoseconds",
             ),
             Self::Seconds => (
                 "clock",
-                "the time is seconds and their fraction".to_owned(),
+                "the numbers of the timestamp are seconds and a fraction of a second".to_owned(),
                 "vector",
-                "reads a vector clock",
+                "reads them as a vector clock",
             ),
             Self::Sorted { node, after } => (
                 "order",
                 format!(
-                    "the time of {node} goes back after line {after}, and its lines are sorted"
+                    "the timestamps of {node} go backwards after line {after}, so evc sorts its \
+                     lines by time"
                 ),
                 "file",
-                "keeps their order",
+                "keeps the file order",
             ),
         };
         Guess {

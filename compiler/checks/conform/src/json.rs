@@ -1,10 +1,10 @@
-//! Patterns from JSON, in the form in which traces write values.
+//! Converts JSON to patterns. The JSON has the form in which traces write values.
 //!
 //! Programs log less than a trace contains, and use other types. So the conversion is lenient: an
 //! object may omit fields, a value may be quoted, and a location or a token may be a number. `null`
 //! is a wildcard, unless it is a value of the expected type.
 
-use evc_base::listed;
+use evc_base::quoted_list;
 use evc_deployment::contrast::shortened;
 use evc_ir::Ty;
 use evc_runtime::payload::Payload;
@@ -14,11 +14,11 @@ use serde_json::Value as Json;
 use crate::model::{Model, TypeDefinition};
 use crate::pattern::{Collection, Pattern, Tag};
 
-/// The greatest width of a value that an error repeats.
+/// The maximum width of a value that an error message quotes.
 const QUOTED_COLUMNS_MAX: usize = 60;
 
-/// The text of a scalar; `None` for an array or an object.
-pub fn scalar(json: &Json) -> Option<String> {
+/// Returns a JSON scalar as text, without quotes, or `None` for an array or an object.
+pub fn scalar_text(json: &Json) -> Option<String> {
     match json {
         Json::String(text) => Some(text.clone()),
         Json::Array(_) | Json::Object(_) => None,
@@ -26,8 +26,8 @@ pub fn scalar(json: &Json) -> Option<String> {
     }
 }
 
-/// The member at a path. The name of a member may contain dots itself.
-pub fn member<'j>(json: &'j Json, path: &str) -> Option<&'j Json> {
+/// Returns the value at a dot-separated `path` in `json`. A field name may itself contain dots.
+pub fn value_at_path<'j>(json: &'j Json, path: &str) -> Option<&'j Json> {
     let child = |name: &str| match json {
         Json::Array(elements) => elements.get(name.parse::<usize>().ok()?),
         _ => json.get(name),
@@ -35,12 +35,12 @@ pub fn member<'j>(json: &'j Json, path: &str) -> Option<&'j Json> {
     if path.is_empty() {
         return Some(json);
     }
-    let inside = |(at, _)| member(child(path.get(..at)?)?, path.get(at + 1..)?);
+    let inside = |(at, _)| value_at_path(child(path.get(..at)?)?, path.get(at + 1..)?);
     child(path).or_else(|| path.match_indices('.').find_map(inside))
 }
 
 /// Parses an integer in base 16, 8 or 2, such as `0x1f`, `-0o17` or `0b11`.
-pub fn prefixed_integer(text: &str) -> Option<i128> {
+pub fn parse_prefixed_integer(text: &str) -> Option<i128> {
     let (sign, text) = text.strip_prefix('-').map_or((1, text), |rest| (-1, rest));
     let (prefix, digits) = text.split_at_checked(2)?;
     let radix = match prefix {
@@ -56,37 +56,37 @@ pub fn prefixed_integer(text: &str) -> Option<i128> {
 }
 
 /// Parses an integer. Forms such as `5.0` and `0x5` are accepted, too.
-fn integer(text: &str, json: &Json) -> Result<i64, String> {
-    /// Beyond this, a number with a fraction may have been rounded.
+fn parse_integer(text: &str, json: &Json) -> Result<i64, String> {
+    /// Above this bound, a floating-point number may have been rounded.
     const EXACT_MAX: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
-    let too_large = || mismatch("an integer that fits 64 bits with a sign", json);
-    if let Some(number) = prefixed_integer(text) {
+    let too_large = || mismatch_message("an integer that fits 64 bits with a sign", json);
+    if let Some(number) = parse_prefixed_integer(text) {
         return number.try_into().map_err(|_| too_large());
     }
     text.parse().or_else(|_| match text.parse::<f64>().ok().filter(|real| real.fract() == 0.0) {
         Some(real) if real.abs() < EXACT_MAX => Ok(real as i64),
         Some(_) if json.is_f64() => {
-            Err(mismatch("an integer without a fraction or exponent", json))
+            Err(mismatch_message("an integer without a fraction or exponent", json))
         }
         Some(_) => Err(too_large()),
-        None => Err(mismatch("an integer", json)),
+        None => Err(mismatch_message("an integer", json)),
     })
 }
 
-/// The message for a value that is not the expected one.
-pub fn mismatch(expected: &str, found: &Json) -> String {
+/// Returns the error message `expected …, found …`, with `found` shortened.
+pub fn mismatch_message(expected: &str, found: &Json) -> String {
     format!("expected {expected}, found {}", shortened(&found.to_string(), QUOTED_COLUMNS_MAX))
 }
 
-/// The values of a type that a JSON value may denote.
+/// Converts `json` to a pattern that matches the values of type `ty` that it may denote.
 ///
 /// # Errors
 /// If the JSON does not have this type. The message says what was expected and found.
-pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
-    let ty = model.resolved(ty);
-    let text = scalar(json).filter(|_| !json.is_null());
+pub fn pattern_from_json(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
+    let ty = model.resolve_type(ty);
+    let text = if json.is_null() { None } else { scalar_text(json) };
     let is = |value: Option<Value>, expected| {
-        value.map(Pattern::Is).ok_or_else(|| mismatch(expected, json))
+        value.map(Pattern::Is).ok_or_else(|| mismatch_message(expected, json))
     };
     let is_compound =
         matches!(ty, Ty::Tuple(_) | Ty::Record(..) | Ty::List(_) | Ty::Bag(_) | Ty::Map(..));
@@ -108,49 +108,59 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
             && let Some(Ok(inner @ (Json::Array(_) | Json::Object(_)))) =
                 json.as_str().map(serde_json::from_str) =>
         {
-            pattern(model, &inner, ty)
+            pattern_from_json(model, &inner, ty)
         }
         Ty::Unit => is(json.is_null().then_some(Value::Unit), "null"),
         Ty::Bool => is(text.and_then(|it| it.parse().ok()).map(Value::Bool), "true or false"),
-        Ty::Int => integer(text.as_deref().unwrap_or(""), json).map(|n| Pattern::Is(Value::Int(n))),
+        Ty::Int => {
+            parse_integer(text.as_deref().unwrap_or(""), json).map(|n| Pattern::Is(Value::Int(n)))
+        }
         Ty::Real => is(text.map(|it| Value::Real(it.into())), "a real number"),
         Ty::Str => {
             let text = text.or_else(|| payload_text(json));
             is(text.map(|it| Value::Str(it.into())), "a string")
         }
         Ty::Tok => is(text.map(|it| Value::Tok(Tok::new(&it))), "a token as a string"),
-        Ty::Loc => location(model, json).map(|loc| Pattern::Is(Value::Loc(loc))),
-        Ty::Tuple(types) => tuple(model, json, &types.iter().collect::<Vec<_>>()),
+        Ty::Loc => parse_location(model, json).map(|loc| Pattern::Is(Value::Loc(loc))),
+        Ty::Tuple(types) => tuple_pattern(model, json, &types.iter().collect::<Vec<_>>()),
         Ty::Record(fields, types) => {
-            let expected = || mismatch(&format!("an object with {}", listed(fields)), json);
+            let expected =
+                || mismatch_message(&format!("an object with {}", quoted_list(fields)), json);
             let members = json.as_object().ok_or_else(expected)?;
             if members.keys().any(|name| !fields.iter().any(|field| field == name)) {
                 return Err(expected());
             }
             let parts = fields.iter().zip(types.iter()).map(|(field, ty)| {
                 let Some(member) = members.get(field.as_str()) else { return Ok(Pattern::any(ty)) };
-                pattern(model, member, ty).map_err(|error| format!("in `{field}`, {error}"))
+                pattern_from_json(model, member, ty)
+                    .map_err(|error| format!("in `{field}`, {error}"))
             });
             Ok(Pattern::product(ty, parts.collect::<Result<_, _>>()?))
         }
-        Ty::List(ty) => elements(json, Collection::List, |element| pattern(model, element, ty)),
-        Ty::Bag(ty) => elements(json, Collection::Bag, |element| pattern(model, element, ty)),
-        Ty::Map(key, value) => map(model, json, key, value),
-        Ty::Sum(left, right) => match only_member(json) {
-            Some(("inl", inner)) => tagged(model, Tag::Inl, inner, left),
-            Some(("inr", inner)) => tagged(model, Tag::Inr, inner, right),
-            _ if json.is_null() && **right == Ty::Unit => tagged(model, Tag::Inr, json, right),
-            _ if **right == Ty::Unit => tagged(model, Tag::Inl, json, left),
-            _ => Err(mismatch("an object with one member, `inl` or `inr`", json)),
+        Ty::List(ty) => collection_pattern(json, Collection::List, |element| {
+            pattern_from_json(model, element, ty)
+        }),
+        Ty::Bag(ty) => collection_pattern(json, Collection::Bag, |element| {
+            pattern_from_json(model, element, ty)
+        }),
+        Ty::Map(key, value) => map_pattern(model, json, key, value),
+        Ty::Sum(left, right) => match only_field(json) {
+            Some(("inl", inner)) => tagged_pattern(model, Tag::Inl, inner, left),
+            Some(("inr", inner)) => tagged_pattern(model, Tag::Inr, inner, right),
+            _ if json.is_null() && **right == Ty::Unit => {
+                tagged_pattern(model, Tag::Inr, json, right)
+            }
+            _ if **right == Ty::Unit => tagged_pattern(model, Tag::Inl, json, left),
+            _ => Err(mismatch_message("an object with one member, `inl` or `inr`", json)),
         },
         Ty::Signed(ty) => match (json.get("signer"), json.get("content")) {
             (Some(signer), Some(content)) => {
-                tagged(model, Tag::Signed(location(model, signer)?), content, ty)
+                tagged_pattern(model, Tag::Signed(parse_location(model, signer)?), content, ty)
             }
-            _ => Err(mismatch("an object with `signer` and `content`", json)),
+            _ => Err(mismatch_message("an object with `signer` and `content`", json)),
         },
-        Ty::Named(name) if let TypeDefinition::Data(constructors) = model.named(name) => {
-            let member = only_member(json).or(json.as_str().map(|name| (name, &Json::Null)));
+        Ty::Named(name) if let TypeDefinition::Data(constructors) = model.type_definition(name) => {
+            let member = only_field(json).or(json.as_str().map(|name| (name, &Json::Null)));
             let found = member.and_then(|(name, inner)| {
                 constructors
                     .iter()
@@ -159,59 +169,73 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
             });
             let Some((name, inner, ty)) = found else {
                 let names: Vec<_> = constructors.iter().map(|(name, _)| name).collect();
-                return Err(mismatch(&format!("one of the constructors {}", listed(&names)), json));
+                return Err(mismatch_message(
+                    &format!("one of the constructors {}", quoted_list(&names)),
+                    json,
+                ));
             };
-            tagged(model, Tag::Data(Tok::new(name)), inner, ty)
+            tagged_pattern(model, Tag::Data(Tok::new(name)), inner, ty)
         }
         Ty::Named(_) | Ty::Msg | Ty::Digest | Ty::Function(..) => Ok(Pattern::Opaque(json.clone())),
     }
 }
 
-/// Returns the text of a payload as the runtime writes it: `{"json":"[1]"}` gives `[1]`. A
-/// configuration gives the type `String` to a payload.
+/// Returns the text of a payload in the runtime's JSON encoding: `{"json":"[1]"}` gives `[1]`. This
+/// is needed because a configuration types payloads as `String`.
 fn payload_text(json: &Json) -> Option<String> {
-    let (constructor, text) = only_member(json)?;
+    let (constructor, text) = only_field(json)?;
     let is_payload =
         [Payload::Bytes, Payload::Json].iter().any(|it| it.constructor() == constructor);
-    text.as_str().filter(|_| is_payload).map(str::to_owned)
+    if is_payload { text.as_str().map(str::to_owned) } else { None }
 }
 
-/// The location that a JSON value names.
-pub fn location(model: &Model, json: &Json) -> Result<evc_runtime::Loc, String> {
-    let name = scalar(json).ok_or_else(|| mismatch("a location", json))?;
-    model.location(&name).map_err(|hint| format!("{}: {hint}", mismatch("a location", json)))
+/// Returns the location that `json` names, or an error that lists the known locations.
+pub fn parse_location(model: &Model, json: &Json) -> Result<evc_runtime::Loc, String> {
+    let name = scalar_text(json).ok_or_else(|| mismatch_message("a location", json))?;
+    model
+        .find_location(&name)
+        .map_err(|hint| format!("{}: {hint}", mismatch_message("a location", json)))
 }
 
-fn tagged(model: &Model, tag: Tag, json: &Json, ty: &Ty) -> Result<Pattern, String> {
-    Ok(Pattern::Tagged(tag, pattern(model, json, ty)?.into()))
+/// Converts `json` to a pattern of type `ty`, and wraps it in the constructor `tag`.
+fn tagged_pattern(model: &Model, tag: Tag, json: &Json, ty: &Ty) -> Result<Pattern, String> {
+    Ok(Pattern::Tagged(tag, pattern_from_json(model, json, ty)?.into()))
 }
 
-fn tuple(model: &Model, json: &Json, types: &[&Ty]) -> Result<Pattern, String> {
+/// Converts a JSON array with one element for each of `types` to a tuple pattern.
+fn tuple_pattern(model: &Model, json: &Json, types: &[&Ty]) -> Result<Pattern, String> {
     let parts = json.as_array().filter(|parts| parts.len() == types.len());
-    let parts =
-        parts.ok_or_else(|| mismatch(&format!("an array of {} elements", types.len()), json))?;
-    let parts = parts.iter().zip(types).map(|(part, ty)| pattern(model, part, ty));
+    let parts = parts
+        .ok_or_else(|| mismatch_message(&format!("an array of {} elements", types.len()), json))?;
+    let parts = parts.iter().zip(types).map(|(part, ty)| pattern_from_json(model, part, ty));
     Ok(Pattern::Product(None, parts.collect::<Result<_, _>>()?))
 }
 
-/// A map from an array of pairs or from an object; a set also from an array of its elements.
-fn map(model: &Model, json: &Json, key: &Ty, value: &Ty) -> Result<Pattern, String> {
+/// Converts an array of pairs, or an object, to a map pattern. A set may also be an array of its
+/// elements.
+fn map_pattern(model: &Model, json: &Json, key: &Ty, value: &Ty) -> Result<Pattern, String> {
     let pair = |first: &Json, other: &Json| {
-        Ok(Pattern::Product(None, vec![pattern(model, first, key)?, pattern(model, other, value)?]))
+        Ok(Pattern::Product(
+            None,
+            vec![pattern_from_json(model, first, key)?, pattern_from_json(model, other, value)?],
+        ))
     };
     if let Some(members) = json.as_object() {
         let entries = members.iter().map(|(name, member)| pair(&name.as_str().into(), member));
         let entries: Result<_, String> = entries.collect();
         return Ok(Pattern::collection(Collection::Map, entries?));
     }
-    elements(json, Collection::Map, |entry| match tuple(model, entry, &[key, value]) {
-        Err(_) if *value == Ty::Unit => pair(entry, &Json::Null),
-        found => found,
+    collection_pattern(json, Collection::Map, |entry| {
+        match tuple_pattern(model, entry, &[key, value]) {
+            Err(_) if *value == Ty::Unit => pair(entry, &Json::Null),
+            found => found,
+        }
     })
 }
 
-/// A collection from an array. Go writes an empty one as `null`.
-fn elements(
+/// Converts a JSON array to a collection pattern, applying `element` to each item. `null` counts as
+/// empty, because Go writes an empty collection that way.
+fn collection_pattern(
     json: &Json,
     kind: Collection,
     element: impl Fn(&Json) -> Result<Pattern, String>,
@@ -219,12 +243,13 @@ fn elements(
     let all = match json {
         Json::Array(all) => &all[..],
         Json::Null => &[],
-        _ => return Err(mismatch("an array", json)),
+        _ => return Err(mismatch_message("an array", json)),
     };
     Ok(Pattern::collection(kind, all.iter().map(element).collect::<Result<_, _>>()?))
 }
 
-fn only_member(json: &Json) -> Option<(&str, &Json)> {
+/// Returns the name and the value of the field, if `json` is an object with exactly one field.
+fn only_field(json: &Json) -> Option<(&str, &Json)> {
     let members = json.as_object().filter(|members| members.len() == 1)?;
     members.iter().next().map(|(name, member)| (name.as_str(), member))
 }

@@ -1,19 +1,20 @@
 //! Conformance of programs that evc has not generated: trace validation, and model-based testing.
 //!
 //! A run *explains* a log if each node has the events that its lines state, in the order of the
-//! lines. Processes share nothing but messages, so the history of each node is kept on its own. A
-//! lost message is one that no line receives, and the order between nodes follows from the
+//! lines. Processes share nothing but messages, so the history of each node is stored separately. A
+//! message counts as lost if no line receives it, and the order between nodes follows from the
 //! messages.
 //!
 //! # Terms
 //!
 //! - A *statement* says that a node receives or sends a message, takes an action, or restarts. A
 //!   [`Line`] holds one statement, so a line of text may become several.
-//! - A *member* is a key of a JSON object with its value, as in RFC 8259.
-//! - A *record* is a line of text, or the lines of one JSON object or of one match.
+//! - A *member* is a field of a JSON object: a key with its value, as in RFC 8259.
+//! - A *record* is a line of text, or all the lines that one JSON object or one match of a regular
+//!   expression spans.
 //! - A *payload* is the part of a record's object that the mapping reads.
-//! - A *torn* line is the half line that a killed program leaves at the end of its file.
-//! - A *guess* is a reading that evc chooses where a log allows several.
+//! - A *torn* line is the incomplete line that a killed program leaves at the end of its file.
+//! - A *guess* is the interpretation that evc chooses where a log is ambiguous.
 //! - An *entry* is an element of the history of a node: a line, an event, or both.
 //! - A *candidate* is an entry that would explain the next line of a node.
 //! - An *inferred* event is one that the log omits.
@@ -27,19 +28,19 @@
 //! # Reading order
 //!
 //! 1. A [`Model`] is the specification with its configuration.
-//! 2. `records` joins the lines of a log, `parts` splits a record, and `events` makes `object`s of
-//!    the parts. An object knows what could not be read, so that an unread key never counts as a
-//!    missing one, and `hiding` finds the keys within its values. A [`Reader`] turns objects into
-//!    [`Line`]s, which contain `pattern`s. A [`Mapping`] describes a program's own log format, and
-//!    a [`LogSample`] proposes a mapping.
+//! 2. `records` joins the lines of a log, `parts` splits a record, and `events` turns the parts
+//!    into `object`s. An object records what could not be parsed, so that an unparsed key never
+//!    counts as missing, and `hiding` finds keys that are nested in its values. A [`Reader`] turns
+//!    objects into [`Line`]s, which contain `pattern`s. A [`Mapping`] describes a program's own log
+//!    format, and a [`LogSample`] proposes a mapping.
 //! 3. `run` holds the histories and the messages in flight, and `candidates` lists the entries that
 //!    can extend a history.
 //! 4. [`Search`] chooses among the candidates. It backtracks if the log has all events, and edits
 //!    the history of a node if the log may omit some. The result is a [`Refusal`] or an
 //!    [`Explanation`].
-//! 5. The simulator replays an explanation to make its trace, so a bug in the search cannot make
-//!    evc accept an impossible run. [`Precedence`] is the part of the order of that run that the
-//!    log establishes.
+//! 5. The simulator replays an explanation to produce its trace, so a bug in the search cannot make
+//!    evc accept an impossible run. [`Precedence`] holds the orderings between the events of that
+//!    run that follow from the log.
 //! 6. [`drive`] gets the lines from a running program instead of a log.
 
 mod candidates;

@@ -5,7 +5,7 @@ use evc_runtime::Loc;
 use evc_runtime::trace::Recovery;
 
 use crate::model::{Kind, Model};
-use crate::pattern::{Pattern, alone};
+use crate::pattern::{Pattern, format_shortened};
 use crate::timestamp::{Timestamp, VectorClock};
 
 /// The position of a line in the log.
@@ -13,15 +13,17 @@ use crate::timestamp::{Timestamp, VectorClock};
 pub struct Origin {
     /// The index of its file.
     pub file: usize,
-    /// Its number in the file, from 1.
+    /// The line number in the file, starting at 1.
     pub number: usize,
-    /// Its number among the objects of that line, from 1; 0 if it is the only one.
+    /// The position of the event among the objects of the line, starting at 1; 0 if the line has
+    /// only one.
     pub item: usize,
-    /// The number of lines that were read before it, from all files.
+    /// The number of lines that were read before this line, from all files.
     pub order: u64,
 }
 
-/// One statement of a line. A line of text may have several.
+/// One statement of a log line, with its node and time. A line of text may yield several
+/// statements.
 #[derive(Clone, Debug)]
 pub struct Line {
     pub(crate) origin: Origin,
@@ -33,18 +35,19 @@ pub struct Line {
     pub(crate) statement: Statement,
     /// Whether the line may also have no event, as with `may receive` in a mapping.
     pub(crate) is_optional: bool,
-    /// Whether the log is complete about sends: a new event requires that all sends of the previous
-    /// event are logged.
+    /// Whether the log records every send, so that a new event may happen only after all sends of
+    /// the previous event are logged.
     pub(crate) is_strict: bool,
-    /// Whether its state has to be that after the latest event. Otherwise it may be the old one.
+    /// Whether the logged state must be the state after the latest event. Otherwise it may also be
+    /// the state before that event.
     pub(crate) has_new_state: bool,
-    /// Whether its event may fault, and then has no effect.
+    /// Whether the event may fail at run time, in which case it has no effect.
     pub(crate) may_fault: bool,
     /// The values of state variables, by their indices.
     pub(crate) state: Vec<(usize, Pattern)>,
 }
 
-/// A statement of a line about its node.
+/// What a log line states about its node.
 #[derive(Clone, Debug)]
 pub enum Statement {
     Nothing,
@@ -52,11 +55,11 @@ pub enum Statement {
     Does(MessagePattern),
     Sends(MessagePattern),
     Restarts(Recovery),
-    /// The latest event has no sends besides those that are logged.
+    /// The latest event sends nothing beyond the messages that are already logged.
     SendsNoMore,
 }
 
-/// A pattern for a message, as a line gives it.
+/// A pattern for a message, built from the details in a log line.
 #[derive(Clone, Debug)]
 pub struct MessagePattern {
     pub kind: Kind,
@@ -83,22 +86,23 @@ impl Line {
 }
 
 impl MessagePattern {
-    /// The pattern that matches only this message.
+    /// Returns the pattern that matches only `message`, with `peer` as its sender or destination.
     pub fn exactly(message: &Message, peer: Option<Loc>) -> Self {
         let kind = Kind::of(message).expect("no line describes the boot message");
         Self { kind, body: Pattern::Is(message.body.clone()), peer }
     }
 
-    /// Whether a message matches. `peer` is `None` if the message is an action or comes from
-    /// outside.
+    /// Returns whether `message`, sent from or to `peer`, matches this pattern. `peer` is `None` if
+    /// the message is an action or comes from outside.
     pub fn matches(&self, message: &Message, peer: Option<Loc>) -> bool {
         Kind::of(message) == Some(self.kind)
             && self.peer.zip(peer).is_none_or(|(stated, peer)| stated == peer)
             && self.body.matches(&message.body)
     }
 
-    /// The text, with this text for the body, and a preposition before the peer.
-    pub fn text(&self, model: &Model, body: &str, preposition: &str) -> String {
+    /// Formats the pattern with `body` as the text of its body and `preposition` before its peer,
+    /// as in `copy 1 from p`.
+    pub fn describe(&self, model: &Model, body: &str, preposition: &str) -> String {
         let peer = self.peer.map(|peer| format!(" {preposition} {peer}")).unwrap_or_default();
         format!("{} {body}{peer}", model.declaration(self.kind).name)
     }
@@ -106,14 +110,15 @@ impl MessagePattern {
 
 impl Statement {
     /// Describes the statement without naming its node, as in `sends copied 1`.
-    pub fn text(&self, model: &Model) -> String {
-        self.text_with(model, |message| alone(&message.body))
+    pub fn describe(&self, model: &Model) -> String {
+        self.describe_with(model, |message| format_shortened(&message.body))
     }
 
-    /// The same, with a given text for the body of its message.
-    pub fn text_with(&self, model: &Model, body: impl Fn(&MessagePattern) -> String) -> String {
+    /// Describes the statement without naming its node, using `body` to format the body of its
+    /// message.
+    pub fn describe_with(&self, model: &Model, body: impl Fn(&MessagePattern) -> String) -> String {
         let text = |message: &MessagePattern, preposition| {
-            message.text(model, &body(message), preposition)
+            message.describe(model, &body(message), preposition)
         };
         match self {
             Self::Nothing => "has no event".to_owned(),

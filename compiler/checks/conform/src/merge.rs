@@ -10,39 +10,39 @@ use crate::timestamp::Clock;
 /// The lines of a whole log.
 #[non_exhaustive]
 pub struct Merged {
-    /// The lines in the order in which the search takes them.
+    /// The lines in the order in which the search processes them.
     pub lines: Vec<Line>,
-    /// The lines in the order of their files, if the time of a node goes back and the mapping does
-    /// not say which order is right.
+    /// The lines in file order, as an alternative. This is set only if a node's timestamps go
+    /// backwards and the mapping does not say which order is right.
     pub unsorted: Option<Vec<Line>>,
 }
 
-/// An error that shows only in the log as a whole.
+/// An error that can be detected only from the whole log, not from a single line.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct LogError {
-    /// The line at which it shows.
+    /// The line at which the error is reported.
     pub origin: Origin,
     /// The reason, with a fix.
     pub reason: String,
 }
 
-/// Merges the lines of a log, which has the files one after the other. Calls `guess` if the order
-/// is a guess.
+/// Merges `lines`, which holds the files of a log one after another, into the order for the search.
+/// Calls `guess` if that order is only a guess.
 ///
 /// # Errors
 /// If the times of the lines cannot be compared.
-pub fn merge(
+pub fn merge_files(
     lines: Vec<Line>,
     mapping: &Mapping,
     guess: impl FnOnce(Origin, Reading),
 ) -> Result<Merged, LogError> {
     let without_times = |lines: &[Line]| {
         let without = |line: &Line| Line { timestamp: None, vector: None, ..line.clone() };
-        sorted(lines.iter().map(without).collect())
+        sort_lines(lines.iter().map(without).collect())
     };
     let mut unsorted = None;
-    match (step_back(&lines), mapping.order) {
+    match (find_time_reversal(&lines), mapping.order) {
         (None, _) | (_, Some(Order::Time)) => {}
         // A clock that goes back does not order the lines of different nodes either.
         (Some(_), Some(Order::File)) => {
@@ -53,15 +53,16 @@ pub fn merge(
             unsorted = Some(without_times(&lines));
         }
     }
-    let lines = sorted(lines);
+    let lines = sort_lines(lines);
     if mapping.clock.is_none() {
-        check_clocks(&lines)?;
+        check_vector_clocks(&lines)?;
     }
     Ok(Merged { lines, unsorted })
 }
 
-/// The first two lines of one node in one file of which the second has an earlier time.
-fn step_back(lines: &[Line]) -> Option<(&Line, &Line)> {
+/// Returns the first pair of successive timestamped lines of one node and file in which the time
+/// goes backwards.
+fn find_time_reversal(lines: &[Line]) -> Option<(&Line, &Line)> {
     let mut latest = BTreeMap::new();
     lines.iter().find_map(|line| {
         let timestamp = line.timestamp.filter(|it| !matches!(it.clock, Clock::File(_)))?;
@@ -70,13 +71,14 @@ fn step_back(lines: &[Line]) -> Option<(&Line, &Line)> {
     })
 }
 
-/// Fails if times that evc has taken for vector clocks are none. All times of the log have to be
-/// vectors then, and those of one node never fall in any entry.
-fn check_clocks(sorted: &[Line]) -> Result<(), LogError> {
+/// Fails if timestamps that evc guessed to be vector clocks cannot be vector clocks. If one
+/// timestamp is a vector, all must be vectors, and no entry may decrease between the lines of one
+/// node.
+fn check_vector_clocks(sorted: &[Line]) -> Result<(), LogError> {
     let Some(first) = sorted.iter().find(|line| line.vector.is_some()) else { return Ok(()) };
     let error = |line: &Line, problem: &str| {
         let fix = "write `clock = \"seconds\"` or `\"vector\"` in the mapping";
-        let reason = format!("evc takes this time for a vector clock, but {problem}: {fix}");
+        let reason = format!("evc reads this timestamp as a vector clock, but {problem}; {fix}");
         Err(LogError { origin: line.origin, reason })
     };
     let mut latest = BTreeMap::new();
@@ -89,18 +91,21 @@ fn check_clocks(sorted: &[Line]) -> Result<(), LogError> {
         };
         if latest.insert(line.node, vector).is_some_and(|it| it != vector && !it.is_earlier(vector))
         {
-            return error(line, &format!("an entry of it falls at {}", line.node));
+            return error(
+                line,
+                &format!("one of its entries decreases between two lines of {}", line.node),
+            );
         }
     }
     Ok(())
 }
 
-/// Sorts lines into the order in which the search takes them.
+/// Sorts `lines` into the order in which the search processes them.
 ///
 /// Lines are sorted by time, and a line without a time stays after the previous line of its node.
 /// If no line has a time, the files are interleaved in proportion to their lengths. They are
 /// concatenated instead if some node has lines in several files.
-fn sorted(lines: Vec<Line>) -> Vec<Line> {
+fn sort_lines(lines: Vec<Line>) -> Vec<Line> {
     let time =
         |line: &Line| Some(line.timestamp.filter(|it| !matches!(it.clock, Clock::File(_)))?.time);
     let mut files = BTreeMap::new();

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_base::alternatives;
+use evc_base::unknown_name_hint;
 use evc_interp::{Machine, Message, Messages};
 use evc_ir::{Direction, MessageId, System, Ty, TypeKind};
 use evc_runtime::{Header, Loc, Schema};
@@ -23,7 +23,7 @@ pub struct Setting {
     pub initial: Vec<(Loc, Message)>,
     /// The messages that clients may send at any time.
     pub requests: Vec<(Loc, Message)>,
-    /// The types of the type parameters.
+    /// The type that each type parameter is instantiated with.
     pub types: BTreeMap<String, Ty>,
 }
 
@@ -32,7 +32,7 @@ pub struct Setting {
 pub struct Kind(pub(crate) u32);
 
 impl Kind {
-    /// The kind of a message; `None` for the boot message.
+    /// Returns the kind of `message`, or `None` for the boot message.
     pub(crate) fn of(message: &Message) -> Option<Self> {
         message.index.map(Self)
     }
@@ -72,7 +72,8 @@ pub struct Model {
 }
 
 impl Model {
-    /// The model of a system, whose interpreted program has these messages and probes.
+    /// Creates the model of `system`. `probes` and `schema` are the probes and the message
+    /// declarations of its interpreted program.
     pub fn new(system: &System, probes: Probes, schema: Messages, setting: Setting) -> Self {
         let root = &system[system.root];
         let declared = system.messages.iter().zip(schema.headers()).zip(0..);
@@ -81,7 +82,7 @@ impl Model {
             header: header.clone(),
             direction: message.direction,
             ty: message.ty.clone(),
-            summary: Summary::of(root.on(MessageId(index))),
+            summary: Summary::from_handler(root.action_for_message(MessageId(index))),
         });
         let data = system.types.iter().filter_map(|def| {
             let TypeKind::Data(constructors) = &def.kind else { return None };
@@ -99,17 +100,17 @@ impl Model {
         }
     }
 
-    /// Lets lines log sends of these kinds after later events of their nodes.
+    /// Allows sends of the given `kinds` to be logged after later events of the sending node.
     pub fn allow_late_sends(&mut self, kinds: &[Kind]) {
         self.late.extend(kinds);
     }
 
-    /// Lets these messages arrive at their nodes at any time, as the requests of clients do.
+    /// Allows each message in `requests` to arrive at its node at any time, like a client request.
     pub fn allow_requests(&mut self, requests: impl IntoIterator<Item = (Loc, Message)>) {
         self.setting.requests.extend(requests);
     }
 
-    /// The message with a name or a header.
+    /// Returns the kind of the message whose name or header is `name`.
     ///
     /// # Errors
     /// If there is no such message. The error is a hint with the existing names.
@@ -122,11 +123,12 @@ impl Model {
         };
         find(&|message| message.name == name).or_else(|| find(&has_header)).ok_or_else(|| {
             let names: Vec<_> = self.messages.iter().map(|message| &message.name).collect();
-            alternatives(name, "message", "messages", &names)
+            unknown_name_hint(name, "message", "messages", &names)
         })
     }
 
-    /// The kinds that an element of `omits` denotes: one kind, or all for `*`.
+    /// Returns the message kinds that `name`, an element of `omits`, denotes: one kind, or all
+    /// kinds for `*`.
     ///
     /// # Errors
     /// As [`Self::kind`].
@@ -144,7 +146,8 @@ impl Model {
         self.schema.header(message)
     }
 
-    /// The message that a node handles at a restart with its state, if it notices such restarts.
+    /// Returns the message that a node handles when it restarts with its state kept, or `None` if
+    /// the specification does not observe such restarts.
     pub fn restart_message(&self) -> Option<Message> {
         evc_runtime::schema::restart(&self.schema)
     }
@@ -166,35 +169,43 @@ impl Model {
         self.setting.nodes.iter().map(|(node, _)| *node)
     }
 
-    /// The location with a name, or a hint with the existing ones.
-    pub(crate) fn location(&self, name: &str) -> Result<Loc, String> {
+    /// Returns the node or external location called `name`. The error is a hint that lists the
+    /// existing locations.
+    pub(crate) fn find_location(&self, name: &str) -> Result<Loc, String> {
         let all = || self.nodes().chain(self.setting.external.iter().copied());
         all().find(|loc| loc.name() == name).ok_or_else(|| {
-            alternatives(name, "location", "locations", &all().map(Loc::name).collect::<Vec<_>>())
+            unknown_name_hint(
+                name,
+                "location",
+                "locations",
+                &all().map(Loc::name).collect::<Vec<_>>(),
+            )
         })
     }
 
-    /// The node with a name.
+    /// Returns the node called `name`.
     ///
     /// # Errors
     /// If there is no such node. The error lists the existing ones.
     pub fn node(&self, name: &str) -> Result<Loc, String> {
         self.nodes().find(|node| node.name() == name).ok_or_else(|| {
             let names: Vec<_> = self.nodes().map(Loc::name).collect();
-            format!("`{name}` is not a node: {}", alternatives(name, "node", "nodes", &names))
+            format!("`{name}` is not a node: {}", unknown_name_hint(name, "node", "nodes", &names))
         })
     }
 
-    /// The index and the type of a state variable, or a hint with the existing ones.
-    pub(crate) fn variable(&self, name: &str) -> Result<(usize, &Ty), String> {
+    /// Returns the index and the type of the state variable `name`. The error is a hint that lists
+    /// the existing variables.
+    pub(crate) fn find_variable(&self, name: &str) -> Result<(usize, &Ty), String> {
         let found = self.variables.iter().enumerate().find(|(_, (known, _))| known == name);
         found.map(|(index, (_, ty))| (index, ty)).ok_or_else(|| {
             let names: Vec<_> = self.variables.iter().map(|(name, _)| name).collect();
-            alternatives(name, "state", "states", &names)
+            unknown_name_hint(name, "state", "states", &names)
         })
     }
 
-    pub(crate) fn named(&self, name: &str) -> TypeDefinition<'_> {
+    /// Returns the definition of the type parameter or data type `name`.
+    pub(crate) fn type_definition(&self, name: &str) -> TypeDefinition<'_> {
         match (self.setting.types.get(name), self.data.get(name)) {
             (Some(ty), _) => TypeDefinition::Alias(ty),
             (None, Some(constructors)) => TypeDefinition::Data(constructors),
@@ -203,10 +214,10 @@ impl Model {
     }
 
     /// Resolves a type parameter to its type in the configuration. Other types are unchanged.
-    pub(crate) fn resolved<'t>(&'t self, ty: &'t Ty) -> &'t Ty {
+    pub(crate) fn resolve_type<'t>(&'t self, ty: &'t Ty) -> &'t Ty {
         match ty {
-            Ty::Named(name) if let TypeDefinition::Alias(ty) = self.named(name) => {
-                self.resolved(ty)
+            Ty::Named(name) if let TypeDefinition::Alias(ty) = self.type_definition(name) => {
+                self.resolve_type(ty)
             }
             _ => ty,
         }
@@ -214,13 +225,14 @@ impl Model {
 
     /// Whether every sum type in messages and states is an option, `T + Unit`.
     pub(crate) fn has_only_options(&self) -> bool {
-        fn is_plain(ty: &Ty) -> bool {
+        /// Returns whether every sum type within `ty` is an option.
+        fn are_all_sums_options(ty: &Ty) -> bool {
             !matches!(ty, Ty::Sum(_, right) if **right != Ty::Unit)
-                && ty.parts().into_iter().all(is_plain)
+                && ty.parts().into_iter().all(are_all_sums_options)
         }
         let named = self.variables.iter().chain(self.data.values().flatten()).map(|(_, ty)| ty);
         let messages = self.messages.iter().map(|message| &message.ty);
-        named.chain(messages).chain(self.setting.types.values()).all(is_plain)
+        named.chain(messages).chain(self.setting.types.values()).all(are_all_sums_options)
     }
 
     /// The name of a message.

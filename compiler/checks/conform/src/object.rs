@@ -1,8 +1,8 @@
-//! Objects: the keys and values of a line, together with what evc could not read of it.
+//! Objects: the keys and values of a log line, together with the parts that evc could not parse.
 //!
-//! A key that a line lacks may have any value. So a key that evc has failed to read must never look
-//! like one that is missing. [`Object::get`] is the only source of the values that are compared,
-//! and it has three results: a value, no value, or the reason why evc cannot tell.
+//! A key that a line lacks matches any value. So a key that evc has failed to parse must never
+//! appear to be missing. [`Object::get`] is the only source of the values that are compared, and it
+//! has three results: a value, no value, or the reason why the value is unknown.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -10,8 +10,8 @@ use std::fmt;
 use serde::de::{Deserialize, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::{Map, Value as Json};
 
-use crate::hiding::{Place, is_index, last_key, places};
-use crate::json::{member, scalar};
+use crate::hiding::{Place, find_key_occurrences, is_index, last_key};
+use crate::json::{scalar_text, value_at_path};
 use crate::text;
 
 /// The values of a line, or of a part of it. A payload may also be an array or a scalar.
@@ -20,7 +20,7 @@ pub struct Object {
     json: Json,
     /// The paths whose values are unknown.
     doubts: Vec<(String, Doubt)>,
-    /// The text of the line that has become no key and no value.
+    /// The text of the line that was not parsed as a key or a value.
     unread: String,
     /// Whether the line ends within a string or within braces, so that any key may be lost.
     is_cut: bool,
@@ -33,7 +33,7 @@ pub enum Doubt {
     Twice,
     /// The key has one value in an object, and another in the text around it.
     Around,
-    /// The key is only within the value of another one, in a notation that evc does not read.
+    /// The key occurs only inside the value of another key, in a notation that evc does not parse.
     Inside,
     /// The line ends within the value.
     Cut,
@@ -41,7 +41,7 @@ pub enum Doubt {
     Omitted,
 }
 
-/// The value that counts if two objects differ in a key.
+/// Which value wins if two merged objects have different values for a key.
 #[derive(Clone, Copy)]
 pub enum Winner {
     First,
@@ -62,85 +62,89 @@ impl From<Json> for Object {
 }
 
 impl Object {
-    /// The value at a path; `None` if the line certainly lacks it.
+    /// Returns the value at `path`, or `None` if the line certainly lacks it.
     ///
     /// # Errors
     /// If the value or a part of it is unknown, or may be in text that was not read.
     pub fn get(&self, path: &str) -> Result<Option<&Json>, String> {
-        self.check(|doubtful| is_within(path, doubtful) || is_within(doubtful, path))?;
-        let found = member(&self.json, path);
+        self.check_known(|doubtful| is_within(path, doubtful) || is_within(doubtful, path))?;
+        let found = value_at_path(&self.json, path);
         if found.is_none() {
             self.check_missing(path)?;
         }
         Ok(found)
     }
 
-    /// The part at a path, with the doubts about its own parts.
+    /// Returns the value at `path` as an object of its own, which keeps the marks on its unknown
+    /// parts.
     ///
     /// # Errors
     /// If the part as a whole is unknown.
-    pub fn part(&self, path: &str) -> Result<Option<Self>, String> {
-        self.check(|doubtful| is_within(path, doubtful))?;
+    pub fn sub_object(&self, path: &str) -> Result<Option<Self>, String> {
+        self.check_known(|doubtful| is_within(path, doubtful))?;
         let inner = |(doubtful, doubt): &(String, Doubt)| {
             Some((doubtful.strip_prefix(path)?.strip_prefix('.')?.to_owned(), *doubt))
         };
         let doubts = self.doubts.iter().filter_map(inner).collect();
-        Ok(member(&self.json, path).map(|json| Self { doubts, ..json.clone().into() }))
+        Ok(value_at_path(&self.json, path).map(|json| Self { doubts, ..json.clone().into() }))
     }
 
-    /// The values without the doubts. They tell what kind of line this is, and are not compared.
-    pub fn outline(&self) -> &Json {
+    /// Returns the JSON without checking for unknown values. It serves to classify the line, and
+    /// must not be used for comparison.
+    pub fn unchecked_json(&self) -> &Json {
         &self.json
     }
 
-    /// Whether it has a path, whatever the value.
-    pub fn has(&self, path: &str) -> bool {
-        member(&self.json, path).is_some()
+    /// Returns whether the object has a value at `path`, even if that value is unknown.
+    pub fn has_path(&self, path: &str) -> bool {
+        value_at_path(&self.json, path).is_some()
     }
 
-    /// Whether it has no key.
+    /// Returns whether this is a JSON object without keys.
     pub fn is_empty(&self) -> bool {
         self.json.as_object().is_some_and(Map::is_empty)
     }
 
-    /// The text that has become no key and no value.
+    /// Returns the text that was not parsed as a key or a value.
     pub fn unread(&self) -> &str {
         &self.unread
     }
 
-    /// Whether its line ends within a string or within braces.
+    /// Returns whether the line is truncated: it ends within a string or within braces.
     pub fn is_cut(&self) -> bool {
         self.is_cut
     }
 
-    /// Whether a missing key may be in a part of the line that was not read.
-    pub fn is_partial(&self) -> bool {
+    /// Returns whether a missing key may be in a part of the line that was truncated or not parsed.
+    pub fn may_hide_keys(&self) -> bool {
         self.is_cut || self.unread.contains([':', '='])
     }
 
-    /// A copy that takes its line for complete. It is for lines that the mapping does not list.
+    /// Returns a copy without the unparsed text and the truncation mark. It is meant for lines that
+    /// the mapping does not list.
     pub fn as_complete(&self) -> Self {
         Self { doubts: self.doubts.clone(), ..self.json.clone().into() }
     }
 
-    /// Adds a key. If it has another value already, its value is unknown.
+    /// Adds `key` with `value`. If the key already has a different value, marks it as unknown.
     pub fn add(&mut self, key: &str, value: Self) {
-        if self.json.get(key).is_some_and(|known| !is_same(known, &value.json)) {
-            self.doubt(key, Doubt::Twice);
+        if self.json.get(key).is_some_and(|known| !is_same_value(known, &value.json)) {
+            self.mark_unknown(key, Doubt::Twice);
         }
-        self.doubts.extend(inside(key, value.doubts));
+        self.doubts.extend(prefix_doubt_paths(key, value.doubts));
         self.keys_mut().insert(key.to_owned(), value.json);
     }
 
-    /// Adds the keys of another object, each after `prefix` and a dot.
-    pub fn add_inside(&mut self, prefix: &str, other: &Self) {
+    /// Adds each key `k` of `other` under the name `prefix.k`.
+    pub fn add_with_prefix(&mut self, prefix: &str, other: &Self) {
         for (key, value) in other.json.as_object().into_iter().flatten() {
             self.add(&format!("{prefix}.{key}"), value.clone().into());
         }
-        self.doubts.extend(inside(prefix, other.doubts.clone()));
+        self.doubts.extend(prefix_doubt_paths(prefix, other.doubts.clone()));
     }
 
-    /// Gives a key a value, whatever it had. An array or a scalar does not change.
+    /// Sets `key` to `value`, replacing any known or unknown value. Does nothing if `self` is an
+    /// array or a scalar.
     pub fn set(&mut self, key: &str, value: Json) {
         if let Some(keys) = self.json.as_object_mut() {
             keys.insert(key.to_owned(), value);
@@ -148,43 +152,50 @@ impl Object {
         }
     }
 
-    /// Makes the value of a key unknown.
-    pub fn doubt(&mut self, key: &str, doubt: Doubt) {
+    /// Marks the value of `key` as unknown, with `doubt` as the reason.
+    pub fn mark_unknown(&mut self, key: &str, doubt: Doubt) {
         self.doubts.push((key.to_owned(), doubt));
     }
 
-    /// Makes a missing key unknown if a value has it in brackets, as `a=Ack { seq: 2 }` has `seq`.
-    pub fn suspect(&mut self, key: &str) {
+    /// Marks a missing `key` as unknown if some value contains it in brackets, as
+    /// `a=Ack { seq: 2 }` contains `seq`.
+    pub fn mark_unknown_if_nested(&mut self, key: &str) {
         let mut values = self.json.as_object().into_iter().flat_map(Map::values);
-        if !self.has(key) && values.any(|value| has_in_brackets(value, key)) {
-            self.doubt(key, Doubt::Inside);
+        if !self.has_path(key) && values.any(|value| has_key_in_brackets(value, key)) {
+            self.mark_unknown(key, Doubt::Inside);
         }
     }
 
-    /// Whether a key is in unread text, or within another value than that of `except` without
-    /// being a member of that value.
-    pub fn hides(&self, key: &str, except: &str) -> bool {
+    /// Returns whether `key` occurs in the unparsed text, or hidden in a value: within a string, or
+    /// deeper than a direct field. The value of `except` is not searched.
+    pub fn has_hidden_key(&self, key: &str, except: &str) -> bool {
         let mut pairs = self.json.as_object().into_iter().flatten();
-        let is_hiding = |value: &Json| places(value, key).iter().any(|place| place.path != key);
+        let is_hiding =
+            |value: &Json| find_key_occurrences(value, key).iter().any(|place| place.path != key);
         text::has_key(&self.unread, key)
             || pairs.any(|(name, value)| !is_within(name, except) && is_hiding(value))
     }
 
-    /// The other places that have a missing path. They are within the longest part of the path
-    /// that the object has.
-    pub fn hiding_places(&self, path: &str) -> Vec<Place> {
-        let Some((json, rest)) = self.longest_part(path) else { return places(&self.json, path) };
+    /// Returns where else the missing `path` occurs. Searches only the value at the longest prefix
+    /// of `path` that the object has.
+    pub fn nested_occurrences(&self, path: &str) -> Vec<Place> {
+        let Some((json, rest)) = self.value_at_longest_prefix(path) else {
+            return find_key_occurrences(&self.json, path);
+        };
         let outer = &path[..path.len() - rest.len() - 1];
-        places(json, rest).into_iter().map(|place| place.under(outer)).collect()
+        find_key_occurrences(json, rest)
+            .into_iter()
+            .map(|place| place.with_path_prefix(outer))
+            .collect()
     }
 
-    /// Adds text that has become no key and no value.
-    pub fn leave_unread(&mut self, text: &str) {
+    /// Appends `text` to the text that was not parsed as a key or a value.
+    pub fn add_unread_text(&mut self, text: &str) {
         self.unread.push_str(text);
     }
 
-    /// Reduces the unread text to the keys of some paths that it has. Each event of a line gets a
-    /// copy of that text, so its length must not grow with their number.
+    /// Reduces the unparsed text to the last keys of `paths` that occur in it. Each event of a line
+    /// gets a copy of this text, so its length must not grow with the number of events.
     pub fn shorten_unread(&mut self, paths: &[&str]) {
         let keys: BTreeSet<&str> = paths.iter().map(|path| last_key(path)).collect();
         let keys = keys.into_iter().filter(|key| text::has_key(&self.unread, key));
@@ -192,20 +203,21 @@ impl Object {
     }
 
     /// Records that the line ends within a string or within braces.
-    pub fn cut(&mut self) {
+    pub fn mark_truncated(&mut self) {
         self.is_cut = true;
     }
 
-    /// The keys and the doubts of two objects. `winner` decides the keys in which they differ.
-    pub fn merged(mut self, mut second: Self, winner: impl Fn(&str) -> Winner) -> Self {
+    /// Merges the keys, unknown values and unparsed text of `second` into `self`. `winner` resolves
+    /// the keys for which the values differ.
+    pub fn merged_with(mut self, mut second: Self, winner: impl Fn(&str) -> Winner) -> Self {
         for (key, value) in std::mem::take(second.keys_mut()) {
-            match self.json.get(&key).map(|known| (is_same(known, &value), winner(&key))) {
+            match self.json.get(&key).map(|known| (is_same_value(known, &value), winner(&key))) {
                 None | Some((true, _)) => drop(self.keys_mut().insert(key, value)),
                 Some((false, Winner::First)) => {
                     second.doubts.retain(|(path, _)| !is_within(path, &key));
                 }
                 Some((false, Winner::Second)) => self.set(&key, value),
-                Some((false, Winner::Neither)) => self.doubt(&key, Doubt::Around),
+                Some((false, Winner::Neither)) => self.mark_unknown(&key, Doubt::Around),
             }
         }
         self.doubts.extend(second.doubts);
@@ -218,7 +230,8 @@ impl Object {
         self.json.as_object_mut().expect("only an object gets further keys")
     }
 
-    fn check(&self, is_affected: impl Fn(&str) -> bool) -> Result<(), String> {
+    /// Fails with an explanation if the path of some unknown value satisfies `is_affected`.
+    fn check_known(&self, is_affected: impl Fn(&str) -> bool) -> Result<(), String> {
         let Some((key, doubt)) = self.doubts.iter().find(|(path, _)| is_affected(path)) else {
             return Ok(());
         };
@@ -227,30 +240,33 @@ impl Object {
                 format!("this line has the key `{key}` twice, with different values: rename one")
             }
             Doubt::Around => format!(
-                "this line has the key `{key}` in an object, and with another value outside it: \
-                 choose with `objects = \"merged\"` or `\"nested\"` in the mapping"
+                "this line has different values for `{key}` inside and outside an object; in the \
+                 mapping, `objects = \"merged\"` takes the inner one, `\"nested\"` the outer one"
             ),
             Doubt::Inside => format!(
-                "this line has `{key}` only within a value that is no JSON: capture it with a \
-                 group of `pattern`, or write `objects = \"nested\"` in the mapping"
+                "this line has `{key}` only within a value that is not JSON; in the mapping, \
+                 capture it with a group in `pattern`, or write `objects = \"nested\"` if it is \
+                 unrelated"
             ),
             Doubt::Cut => format!("this line ends within the value of `{key}`"),
             Doubt::Omitted => format!(
-                "`{key}` is null, which `journalctl` writes for a long value: give it `--all`"
+                "`{key}` is null, which `journalctl` writes for a long value; export the log \
+                 with `journalctl --all`"
             ),
         })
     }
 
-    /// The value at the longest proper prefix of a path that has one, and the rest of the path.
-    fn longest_part<'p>(&self, path: &'p str) -> Option<(&Json, &'p str)> {
+    /// Returns the value at the longest proper prefix of `path` that exists, and the rest of the
+    /// path.
+    fn value_at_longest_prefix<'p>(&self, path: &'p str) -> Option<(&Json, &'p str)> {
         let mut splits = path.rmatch_indices('.').map(|(at, _)| (&path[..at], &path[at + 1..]));
-        splits.find_map(|(outer, rest)| Some((member(&self.json, outer)?, rest)))
+        splits.find_map(|(outer, rest)| Some((value_at_path(&self.json, outer)?, rest)))
     }
 
-    /// Fails if a path that has no value may be in text that was not read.
+    /// Fails if `path`, which has no value, may be in text that was truncated or not parsed.
     fn check_missing(&self, path: &str) -> Result<(), String> {
         let key = last_key(path);
-        let is_unread = match self.longest_part(path) {
+        let is_unread = match self.value_at_longest_prefix(path) {
             Some((Json::String(text), rest)) => {
                 text.contains('{') && text::has_key(text, key)
                     || text.starts_with('[') && is_index(rest)
@@ -265,37 +281,42 @@ impl Object {
         };
         if is_unread {
             return Err(format!(
-                "this line has `{path}` in a part that evc does not read: capture it with a \
-                 group of `pattern`, or list its state under `[uncompared]`"
+                "this line has `{path}` in text that evc does not parse; in the mapping, capture \
+                 it with a group in `pattern`, or list the state that needs it under \
+                 `[uncompared]`"
             ));
         }
         Ok(())
     }
 }
 
-/// Whether a path is another one, or leads into it.
+/// Returns whether `path` equals `outer` or is nested in it, as `a.b` is nested in `a`.
 pub fn is_within(path: &str, outer: &str) -> bool {
     let is_rest = |rest: &str| rest.is_empty() || rest.starts_with('.');
     outer.is_empty() || path.strip_prefix(outer).is_some_and(is_rest)
 }
 
-/// Whether a value is a string that has a key after a bracket.
-fn has_in_brackets(value: &Json, key: &str) -> bool {
+/// Returns whether `value` is a string that contains `key` as a key after an opening bracket.
+fn has_key_in_brackets(value: &Json, key: &str) -> bool {
     let split = value.as_str().and_then(|text| text.split_once(['{', '[', '(']));
     split.is_some_and(|(_, inner)| text::has_key(inner, key))
 }
 
-/// Whether two values are equal. Text has only strings, so `"5"` equals `5`.
-fn is_same(one: &Json, other: &Json) -> bool {
-    one == other || scalar(one).is_some_and(|text| Some(text) == scalar(other))
+/// Returns whether two values are equal. Plain-text logs have only strings, so `"5"` equals `5`.
+fn is_same_value(one: &Json, other: &Json) -> bool {
+    one == other || scalar_text(one).is_some_and(|text| Some(text) == scalar_text(other))
 }
 
-/// The doubts about a value, as doubts about the object that has it under a key.
-fn inside(key: &str, doubts: Vec<(String, Doubt)>) -> impl Iterator<Item = (String, Doubt)> {
+/// Prepends `key` and a dot to the path of each of `doubts`.
+fn prefix_doubt_paths(
+    key: &str,
+    doubts: Vec<(String, Doubt)>,
+) -> impl Iterator<Item = (String, Doubt)> {
     doubts.into_iter().map(move |(path, doubt)| (format!("{key}.{path}"), doubt))
 }
 
-/// JSON allows a key twice, and loggers write it so. [`Json`] would keep only the last value.
+/// Detects duplicate keys, which JSON allows and loggers do write. [`Json`] would keep only the
+/// last value.
 impl<'de> Deserialize<'de> for Object {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         deserializer.deserialize_any(ObjectVisitor)
@@ -340,7 +361,7 @@ impl<'de> Visitor<'de> for ObjectVisitor {
         let mut doubts = Vec::new();
         while let Some(item) = access.next_element::<Object>()? {
             if !item.doubts.is_empty() {
-                doubts.extend(inside(&items.len().to_string(), item.doubts));
+                doubts.extend(prefix_doubt_paths(&items.len().to_string(), item.doubts));
             }
             items.push(item.json);
         }

@@ -1,7 +1,7 @@
-//! The parts of a line: pairs of logfmt, JSON objects, and other text.
+//! Splits a log line into its parts: logfmt `key=value` pairs, JSON objects, and other text.
 //!
-//! One pass from left to right assigns each character to one part. So the inside of a value gives
-//! no pair of the line, and a part that is malformed does not affect the others.
+//! A single left-to-right pass assigns each character to one part. So text inside a value never
+//! becomes a pair of the line, and a malformed part does not affect the others.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -11,34 +11,36 @@ use regex::{Captures, Regex};
 use serde_json::{Deserializer, Value as Json};
 
 use crate::object::{Doubt, Object};
-use crate::text::{self, Unreadable, regex};
+use crate::text::{self, Unreadable, compile_regex};
 
-/// The greatest depth of values in which pairs are read.
+/// The maximum nesting depth of values that are scanned for `key=value` pairs.
 const VALUES_DEPTH_MAX: usize = 4;
-/// The greatest depth of braces that count as closed, and of other brackets. The pass goes on after
-/// an open bracket, so it may read each character this number of times.
+/// The maximum nesting depth up to which braces are matched; `BRACKETS_DEPTH_MAX` is the limit for
+/// other brackets. The scan resumes after an unmatched bracket, so it may read each character this
+/// many times.
 const BRACES_DEPTH_MAX: usize = 256;
 const BRACKETS_DEPTH_MAX: usize = 16;
 
 /// The parts of a line.
 #[derive(Default)]
 pub struct Parts {
-    /// The pairs, with the remaining text. That text has `{}` in the place of each object.
+    /// The `key=value` pairs and the remaining text, in which `{}` replaces each object.
     pub around: Object,
     /// The objects in the line and in the values of its pairs.
     pub objects: Vec<InnerObject>,
-    /// The error of the first part that begins like a JSON object, and is none.
+    /// The error for the first part that begins like a JSON object but is not valid JSON.
     pub flaw: Option<Unreadable>,
     /// Whether the line has a JSON object.
     pub has_json: bool,
-    /// Whether `around` has keys that are no guess, such as the groups of a regular expression.
+    /// Whether `around` has keys that were not guessed, such as the capture groups of a regular
+    /// expression.
     pub is_described: bool,
 }
 
 /// An object in a line: JSON, or pairs in brackets as in `old=State{ sum=7 }`.
 pub struct InnerObject {
     pub object: Object,
-    /// The key of the pair in whose value it is.
+    /// The key of the `key=value` pair whose value contains the object, if any.
     pub key: Option<String>,
     /// Whether it is an element of an array.
     pub is_item: bool,
@@ -47,21 +49,22 @@ pub struct InnerObject {
 }
 
 impl Parts {
-    /// Splits a [plain](text::plain) line.
+    /// Splits a [plain](text::to_plain_text) line.
     pub fn of(text: &str) -> Self {
-        Scanner::new(text, 0..text.len(), 0, 0).parts()
+        Scanner::new(text, 0..text.len(), 0, 0).scan()
     }
 }
 
-/// The state of the pass over a line, or over the value of a pair.
+/// A scanner that splits a line, or the value of a `key=value` pair, into parts.
 struct Scanner<'t> {
     /// The line up to the end of the range that is scanned.
     text: &'t str,
     start: usize,
-    /// The end of the text that is assigned to a part, and the number of line breaks before it.
+    /// The end of the text that is already assigned to parts. `breaks` counts the line breaks
+    /// before it.
     done: usize,
     breaks: usize,
-    /// The number of values around the range.
+    /// The number of values in which the scanned range is nested.
     depth: usize,
     parts: Parts,
 }
@@ -79,72 +82,79 @@ impl<'t> Scanner<'t> {
         }
     }
 
-    fn parts(mut self) -> Parts {
+    /// Scans the whole range and returns its parts.
+    fn scan(mut self) -> Parts {
         let mut at = self.start;
         while let Some(offset) = self.text[at..].find(['{', '=']) {
             at += offset;
-            at = if self.text[at..].starts_with('{') { self.brace(at) } else { self.pair(at) };
+            at = if self.text[at..].starts_with('{') {
+                self.scan_brace(at)
+            } else {
+                self.scan_pair(at)
+            };
         }
-        self.parts.around.leave_unread(&self.text[self.done..]);
+        self.parts.around.add_unread_text(&self.text[self.done..]);
         self.parts
     }
 
-    /// Assigns a range to a part. The text before it stays unread, followed by `mark`.
-    fn assign(&mut self, range: Range<usize>, mark: &str) {
-        self.parts.around.leave_unread(&self.text[self.done..range.start]);
-        self.parts.around.leave_unread(mark);
+    /// Marks `range` as consumed. The unconsumed text before it, followed by `mark`, is added to
+    /// the unparsed text.
+    fn consume_range(&mut self, range: Range<usize>, mark: &str) {
+        self.parts.around.add_unread_text(&self.text[self.done..range.start]);
+        self.parts.around.add_unread_text(mark);
         self.breaks = self.breaks_before(range.end);
         self.done = range.end;
     }
 
-    /// Leaves a part of a value unread, apart from the text after it.
-    fn leave_unread(&mut self, text: &str) {
-        self.parts.around.leave_unread(text);
-        self.parts.around.leave_unread(" ");
+    /// Adds `text`, a piece of a value, to the unparsed text, followed by a space as a separator.
+    fn add_unread_text(&mut self, text: &str) {
+        self.parts.around.add_unread_text(text);
+        self.parts.around.add_unread_text(" ");
     }
 
     fn breaks_before(&self, at: usize) -> usize {
         self.breaks + self.text[self.done..at].matches('\n').count()
     }
 
-    /// Reads what begins with a brace, and returns the position at which the pass goes on.
-    fn brace(&mut self, at: usize) -> usize {
+    /// Scans the text at the opening brace `at`, and adds it as an object if it is JSON. Returns
+    /// the position at which to resume.
+    fn scan_brace(&mut self, at: usize) -> usize {
         let from = &self.text[at..];
         let before = &self.text[self.done..at];
         let is_quoted = has_quoted_key(from);
         let is_first = self.depth == 0 && begins_object(before, from);
         if !is_quoted && !is_first {
-            if !self.parts.around.is_cut() && closed_length(from).is_none() {
-                self.parts.around.cut();
+            if !self.parts.around.is_cut() && bracketed_length(from).is_none() {
+                self.parts.around.mark_truncated();
             }
             return at + 1;
         }
-        let error = match json(from) {
+        let error = match parse_json_prefix(from) {
             Ok((object, length)) => {
                 let is_item = self.text[..at].trim_end().ends_with(['[', ',']);
                 let breaks = self.breaks_before(at);
                 self.parts.objects.push(InnerObject { object, key: None, is_item, breaks });
                 self.parts.has_json = true;
-                self.assign(at..at + length, "{}");
+                self.consume_range(at..at + length, "{}");
                 return at + length;
             }
             Err(error) => error,
         };
-        let length = closed_length(from);
+        let length = bracketed_length(from);
         // Rust and Python print a set of strings as `{"a", "b"}`.
-        let is_set = at > 0 && length.is_some_and(|length| !text::has_member(&from[..length]));
+        let is_set = at > 0 && length.is_some_and(|length| !text::has_json_field(&from[..length]));
         if !is_set && self.parts.flaw.is_none() {
-            self.parts.flaw = Some(flaw(&error, at, self.breaks_before(at)));
+            self.parts.flaw = Some(describe_json_error(&error, at, self.breaks_before(at)));
         }
         if length.is_none() {
-            self.parts.around.cut();
+            self.parts.around.mark_truncated();
         }
         at + length.unwrap_or(from.len())
     }
 
-    /// Reads the pair around an equals sign if there is one, and returns the position at which the
-    /// pass goes on.
-    fn pair(&mut self, sign: usize) -> usize {
+    /// Scans the `key=value` pair around the equals sign at `sign`, if there is such a pair.
+    /// Returns the position at which to resume.
+    fn scan_pair(&mut self, sign: usize) -> usize {
         let is_of_key = |c: char| c.is_ascii_alphanumeric() || "_.@/-".contains(c);
         let before = self.text[self.done..sign].trim_end_matches(is_of_key);
         let start = self.done + before.len();
@@ -158,18 +168,18 @@ impl<'t> Scanner<'t> {
         let length = value_length(from);
         let range = sign + 1..sign + 1 + length.unwrap_or(from.len());
         let end = range.end;
-        self.assign(start..range.start, " ");
+        self.consume_range(start..range.start, " ");
         if length.is_none() {
-            self.parts.around.cut();
-            self.parts.around.doubt(key, Doubt::Cut);
+            self.parts.around.mark_truncated();
+            self.parts.around.mark_unknown(key, Doubt::Cut);
         }
-        self.value(key, range);
-        self.assign(sign + 1..end, "");
+        self.add_pair(key, range);
+        self.consume_range(sign + 1..end, "");
         end
     }
 
-    /// Adds a pair, and the objects in its value.
-    fn value(&mut self, key: &str, range: Range<usize>) {
+    /// Adds the pair of `key` and the value in `range`, as well as the objects within that value.
+    fn add_pair(&mut self, key: &str, range: Range<usize>) {
         let mut text = &self.text[range.clone()];
         if self.depth > 0 {
             text = text.trim_end_matches([',', ';']);
@@ -178,7 +188,7 @@ impl<'t> Scanner<'t> {
             // In `dir="C:\" sum=9 who="x"`, the last quote of the string begins another value.
             let is_apart = self.text[range.end..].chars().next().is_none_or(is_blank);
             if text.contains("\\\" ") && (!is_apart || text.ends_with("=\"")) {
-                self.leave_unread(text);
+                self.add_unread_text(text);
             }
             let unquoted =
                 serde_json::from_str(text).unwrap_or_else(|_| text.trim_matches('"').to_owned());
@@ -189,13 +199,13 @@ impl<'t> Scanner<'t> {
             // Logfmt separates pairs by blanks, so `a=1,b=2` is one pair. A single quote may be an
             // apostrophe, which does not join pairs.
             if text.contains('=') && (text.contains([',', ';']) || text.starts_with('\'')) {
-                self.leave_unread(text);
+                self.add_unread_text(text);
             }
             return self.parts.around.add(key, Json::from(text).into());
         };
         let from = &text[open..];
         let is_json = has_quoted_key(from);
-        let inside = match closed_length(from) {
+        let inside = match bracketed_length(from) {
             _ if is_json => open..text.len(),
             Some(length) => open + 1..open + length - 1,
             None => open + 1..text.len(),
@@ -203,23 +213,25 @@ impl<'t> Scanner<'t> {
         let behind = &text[inside.end..];
         let inside = range.start + inside.start..range.start + inside.end;
         let Parts { around, mut objects, flaw, has_json, .. } =
-            Scanner::new(self.text, inside, self.breaks, self.depth + 1).parts();
-        self.leave_unread(&text[..open]);
-        self.leave_unread(if is_json { around.unread() } else { behind });
+            Scanner::new(self.text, inside, self.breaks, self.depth + 1).scan();
+        self.add_unread_text(&text[..open]);
+        self.add_unread_text(if is_json { around.unread() } else { behind });
         objects.retain(|inner| inner.key.is_none());
         if !around.is_empty() {
             let object = around.as_complete();
             objects.push(InnerObject { object, key: None, is_item: false, breaks: self.breaks });
         }
-        let whole = if has_json { json(text).ok() } else { None };
+        let whole = if has_json { parse_json_prefix(text).ok() } else { None };
         if let Some((whole, _)) = whole.filter(|(_, length)| open == 0 && *length == text.len()) {
             self.parts.around.add(key, whole);
         } else {
             self.parts.around.add(key, Json::from(text).into());
-            objects.iter().for_each(|inner| self.parts.around.add_inside(key, &inner.object));
+            for inner in &objects {
+                self.parts.around.add_with_prefix(key, &inner.object);
+            }
         }
         if flaw.is_some() {
-            self.leave_unread(text);
+            self.add_unread_text(text);
         }
         self.parts.flaw = self.parts.flaw.take().or(flaw);
         self.parts.has_json |= has_json;
@@ -232,30 +244,33 @@ fn is_blank(c: char) -> bool {
     c.is_ascii_whitespace()
 }
 
-/// Whether a text begins with a brace and a quote.
+/// Returns whether `text` begins with an opening brace that is followed by a double quote.
 fn has_quoted_key(text: &str) -> bool {
     text.strip_prefix('{').is_some_and(|after| after.trim_start().starts_with('"'))
 }
 
-/// Whether a text begins with a JSON object in quotes, whose own quotes are not escaped.
+/// Returns whether `text` begins with a JSON object in double quotes whose inner quotes are not
+/// escaped, as in `"{"a":1}"`.
 fn is_quoted_object(text: &str) -> bool {
-    text.starts_with("\"{\"") && json(&text[1..]).is_ok()
+    text.starts_with("\"{\"") && parse_json_prefix(&text[1..]).is_ok()
 }
 
-/// Whether a brace begins a JSON object. It does if a quoted key follows, if it is first in the
-/// text, or if it ends a line that otherwise has only `[` and `,`.
+/// Returns whether the brace at the start of `from_brace` begins a JSON object. It does if a quoted
+/// key follows, if `before` is empty, or if it ends a line that otherwise has only `[` and `,`.
 fn begins_object(before: &str, from_brace: &str) -> bool {
     let is_item = || before.chars().all(|c| c.is_whitespace() || "[,".contains(c));
     has_quoted_key(from_brace) || before.is_empty() || from_brace.trim_end() == "{" && is_item()
 }
 
-/// A [plain](text::plain) line from its first object on.
-pub fn from_object(text: &str) -> &str {
+/// Returns the suffix of a [plain](text::to_plain_text) line that starts at its first JSON object,
+/// or `""` if it has none.
+pub fn suffix_from_first_object(text: &str) -> &str {
     let mut splits = text.match_indices('{').map(|(start, _)| text.split_at(start));
     splits.find(|(before, from)| begins_object(before, from)).map_or("", |(_, from)| from)
 }
 
-/// The length of the value of a pair at the start of a text; `None` if the text ends within it.
+/// Returns the length of the logfmt value at the start of `text`, or `None` if the text ends within
+/// the value.
 fn value_length(text: &str) -> Option<usize> {
     if text.starts_with('"') && !is_quoted_object(text) {
         return string_length(text);
@@ -277,9 +292,9 @@ fn value_length(text: &str) -> Option<usize> {
             && before.contains(char::is_lowercase)
             && before.chars().all(char::is_alphanumeric);
         at += match from.chars().next() {
-            Some('{') => closed_length(from)?,
+            Some('{') => bracketed_length(from)?,
             // An interval such as `[0,5)` is never closed.
-            Some('[' | '(') => closed_length(from).unwrap_or(1),
+            Some('[' | '(') => bracketed_length(from).unwrap_or(1),
             _ if is_struct => 1,
             _ => return Some(at),
         };
@@ -287,7 +302,8 @@ fn value_length(text: &str) -> Option<usize> {
     Some(text.len())
 }
 
-/// The length of the string in double quotes at the start of a text, if it ends.
+/// Returns the length of the double-quoted string at the start of `text`, or `None` if it is
+/// unterminated.
 fn string_length(text: &str) -> Option<usize> {
     let mut bytes = text.bytes().enumerate().skip(1);
     while let Some((at, byte)) = bytes.next() {
@@ -300,9 +316,9 @@ fn string_length(text: &str) -> Option<usize> {
     None
 }
 
-/// The length of a text from its first character, a bracket, to the bracket that closes it. Within
-/// braces, only braces have to be balanced.
-fn closed_length(text: &str) -> Option<usize> {
+/// Returns the length of the bracketed group at the start of `text`, or `None` if it is not closed.
+/// Within braces, only braces have to be balanced.
+fn bracketed_length(text: &str) -> Option<usize> {
     let signs = if text.starts_with('{') { "\"{}" } else { "\"{}[]()" };
     let depth_max = if text.starts_with('{') { BRACES_DEPTH_MAX } else { BRACKETS_DEPTH_MAX };
     let mut expected = Vec::new();
@@ -323,15 +339,16 @@ fn closed_length(text: &str) -> Option<usize> {
     None
 }
 
-/// The JSON value at the start of a text, with its length.
-fn json(text: &str) -> serde_json::Result<(Object, usize)> {
+/// Parses the JSON value at the start of `text`, and returns it with its length. Accepts Python's
+/// extensions of JSON.
+fn parse_json_prefix(text: &str) -> serde_json::Result<(Object, usize)> {
     let strict = |text: &str| {
         let mut stream = Deserializer::from_str(text).into_iter::<Object>();
         let object = stream.next().expect("the text is not empty")?;
         Ok((object, stream.byte_offset()))
     };
     strict(text).or_else(|error| {
-        let text = &text[..closed_length(text).unwrap_or(text.len())];
+        let text = &text[..bracketed_length(text).unwrap_or(text.len())];
         match without_python_extensions(text) {
             Cow::Owned(changed) if changed != text => Ok((strict(&changed)?.0, text.len())),
             _ => Err(error),
@@ -339,8 +356,9 @@ fn json(text: &str) -> serde_json::Result<(Object, usize)> {
     })
 }
 
-/// The error of an object that begins at the offset `start`, after some line breaks.
-fn flaw(error: &serde_json::Error, start: usize, breaks: usize) -> Unreadable {
+/// Converts the JSON `error` of an object that begins at offset `start`, after `breaks` line
+/// breaks, to an error about the log line.
+fn describe_json_error(error: &serde_json::Error, start: usize, breaks: usize) -> Unreadable {
     match breaks + error.line() {
         _ if error.is_eof() => Unreadable::Cut,
         1 => format!("this line is not JSON at column {}", start + error.column()).into(),
@@ -352,9 +370,9 @@ fn flaw(error: &serde_json::Error, start: usize, breaks: usize) -> Unreadable {
 /// surrogate becomes the replacement character.
 fn without_python_extensions(text: &str) -> Cow<'_, str> {
     static WORDS: LazyLock<Regex> =
-        LazyLock::new(|| regex(r#""(?:[^"\\]|\\.)*"|-?(?:NaN|Infinity)"#));
+        LazyLock::new(|| compile_regex(r#""(?:[^"\\]|\\.)*"|-?(?:NaN|Infinity)"#));
     static ESCAPES: LazyLock<Regex> = LazyLock::new(|| {
-        regex(r"(?i)\\ud[89ab][0-9a-f]{2}\\ud[c-f][0-9a-f]{2}|(\\ud[89a-f][0-9a-f]{2})|\\.")
+        compile_regex(r"(?i)\\ud[89ab][0-9a-f]{2}\\ud[c-f][0-9a-f]{2}|(\\ud[89a-f][0-9a-f]{2})|\\.")
     });
     let escape = |found: &Captures<'_>| {
         if found.get(1).is_some() { r"\ufffd" } else { &found[0] }.to_owned()

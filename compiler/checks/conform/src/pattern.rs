@@ -1,15 +1,16 @@
-//! Patterns: values with wildcards, because a line may give only some parts of a value.
+//! Patterns: values with wildcards. They are needed because a line may log only some parts of a
+//! value.
 
 use std::fmt::{self, Display, Formatter};
 
 use evc_deployment::columns::printable;
-use evc_deployment::contrast::{Widths, contrasted, shortened};
+use evc_deployment::contrast::{Widths, shorten_together, shortened};
 use evc_ir::Ty;
 use evc_runtime::record::Fields;
 use evc_runtime::text::Written;
 use evc_runtime::{Loc, Map, Signed, Tok, Value, json};
 
-/// The widths of a value in a report.
+/// The width limits for values in a report.
 const WIDTHS: Widths = Widths { shared: 60, differing: 120, distinct: 200 };
 
 /// A set of values.
@@ -22,13 +23,13 @@ pub enum Pattern {
     /// A record with these fields, or a tuple.
     Product(Option<Fields>, Vec<Pattern>),
     Tagged(Tag, Box<Pattern>),
-    /// A collection with elements that are not completely given. The elements of a map are pairs.
+    /// A collection whose elements are not fully specified. The elements of a map are pairs.
     Collection(Collection, Vec<Pattern>),
-    /// A value of an opaque type, as a trace writes it.
+    /// A value of an opaque type, as the JSON that a trace would contain.
     Opaque(serde_json::Value),
 }
 
-/// The constructor of a value with one part.
+/// A constructor that wraps a single value.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Tag {
     Inl,
@@ -47,7 +48,7 @@ pub enum Collection {
 
 /// A part of a state that does not match its pattern.
 pub struct Difference {
-    /// The fields and components that lead to it, such as `.log`.
+    /// The path of fields and components to the part, such as `.log`.
     pub path: String,
     pub logged: Pattern,
     pub before: Pattern,
@@ -55,18 +56,21 @@ pub struct Difference {
 }
 
 impl Pattern {
-    /// All values of a type.
+    /// Returns the pattern that matches every value of type `ty`.
     pub fn any(ty: &Ty) -> Self {
         if *ty == Ty::Unit { Self::Is(Value::Unit) } else { Self::Any }
     }
 
-    /// The product of a type with these parts.
+    /// Returns the pattern for the record or tuple type `ty` with the components `parts`.
     pub fn product(ty: &Ty, parts: Vec<Self>) -> Self {
-        Self::Product(ty.fields().map(Fields::new), parts)
+        Self::Product(ty.field_names().map(Fields::new), parts)
     }
 
+    /// Returns the pattern for a collection with `elements`. It is an exact value if no element has
+    /// a wildcard.
     pub fn collection(kind: Collection, elements: Vec<Self>) -> Self {
-        let Some(values) = elements.iter().map(Self::value).collect::<Option<Vec<_>>>() else {
+        let Some(values) = elements.iter().map(Self::exact_value).collect::<Option<Vec<_>>>()
+        else {
             return Self::Collection(kind, elements);
         };
         let entry = |pair: Value| match pair.components() {
@@ -85,15 +89,15 @@ impl Pattern {
         }
     }
 
-    /// The value, if all its parts are given.
-    pub fn value(&self) -> Option<Value> {
+    /// Returns the only matching value, if the pattern specifies all its parts.
+    pub fn exact_value(&self) -> Option<Value> {
         match self {
             Self::Is(value) => Some(value.clone()),
             Self::Product(fields, parts) => {
-                let parts: Option<Vec<_>> = parts.iter().map(Self::value).collect();
+                let parts: Option<Vec<_>> = parts.iter().map(Self::exact_value).collect();
                 Some(Value::product(fields.as_ref(), parts?))
             }
-            Self::Tagged(tag, part) => part.value().map(|part| match tag {
+            Self::Tagged(tag, part) => part.exact_value().map(|part| match tag {
                 Tag::Inl => Value::Inl(part.into()),
                 Tag::Inr => Value::Inr(part.into()),
                 Tag::Data(name) => Value::Data(name.clone(), part.into()),
@@ -103,10 +107,10 @@ impl Pattern {
         }
     }
 
-    /// The only matching value, for use as a key in a map. `None` if there are several, or if the
-    /// value contains a bag, because equal bags may differ in order.
-    pub fn key(&self) -> Option<Value> {
-        self.value().filter(|value| !has_bag(value))
+    /// Returns the only matching value, for use as a key in a map. Returns `None` if several values
+    /// match, or if the value contains a bag, because equal bags may differ in order.
+    pub fn as_map_key(&self) -> Option<Value> {
+        self.exact_value().filter(|value| !has_bag(value))
     }
 
     /// Replaces the part at a path of components by a wildcard.
@@ -120,16 +124,16 @@ impl Pattern {
         }
     }
 
-    /// The value at a path of components, if all its parts are given.
+    /// Returns the value of the component at `path`, if the pattern specifies it completely.
     pub fn value_at(&self, path: &[usize]) -> Option<Value> {
         match (self, path) {
-            (_, []) => self.value(),
+            (_, []) => self.exact_value(),
             (Self::Product(_, parts), [at, rest @ ..]) => parts.get(*at)?.value_at(rest),
             _ => None,
         }
     }
 
-    /// Whether the pattern excludes any value of its type.
+    /// Returns whether some value of the pattern's type fails to match it.
     pub fn is_restrictive(&self) -> bool {
         match self {
             Self::Any | Self::Is(Value::Unit) => false,
@@ -145,7 +149,7 @@ impl Pattern {
             (Self::Size(size), Value::List(all) | Value::Bag(all)) => all.len() == *size,
             (Self::Size(size), Value::Map(entries)) => entries.len() == *size,
             (Self::Product(_, parts), _) => {
-                value.components().is_some_and(|all| all_match(parts, all))
+                value.components().is_some_and(|all| match_pairwise(parts, all))
             }
             (Self::Tagged(Tag::Inl, part), Value::Inl(inner))
             | (Self::Tagged(Tag::Inr, part), Value::Inr(inner)) => part.matches(inner),
@@ -155,7 +159,7 @@ impl Pattern {
             (Self::Tagged(Tag::Signed(signer), part), Value::Signed(signed)) => {
                 signer == signed.signer() && part.matches(signed.content())
             }
-            (Self::Collection(_, parts), Value::List(all)) => all_match(parts, all),
+            (Self::Collection(_, parts), Value::List(all)) => match_pairwise(parts, all),
             (Self::Collection(_, parts), Value::Bag(all)) => match_in_any_order(parts, all),
             (Self::Collection(_, parts), Value::Map(entries)) => {
                 let pair =
@@ -167,7 +171,8 @@ impl Pattern {
         }
     }
 
-    /// Whether some value may match both patterns.
+    /// Returns whether some value may match both patterns. The result is conservative: `false` is
+    /// certain.
     pub fn overlaps(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Is(value), pattern) | (pattern, Self::Is(value)) => pattern.matches(value),
@@ -182,22 +187,25 @@ impl Pattern {
         }
     }
 
-    /// Whether a value that has `part` at `path` can match.
-    pub fn admits(&self, path: &[usize], part: &Value) -> bool {
+    /// Returns whether a value whose component at `path` is `part` may match this pattern.
+    pub fn admits_component(&self, path: &[usize], part: &Value) -> bool {
         let [at, rest @ ..] = path else { return self.matches(part) };
         match self {
             Self::Product(_, parts) => {
-                parts.get(*at).is_some_and(|pattern| pattern.admits(rest, part))
+                parts.get(*at).is_some_and(|pattern| pattern.admits_component(rest, part))
             }
             Self::Is(value) => {
                 let component = value.components().and_then(|all| all.get(*at));
-                component.is_some_and(|component| Self::Is(component.clone()).admits(rest, part))
+                component.is_some_and(|component| {
+                    Self::Is(component.clone()).admits_component(rest, part)
+                })
             }
             _ => true,
         }
     }
 
-    /// Whether each component matches the corresponding component of `before` or of `after`.
+    /// Returns whether each component matches the corresponding component of `before` or of
+    /// `after`.
     pub fn matches_either(&self, before: &Value, after: &Value) -> bool {
         match (self, before.components().zip(after.components())) {
             (Self::Product(_, parts), Some((before, after))) => {
@@ -208,33 +216,36 @@ impl Pattern {
         }
     }
 
-    /// The paths of the components that do not match those of a value.
-    pub fn mismatches(&self, value: &Value) -> Vec<Vec<usize>> {
+    /// Returns the paths of the components at which `value` does not match this pattern.
+    pub fn mismatching_paths(&self, value: &Value) -> Vec<Vec<usize>> {
         let (Self::Product(_, parts), Some(values)) = (self, value.components()) else {
             return Vec::from_iter((!self.matches(value)).then(Vec::new));
         };
         let mut paths = Vec::new();
         for (at, (part, value)) in parts.iter().zip(values).enumerate() {
-            paths.extend(part.mismatches(value).iter().map(|path| [&[at][..], path].concat()));
+            paths.extend(
+                part.mismatching_paths(value).iter().map(|path| [&[at][..], path].concat()),
+            );
         }
         paths
     }
 
-    /// A value in the form in which a report compares it with this pattern. Where the pattern gives
-    /// only the size of a collection, so does the result.
-    pub fn counterpart(&self, value: &Value) -> Self {
+    /// Converts `value` to a pattern with the same shape as this one, so that a report can show
+    /// both side by side. Where this pattern has only the size of a collection, so does the result.
+    pub fn value_in_same_shape(&self, value: &Value) -> Self {
         match (self, value) {
             (Self::Size(_), Value::List(all) | Value::Bag(all)) => Self::Size(all.len()),
             (Self::Size(_), Value::Map(entries)) => Self::Size(entries.len()),
             (Self::Product(fields, parts), _) if let Some(values) = value.components() => {
-                let parts = parts.iter().zip(values).map(|(part, value)| part.counterpart(value));
+                let parts =
+                    parts.iter().zip(values).map(|(part, value)| part.value_in_same_shape(value));
                 Self::Product(fields.clone(), parts.collect())
             }
             _ => Self::Is(value.clone()),
         }
     }
 
-    /// The components that match neither of two values.
+    /// Returns the components of this pattern that match neither `before` nor `after`.
     pub fn differences(&self, before: &Value, after: &Value) -> Vec<Difference> {
         let (Self::Product(fields, parts), Some(old), Some(new)) =
             (self, before.components(), after.components())
@@ -242,8 +253,8 @@ impl Pattern {
             let difference = || Difference {
                 path: String::new(),
                 logged: self.clone(),
-                before: self.counterpart(before),
-                after: self.counterpart(after),
+                before: self.value_in_same_shape(before),
+                after: self.value_in_same_shape(after),
             };
             return (!self.matches_either(before, after)).then(difference).into_iter().collect();
         };
@@ -265,11 +276,12 @@ fn has_bag(value: &Value) -> bool {
     found
 }
 
-fn all_match(parts: &[Pattern], values: &[Value]) -> bool {
+fn match_pairwise(parts: &[Pattern], values: &[Value]) -> bool {
     parts.len() == values.len() && parts.iter().zip(values).all(|(part, value)| part.matches(value))
 }
 
-/// Whether there is a perfect matching between patterns and values, by augmenting paths.
+/// Returns whether `parts` match `values` in some order. Searches for a perfect bipartite matching
+/// with augmenting paths.
 fn match_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
     /// A value, its matched pattern, and whether the search for the current path has visited it.
     struct Slot<'a> {
@@ -278,14 +290,16 @@ fn match_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
         is_visited: bool,
     }
 
-    fn augment<'a>(part: &'a Pattern, slots: &mut [Slot<'a>]) -> bool {
+    /// Matches `part` with a value, moving other patterns along an augmenting path if necessary.
+    /// Returns whether it succeeded.
+    fn find_augmenting_path<'a>(part: &'a Pattern, slots: &mut [Slot<'a>]) -> bool {
         while let Some(at) =
             slots.iter().position(|slot| !slot.is_visited && part.matches(slot.value))
         {
             let slot = slots.get_mut(at).expect("it was found");
             slot.is_visited = true;
             let displaced = slot.part;
-            if displaced.is_none_or(|other| augment(other, slots)) {
+            if displaced.is_none_or(|other| find_augmenting_path(other, slots)) {
                 slots.get_mut(at).expect("it was found").part = Some(part);
                 return true;
             }
@@ -297,27 +311,31 @@ fn match_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
     let mut slots: Vec<_> = slots.collect();
     parts.len() == values.len()
         && parts.iter().all(|part| {
-            slots.iter_mut().for_each(|slot| slot.is_visited = false);
-            augment(part, &mut slots)
+            for slot in &mut slots {
+                slot.is_visited = false;
+            }
+            find_augmenting_path(part, &mut slots)
         })
 }
 
-/// A value as JSON.
+/// Converts `value` to JSON in the form that traces use.
 pub fn to_json(value: &Value) -> serde_json::Value {
     let mut text = String::new();
     json::write_value(value, &mut text);
-    // The parser refuses values that are nested very deeply. No line can contain them either.
+    // The JSON parser rejects values that are nested very deeply. No log line can contain them
+    // either.
     serde_json::from_str(&text).unwrap_or(serde_json::Value::String(text))
 }
 
-/// The texts of patterns or values that a report compares. Long ones show how they differ.
-pub fn compared<T: Display>(all: impl IntoIterator<Item = T>) -> Vec<String> {
+/// Formats patterns or values that a report compares with each other. Long texts are shortened so
+/// that their differences remain visible.
+pub fn format_for_comparison<T: Display>(all: impl IntoIterator<Item = T>) -> Vec<String> {
     let texts: Vec<String> = all.into_iter().map(|it| printable(&it.to_string())).collect();
-    contrasted(&texts, WIDTHS)
+    shorten_together(&texts, WIDTHS)
 }
 
-/// The text of a pattern or value that a report compares with no other.
-pub fn alone(it: impl Display) -> String {
+/// Formats a single pattern or value for a report, shortening it if it is long.
+pub fn format_shortened(it: impl Display) -> String {
     shortened(&printable(&it.to_string()), WIDTHS.differing)
 }
 
@@ -334,7 +352,9 @@ impl Display for Pattern {
                     fields.names().zip(parts).map(|(field, part)| format!("{field} := {part}"));
                 write!(f, "{{{}}}", all.collect::<Vec<_>>().join("; "))
             }
-            Self::Tagged(_, _) if let Some(value) = self.value() => Written::untyped(&value).fmt(f),
+            Self::Tagged(_, _) if let Some(value) = self.exact_value() => {
+                Written::untyped(&value).fmt(f)
+            }
             Self::Tagged(Tag::Inl, part) => write!(f, "inl ({part})"),
             Self::Tagged(Tag::Inr, part) => write!(f, "inr ({part})"),
             Self::Tagged(Tag::Data(name), part) => write!(f, "{} ({part})", name.as_str()),

@@ -13,7 +13,7 @@ use crate::parts::Parts;
 use crate::syslog::{Repeat, decode_journal};
 use crate::text::{self, Unread, Unreadable};
 
-/// A payload with the event that has it.
+/// A payload, together with the event that contains it.
 #[derive(Clone)]
 pub struct Payload {
     /// The number of the line in which the event begins.
@@ -23,11 +23,11 @@ pub struct Payload {
     pub part: Option<Rc<Object>>,
 }
 
-/// The search for the payloads of one record.
+/// Extracts the payloads from one log record.
 pub struct Finder<'a> {
     model: &'a Model,
     mapping: &'a Mapping,
-    /// The guesses so far.
+    /// The guesses made so far about how to interpret the record.
     pub readings: Vec<Reading>,
 }
 
@@ -36,27 +36,29 @@ impl<'a> Finder<'a> {
         Self { model, mapping, readings: Vec::new() }
     }
 
-    /// The payloads of the record that begins in the line `number`: the values at the mapping's key
-    /// `event`, or else the log records of an OpenTelemetry export.
+    /// Returns the payloads of the record that begins at line `number`: the values at the mapping's
+    /// `event` path, or else the log records of an OpenTelemetry export.
     ///
     /// # Errors
     /// If the record or a string on the path has a malformed object, or a payload is unknown.
-    pub fn payloads(&mut self, number: usize, parts: Parts) -> Result<Vec<Payload>, Unread> {
+    pub fn find_payloads(&mut self, number: usize, parts: Parts) -> Result<Vec<Payload>, Unread> {
         let path = &self.mapping.format.payload_path;
         let mut payloads = Vec::new();
-        for (breaks, mut event) in self.events(parts, path).map_err(|it| it.at(number))? {
+        for (breaks, mut event) in
+            self.group_into_events(parts, path).map_err(|it| it.at_line(number))?
+        {
             decode_journal(&mut event);
             let number = number + breaks;
             let event = Rc::new(event);
             let mut found = Vec::new();
-            let walked = if path.is_empty() && event.has("resourceLogs") {
-                self.export(&event, &mut found)
+            let walked = if path.is_empty() && event.has_path("resourceLogs") {
+                self.collect_otel_records(&event, &mut found)
             } else {
-                self.walk(Rc::clone(&event), path, &mut found)
+                self.collect_payloads(Rc::clone(&event), path, &mut found)
             };
             match walked {
                 Err(_) if self.mapping.skips(&event) => found.clear(),
-                _ => walked.map_err(|error| error.certain().at(number))?,
+                _ => walked.map_err(|error| error.into_fatal().at_line(number))?,
             }
             let payload = |part| Payload { number, event: Rc::clone(&event), part };
             payloads.extend(found.is_empty().then(|| payload(None)));
@@ -65,67 +67,87 @@ impl<'a> Finder<'a> {
         Ok(payloads)
     }
 
-    fn events(&mut self, parts: Parts, path: &str) -> Result<Vec<(usize, Object)>, Unreadable> {
+    /// Groups `parts` into events whose payloads are at `path`. Returns each event with the number
+    /// of line breaks before it.
+    fn group_into_events(
+        &mut self,
+        parts: Parts,
+        path: &str,
+    ) -> Result<Vec<(usize, Object)>, Unreadable> {
         let Self { model, mapping, readings } = self;
-        Grouping { model, mapping, path, readings }.events(parts)
+        Grouping { model, mapping, path, readings }.group_into_events(parts)
     }
 
-    fn walk(
+    /// Adds the payloads at `path` in `object` to `found`, descending into arrays and into strings
+    /// that contain events.
+    fn collect_payloads(
         &mut self,
         object: Rc<Object>,
         path: &str,
         found: &mut Vec<Rc<Object>>,
     ) -> Result<(), Unreadable> {
         if !path.is_empty()
-            && let Some(inner) = object.part(path)?
+            && let Some(inner) = object.sub_object(path)?
         {
-            return self.walk(inner.into(), "", found);
+            return self.collect_payloads(inner.into(), "", found);
         }
-        match object.outline() {
-            Json::String(text) if let events @ [_, ..] = &self.within(text, path)?[..] => {
-                events.iter().try_for_each(|event| self.walk(Rc::clone(event), path, found))?;
+        match object.unchecked_json() {
+            Json::String(text)
+                if let events @ [_, ..] = &self.events_in_string(text, path)?[..] =>
+            {
+                events
+                    .iter()
+                    .try_for_each(|event| self.collect_payloads(Rc::clone(event), path, found))?;
             }
             // An array of anything but objects is one payload. A mapping addresses its elements by
             // index.
             Json::Array(items) if !path.is_empty() || items.iter().all(Json::is_object) => {
                 for at in 0..items.len() {
-                    let item = object.part(&at.to_string())?.expect("the array has this index");
-                    self.walk(item.into(), path, found)?;
+                    let item =
+                        object.sub_object(&at.to_string())?.expect("the array has this index");
+                    self.collect_payloads(item.into(), path, found)?;
                 }
             }
             _ if path.is_empty() => found.push(Rc::clone(&object)),
             json => {
                 let mut splits = path.match_indices('.').map(|(at, _)| path.split_at(at));
                 if let Some((first, rest)) = splits.find(|(first, _)| json.get(first).is_some()) {
-                    let inner = object.part(first)?.expect("the object has this key");
-                    self.walk(inner.into(), &rest[1..], found)?;
+                    let inner = object.sub_object(first)?.expect("the object has this key");
+                    self.collect_payloads(inner.into(), &rest[1..], found)?;
                 }
             }
         }
         Ok(())
     }
 
-    /// The events in a string, which is read like a line.
-    fn within(&mut self, text: &str, path: &str) -> Result<Vec<Rc<Object>>, Unreadable> {
-        let text = text::plain(text);
-        let repeat = Repeat::of(&text)?.unwrap_or(Repeat { count: 1, line: Some(text.into()) });
+    /// Parses the string `text` like a log line, and returns the events in it.
+    fn events_in_string(&mut self, text: &str, path: &str) -> Result<Vec<Rc<Object>>, Unreadable> {
+        let text = text::to_plain_text(text);
+        let repeat = Repeat::parse(&text)?.unwrap_or(Repeat { count: 1, line: Some(text.into()) });
         let line = repeat.line.ok_or_else(|| {
-            "a string repeats the previous message: turn off that reduction in syslog".to_owned()
+            "a string has syslog's `message repeated` notice instead of the message; configure \
+             syslog to log repeated messages in full"
+                .to_owned()
         })?;
-        let events = self.events(Parts::of(&line), path);
+        let events = self.group_into_events(Parts::of(&line), path);
         let events = events.map_err(|error| format!("in a string: {error}"))?;
         let events: Vec<_> = events.into_iter().map(|(_, event)| Rc::new(event)).collect();
         Ok(std::iter::repeat_n(events, repeat.count).flatten().collect())
     }
 
-    /// Adds the log records of an OpenTelemetry export. The attributes of a record and of its
-    /// resource are its keys, and so are the keys of its body if that is an object.
-    fn export(&mut self, export: &Object, found: &mut Vec<Rc<Object>>) -> Result<(), Unreadable> {
-        for resource in items(export.get("resourceLogs")?) {
-            let scopes = items(resource.get("scopeLogs"));
-            for record in scopes.flat_map(|scope| items(scope.get("logRecords"))) {
-                let mut keys = flattened(resource, record);
-                let body = match keys.outline().get("body") {
+    /// Adds the log records of an OpenTelemetry export to `found`. The keys of a record are its
+    /// attributes, the attributes of its resource, and the keys of its body if the body is an
+    /// object.
+    fn collect_otel_records(
+        &mut self,
+        export: &Object,
+        found: &mut Vec<Rc<Object>>,
+    ) -> Result<(), Unreadable> {
+        for resource in array_items(export.get("resourceLogs")?) {
+            let scopes = array_items(resource.get("scopeLogs"));
+            for record in scopes.flat_map(|scope| array_items(scope.get("logRecords"))) {
+                let mut keys = flatten_otel_record(resource, record);
+                let body = match keys.unchecked_json().get("body") {
                     Some(Json::String(text)) => text.trim().to_owned(),
                     Some(object @ Json::Object(_)) => object.to_string(),
                     _ => String::new(),
@@ -134,10 +156,11 @@ impl<'a> Finder<'a> {
                 if body.starts_with('{') {
                     parts = Parts::of(&body);
                 } else {
-                    keys.leave_unread(&body);
+                    keys.add_unread_text(&body);
                 }
-                let around = keys.merged(parts.around, |_| Winner::Neither);
-                let events = self.events(Parts { around, is_described: true, ..parts }, "");
+                let around = keys.merged_with(parts.around, |_| Winner::Neither);
+                let events =
+                    self.group_into_events(Parts { around, is_described: true, ..parts }, "");
                 let events = events.map_err(|error| format!("in a body: {error}"))?;
                 found.extend(events.into_iter().map(|(_, event)| Rc::new(event)));
             }
@@ -146,33 +169,42 @@ impl<'a> Finder<'a> {
     }
 }
 
-fn items(array: Option<&Json>) -> impl Iterator<Item = &Json> {
+/// Returns the items of `array`, or nothing if it is missing or not an array.
+fn array_items(array: Option<&Json>) -> impl Iterator<Item = &Json> {
     array.and_then(Json::as_array).into_iter().flatten()
 }
 
-/// The keys of an OpenTelemetry log record. Its attributes override those of its resource.
-fn flattened(resource: &Json, record: &Json) -> Object {
-    let mut keys: Map<_, _> = attributes(resource.pointer("/resource/attributes")).collect();
+/// Returns an OpenTelemetry log record as one flat object. The attributes of `record` override
+/// those of `resource`.
+fn flatten_otel_record(resource: &Json, record: &Json) -> Object {
+    let mut keys: Map<_, _> = otel_attributes(resource.pointer("/resource/attributes")).collect();
     let own = record.as_object().into_iter().flatten().filter(|(name, _)| *name != "attributes");
-    keys.extend(own.map(|(name, value)| (name.clone(), untagged(value))));
+    keys.extend(own.map(|(name, value)| (name.clone(), strip_type_tags(value))));
     let mut own = Object::default();
-    attributes(record.get("attributes")).for_each(|(key, value)| own.add(&key, value.into()));
-    Object::from(Json::Object(keys)).merged(own, |_| Winner::Second)
+    for (key, value) in otel_attributes(record.get("attributes")) {
+        own.add(&key, value.into());
+    }
+    Object::from(Json::Object(keys)).merged_with(own, |_| Winner::Second)
 }
 
-fn attributes(all: Option<&Json>) -> impl Iterator<Item = (String, Json)> {
+/// Converts an OpenTelemetry array of `{"key": …, "value": …}` objects to pairs of keys and plain
+/// JSON values.
+fn otel_attributes(all: Option<&Json>) -> impl Iterator<Item = (String, Json)> {
     let attribute =
-        |it: &Json| Some((it.get("key")?.as_str()?.to_owned(), untagged(it.get("value")?)));
-    items(all).filter_map(attribute)
+        |it: &Json| Some((it.get("key")?.as_str()?.to_owned(), strip_type_tags(it.get("value")?)));
+    array_items(all).filter_map(attribute)
 }
 
-/// A value of OpenTelemetry without the name of its type.
-fn untagged(value: &Json) -> Json {
+/// Converts an OpenTelemetry value to plain JSON by removing its type tags. For example,
+/// `{"stringValue":"a"}` becomes `"a"`.
+fn strip_type_tags(value: &Json) -> Json {
     match value.as_object().and_then(|members| members.iter().next()) {
         Some((tag, inner)) if tag == "arrayValue" => {
-            items(inner.get("values")).map(untagged).collect()
+            array_items(inner.get("values")).map(strip_type_tags).collect()
         }
-        Some((tag, inner)) if tag == "kvlistValue" => attributes(inner.get("values")).collect(),
+        Some((tag, inner)) if tag == "kvlistValue" => {
+            otel_attributes(inner.get("values")).collect()
+        }
         Some((tag, inner)) if tag.ends_with("Value") => inner.clone(),
         _ => value.clone(),
     }

@@ -4,9 +4,9 @@
 //! messages. The log may allow other choices. So there are three relations, each stored as vector
 //! clocks: the certain order in time, the certain causal order, and the possible causal order.
 //!
-//! A receipt certainly follows the `k`-th of a node's equal sends if fewer than `k` of them cannot
-//! account for the receipts so far. It possibly follows the last send that is not certainly later
-//! than the receipt.
+//! A receipt certainly follows the `k`-th of a node's equal sends if the receipts so far cannot be
+//! explained by fewer than `k` of those sends. It possibly follows the last send that is not
+//! certainly later than the receipt.
 
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ use evc_interp::Message;
 use evc_runtime::trace::{Recovery, Trace};
 use evc_runtime::{Header, Loc};
 
-use crate::candidates::inputs;
+use crate::candidates::matching_inputs;
 use crate::explanation::Explanation;
 use crate::line::{MessagePattern, Statement};
 use crate::mapping::Mapping;
@@ -22,7 +22,8 @@ use crate::model::Model;
 use crate::run::entry::{Entry, Trigger};
 use crate::timestamp::{Clock, Timestamp, VectorClock};
 
-/// The order of the events of a trace, by their numbers, as far as a log establishes it.
+/// The partial order that a log establishes between the events of a trace. Events are identified by
+/// their indices.
 #[derive(Debug)]
 pub struct Precedence {
     earlier: Relation,
@@ -30,7 +31,8 @@ pub struct Precedence {
     possible: Relation,
 }
 
-/// A set of events that contains a prefix of each node's history, as the lengths of these prefixes.
+/// A set of events that consists of a prefix of each node's history, stored as the length of each
+/// prefix.
 type Frontier = BTreeMap<Loc, u32>;
 
 /// A relation between events, which includes the order at each node.
@@ -52,7 +54,7 @@ struct TraceEvent<'e> {
 }
 
 impl TraceEvent<'_> {
-    /// Its vector clock, unless its timestamp was discarded.
+    /// Returns the event's vector clock, unless its timestamp was discarded.
     fn vector(&self) -> Option<&VectorClock> {
         self.timestamp.and(self.entry.line.as_ref()?.vector.as_ref())
     }
@@ -61,20 +63,22 @@ impl TraceEvent<'_> {
 /// The pasts of the events whose timestamps come from one clock.
 #[derive(Default)]
 struct ClockHistory {
-    /// For each time that no further event can have, the union of the pasts of all events up to
-    /// that time.
+    /// For each time at which no further event can occur, the union of the pasts of all events up
+    /// to that time.
     closed: Vec<(i128, Frontier)>,
-    /// For each later time, the pasts of its events.
+    /// For each time after those in `closed`, the union of the pasts of the events at that time.
     recent: BTreeMap<i128, Frontier>,
 }
 
 impl ClockHistory {
-    /// The union of the pasts of all events before `time`. Events that are added afterwards must
-    /// not be earlier than `time`.
-    fn before(&mut self, time: i128) -> Option<&Frontier> {
+    /// Returns the union of the pasts of all events before `time`. Events that are added afterwards
+    /// must not be earlier than `time`.
+    fn past_before(&mut self, time: i128) -> Option<&Frontier> {
         while let Some(first) = self.recent.first_entry().filter(|first| *first.key() < time) {
             let (then, mut past) = first.remove_entry();
-            self.closed.last().into_iter().for_each(|(_, earlier)| join(&mut past, earlier));
+            if let Some((_, earlier)) = self.closed.last() {
+                extend_frontier(&mut past, earlier);
+            }
             self.closed.push((then, past));
         }
         let count = self.closed.partition_point(|(then, _)| *then < time);
@@ -90,20 +94,20 @@ struct Causes {
     possible: Vec<usize>,
 }
 
-/// The sends and receipts of all equal messages to one node.
+/// The sends and receipts of all copies of one message to one node.
 #[derive(Default)]
 struct EqualMessages {
-    /// The events that send them, by node.
+    /// The events that send a copy, by sending node.
     sends: BTreeMap<Loc, Vec<usize>>,
-    /// The number of those that are in flight at the start.
+    /// The number of copies that are in flight at the start.
     initial: usize,
-    /// The number of their receipts so far, by the sender that the line names.
+    /// The number of copies received so far, by the sender that the log line names.
     receipts: BTreeMap<Option<Loc>, usize>,
 }
 
 impl Precedence {
-    /// The precedence in the [trace](Explanation::trace) of an explanation. `has_duplicates` says
-    /// whether a message may be received several times.
+    /// Computes the order of the events in the [trace](Explanation::trace) of `explanation`.
+    /// `has_duplicates` says whether a message may be received several times.
     pub fn new(
         explanation: &Explanation,
         model: &Model,
@@ -112,34 +116,35 @@ impl Precedence {
         has_duplicates: bool,
     ) -> Self {
         let events = trace_events(explanation, trace, mapping.tolerance);
-        let approximate = causes(&events, model, has_duplicates, None);
-        let earlier = Relation::closure(&events, &approximate, |event| event.timestamp);
-        let causes = causes(&events, model, has_duplicates, Some(&earlier));
-        let certain = Relation::closure(&events, &causes, |_| None);
+        let approximate = causes_of_events(&events, model, has_duplicates, None);
+        let earlier = Relation::from_certain_causes(&events, &approximate, |event| event.timestamp);
+        let causes = causes_of_events(&events, model, has_duplicates, Some(&earlier));
+        let certain = Relation::from_certain_causes(&events, &causes, |_| None);
         Self {
-            earlier: Relation::closure(&events, &causes, |event| event.timestamp),
-            possible: Relation::reachability(&certain.places, &causes),
+            earlier: Relation::from_certain_causes(&events, &causes, |event| event.timestamp),
+            possible: Relation::from_possible_causes(&certain.places, &causes),
             certain,
         }
     }
 
-    /// Whether one event certainly happened at an earlier time than another.
+    /// Returns whether event `one` certainly happened at an earlier time than event `other`.
     pub fn is_earlier(&self, one: u64, other: u64) -> bool {
-        self.earlier.holds(one as usize, other as usize)
+        self.earlier.precedes(one as usize, other as usize)
     }
 
-    /// Whether one event causally precedes another; `None` if the log leaves that open.
+    /// Returns whether event `one` causally precedes event `other`, or `None` if the log leaves
+    /// that open.
     pub fn is_before(&self, one: u64, other: u64) -> Option<bool> {
-        let is_certain = self.certain.holds(one as usize, other as usize);
+        let is_certain = self.certain.precedes(one as usize, other as usize);
         let is_possible =
-            self.possible.holds(one as usize, other as usize) && !self.is_earlier(other, one);
+            self.possible.precedes(one as usize, other as usize) && !self.is_earlier(other, one);
         (is_certain || !is_possible).then_some(is_certain)
     }
 }
 
-/// The events of a trace, with their timestamps. If a clock contradicts the order of the trace by
-/// more than the tolerance, all its timestamps are discarded. That happens if a message seems to be
-/// received before it is sent.
+/// Returns the events of `trace` with their timestamps. If a clock contradicts the order of the
+/// trace by more than `tolerance`, all its timestamps are discarded. That happens if a message
+/// seems to be received before it is sent.
 fn trace_events<'e>(
     explanation: &'e Explanation,
     trace: &Trace,
@@ -181,9 +186,9 @@ fn trace_events<'e>(
     events
 }
 
-/// The causes of each event. A send that follows the receipt in the relation `earlier` is not a
-/// cause.
-fn causes(
+/// Returns, for each event, the sends that certainly or possibly caused it. A send that follows the
+/// receipt in the relation `earlier` is not a cause.
+fn causes_of_events(
     events: &[TraceEvent<'_>],
     model: &Model,
     has_duplicates: bool,
@@ -203,8 +208,8 @@ fn causes(
     for (at, TraceEvent { node, entry, .. }) in events.iter().enumerate() {
         let trigger = entry.event.as_ref().map(|event| &event.trigger);
         let is_input = matches!(trigger, Some(Trigger::Input(_)));
-        let message = trigger.filter(|_| is_input || entry.received().is_some());
-        let message = message.and_then(Trigger::message);
+        let is_received = is_input || entry.received().is_some();
+        let message = if is_received { trigger.and_then(Trigger::message) } else { None };
         let Some((message, copies)) = message.and_then(|it| Some((it, all.get_mut(&(*node, it))?)))
         else {
             found.push(Causes::default());
@@ -215,9 +220,11 @@ fn causes(
             _ => None,
         });
         let is_available =
-            |send: usize| send != at && earlier.is_none_or(|earlier| !earlier.holds(at, send));
-        let mut causes = copies.receive(named, has_duplicates, is_available);
-        if is_input || !inputs(model, *node, &MessagePattern::exactly(message, named)).is_empty() {
+            |send: usize| send != at && earlier.is_none_or(|earlier| !earlier.precedes(at, send));
+        let mut causes = copies.record_receipt(named, has_duplicates, is_available);
+        if is_input
+            || !matching_inputs(model, *node, &MessagePattern::exactly(message, named)).is_empty()
+        {
             // The message may come from outside, and then uses up no send.
             *copies.receipts.entry(named).or_default() -= 1;
             causes.certain.clear();
@@ -229,8 +236,9 @@ fn causes(
 }
 
 impl EqualMessages {
-    /// Counts a receipt whose line may name the sender, and returns its causes.
-    fn receive(
+    /// Counts one receipt of the message, and returns the sends that certainly or possibly caused
+    /// it. `named` is the sender that the log line names, if any.
+    fn record_receipt(
         &mut self,
         named: Option<Loc>,
         has_duplicates: bool,
@@ -256,15 +264,18 @@ impl EqualMessages {
             causes
                 .certain
                 .extend(needed.checked_sub(self.initial + 1).and_then(|at| sends.get(at)));
-            causes.possible.extend(sends.last().filter(|_| is_named || named.is_none()));
+            if is_named || named.is_none() {
+                causes.possible.extend(sends.last());
+            }
         }
         causes
     }
 }
 
 impl Relation {
-    /// The transitive closure of the order at each node, the certain causes, and the timestamps.
-    fn closure(
+    /// Builds the transitive closure of the order at each node, the certain causes, and the order
+    /// of the timestamps.
+    fn from_certain_causes(
         events: &[TraceEvent<'_>],
         causes: &[Causes],
         timestamp: fn(&TraceEvent<'_>) -> Option<Timestamp>,
@@ -278,29 +289,35 @@ impl Relation {
             let count = past.entry(event.node).or_default();
             relation.places.push((event.node, *count));
             *count += 1;
-            causes.certain.iter().for_each(|send| join(past, relation.past(*send)));
+            for send in &causes.certain {
+                extend_frontier(past, relation.past(*send));
+            }
             if let Some(vector) = timestamp(event).and(event.vector()) {
                 for earlier in vectors.values() {
                     let is_earlier = |(other, _): &(&VectorClock, usize)| other.is_earlier(vector);
                     let (before, _) = earlier.split_at(earlier.partition_point(is_earlier));
                     let last = before.last().filter(|last| is_earlier(last));
-                    last.into_iter().for_each(|(_, at)| join(past, relation.past(*at)));
+                    if let Some((_, at)) = last {
+                        extend_frontier(past, relation.past(*at));
+                    }
                 }
                 vectors.entry(event.node).or_default().push((vector, relation.pasts.len()));
             } else if let Some(Timestamp { clock, time }) = timestamp(event) {
                 let history = clocks.entry(clock).or_default();
-                let before = history.before(time.saturating_sub(event.tolerance));
-                before.into_iter().for_each(|before| join(past, before));
-                join(history.recent.entry(time).or_default(), past);
+                let before = history.past_before(time.saturating_sub(event.tolerance));
+                if let Some(before) = before {
+                    extend_frontier(past, before);
+                }
+                extend_frontier(history.recent.entry(time).or_default(), past);
             }
             relation.pasts.push(past.clone());
         }
         relation
     }
 
-    /// The transitive closure of the order at each node and the possible causes. It may have
-    /// cycles.
-    fn reachability(places: &[(Loc, u32)], causes: &[Causes]) -> Self {
+    /// Builds the transitive closure of the order at each node and the possible causes. The result
+    /// may have cycles.
+    fn from_possible_causes(places: &[(Loc, u32)], causes: &[Causes]) -> Self {
         let mut successors: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
         let mut latest = BTreeMap::new();
         for (at, ((node, _), causes)) in places.iter().zip(causes).enumerate() {
@@ -309,7 +326,8 @@ impl Relation {
             }
         }
         let mut pasts = vec![Frontier::new(); places.len()];
-        // The latest event of a node that reaches another event is the first to visit it.
+        // Events are visited backwards, so each event is first reached from the latest event of
+        // each node that can reach it.
         for (start, (node, earlier)) in places.iter().enumerate().rev() {
             let mut left = vec![start];
             while let Some(at) = left.pop() {
@@ -327,15 +345,15 @@ impl Relation {
         self.pasts.get(event).expect("the event is one of the trace")
     }
 
-    /// Whether one event precedes another.
-    fn holds(&self, one: usize, other: usize) -> bool {
+    /// Returns whether event `one` precedes event `other` in this relation.
+    fn precedes(&self, one: usize, other: usize) -> bool {
         let (node, earlier) = self.places.get(one).expect("the event is one of the trace");
         one != other && self.past(other).get(node).is_some_and(|count| earlier < count)
     }
 }
 
 /// Adds the events of `other` to `frontier`.
-fn join(frontier: &mut Frontier, other: &Frontier) {
+fn extend_frontier(frontier: &mut Frontier, other: &Frontier) {
     for (node, count) in other {
         let known = frontier.entry(*node).or_default();
         *known = (*known).max(*count);

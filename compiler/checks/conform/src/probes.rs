@@ -3,8 +3,8 @@
 //! A process may offer one action for each entry of its state, so listing all offers at each event
 //! takes quadratic time. The handler of a probe is a program slice: the code that computes the
 //! offers, reduced to one kind of action. A loop over a range that only varies one component of the
-//! action becomes a range test of that component. Code that may fault stays in the slice, so a
-//! probe faults if the offers do.
+//! action becomes a range test of that component. Code that may fail at run time stays in the
+//! slice, so a probe fails if computing the offers fails.
 
 use std::collections::BTreeMap;
 
@@ -16,8 +16,8 @@ use evc_ir::{
 };
 use evc_runtime::{Effects, Fault, Process, Value};
 
-/// The message indices of a system's probes, by the index of their action. The probe for `None`
-/// only checks whether computing the offers faults.
+/// Maps the index of each action to the message index of its probe. The probe for `None` only
+/// checks whether computing the offers fails at run time.
 #[derive(Clone, Debug, Default)]
 pub struct Probes(BTreeMap<Option<u32>, u32>);
 
@@ -26,7 +26,7 @@ impl Probes {
     pub fn add(system: &System) -> (System, Self) {
         let mut probed = system.clone();
         let mut probes = BTreeMap::new();
-        let Some(offers) = system[system.root].action(Trigger::Offer) else {
+        let Some(offers) = system[system.root].action_with_trigger(Trigger::Offer) else {
             return (probed, Self(probes));
         };
         let actions =
@@ -35,7 +35,7 @@ impl Probes {
         let kinds = actions.map(|(action, index)| (action.ty.clone(), Some(index)));
         for (ty, wanted) in kinds.chain([(Ty::Unit, None)]) {
             let index = probed.messages.len() as u32;
-            let handler = handler(offers, wanted.map(MessageId), &ty);
+            let handler = build_probe_handler(offers, wanted.map(MessageId), &ty);
             let root = probed.machines.get_mut(system.root.index()).expect("a system has its root");
             root.actions.push(Action { trigger: Trigger::Receive(MessageId(index)), ..handler });
             // The space prevents a clash with a name in a specification.
@@ -56,11 +56,12 @@ impl Probes {
         (probed, Self(probes))
     }
 
-    /// Records some offers of a process in `fx`. They include `wanted` if the process offers it.
+    /// Records a subset of the actions that `machine` offers in `fx`. The subset includes `wanted`
+    /// if the process offers it.
     ///
     /// # Errors
-    /// If computing the offers faults.
-    pub(crate) fn offer(
+    /// If computing the offers fails at run time.
+    pub(crate) fn probe_offers(
         &self,
         machine: &Machine,
         wanted: Option<&Message>,
@@ -76,32 +77,41 @@ impl Probes {
     }
 }
 
-/// The handler of the probe for the action `wanted`, whose body has the type `ty`.
-fn handler(offers: &Action, wanted: Option<MessageId>, ty: &Ty) -> Action {
+/// Builds the handler of the probe for the action `wanted`, whose body has the type `ty`, by
+/// slicing `offers`.
+fn build_probe_handler(offers: &Action, wanted: Option<MessageId>, ty: &Ty) -> Action {
     let mut action = offers.clone();
-    let body = local(&mut action.locals, ty.clone());
+    let body = add_local(&mut action.locals, ty.clone());
     action.pattern = Pat::Local(body);
-    slice(&mut action.body, &mut action.locals, wanted, body);
-    dead::run(&mut action);
+    slice_block(&mut action.body, &mut action.locals, wanted, body);
+    dead::remove_dead_code(&mut action);
     action
 }
 
-fn local(locals: &mut Vec<Local>, ty: Ty) -> LocalId {
+/// Adds a local of type `ty` to `locals`, and returns its ID.
+fn add_local(locals: &mut Vec<Local>, ty: Ty) -> LocalId {
     locals.push(Local { name: "wanted".into(), ty });
     LocalId(locals.len() as u32 - 1)
 }
 
-/// Removes the statements that cannot offer the wanted action. The local `body` holds its body.
-fn slice(block: &mut Vec<Stmt>, locals: &mut Vec<Local>, wanted: Option<MessageId>, body: LocalId) {
+/// Removes the statements of `block` that cannot offer the action `wanted`, unless they may fail at
+/// run time, and turns loops over ranges into range tests. The local `body` holds the body of the
+/// wanted action.
+fn slice_block(
+    block: &mut Vec<Stmt>,
+    locals: &mut Vec<Local>,
+    wanted: Option<MessageId>,
+    body: LocalId,
+) {
     block.retain(|stmt| {
         !matches!(stmt.kind, StmtKind::Send { message, .. } if Some(message) != wanted)
             || may_fault(stmt)
     });
     for mut stmt in std::mem::take(block) {
         for inner in visit::blocks_mut(&mut stmt) {
-            slice(inner, locals, wanted, body);
+            slice_block(inner, locals, wanted, body);
         }
-        block.extend(range_test(&stmt, locals, body).unwrap_or_else(|| vec![stmt]));
+        block.extend(loop_as_range_test(&stmt, locals, body).unwrap_or_else(|| vec![stmt]));
     }
 }
 
@@ -112,9 +122,11 @@ fn may_fault(stmt: &Stmt) -> bool {
         || visit::exprs(stmt).into_iter().any(Expr::may_fault)
 }
 
-/// The range test that replaces a loop over a range. `None` unless all actions in the loop have the
-/// loop variable in the same component.
-fn range_test(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec<Stmt>> {
+/// If `stmt` is a loop over a range, returns the statements that replace it: instead of iterating,
+/// they test whether the component of the wanted action `body` is in the range. Returns `None` if
+/// the loop may fail at run time, or unless all its actions have the loop variable in the same
+/// component.
+fn loop_as_range_test(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec<Stmt>> {
     let StmtKind::For(pat, source, block) = &stmt.kind else { return None };
     let mut source = source;
     while let ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) = &source.kind {
@@ -126,7 +138,7 @@ fn range_test(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec
     visit::each_stmt(block, &mut |stmt| {
         is_safe &= !may_fault(stmt);
         if let StmtKind::Send { body, .. } = &stmt.kind {
-            patterns.push(component(pat, body));
+            patterns.push(pattern_binding_variable(pat, body));
         }
     });
     patterns.dedup();
@@ -142,7 +154,7 @@ fn range_test(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec
         ([Some(pattern)], Pat::Local(number)) => (pattern.clone(), *number),
         _ => return None,
     };
-    let [from, to] = [(); 2].map(|()| local(locals, Ty::Int));
+    let [from, to] = [(); 2].map(|()| add_local(locals, Ty::Int));
     let compared = |op, a, b| {
         let [a, b] = [a, b].map(|id| read(id, Ty::Int).into());
         Expr::new(ExprKind::Binary(op, a, b), Ty::Bool, span).into()
@@ -160,8 +172,9 @@ fn range_test(stmt: &Stmt, locals: &mut Vec<Local>, body: LocalId) -> Option<Vec
     Some(kinds.map(statement).into())
 }
 
-/// A pattern for `body` that binds the loop variable to the component that contains it.
-fn component(variable: &Pat, body: &Expr) -> Option<Pat> {
+/// Returns a pattern that binds the loop variable at the position where it occurs in `body`. For
+/// example, the variable `i` and the body `(x, i)` give `(_, i)`.
+fn pattern_binding_variable(variable: &Pat, body: &Expr) -> Option<Pat> {
     let is_it =
         |part: &Expr| matches!(part.kind, ExprKind::Local(id) if *variable == Pat::Local(id));
     let ExprKind::Tuple(parts) = &body.kind else { return is_it(body).then(|| variable.clone()) };

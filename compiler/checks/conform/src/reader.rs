@@ -11,7 +11,7 @@ use crate::guess::{Guess, Reading};
 use crate::hiding::last_key;
 use crate::line::{Line, Origin, Statement};
 use crate::mapping::{MappedLine, MappedStatement, Mapping, Namesake, Usage};
-use crate::merge::{LogError, Merged, merge};
+use crate::merge::{LogError, Merged, merge_files};
 use crate::model::Model;
 use crate::parts::Parts;
 use crate::payloads::{Finder, Payload};
@@ -19,20 +19,21 @@ use crate::records::{Assembler, Record};
 use crate::text::{self, Unread, Unreadable};
 use crate::timestamp::{Clock, ClockForm, Time, Timestamp};
 
-/// The greatest number of names to keep for lines that have no entry in the mapping.
+/// The maximum number of line names without a mapping entry that are remembered.
 const UNLISTED_MAX: usize = 100;
 
-/// The greatest width of a line that a message repeats.
+/// The maximum width of a log line that a diagnostic quotes.
 const QUOTED_COLUMNS_MAX: usize = 100;
 
-/// The numbers of lines that were read, apart from empty ones. Each object counts as a line.
+/// Counts of the non-empty lines that were read. Each JSON object counts as a line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Totals {
     /// Lines that state an event, a send or a state.
     pub stating: u64,
     /// Lines that are irrelevant to the specification.
     pub skipped: u64,
-    /// The first skipped line that the mapping neither lists nor skips.
+    /// The first line that was skipped although the mapping has neither an entry nor a `skip`
+    /// condition for it.
     pub first_unknown: Option<Origin>,
 }
 
@@ -40,51 +41,53 @@ pub struct Totals {
 pub struct Reader<'m> {
     model: &'m Model,
     mapping: &'m Mapping,
-    /// The names that mark a relevant line; see [`Mapping::names`].
+    /// The names that mark a relevant line; see [`Mapping::relevant_line_names`].
     names: BTreeSet<String>,
     assemblers: BTreeMap<usize, Assembler>,
-    /// The files with content.
+    /// A summary of each non-empty file, by file index.
     files: BTreeMap<usize, Content>,
     usage: Usage,
     totals: Totals,
     unlisted: BTreeSet<String>,
     /// The first unknown line with each name, and the first one without a name.
     unknown: Vec<UnknownLine>,
-    /// For each file, the error of its latest line if the program may have been killed within it.
-    /// The error counts as soon as another line follows.
+    /// For each file, the error in its latest line, if that line may be incomplete because the
+    /// program was killed. The error is reported as soon as another line follows.
     torn: BTreeMap<usize, Unread>,
-    /// The files whose last line was ignored for that reason.
+    /// The files whose last line was ignored because it may be incomplete.
     truncated: Vec<usize>,
     /// The first guess of each kind.
     readings: Vec<(Origin, Reading)>,
-    /// For each path of the mapping, the first pair whose value has it: its line and its key.
+    /// For each path that the mapping reads, the first `key={…}` pair whose nested object has that
+    /// path: the line of the pair and its key.
     nested: BTreeMap<String, (Origin, String)>,
-    /// The first line with each inner member that may be a key of its state.
+    /// Each nested field that may be an absent state key, with the first line that has it.
     namesakes: BTreeMap<Namesake, Origin>,
 }
 
-/// The end of a file.
+/// What is left when a log file ends.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct FileEnd {
-    /// The statements of the lines that have waited for later ones.
+    /// The statements of the lines that were buffered until later lines arrived.
     pub lines: Vec<Line>,
-    /// The last line, if it is ignored because the program may have been killed within it.
+    /// The error in the last line, if that line is ignored because the program may have been killed
+    /// while writing it.
     pub ignored: Option<Unread>,
 }
 
 /// A summary of a file that is not empty.
 #[derive(Clone, Debug)]
 pub struct Content {
-    /// The number of its first line, and the beginning of that line.
+    /// The line number and the beginning of the file's first line.
     pub first: (usize, String),
-    /// Whether one of its lines has an object.
+    /// Whether some line contains a JSON object or other keys.
     pub has_objects: bool,
-    /// Whether one of its lines was understood.
+    /// Whether the mapping recognised some line of the file.
     pub is_understood: bool,
 }
 
-/// A skipped line that the mapping neither lists nor skips.
+/// A line that was skipped although the mapping has neither an entry nor a `skip` condition for it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct UnknownLine {
     /// Its position in the log.
@@ -96,12 +99,13 @@ pub struct UnknownLine {
 }
 
 impl<'m> Reader<'m> {
-    /// A reader of lines in the format of a mapping. The default mapping is evc's own form.
+    /// Creates a reader for logs in the format that `mapping` describes. The default mapping
+    /// describes evc's native format.
     pub fn new(model: &'m Model, mapping: &'m Mapping) -> Self {
         Self {
             model,
             mapping,
-            names: mapping.names(model),
+            names: mapping.relevant_line_names(model),
             assemblers: BTreeMap::new(),
             files: BTreeMap::new(),
             usage: Usage::default(),
@@ -116,57 +120,61 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// The totals so far.
+    /// Returns the counts of the lines read so far.
     pub fn totals(&self) -> Totals {
         self.totals
     }
 
-    /// The number of lines so far, which is the order of the next one.
+    /// Returns the number of lines read so far, which is also the `order` of the next line.
     pub fn count(&self) -> u64 {
         self.totals.stating + self.totals.skipped
     }
 
-    /// The names of lines for which the mapping has no entry.
+    /// Returns the line names that occurred in the log but have no entry in the mapping.
     pub fn unlisted(&self) -> Vec<&String> {
         self.unlisted.iter().collect()
     }
 
-    /// The first unknown line with each name, and the first one without a name, in order.
+    /// Returns the lines that the mapping does not recognise, in order: the first line with each
+    /// name, and the first line without a name.
     pub fn unknown(&self) -> &[UnknownLine] {
         &self.unknown
     }
 
-    /// The files with content, by their indexes.
+    /// Returns a summary of each non-empty file, by file index.
     pub fn files(&self) -> &BTreeMap<usize, Content> {
         &self.files
     }
 
-    /// The warnings for members that the mapping reads, and that no line has had.
+    /// Returns a warning for each field that the mapping reads but no line has had.
     pub fn warnings(&self) -> Vec<Diagnostic> {
-        self.usage.warnings()
+        self.usage.missing_field_warnings()
     }
 
-    /// The first guess of each kind.
+    /// Returns the first guess of each kind that evc made to interpret the log.
     pub fn guesses(&self) -> Vec<Guess> {
-        self.readings.iter().map(|(origin, reading)| reading.at(*origin)).collect()
+        self.readings.iter().map(|(origin, reading)| reading.to_guess(*origin)).collect()
     }
 
-    /// The number of lines of a file whose meaning depends on later lines.
+    /// Returns the number of lines of `file` that are buffered because their meaning depends on
+    /// later lines.
     pub fn waiting(&self, file: usize) -> usize {
         let torn = usize::from(self.torn.contains_key(&file));
-        torn + self.assemblers.get(&file).map_or(0, Assembler::waiting)
+        torn + self.assemblers.get(&file).map_or(0, Assembler::buffered_line_count)
     }
 
-    /// Fails if an inner object has a key that the mapping reads, unless the log shows that it is
-    /// another value. The mapping probably means that key, and would compare nothing with it.
+    /// Fails if a nested object has a key that the mapping reads, unless the log shows that it is
+    /// an unrelated value. The mapping probably means the nested key, and would silently compare
+    /// nothing.
     pub fn check_nested(&self) -> Result<(), LogError> {
         let unused = self.nested.iter().find(|(path, _)| self.usage.is_never_found(path));
         let Some((path, (origin, key))) = unused else {
             let doubtful =
-                self.namesakes.iter().filter(|(it, _)| !it.is_another_value(&self.usage));
+                self.namesakes.iter().filter(|(it, _)| !it.is_unrelated_value(&self.usage));
             let first = doubtful.min_by_key(|(_, origin)| origin.order);
-            return first
-                .map_or(Ok(()), |(it, &origin)| Err(LogError { origin, reason: it.error() }));
+            return first.map_or(Ok(()), |(it, &origin)| {
+                Err(LogError { origin, reason: it.error_message() })
+            });
         };
         let reason = format!(
             "no line has the key `{path}`, but the object after `{key}=` has it: write \
@@ -175,17 +183,18 @@ impl<'m> Reader<'m> {
         Err(LogError { origin: *origin, reason })
     }
 
-    /// Sorts the statements of all files, which `lines` has one after the other.
+    /// Sorts `lines`, which holds the statements of all files one file after another, into the
+    /// order for the search.
     ///
     /// # Errors
     /// If their times cannot be compared.
     pub fn merge(&mut self, lines: Vec<Line>) -> Result<Merged, LogError> {
-        merge(lines, self.mapping, |origin, reading| self.guess(origin, reading))
+        merge_files(lines, self.mapping, |origin, reading| self.record_guess(origin, reading))
     }
 
-    /// The statements of the records that are complete with a line; `file` is the index of its
-    /// file, and `text` includes the line break. A line that names no node belongs to the node
-    /// named `stem`, which is the name of the file without its extensions.
+    /// Reads one line of the file with index `file`, and returns the statements of the records that
+    /// the line completes. `text` includes the line break. A line that names no node belongs to the
+    /// node named `stem`, the file name without its extensions.
     ///
     /// # Errors
     /// If the record is malformed, or the mapping cannot be applied to it.
@@ -197,20 +206,21 @@ impl<'m> Reader<'m> {
         text: &str,
     ) -> Result<Vec<Line>, Unread> {
         let assembler = self.assemblers.entry(file).or_default();
-        let records = assembler.line(&self.mapping.format, number, text);
+        let records = assembler.push_line(&self.mapping.format, number, text);
         if records.first().is_some_and(Result::is_err) {
-            self.content(file, number, text);
+            self.file_summary_mut(file, number, text);
         }
-        self.records(file, stem, records)
+        self.read_records(file, stem, records)
     }
 
-    /// Ends a file; the arguments are those of [`Self::line`].
+    /// Finishes reading a file, and returns its remaining statements. The arguments are those of
+    /// [`Self::line`].
     ///
     /// # Errors
     /// If it ends within a record, although its last line is complete.
     pub fn end(&mut self, file: usize, stem: &str) -> Result<FileEnd, Unread> {
-        let records = self.assemblers.entry(file).or_default().end(&self.mapping.format);
-        let lines = self.records(file, stem, records)?;
+        let records = self.assemblers.entry(file).or_default().finish_file(&self.mapping.format);
+        let lines = self.read_records(file, stem, records)?;
         let ignored = self.torn.remove(&file);
         if ignored.is_some() {
             self.truncated.push(file);
@@ -223,24 +233,32 @@ impl<'m> Reader<'m> {
         &self.truncated
     }
 
-    /// Ends a file of which no line waits for later ones. [`Self::end`] ends any file.
+    /// Finishes reading a file that should have no buffered lines left. [`Self::end`] also handles
+    /// files that have some.
     ///
     /// # Errors
     /// If it ends within a record.
     pub fn finish(&mut self, file: usize) -> Result<(), Unread> {
         let FileEnd { lines, ignored } = self.end(file, "")?;
         let reason = || Unreadable::from("the file ends within a record".to_owned());
-        lines.first().map(|line| reason().at(line.origin.number)).or(ignored).map_or(Ok(()), Err)
+        lines
+            .first()
+            .map(|line| reason().at_line(line.origin.number))
+            .or(ignored)
+            .map_or(Ok(()), Err)
     }
 
-    /// The summary of a file that has a line.
-    fn content(&mut self, file: usize, number: usize, text: &str) -> &mut Content {
+    /// Returns the summary of `file`. If there is none yet, creates it with the line `text` at
+    /// `number` as the first line.
+    fn file_summary_mut(&mut self, file: usize, number: usize, text: &str) -> &mut Content {
         let first = || (number, shortened(&printable(text.trim()), QUOTED_COLUMNS_MAX));
         let content = || Content { first: first(), has_objects: false, is_understood: false };
         self.files.entry(file).or_insert_with(content)
     }
 
-    fn records(
+    /// Converts `records` of one file to statements. An error in a record that may be incomplete is
+    /// deferred until another record follows.
+    fn read_records(
         &mut self,
         file: usize,
         stem: &str,
@@ -249,13 +267,13 @@ impl<'m> Reader<'m> {
         let mut lines = Vec::new();
         for record in records {
             if let Some(Unread { number, reason }) = self.torn.remove(&file) {
-                return Err(reason.certain().at(number));
+                return Err(reason.into_fatal().at_line(number));
             }
             let may_be_torn = match &record {
                 Ok(record) => record.may_be_torn,
                 Err(error) => error.reason == Unreadable::Cut,
             };
-            match record.and_then(|record| self.record(file, stem, record)) {
+            match record.and_then(|record| self.read_record(file, stem, record)) {
                 Ok(more) => lines.extend(more),
                 Err(error) if may_be_torn => drop(self.torn.insert(file, error)),
                 Err(error) => return Err(error),
@@ -264,68 +282,77 @@ impl<'m> Reader<'m> {
         Ok(lines)
     }
 
-    fn record(&mut self, file: usize, stem: &str, mut record: Record) -> Result<Vec<Line>, Unread> {
+    /// Applies the mapping to `record`, updates the totals, and returns its statements. Fails if
+    /// the record would be skipped although it looks relevant.
+    fn read_record(
+        &mut self,
+        file: usize,
+        stem: &str,
+        mut record: Record,
+    ) -> Result<Vec<Line>, Unread> {
         let parts = take(&mut record.parts);
         let has_keys = !record.is_guessed || !parts.around.is_empty();
-        self.content(file, record.number, &record.text).has_objects |= has_keys;
-        // A regular expression accounts for the whole line, so no rest has to be checked.
+        self.file_summary_mut(file, record.number, &record.text).has_objects |= has_keys;
+        // A regular expression accounts for the whole line, so there is no remaining text to check.
         let rest = if parts.is_described { "" } else { parts.around.unread() }.to_owned();
-        let wrong = |reason: String| Unreadable::from(reason).at(record.number);
-        let items = self.items(file, &record, parts)?;
+        let wrong = |reason: String| Unreadable::from(reason).at_line(record.number);
+        let items = self.map_payloads(file, &record, parts)?;
         let is_known = items.iter().any(Item::is_known);
         // Without objects, check the raw text: an unfinished escape sequence hides what follows it
         // from the plain text.
         let has_objects = !items.is_empty();
-        if text::has_member(if has_objects { &rest } else { &record.text })
+        if text::has_json_field(if has_objects { &rest } else { &record.text })
             && !(record.is_guessed && has_objects)
         {
             return Err(wrong("this line has a JSON member outside any complete object".into()));
         }
-        self.content(file, record.number, &record.text).is_understood |= is_known;
+        self.file_summary_mut(file, record.number, &record.text).is_understood |= is_known;
         if !is_known && text::is_binary(&record.text) {
             return Err(wrong("this line is binary data, not text".to_owned()));
         }
         let origin = |this: &Self, number, item| Origin { file, number, item, order: this.count() };
         if items.is_empty() {
-            let plain = text::plain(&record.text);
+            let plain = text::to_plain_text(&record.text);
             self.check_skipped(&plain)
                 .and_then(|()| self.check_unmatched(&plain))
                 .map_err(wrong)?;
-            self.skip(origin(self, record.number, 0), None);
+            self.count_unknown_line(origin(self, record.number, 0), None);
         } else if !is_known && items.iter().all(|item| item.mapped.unlisted.is_none()) {
             self.check_unmatched(&rest).map_err(wrong)?;
         }
         let is_named = |item: &Item| item.mapped.is_known || item.mapped.unlisted.is_some();
         if record.is_guessed && !items.iter().any(is_named) {
-            self.check_nameless(&text::plain(&record.text)).map_err(wrong)?;
+            self.check_nameless(&text::to_plain_text(&record.text)).map_err(wrong)?;
         }
         let mut lines = Vec::new();
         for mut item in items {
             let origin = origin(self, item.number, item.index);
             for namesake in take(&mut item.mapped.namesakes) {
                 let Namesake { member, path, .. } = namesake.clone();
-                self.guess(origin, Reading::Namesake { member, path });
+                self.record_guess(origin, Reading::Namesake { member, path });
                 self.namesakes.entry(namesake).or_insert(origin);
             }
-            let wrong = |reason| unread(item.number, item.index, reason);
+            let wrong = |reason| item_error(item.number, item.index, reason);
             let unlisted = item.mapped.unlisted.clone();
-            self.unlisted.extend(unlisted.clone().filter(|_| self.unlisted.len() < UNLISTED_MAX));
+            if self.unlisted.len() < UNLISTED_MAX {
+                self.unlisted.extend(unlisted.clone());
+            }
             if !item.is_known() {
-                // If the line has a name, check only that name: its other members may mention known
+                // If the line has a name, check only that name: its other fields may mention known
                 // names.
                 self.check_skipped(unlisted.as_ref().unwrap_or(&item.text)).map_err(wrong)?;
                 // Loggers put context objects next to the event's object. These do not count as
                 // skipped lines.
                 if !is_known || unlisted.is_some() {
-                    self.skip(origin, unlisted);
+                    self.count_unknown_line(origin, unlisted);
                 }
             } else if item.mapped.is_relevant() {
                 match item.mapped.time.as_ref().and_then(|time| time.guessed) {
-                    Some(ClockForm::Vector) => self.guess(origin, Reading::VectorClock),
-                    Some(ClockForm::Seconds) => self.guess(origin, Reading::Seconds),
+                    Some(ClockForm::Vector) => self.record_guess(origin, Reading::VectorClock),
+                    Some(ClockForm::Seconds) => self.record_guess(origin, Reading::Seconds),
                     None => {}
                 }
-                lines.extend(self.statements(origin, stem, item.mapped).map_err(wrong)?);
+                lines.extend(self.build_lines(origin, stem, item.mapped).map_err(wrong)?);
                 self.totals.stating += 1;
             } else {
                 self.totals.skipped += 1;
@@ -334,12 +361,19 @@ impl<'m> Reader<'m> {
         Ok(lines)
     }
 
-    /// The payloads of a record, with the mapping applied to each.
-    fn items(&mut self, file: usize, record: &Record, parts: Parts) -> Result<Vec<Item>, Unread> {
+    /// Finds the payloads of `record` and applies the mapping to each.
+    fn map_payloads(
+        &mut self,
+        file: usize,
+        record: &Record,
+        parts: Parts,
+    ) -> Result<Vec<Item>, Unread> {
         let mut finder = Finder::new(self.model, self.mapping);
-        let payloads = finder.payloads(record.number, parts)?;
+        let payloads = finder.find_payloads(record.number, parts)?;
         let origin = Origin { file, number: record.number, item: 0, order: self.count() };
-        finder.readings.into_iter().for_each(|reading| self.guess(origin, reading));
+        for reading in finder.readings {
+            self.record_guess(origin, reading);
+        }
         let payloads: Vec<_> = std::iter::repeat_n(payloads, record.count).flatten().collect();
         let mut items = Vec::new();
         for line in payloads.chunk_by(|one, other| one.number == other.number) {
@@ -348,12 +382,12 @@ impl<'m> Reader<'m> {
                 let number = *number;
                 let mapped =
                     self.mapping.apply(self.model, event, part.as_deref(), &mut self.usage);
-                let mapped = mapped.map_err(|reason| unread(number, index, reason))?;
+                let mapped = mapped.map_err(|reason| item_error(number, index, reason))?;
                 let mut item = Item { number, index, mapped, text: String::new() };
                 if !item.is_known() {
                     item.text = match index {
-                        0 => text::plain(&record.text).into_owned(),
-                        _ => part.as_ref().unwrap_or(event).outline().to_string(),
+                        0 => text::to_plain_text(&record.text).into_owned(),
+                        _ => part.as_ref().unwrap_or(event).unchecked_json().to_string(),
                     };
                 }
                 items.push(item);
@@ -371,7 +405,7 @@ impl<'m> Reader<'m> {
     }
 
     /// Records a guess, if it is the first of its kind.
-    fn guess(&mut self, origin: Origin, reading: Reading) {
+    fn record_guess(&mut self, origin: Origin, reading: Reading) {
         if let Reading::Nested { key, paths } = &reading {
             for path in paths {
                 self.nested.entry(path.clone()).or_insert_with(|| (origin, key.clone()));
@@ -382,8 +416,9 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// Counts an unknown line.
-    fn skip(&mut self, origin: Origin, name: Option<String>) {
+    /// Counts a skipped line that the mapping does not recognise. `name` is its name, if it has
+    /// one.
+    fn count_unknown_line(&mut self, origin: Origin, name: Option<String>) {
         self.totals.skipped += 1;
         self.totals.first_unknown.get_or_insert(origin);
         let has_room = self.unknown.len() < UNLISTED_MAX;
@@ -393,19 +428,20 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// Fails if a skipped text has a relevant name as a value. The line is probably relevant then,
-    /// and skipping it would hide an event.
+    /// Fails if the skipped `text` has a relevant line name as the value of a key. Such a line is
+    /// probably relevant, and skipping it would hide an event.
     fn check_skipped(&self, text: &str) -> Result<(), String> {
         match self.names.iter().find(|name| text::has_value(text, name)) {
             Some(name) => Err(format!(
-                "this line has `{name}` as a value, but not in a member that evc reads: convert \
-                 the line, or leave it out"
+                "this line seems to log `{name}`, but not in a member that evc reads; reformat \
+                 the line, or remove it from the log"
             )),
             None => Ok(()),
         }
     }
 
-    /// Fails if a plain text contains a relevant name, although no regular expression matches it.
+    /// Fails if the mapping has regular expressions and `text`, which none of them matched,
+    /// contains a relevant line name.
     fn check_unmatched(&self, text: &str) -> Result<(), String> {
         let is_plain = !self.mapping.format.patterns.is_empty();
         match self.names.iter().find(|name| is_plain && text::has_word(text, name)) {
@@ -416,24 +452,26 @@ impl<'m> Reader<'m> {
         }
     }
 
-    /// Fails if a plain text in which the mapping finds no name has both a relevant name and a key
-    /// of a statement or a state. A banner or a stack trace may have one of them.
+    /// Fails if `text`, a plain-text line in which the mapping finds no name, contains both a
+    /// relevant line name and a key of a statement or a state. One of the two is not enough,
+    /// because a banner or a stack trace may contain it.
     fn check_nameless(&self, text: &str) -> Result<(), String> {
         let is_meant = |name: &&String| !self.mapping.is_native() && text::has_word(text, name);
         let Some(name) = self.names.iter().find(is_meant) else { return Ok(()) };
-        let heading = self.mapping.heading();
-        let paths = self.mapping.paths().into_iter().filter(|path| !heading.contains(path));
+        let heading = self.mapping.name_node_and_time_paths();
+        let paths = self.mapping.all_paths().into_iter().filter(|path| !heading.contains(path));
         match paths.map(last_key).find(|key| text::has_key(text, key)) {
             Some(key) => Err(format!(
-                "this line has `{name}` and `{key}`, but no name that evc reads: describe it with \
-                 `pattern` in the mapping, or leave it out"
+                "this line mentions `{name}` and `{key}`, but evc cannot parse it; describe its \
+                 format with `pattern` in the mapping, or remove it from the log"
             )),
             None => Ok(()),
         }
     }
 
-    /// The statements of a relevant payload.
-    fn statements(
+    /// Converts the statements of `mapped` to `Line`s with their nodes and timestamps. `stem` names
+    /// the node if the line does not.
+    fn build_lines(
         &self,
         origin: Origin,
         stem: &str,
@@ -453,7 +491,7 @@ impl<'m> Reader<'m> {
             None if self.mapping.has_time() => (None, None),
             None => (Some(Timestamp { clock: Clock::File(origin.file), time: place }), None),
         };
-        // The state is that of the line's node, or else of the node of its last statement.
+        // The state belongs to the line's node, or else to the node of the line's last statement.
         let is_elsewhere =
             |last: &MappedStatement| node.is_some() && last.node.is_some() && last.node != node;
         if statements.last().is_none_or(|last| is_elsewhere(last) && !state.is_empty()) {
@@ -473,14 +511,14 @@ impl<'m> Reader<'m> {
     }
 }
 
-/// A payload of a record.
+/// A payload of a record, with the result of applying the mapping to it.
 struct Item {
     /// The number of its line.
     number: usize,
     /// As [`Origin::item`].
     index: usize,
     mapped: MappedLine,
-    /// Its text, unless it is known.
+    /// The text of the payload; empty if the mapping recognises it.
     text: String,
 }
 
@@ -490,6 +528,9 @@ impl Item {
     }
 }
 
-fn unread(number: usize, item: usize, reason: String) -> Unread {
-    Unreadable::from(if item == 0 { reason } else { format!("item {item}: {reason}") }).at(number)
+/// Returns the error `reason` for line `number`, prefixed with the number of the `item` unless that
+/// is 0.
+fn item_error(number: usize, item: usize, reason: String) -> Unread {
+    Unreadable::from(if item == 0 { reason } else { format!("item {item}: {reason}") })
+        .at_line(number)
 }

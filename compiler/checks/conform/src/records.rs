@@ -1,6 +1,7 @@
-//! Records: the lines of one file, unwrapped and joined.
+//! Assembles the lines of one file into records: removes the wrapping of container runtimes, and
+//! joins lines that belong together.
 //!
-//! A record has several lines if its JSON object has, or if a regular expression spans them.
+//! A record has several lines if its JSON object or a match of a regular expression spans them.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, VecDeque};
@@ -14,13 +15,13 @@ use crate::parts::{self, Parts};
 use crate::syslog::{Previous, Repeat};
 use crate::text::{self, Unread, Unreadable};
 
-/// The greatest length of a line, and of an object over several lines.
+/// The maximum length of a line, and of an object that spans several lines.
 pub const LINE_BYTES_MAX: usize = 64 << 20;
 
 /// The settings of a mapping for parsing lines.
 #[derive(Default)]
 pub struct Format {
-    /// Regular expressions for plain text. The first one that matches counts.
+    /// Regular expressions for plain text. The first one that matches is used.
     pub patterns: Vec<TextPattern>,
     /// The path of the part of an object that is read; empty for the whole object.
     pub payload_path: String,
@@ -29,44 +30,48 @@ pub struct Format {
 /// A regular expression for a record in plain text.
 pub struct TextPattern {
     pub regex: Regex,
-    /// The greatest number of lines in a match.
+    /// The maximum number of lines that a match can span.
     lines: usize,
 }
 
 impl TextPattern {
-    /// A pattern that may span one more line for each `\n` outside a negated class.
+    /// Creates a pattern from `regex`. A match may span one more line for each `\n` outside a
+    /// negated character class.
     pub fn new(regex: Regex) -> Self {
         static TOKENS: LazyLock<Regex> =
-            LazyLock::new(|| text::regex(r"\[\^(?:\\.|[^\]\\])*\]|\\.|\n"));
+            LazyLock::new(|| text::compile_regex(r"\[\^(?:\\.|[^\]\\])*\]|\\.|\n"));
         let tokens = TOKENS.find_iter(regex.as_str());
         let breaks = tokens.filter(|token| ["\\n", "\n"].contains(&token.as_str())).count();
         Self { regex, lines: breaks + 1 }
     }
 }
 
-/// A line, or the lines of one object or of one match.
+/// A log record: one line, or all the lines that one JSON object or one match of a regular
+/// expression spans.
 pub struct Record {
     /// The number of its first line.
     pub number: usize,
     /// Its text, without the wrapping of a container runtime.
     pub text: String,
-    /// Its parts. The groups of a regular expression are among its pairs.
+    /// The parts of the record. The capture groups of a regular expression count as `key=value`
+    /// pairs.
     pub parts: Parts,
-    /// The number of times that it has happened.
+    /// The number of times that the record occurred; more than 1 if syslog has collapsed repeats.
     pub count: usize,
-    /// Whether its only keys are those of `key=value` pairs, which may just be part of plain text.
+    /// Whether the only keys come from `key=value` pairs, which may just be part of plain text.
     pub is_guessed: bool,
-    /// Whether it is cut, and its program may have been killed before the end of the line.
+    /// Whether the record is truncated, and the program may have been killed before finishing the
+    /// line.
     pub may_be_torn: bool,
 }
 
-/// A line of a program.
+/// A line as the program wrote it, without the wrapping of a container runtime.
 struct ProgramLine {
     number: usize,
     text: String,
-    /// The time that a container runtime has given it.
+    /// The timestamp that a container runtime has added.
     time: Option<String>,
-    /// The number of times that it has happened.
+    /// The number of times that the line occurred; more than 1 if syslog has collapsed repeats.
     count: usize,
     /// Whether the program has certainly written its line break.
     is_ended: bool,
@@ -78,26 +83,29 @@ struct PartialRecord {
     text: String,
     /// The number of braces that are open.
     depth: isize,
-    /// Whether all later lines are indented, so that none of them is a record of its own.
+    /// Whether all lines after the first are indented, so that none of them can be a separate
+    /// record.
     is_indented: bool,
     /// As [`ProgramLine::is_ended`], for its last line.
     is_ended: bool,
 }
 
-/// The result of the regular expressions for the first line that waits.
+/// The result of matching the regular expressions at the first buffered line.
 enum Matching {
-    /// One matches this number of lines, and has these groups.
+    /// A regular expression matches. Holds the number of lines in the match, and the capture
+    /// groups.
     Found(usize, Vec<(String, Json)>),
     None,
     /// The result depends on lines that have not come yet.
     Open,
 }
 
-/// Joins the lines of a file to records. The reason of an error is [`Unreadable::Cut`] only if the
-/// program may have been killed within the line.
+/// Joins the lines of a file into records. It reports [`Unreadable::Cut`] only if the program may
+/// have been killed while writing the line.
 #[derive(Default)]
 pub struct Assembler {
-    /// For each stream, the parts of a line so far, with the number of the first.
+    /// For each output stream, the fragments of an unfinished line, with the line number of the
+    /// first fragment.
     partial: BTreeMap<String, (usize, String)>,
     /// The lines that a regular expression may join with later ones.
     waiting: VecDeque<ProgramLine>,
@@ -106,57 +114,60 @@ pub struct Assembler {
 }
 
 impl Assembler {
-    /// Takes the next line with its line break, and returns the records that are complete now.
-    pub fn line(
+    /// Adds the next `line`, including its line break, and returns the records that are now
+    /// complete.
+    pub fn push_line(
         &mut self,
         format: &Format,
         number: usize,
         line: &str,
     ) -> Vec<Result<Record, Unread>> {
-        match self.unwrapped(format, number, line.trim_start_matches('\u{feff}')) {
+        match self.unwrap_container_line(format, number, line.trim_start_matches('\u{feff}')) {
             Ok(line) => self.waiting.extend(line),
             Err(error) => return vec![Err(error)],
         }
-        self.records(format, false)
+        self.take_complete_records(format, false)
     }
 
     /// Ends the file, and returns its remaining records.
-    pub fn end(&mut self, format: &Format) -> Vec<Result<Record, Unread>> {
+    pub fn finish_file(&mut self, format: &Format) -> Vec<Result<Record, Unread>> {
         let mut torn = Vec::new();
         for (number, text) in std::mem::take(&mut self.partial).into_values() {
             // Only a closed object shows that the program has written all but the line break.
-            let plain = text::plain(&text);
+            let plain = text::to_plain_text(&text);
             if plain.ends_with('}') && Parts::of(&plain).flaw.is_none() {
                 let line = ProgramLine { number, text, time: None, count: 1, is_ended: false };
                 self.waiting.push_back(line);
             } else {
-                torn.push(Err(Unreadable::Cut.at(number)));
+                torn.push(Err(Unreadable::Cut.at_line(number)));
             }
         }
-        let mut records = self.records(format, true);
-        records.extend(self.open.take().map(|open| Err(open.cut())));
+        let mut records = self.take_complete_records(format, true);
+        records.extend(self.open.take().map(|open| Err(open.into_truncation_error())));
         records.extend(torn);
         records
     }
 
-    /// The number of lines that a regular expression may still join with later ones.
-    pub fn waiting(&self) -> usize {
+    /// Returns the number of buffered lines that a regular expression may still join with later
+    /// lines.
+    pub fn buffered_line_count(&self) -> usize {
         self.waiting.len()
     }
 
-    /// The line of the program that ends with a line of the file.
-    fn unwrapped(
+    /// Removes the Docker or Kubernetes wrapping from `line`, and returns the program's own line.
+    /// Returns `None` if `line` is a fragment that a later line continues.
+    fn unwrap_container_line(
         &mut self,
         format: &Format,
         number: usize,
         line: &str,
     ) -> Result<Option<ProgramLine>, Unread> {
         let is_log_payload = format.payload_path.split('.').next() == Some("log");
-        let docker = || if is_log_payload { None } else { ContainerLine::of_docker(line) };
+        let docker = || if is_log_payload { None } else { ContainerLine::parse_docker(line) };
         let program_line = |number, text: String, time| {
             Some(ProgramLine { number, is_ended: text.ends_with('\n'), text, time, count: 1 })
         };
-        let Some(wrapped) = ContainerLine::of_kubernetes(line).or_else(docker) else {
+        let Some(wrapped) = ContainerLine::parse_kubernetes(line).or_else(docker) else {
             return Ok(program_line(number, line.to_owned(), None));
         };
         let (first, mut text) =
@@ -170,12 +181,17 @@ impl Assembler {
         Ok(program_line(first, text, Some(wrapped.time)))
     }
 
-    /// The records of the waiting lines, as far as later lines cannot change them.
-    fn records(&mut self, format: &Format, is_last: bool) -> Vec<Result<Record, Unread>> {
+    /// Removes and returns the records among the buffered lines that later lines can no longer
+    /// change. `is_last` says that the file has ended.
+    fn take_complete_records(
+        &mut self,
+        format: &Format,
+        is_last: bool,
+    ) -> Vec<Result<Record, Unread>> {
         let mut records = Vec::new();
         while let Some(mut line) = self.waiting.pop_front() {
             if let Some(open) = self.open.take() {
-                records.extend(self.continued(open, line).transpose());
+                records.extend(self.continue_record(open, line).transpose());
                 continue;
             }
             // The brackets of an array of objects may have lines of their own.
@@ -183,42 +199,52 @@ impl Assembler {
                 continue;
             }
             if let Err(error) = self.expand_repeat(&mut line) {
-                records.push(Err(error.at(line.number)));
+                records.push(Err(error.at_line(line.number)));
                 continue;
             }
-            match self.matching(format, &line, is_last) {
+            match self.match_patterns(format, &line, is_last) {
                 Matching::Open => {
                     self.waiting.push_front(line);
                     break;
                 }
                 Matching::Found(count, groups) => {
                     for next in self.waiting.drain(..count - 1) {
-                        line.text = [text::plain(&line.text), text::plain(&next.text)].join("\n");
+                        line.text =
+                            [text::to_plain_text(&line.text), text::to_plain_text(&next.text)]
+                                .join("\n");
                         line.is_ended = next.is_ended;
                     }
-                    let mut parts = Parts::of(&text::plain(&line.text));
-                    groups.into_iter().for_each(|(name, value)| parts.around.set(&name, value));
-                    records.push(Ok(self.record(line, Parts { is_described: true, ..parts })));
+                    let mut parts = Parts::of(&text::to_plain_text(&line.text));
+                    for (name, value) in groups {
+                        parts.around.set(&name, value);
+                    }
+                    records
+                        .push(Ok(self.build_record(line, Parts { is_described: true, ..parts })));
                 }
-                Matching::None => records.extend(self.begun(line).map(Ok)),
+                Matching::None => records.extend(self.start_record(line).map(Ok)),
             }
         }
         records
     }
 
-    /// Replaces a line of syslog that stands for several messages by one of these messages.
+    /// If `line` is a syslog "message repeated" notice, replaces its text with the repeated message
+    /// and sets its count.
     fn expand_repeat(&self, line: &mut ProgramLine) -> Result<(), Unreadable> {
-        let Some(repeat) = Repeat::of(&text::plain(&line.text))? else { return Ok(()) };
+        let Some(repeat) = Repeat::parse(&text::to_plain_text(&line.text))? else { return Ok(()) };
         line.count = repeat.count;
         let text = repeat.line.or_else(|| self.previous.repeated_by(&line.text).cloned());
-        line.text =
-            text.ok_or_else(|| "this line repeats a line that is not in its file".to_owned())?;
+        line.text = text.ok_or_else(|| {
+            "this line is syslog's `message repeated` notice, but the repeated line is not \
+             in this file"
+                .to_owned()
+        })?;
         Ok(())
     }
 
-    /// Finds the first regular expression that matches from a line on, with as many of the waiting
-    /// lines as possible. The later lines are tried without their indentation, and then with it.
-    fn matching(&self, format: &Format, first: &ProgramLine, is_last: bool) -> Matching {
+    /// Finds the first regular expression that matches at the line `first`, spanning as many
+    /// buffered lines as possible. The later lines are tried without their indentation, and then
+    /// with it.
+    fn match_patterns(&self, format: &Format, first: &ProgramLine, is_last: bool) -> Matching {
         for TextPattern { regex, lines } in &format.patterns {
             if *lines > self.waiting.len() + 1 && !is_last {
                 return Matching::Open;
@@ -227,12 +253,12 @@ impl Assembler {
             let all: Vec<&ProgramLine> = all.collect();
             for count in (1..=all.len()).rev() {
                 let lines = || all.iter().take(count);
-                let trimmed = Vec::from_iter(lines().map(|line| text::plain(&line.text)));
-                let mut found = groups(regex, &trimmed);
+                let trimmed = Vec::from_iter(lines().map(|line| text::to_plain_text(&line.text)));
+                let mut found = named_captures(regex, &trimmed);
                 if found.is_none() && count > 1 {
-                    let later = lines().skip(1).map(|line| Cow::Owned(line.indented()));
-                    let indented = [text::plain(&first.text)].into_iter().chain(later);
-                    found = groups(regex, &Vec::from_iter(indented));
+                    let later = lines().skip(1).map(|line| Cow::Owned(line.indented_text()));
+                    let indented = [text::to_plain_text(&first.text)].into_iter().chain(later);
+                    found = named_captures(regex, &Vec::from_iter(indented));
                 }
                 if let Some(groups) = found {
                     return Matching::Found(count, groups);
@@ -242,38 +268,42 @@ impl Assembler {
         Matching::None
     }
 
-    /// The record of a line, unless its object goes on in the next line.
-    fn begun(&mut self, line: ProgramLine) -> Option<Record> {
-        let plain = text::plain(&line.text);
+    /// Returns the record for `line`. If its JSON object continues on the next line, keeps the
+    /// record open and returns `None`.
+    fn start_record(&mut self, line: ProgramLine) -> Option<Record> {
+        let plain = text::to_plain_text(&line.text);
         let parts = Parts::of(&plain);
         if parts.flaw == Some(Unreadable::Cut)
             && line.count == 1
-            && let Some(depth @ 1..) = text::braces(parts::from_object(&plain))
+            && let Some(depth @ 1..) = text::brace_balance(parts::suffix_from_first_object(&plain))
         {
             let ProgramLine { number, is_ended, .. } = line;
             let text = plain.into_owned();
             self.open = Some(PartialRecord { number, text, depth, is_indented: true, is_ended });
             return None;
         }
-        Some(self.record(line, parts))
+        Some(self.build_record(line, parts))
     }
 
-    /// Adds a line to an open object, and returns the record if the object ends there.
-    fn continued(
+    /// Appends `line` to the unfinished object `open`, and returns the record if the object ends
+    /// there.
+    fn continue_record(
         &mut self,
         mut open: PartialRecord,
         line: ProgramLine,
     ) -> Result<Option<Record>, Unread> {
-        let plain = text::plain(&line.text);
+        let plain = text::to_plain_text(&line.text);
         let is_indented = line.text.starts_with([' ', '\t']);
         let expects_object = open.text.ends_with(['[', ':']) || open.text.ends_with("},");
         let is_new = !is_indented && plain.starts_with('{') && !expects_object;
         open.is_indented &= is_indented || !plain.contains('"');
         open.is_ended = line.is_ended;
         open.text.extend(["\n", &plain]);
-        let Some(braces) = text::braces(&plain) else { return Err(open.cut()) };
+        let Some(braces) = text::brace_balance(&plain) else {
+            return Err(open.into_truncation_error());
+        };
         if is_new {
-            return Err(open.cut());
+            return Err(open.into_truncation_error());
         }
         open.depth += braces;
         check_length(open.number, &open.text)?;
@@ -282,21 +312,26 @@ impl Assembler {
             return Ok(None);
         }
         let parts = Parts::of(&open.text);
-        // The lines that the object has swallowed may be records of their own.
+        // The lines that were joined into the malformed object may be separate records, so the
+        // error must not be ignored.
         if let Some(flaw) = parts.flaw {
-            return Err(flaw.certain().at(open.number));
+            return Err(flaw.into_fatal().at_line(open.number));
         }
-        Ok(Some(self.record(ProgramLine { number: open.number, text: open.text, ..line }, parts)))
+        Ok(Some(
+            self.build_record(ProgramLine { number: open.number, text: open.text, ..line }, parts),
+        ))
     }
 
-    fn record(&mut self, line: ProgramLine, mut parts: Parts) -> Record {
+    /// Builds the record for `line` and its `parts`, and remembers the line for later syslog
+    /// repeats.
+    fn build_record(&mut self, line: ProgramLine, mut parts: Parts) -> Record {
         let ProgramLine { number, text, time, count, is_ended } = line;
-        self.previous.set(&text);
+        self.previous.record_line(&text);
         let is_guessed = !parts.has_json && !parts.is_described;
         let has_keys = !is_guessed || !parts.around.is_empty();
         if let Some(time) = time
             && has_keys
-            && !parts.around.has("time")
+            && !parts.around.has_path("time")
         {
             parts.around.set("time", time.into());
         }
@@ -307,15 +342,16 @@ impl Assembler {
 }
 
 impl ProgramLine {
-    /// Its [plain](text::plain) text, after its indentation.
-    fn indented(&self) -> String {
+    /// Returns the line's [plain](text::to_plain_text) text with its original indentation.
+    fn indented_text(&self) -> String {
         let blanks = self.text.chars().take_while(|c| [' ', '\t'].contains(c));
-        blanks.chain(text::plain(&self.text).chars()).collect()
+        blanks.chain(text::to_plain_text(&self.text).chars()).collect()
     }
 }
 
-/// The named groups of a match that reaches from the first line to the last.
-fn groups(regex: &Regex, lines: &[Cow<'_, str>]) -> Option<Vec<(String, Json)>> {
+/// Matches `regex` against the joined `lines`, and returns the named groups if the match extends
+/// from the first line to the last.
+fn named_captures(regex: &Regex, lines: &[Cow<'_, str>]) -> Option<Vec<(String, Json)>> {
     let text = lines.join("\n");
     let found = regex.captures(&text)?;
     let whole = found.get(0)?;
@@ -327,12 +363,13 @@ fn groups(regex: &Regex, lines: &[Cow<'_, str>]) -> Option<Vec<(String, Json)>> 
 }
 
 impl PartialRecord {
-    /// The error for an unfinished record. Callers may ignore `Unreadable::Cut`, so that is the
-    /// reason only if the unfinished record cannot have swallowed another one.
-    fn cut(self) -> Unread {
+    /// Returns the error for this unfinished record. Callers may ignore `Unreadable::Cut`, so that
+    /// reason is used only if the record cannot have absorbed another record.
+    fn into_truncation_error(self) -> Unread {
         let is_prefix = || Parts::of(&self.text).flaw == Some(Unreadable::Cut);
         let may_be_torn = !self.is_ended && self.is_indented && is_prefix();
-        if may_be_torn { Unreadable::Cut } else { Unreadable::Cut.certain() }.at(self.number)
+        if may_be_torn { Unreadable::Cut } else { Unreadable::Cut.into_fatal() }
+            .at_line(self.number)
     }
 }
 
@@ -340,5 +377,9 @@ fn check_length(number: usize, text: &str) -> Result<(), Unread> {
     let reason = || {
         format!("the object that begins in this line has more than {} MiB", LINE_BYTES_MAX >> 20)
     };
-    if text.len() > LINE_BYTES_MAX { Err(Unreadable::from(reason()).at(number)) } else { Ok(()) }
+    if text.len() > LINE_BYTES_MAX {
+        Err(Unreadable::from(reason()).at_line(number))
+    } else {
+        Ok(())
+    }
 }

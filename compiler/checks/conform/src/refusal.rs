@@ -10,23 +10,25 @@ use evc_runtime::Loc;
 use evc_runtime::text::Written;
 use regex::{Captures, Regex};
 
-use crate::candidates::{candidates_ignoring_state, matches_state, senders, variable};
+use crate::candidates::{
+    actions_that_may_send, candidates_ignoring_state, matches_state, variable_before_and_after,
+};
 use crate::explanation::{Explanation, describe_event};
 use crate::line::{Line, MessagePattern, Origin, Statement};
 use crate::model::{Kind, Model};
-use crate::pattern::{Difference, Pattern, alone, compared};
+use crate::pattern::{Difference, Pattern, format_for_comparison, format_shortened};
 use crate::run::entry::{Entry, NodeState, Trigger};
 use crate::run::envelope::Envelope;
 use crate::run::late::WAITING_MAX;
 use crate::run::{Histories, Run};
 
-/// The number of alternatives that a refusal shows.
+/// The maximum number of alternatives that the report on an unexplained line shows.
 const SHOWN_MAX: usize = 3;
 
-/// The number of actions that are tried to find alternatives.
+/// The maximum number of actions that are tried to find alternatives.
 const TRIED_MAX: usize = 2_000;
 
-/// How conclusive a refusal is.
+/// How conclusive it is that the search found no run for a log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Certainty {
     /// No run explains the log.
@@ -45,7 +47,7 @@ pub enum Certainty {
 pub struct Split {
     /// The node.
     pub node: Loc,
-    /// The line that the search takes first.
+    /// The line that the search assumes to be earlier.
     pub first: Origin,
     /// The other line.
     pub second: Origin,
@@ -53,7 +55,7 @@ pub struct Split {
 
 /// A line that the search cannot explain.
 pub struct Refusal {
-    /// How conclusive the refusal is.
+    /// How conclusive the failure of the search is.
     pub certainty: Certainty,
     pub(crate) line: Rc<Line>,
     /// The run up to the dead end.
@@ -63,7 +65,7 @@ pub struct Refusal {
     pub(crate) has_duplicates: bool,
 }
 
-/// Two lists of sentences: those of the log, and those of the specification.
+/// The sentences of a report that contrast what the log says with what the specification allows.
 #[derive(Default)]
 struct Comparison {
     logged: Vec<String>,
@@ -71,7 +73,7 @@ struct Comparison {
     help: Option<String>,
 }
 
-/// A step that the specification allows instead of that of a line.
+/// A step that the specification allows instead of the logged step.
 struct Alternative {
     verb: &'static str,
     message: MessagePattern,
@@ -105,17 +107,19 @@ impl Refusal {
         self.line.node
     }
 
-    /// The run up to the line. It is not available after [`Search::forget`](crate::Search::forget).
+    /// Returns the run up to the unexplained line. It is not available after
+    /// [`Search::forget`](crate::Search::forget).
     pub fn explanation(&self) -> Explanation {
         Explanation::new(&self.histories, self.line.origin.order + 1)
     }
 
-    /// The report, as indented lines. `source` names the source of the statements, such as
-    /// `the log`, and `place` names a line of that source.
+    /// Formats the report on the unexplained line as indented lines of text. `source` names where
+    /// the statements come from, such as `the log`, and `place` formats a position in that source.
     pub fn report(&self, model: &Model, source: &str, place: &dyn Fn(Origin) -> String) -> String {
         let node = self.line.node;
         let run = Run::of(model, &self.histories, &self.arrived, self.has_duplicates);
-        let Comparison { logged, possible, help } = compare(&run, &self.line, place);
+        let Comparison { logged, possible, help } =
+            compare_with_specification(&run, &self.line, place);
         let mut lines = Vec::new();
         for (subject, sentences) in [(source, logged), ("the specification", possible)] {
             let labels =
@@ -157,7 +161,9 @@ impl Refusal {
             .flat_map(|(now, then)| now.variables().iter().zip(then.variables()));
         let changed = model.variables.iter().zip(values).filter(|(_, (now, then))| now != then);
         let changed: Vec<_> = changed
-            .map(|((name, _), (now, _))| format!("  {name} = {}", alone(Written::untyped(now))))
+            .map(|((name, _), (now, _))| {
+                format!("  {name} = {}", format_shortened(Written::untyped(now)))
+            })
             .collect();
         if changed.is_empty() {
             lines.push(format!("{node} is in its initial state"))
@@ -167,12 +173,12 @@ impl Refusal {
         lines.extend(changed);
         lines.extend(help.map(|help| format!("help: {help}")));
         let text: String = lines.iter().map(|line| format!("  {line}\n")).collect();
-        if model.has_only_options() { as_options(&text) } else { text }
+        if model.has_only_options() { rewrite_inl_as_some(&text) } else { text }
     }
 }
 
 /// Rewrites `inl` to `some`, except in strings and tokens.
-fn as_options(text: &str) -> String {
+fn rewrite_inl_as_some(text: &str) -> String {
     let injections = Regex::new(r#""(?:[^"\\\n]|\\.)*"|`[^`\n]*`|\binl "#);
     let word = |found: &Captures<'_>| match &found[0] {
         "inl " => "some ".to_owned(),
@@ -181,18 +187,24 @@ fn as_options(text: &str) -> String {
     injections.expect("the pattern is valid").replace_all(text, word).into_owned()
 }
 
-fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comparison {
+/// Describes what `line` says and what the specification allows instead: the differences in the
+/// state if an event matches, or else the most similar possible steps.
+fn compare_with_specification(
+    run: &Run<'_>,
+    line: &Line,
+    place: &dyn Fn(Origin) -> String,
+) -> Comparison {
     let candidates = candidates_ignoring_state(run, line, &|_| true);
     let closest = candidates
         .iter()
         .filter(|candidate| candidate.fault().is_none())
-        .map(|candidate| differences(run.model, line, candidate))
+        .map(|candidate| compare_states(run.model, line, candidate))
         .min_by_key(|comparison| comparison.logged.len());
     if let Some(mut comparison) = closest.filter(|comparison| !comparison.logged.is_empty()) {
         if !matches!(line.statement, Statement::Nothing | Statement::SendsNoMore) {
             comparison
                 .logged
-                .insert(0, format!("{} {}, and", line.node, line.statement.text(run.model)));
+                .insert(0, format!("{} {}, and", line.node, line.statement.describe(run.model)));
         }
         return comparison;
     }
@@ -222,15 +234,17 @@ fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comp
         }
         Statement::Sends(wanted) => {
             let similar = MessagePattern { body: Pattern::Any, ..wanted.clone() };
-            let actions = senders(run, node, state, &similar).into_iter().take(TRIED_MAX);
+            let actions =
+                actions_that_may_send(run, node, state, &similar).into_iter().take(TRIED_MAX);
             let mut all = state.unlogged.clone();
             all.extend(state.late.waiting.iter().cloned());
             if all.iter().all(|sent| Kind::of(&sent.message) != Some(wanted.kind)) {
-                let sent = actions
-                    .flat_map(|it| run.event(node, state, Trigger::Action(it)).state.unlogged);
+                let sent = actions.flat_map(|it| {
+                    run.evaluate_event(node, state, Trigger::Action(it)).state.unlogged
+                });
                 all.extend(sent.filter(|sent| Kind::of(&sent.message) == Some(wanted.kind)));
             }
-            let all = closest_of(wanted, all, |sent| (&sent.message, Some(sent.to)));
+            let all = closest_messages(wanted, all, |sent| (&sent.message, Some(sent.to)));
             help = send_hint(run, node, wanted, place);
             alternatives.extend(all.iter().map(sends));
             Some(format!(
@@ -245,7 +259,7 @@ fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comp
                 .all()
                 .rev()
                 .filter(|envelope| Kind::of(&envelope.message) == Some(wanted.kind));
-            let all = closest_of(wanted, all.cloned().collect(), |envelope| {
+            let all = closest_messages(wanted, all.cloned().collect(), |envelope| {
                 (&envelope.message, envelope.from)
             });
             alternatives.extend(all.iter().map(|envelope| Alternative {
@@ -256,7 +270,10 @@ fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comp
             Some(format!("no `{}` is in flight to {node}", model.declaration(wanted.kind).name))
         }
         Statement::Does(wanted) => {
-            let all = closest_of(wanted, run.offers(node, state).to_vec(), |action| (action, None));
+            let all =
+                closest_messages(wanted, run.offered_actions(node, state).to_vec(), |action| {
+                    (action, None)
+                });
             alternatives.extend(all.iter().map(|action| Alternative {
                 verb: "can do",
                 message: MessagePattern::exactly(action, None),
@@ -267,14 +284,15 @@ fn compare(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Comp
         Statement::Nothing | Statement::Restarts(_) | Statement::SendsNoMore => None,
     };
     if alternatives.is_empty() {
-        let logged = vec![format!("{node} {}", line.statement.text(model))];
+        let logged = vec![format!("{node} {}", line.statement.describe(model))];
         return Comparison { logged, possible: Vec::from_iter(otherwise), help };
     }
     alternatives.truncate(SHOWN_MAX);
     Comparison { help, ..compare_messages(model, line, &alternatives) }
 }
 
-/// The sentences for a line and its alternatives, whose bodies show how they differ.
+/// Describes `line` and its `alternatives`, shortening the message bodies so that their differences
+/// remain visible.
 fn compare_messages(model: &Model, line: &Line, alternatives: &[Alternative]) -> Comparison {
     let node = line.node;
     let wanted = match &line.statement {
@@ -285,54 +303,59 @@ fn compare_messages(model: &Model, line: &Line, alternatives: &[Alternative]) ->
     };
     let body = |Alternative { message, .. }: &Alternative| match (wanted, &message.body) {
         (Some(wanted), Pattern::Is(value)) if wanted.kind == message.kind => {
-            wanted.body.counterpart(value)
+            wanted.body.value_in_same_shape(value)
         }
         _ => message.body.clone(),
     };
-    let bodies =
-        compared(alternatives.iter().map(body).chain(wanted.map(|wanted| wanted.body.clone())));
+    let bodies = format_for_comparison(
+        alternatives.iter().map(body).chain(wanted.map(|wanted| wanted.body.clone())),
+    );
     let sentence = |(Alternative { verb, message, preposition }, body): (&Alternative, &String)| {
-        format!("{node} {verb} {}", message.text(model, body, preposition))
+        format!("{node} {verb} {}", message.describe(model, body, preposition))
     };
     let logged_body = bodies.last().expect("there is an alternative");
-    let logged = format!("{node} {}", line.statement.text_with(model, |_| logged_body.clone()));
+    let logged = format!("{node} {}", line.statement.describe_with(model, |_| logged_body.clone()));
     let possible = alternatives.iter().zip(&bodies).map(sentence).collect();
     Comparison { logged: vec![logged], possible, help: None }
 }
 
-/// Compares the state after a candidate with the state that a line gives, and lists the
+/// Compares the state after `candidate` with the state that `line` logs, and describes the
 /// differences.
-fn differences(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
+fn compare_states(model: &Model, line: &Line, candidate: &Entry) -> Comparison {
     let node = line.node;
     let mut comparison = Comparison::default();
     for (index, pattern) in &line.state {
         let (name, _) = model.variables.get(*index).expect("a line gives variables of the model");
-        let Some((before, after)) = variable(&candidate.state, *index) else {
-            comparison.logged.push(format!("{node} has {name} = {}", alone(pattern)));
+        let Some((before, after)) = variable_before_and_after(&candidate.state, *index) else {
+            comparison.logged.push(format!("{node} has {name} = {}", format_shortened(pattern)));
             comparison.possible = vec![format!("no process runs at {node}")];
             continue;
         };
         for Difference { path, logged, before, after } in pattern.differences(&before, after) {
             let [logged, before, after]: [String; 3] =
-                compared([logged, before, after]).try_into().expect("each pattern has a text");
+                format_for_comparison([logged, before, after])
+                    .try_into()
+                    .expect("each pattern has a text");
             comparison.logged.push(format!("{node} has {name}{path} = {logged}"));
             let earlier = match (before == after, &candidate.event) {
                 (true, _) => String::new(),
-                (false, Some(_)) => format!(", and {before} before this event"),
-                (false, None) => format!(", and {before} before its latest event"),
+                (false, Some(_)) => format!(" (it was {before} before this event)"),
+                (false, None) => format!(" (it was {before} before its latest event)"),
             };
             comparison.possible.push(format!("{node} has {name}{path} = {after}{earlier}"));
         }
     }
     if matches_state(line, &NodeState { shown: BTreeSet::new(), ..candidate.state.clone() }) {
         comparison.help = Some(format!(
-            "this is the value before the latest event, but {node} has logged the new one since"
+            "the logged value is from before the latest event, but {node} has already logged the \
+             newer value"
         ));
     }
     comparison
 }
 
-/// Returns a hint if an earlier event has sent the message of a refused line.
+/// Returns a hint if an earlier event of `node` has already sent the message `wanted` of an
+/// unexplained line.
 fn send_hint(
     run: &Run<'_>,
     node: Loc,
@@ -347,22 +370,30 @@ fn send_hint(
         entry.event.as_ref().is_some_and(|event| matches!(event.trigger, Trigger::Restart(_)))
     };
     let (_, since_restart) = history.split_at(history.iter().rposition(is_restart).unwrap_or(0));
-    // The last entry before an event knows which of the earlier sends have no line.
+    // The last entry before an event records which of the earlier sends are still unlogged.
     let is_overtaken = since_restart
         .iter()
         .zip(since_restart.iter().skip(1))
         .any(|(entry, next)| next.event.is_some() && entry.state.unlogged.iter().any(is_wanted));
     let rule = if run.model.late.contains(&wanted.kind) {
-        format!("a send is logged once, before a restart, and at most {WAITING_MAX} sends wait")
+        format!(
+            "each send may be logged only once and not after a restart, and evc remembers at most \
+             {WAITING_MAX} unlogged sends"
+        )
     } else if is_overtaken {
         let name = &run.model.declaration(wanted.kind).name;
-        format!("if sends are logged after later events, add `late = [\"{name}\"]` to the mapping")
+        format!(
+            "if the program may log a send after later events, add `late = [\"{name}\"]` to the \
+             mapping"
+        )
     } else {
-        "a send is logged once, before the next event".to_owned()
+        "each send may be logged only once, before the node's next event".to_owned()
     };
-    Some(format!("{node} has sent such a message at {earlier}; {rule}"))
+    Some(format!("{node} already sent such a message at {earlier}; {rule}"))
 }
 
+/// Returns a hint for an unexplained receipt, if the line logs only a part of an input, or if
+/// `node` has already received such a message.
 fn receipt_hint(
     run: &Run<'_>,
     node: Loc,
@@ -370,7 +401,7 @@ fn receipt_hint(
     place: &dyn Fn(Origin) -> String,
 ) -> Option<String> {
     let declared = run.model.declaration(wanted.kind);
-    if declared.direction == Direction::Input && wanted.body.value().is_none() {
+    if declared.direction == Direction::Input && wanted.body.exact_value().is_none() {
         return Some(format!(
             "the line gives only a part of the input `{}`: give all of it, or list its values under `[[clients]]`",
             declared.name
@@ -381,11 +412,12 @@ fn receipt_hint(
     let earlier =
         run.history(node).iter().rev().find(|entry| entry.received().is_some_and(is_same));
     let earlier = place(earlier?.line.as_ref()?.origin);
-    Some(format!("{node} has received such a message at {earlier}; `--dup` allows duplicates"))
+    Some(format!("{node} already received such a message at {earlier}; `--dup` allows duplicates"))
 }
 
-/// The messages that differ least from a pattern. Those of the same kind have priority.
-fn closest_of<T>(
+/// Returns the items of `all` whose messages differ least from `wanted`. Messages of the same kind
+/// have priority. `parts` extracts the message and the peer of an item.
+fn closest_messages<T>(
     wanted: &MessagePattern,
     mut all: Vec<T>,
     parts: impl Fn(&T) -> (&Message, Option<Loc>),

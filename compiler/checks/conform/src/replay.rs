@@ -1,4 +1,5 @@
-//! The trace of an explanation. The simulator replays the run, and refuses any impossible step.
+//! Produces the trace of an explanation. The simulator replays the run, and rejects any impossible
+//! step.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
@@ -53,7 +54,7 @@ impl Process for Scripted {
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
         let Some(script) = &self.script else { return self.machine.offer(fx) };
         let next = script.actions.get(self.position).and_then(Option::as_ref);
-        script.probes.offer(&self.machine, next, fx)
+        script.probes.probe_offers(&self.machine, next, fx)
     }
 
     fn halted(&self) -> bool {
@@ -66,10 +67,11 @@ impl Process for Scripted {
 }
 
 impl Explanation {
-    /// The trace of the run. With `remembered`, also its states for a chart.
+    /// Replays the run in the simulator and returns its trace. If `remembered` is given, also
+    /// returns the states for a chart.
     ///
     /// # Panics
-    /// If the simulator refuses a step, which would be a mistake of the search.
+    /// If the simulator rejects a step, which would be a bug in the search.
     pub fn trace(
         &self,
         model: &Model,
@@ -78,7 +80,7 @@ impl Explanation {
     ) -> (Trace, Option<Journal>) {
         let events: Vec<_> =
             self.events().filter_map(|(node, entry)| Some((node, entry.event.as_ref()?))).collect();
-        // A restart and a fault would reset the position of a script.
+        // A restart or a run-time error would reset the position of a script.
         let is_plain =
             |event: &Event| event.fault.is_none() && !matches!(event.trigger, Trigger::Restart(_));
         let is_scripted = places == Places::Unneeded && events.iter().all(|(_, it)| is_plain(it));
@@ -129,7 +131,9 @@ impl Explanation {
             receipts,
             next,
         };
-        events.iter().for_each(|(node, event)| replay.event(*node, event));
+        for (node, event) in &events {
+            replay.replay_event(*node, event);
+        }
         let posted = inputs.iter().map(|(to, message)| Posted {
             to: *to,
             header: model.schema.header(message).clone(),
@@ -141,15 +145,15 @@ impl Explanation {
     }
 }
 
-/// The simulator while it replays a run.
+/// The state of the simulator while it replays a run.
 struct Replay {
     world: World<Scripted, Messages>,
-    /// The simulator's numbers of messages. `numbers` has the messages in flight, by their numbers
-    /// in the search; `boots` has the boot messages, by node; `inputs` has the remaining inputs.
+    /// The simulator's IDs of messages: `numbers` maps the search's IDs of messages in flight to
+    /// them, `boots` has the boot message of each node, and `inputs` has the remaining inputs.
     numbers: BTreeMap<u64, u64>,
     boots: BTreeMap<Loc, u64>,
     inputs: VecDeque<u64>,
-    /// The number that the simulator gives to the next message.
+    /// The ID that the simulator will assign to the next message.
     next: u64,
     /// For each message, the number of its receipts that are still to come.
     receipts: BTreeMap<u64, u32>,
@@ -159,7 +163,9 @@ struct Replay {
 }
 
 impl Replay {
-    fn event(&mut self, node: Loc, event: &Event) {
+    /// Makes the simulator execute `event` at `node`, and asserts that it sends the same messages
+    /// as in the search.
+    fn replay_event(&mut self, node: Loc, event: &Event) {
         let choice = match &event.trigger {
             Trigger::Boot => Choice::Deliver(*self.boots.get(&node).expect("each node boots")),
             Trigger::Input(_) => {
@@ -173,8 +179,8 @@ impl Replay {
                 let left = self.receipts.get_mut(&envelope.id).expect("its receipts are counted");
                 *left -= 1;
                 if *left > 0 {
-                    self.choose(Choice::Duplicate(number));
-                    let copy = self.number();
+                    self.apply_choice(Choice::Duplicate(number));
+                    let copy = self.take_next_id();
                     self.numbers.insert(envelope.id, copy);
                 }
                 Choice::Deliver(number)
@@ -185,20 +191,20 @@ impl Replay {
                 let offer = offered.find(|offer| {
                     offer.at == node && offer.header == *header && offer.value == action.body
                 });
-                self.number();
+                self.take_next_id();
                 Choice::Act(node, offer.expect("the node offers its action").place)
             }
             Trigger::Restart(recovery) => {
-                self.choose(Choice::Crash(node));
+                self.apply_choice(Choice::Crash(node));
                 let pending = self.world.summary().pending;
-                self.choose(Choice::Recover(node, *recovery));
+                self.apply_choice(Choice::Recover(node, *recovery));
                 if self.world.summary().pending == pending {
                     return;
                 }
-                Choice::Deliver(self.number())
+                Choice::Deliver(self.take_next_id())
             }
         };
-        self.choose(choice);
+        self.apply_choice(choice);
         let sends = &self.records.last().expect("it was an event").sends;
         let is_same = sends.len() == event.sent.len()
             && sends
@@ -214,12 +220,14 @@ impl Replay {
         }
     }
 
-    fn number(&mut self) -> u64 {
+    /// Returns the simulator's next message ID, and advances the counter.
+    fn take_next_id(&mut self) -> u64 {
         self.next += 1;
         self.next - 1
     }
 
-    fn choose(&mut self, choice: Choice) {
+    /// Applies `choice` in the simulator, and records the resulting event or incident.
+    fn apply_choice(&mut self, choice: Choice) {
         let step = self.world.choose(choice).expect("the run that was found is possible");
         let state = |node| self.world.process(node).map(Process::state).unwrap_or_default();
         match step {

@@ -38,7 +38,7 @@ pub struct Run<'m> {
     pub orphans: Vec<Rc<Envelope>>,
     /// Whether a message may be received several times.
     pub has_duplicates: bool,
-    /// A cache of the offers of each node, for the process that was asked last.
+    /// For each node, the cached offers of the process state that was queried last.
     offers: RefCell<BTreeMap<Loc, Offers>>,
     next_id: Cell<u64>,
     /// The number of steps that processes have taken.
@@ -46,11 +46,12 @@ pub struct Run<'m> {
 }
 
 impl<'m> Run<'m> {
-    /// The run in which the nodes have booted.
+    /// Creates the initial run, in which the initial messages are in flight and the nodes have
+    /// booted.
     pub fn new(model: &'m Model, has_duplicates: bool) -> Self {
         let mut run = Self::of(model, &Histories::new(), &[], has_duplicates);
         for (to, message) in &model.setting.initial {
-            run.put(&run.envelope(None, *to, message.clone(), 0));
+            run.add_to_inbox(&run.new_envelope(None, *to, message.clone(), 0));
         }
         for (node, machine) in &model.setting.nodes {
             let after = Snapshot::new(machine.clone());
@@ -65,7 +66,7 @@ impl<'m> Run<'m> {
                 faulted: Vec::new(),
             };
             let first = if model.setting.boot {
-                run.event(*node, &state, Trigger::Boot)
+                run.evaluate_event(*node, &state, Trigger::Boot)
             } else {
                 Entry { line: None, event: None, state }
             };
@@ -75,7 +76,7 @@ impl<'m> Run<'m> {
         run
     }
 
-    /// The run with these histories, and these messages in flight.
+    /// Creates a run with the given `histories` and the messages `in_flight`.
     pub fn of(
         model: &'m Model,
         histories: &Histories,
@@ -92,7 +93,9 @@ impl<'m> Run<'m> {
             next_id: Cell::new(0),
             steps: Cell::new(0),
         };
-        in_flight.iter().for_each(|envelope| run.put(envelope));
+        for envelope in in_flight {
+            run.add_to_inbox(envelope);
+        }
         run
     }
 
@@ -112,17 +115,17 @@ impl<'m> Run<'m> {
         self.inboxes.get(&node).expect("each node has an inbox")
     }
 
-    /// The number of the next message.
+    /// Returns the ID that the next sent message will get.
     pub fn next_id(&self) -> u64 {
         self.next_id.get()
     }
 
-    /// The work so far, as a number of steps.
+    /// Returns the work done so far, measured in process steps.
     pub fn steps(&self) -> u64 {
         self.steps.get()
     }
 
-    /// Counts work that takes about as long as a step.
+    /// Adds one to the step counter, for work that takes about as long as a process step.
     pub fn count_step(&self) {
         self.steps.set(self.steps.get() + 1);
     }
@@ -133,15 +136,16 @@ impl<'m> Run<'m> {
         !envelope.is_local() || envelope.incarnation == self.state(envelope.to).incarnation
     }
 
-    /// The actions that a node offers in a state.
-    pub fn offers(&self, node: Loc, state: &NodeState) -> Rc<[Message]> {
+    /// Returns the actions that `node` offers in `state`, except those that have already failed
+    /// there at run time.
+    pub fn offered_actions(&self, node: Loc, state: &NodeState) -> Rc<[Message]> {
         let mut known = self.offers.borrow_mut();
         let offers = match known.get(&node) {
             Some((process, offers)) if Rc::ptr_eq(process, &state.after) => Rc::clone(offers),
             _ => {
                 self.count_step();
                 let mut effects = Effects::new();
-                // A process that faults when it is asked offers nothing.
+                // A process that fails at run time while computing its offers offers nothing.
                 if state.after.machine.as_ref().is_some_and(|it| it.offer(&mut effects).is_err()) {
                     effects.clear();
                 }
@@ -157,18 +161,21 @@ impl<'m> Run<'m> {
         }
     }
 
-    /// Whether a node offers an action in a state.
+    /// Returns whether a node in `state` offers `action`. Uses a probe instead of listing all
+    /// offers.
     pub fn is_offered(&self, state: &NodeState, action: &Message) -> bool {
         self.count_step();
         let mut effects = Effects::new();
-        let probe = |machine| self.model.probes.offer(machine, Some(action), &mut effects).is_ok();
+        let probe =
+            |machine| self.model.probes.probe_offers(machine, Some(action), &mut effects).is_ok();
         state.after.machine.as_ref().is_some_and(probe)
             && effects.sends().iter().any(|send| send.msg == *action)
             && !state.faulted.contains(action)
     }
 
-    /// The entry for an event of a node in a state. The run does not change.
-    pub fn event(&self, node: Loc, state: &NodeState, trigger: Trigger) -> Entry {
+    /// Executes the event `trigger` at `node` in `state`, and returns the resulting history entry
+    /// without adding it to the run.
+    pub fn evaluate_event(&self, node: Loc, state: &NodeState, trigger: Trigger) -> Entry {
         self.count_step();
         let setting = &self.model.setting;
         let is_fresh = matches!(trigger, Trigger::Restart(Recovery::Fresh));
@@ -187,7 +194,7 @@ impl<'m> Run<'m> {
         let fault =
             handled.and_then(|(process, message)| process.step(message, &mut effects).err());
         if fault.is_some() {
-            // As in the simulator, an event that faults has no effect.
+            // As in the simulator, an event that fails at run time has no effect.
             effects.clear();
             match &trigger {
                 Trigger::Restart(_) => {}
@@ -198,8 +205,9 @@ impl<'m> Run<'m> {
             }
         }
         let incarnation = state.incarnation + u32::from(is_fresh);
-        let sent =
-            effects.drain().map(|send| self.envelope(Some(node), send.to, send.msg, incarnation));
+        let sent = effects
+            .drain()
+            .map(|send| self.new_envelope(Some(node), send.to, send.msg, incarnation));
         let sent: Vec<_> = sent.collect();
         let before = Rc::clone(&state.after);
         let after =
@@ -212,11 +220,11 @@ impl<'m> Run<'m> {
         Entry { line: None, event: Some(Event { trigger, sent, fault: fault.map(Rc::new) }), state }
     }
 
-    /// Like [`Self::event`], for an inferred event. If the event stutters, later lines may still
-    /// refer to the previous event. So a stuttering event can be inserted anywhere without changing
-    /// the meaning of later lines.
-    pub fn inferred(&self, node: Loc, state: &NodeState, trigger: Trigger) -> Entry {
-        let mut entry = self.event(node, state, trigger);
+    /// Like [`Self::evaluate_event`], but for an event that the log omits. If the event leaves the
+    /// state unchanged, later lines may still refer to the previous event. So such a stuttering
+    /// event can be inserted anywhere without changing the meaning of later lines.
+    pub fn evaluate_inferred_event(&self, node: Loc, state: &NodeState, trigger: Trigger) -> Entry {
+        let mut entry = self.evaluate_event(node, state, trigger);
         if Rc::ptr_eq(&entry.state.after, &state.after) {
             entry.state.before = Rc::clone(&state.before);
             entry.state.shown.clone_from(&state.shown);
@@ -226,7 +234,8 @@ impl<'m> Run<'m> {
         entry
     }
 
-    fn envelope(
+    /// Wraps `message` in an envelope with a fresh ID.
+    fn new_envelope(
         &self,
         from: Option<Loc>,
         to: Loc,
@@ -237,29 +246,32 @@ impl<'m> Run<'m> {
         Envelope::new(id, from, to, message, incarnation)
     }
 
-    /// Appends a new entry to the history of a node. If the entry sends a message that equals an
-    /// orphan, that orphan becomes its message.
+    /// Appends `entry` to the history of `node`. If the entry sends a message equal to an orphan (a
+    /// received message whose send was undone), it adopts that orphan.
     pub fn push(&mut self, node: Loc, mut entry: Entry) {
         let mut orphans: Vec<_> = self.orphans.iter().collect();
         for sent in entry.event.iter_mut().flat_map(|event| &mut event.sent) {
-            if let Some(at) = orphans.iter().position(|other| other.is_like(sent)) {
+            if let Some(at) =
+                orphans.iter().position(|other| other.has_same_content_and_target(sent))
+            {
                 *sent = Rc::clone(orphans.remove(at));
             }
         }
         self.insert(node, self.history(node).len(), Rc::new(entry));
     }
 
-    /// Inserts an entry without changing it. It has to be an undone entry, or a stuttering one.
+    /// Inserts `entry` unchanged at `position` in the history of `node`, and updates the messages
+    /// in flight. The entry must have been undone before, or leave the state unchanged.
     pub fn insert(&mut self, node: Loc, position: usize, entry: Rc<Entry>) {
         if let Some(received) = entry.received() {
             received.receipts.set(received.receipts.get() + 1);
             if received.is_local() || !self.has_duplicates {
-                self.take(received);
+                self.remove_from_inbox(received);
             }
         }
         for sent in entry.sent() {
             match sent.receipts.get() {
-                0 => self.put(sent),
+                0 => self.add_to_inbox(sent),
                 _ => self.orphans.retain(|other| other.id != sent.id),
             }
         }
@@ -271,25 +283,26 @@ impl<'m> Run<'m> {
         self.remove(node, self.history(node).len() - 1)
     }
 
-    /// Undoes an entry. It has to be the last one, or a stuttering one.
+    /// Undoes and returns the entry at `position` in the history of `node`. It must be the last
+    /// entry, or leave the state unchanged.
     pub fn remove(&mut self, node: Loc, position: usize) -> Rc<Entry> {
         let entry = self.history_mut(node).remove(position);
         for sent in entry.sent().iter().rev() {
             match sent.receipts.get() {
-                0 => self.take(sent),
+                0 => self.remove_from_inbox(sent),
                 _ => self.orphans.insert(0, Rc::clone(sent)),
             }
         }
         if let Some(received) = entry.received() {
             received.receipts.set(received.receipts.get() - 1);
-            self.put(received);
+            self.add_to_inbox(received);
         }
         entry
     }
 
-    /// A cascading rollback: undoes the entries of a node from `position` on, and all entries of
-    /// other nodes that depend on them. Returns their lines, for each node the latest first.
-    pub fn retract(&mut self, node: Loc, position: usize) -> Vec<Rc<Line>> {
+    /// Undoes the entries of `node` from `position` on, and all entries of other nodes that depend
+    /// on them. Returns their lines, for each node the latest first.
+    pub fn roll_back_from(&mut self, node: Loc, position: usize) -> Vec<Rc<Line>> {
         let mut lines = Vec::new();
         while self.history(node).len() > position {
             lines.extend(self.pop(node).line.clone());
@@ -299,21 +312,25 @@ impl<'m> Run<'m> {
             while orphan.receipts.get() > 0 && self.history(orphan.to).len() > 1 {
                 lines.extend(self.pop(orphan.to).line.clone());
             }
-            self.take(&orphan);
+            self.remove_from_inbox(&orphan);
         }
         lines
     }
 
-    fn put(&mut self, envelope: &Rc<Envelope>) {
-        self.inboxes.get_mut(&envelope.to).into_iter().for_each(|inbox| inbox.add(envelope));
+    fn add_to_inbox(&mut self, envelope: &Rc<Envelope>) {
+        if let Some(inbox) = self.inboxes.get_mut(&envelope.to) {
+            inbox.add(envelope);
+        }
     }
 
-    fn take(&mut self, envelope: &Envelope) {
-        self.inboxes.get_mut(&envelope.to).into_iter().for_each(|inbox| inbox.remove(envelope));
+    fn remove_from_inbox(&mut self, envelope: &Envelope) {
+        if let Some(inbox) = self.inboxes.get_mut(&envelope.to) {
+            inbox.remove(envelope);
+        }
     }
 
     /// Keeps only the last `count` entries of each node, and the last `count` messages to each
-    /// node. Returns whether a message is forgotten.
+    /// node. Returns whether any message was dropped.
     pub fn forget(&mut self, count: usize) -> bool {
         for history in self.histories.values_mut() {
             history.drain(..history.len().saturating_sub(count));

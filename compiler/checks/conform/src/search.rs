@@ -17,7 +17,7 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_runtime::Loc;
 
-use crate::candidates::candidates;
+use crate::candidates::candidates_for_line;
 use crate::explanation::Explanation;
 use crate::line::{Line, Origin, Statement};
 use crate::model::{Kind, Model};
@@ -35,7 +35,7 @@ const STEPS_PER_LINE: u64 = 200;
 /// The options of a search.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// The messages whose events may be missing.
+    /// The kinds of messages whose events the log may omit.
     pub omits: BTreeSet<Kind>,
     /// Whether a message may be received several times.
     pub has_duplicates: bool,
@@ -56,7 +56,8 @@ pub struct LoggedLate {
     pub node: Loc,
     /// The name of the message.
     pub name: String,
-    /// Whether one of these sends has no line. A stale message may then pass for the missing one.
+    /// Whether some send of this kind was never logged. A stale message may then be mistaken for
+    /// the missing one.
     pub lacks_line: bool,
 }
 
@@ -64,8 +65,8 @@ pub struct LoggedLate {
 #[derive(Default)]
 struct Queue {
     lines: VecDeque<Rc<Line>>,
-    /// If the first line had no candidate at its last attempt: the value of the inbox's `additions`
-    /// at that time.
+    /// If the first line had no candidate when it was last tried, the value of the inbox's
+    /// `additions` at that time.
     blocked_at: Option<u64>,
     /// The lowest ID of a message that the first line may receive. It is above 0 if the line has to
     /// wait for a later send.
@@ -89,8 +90,8 @@ pub struct Search<'m> {
     split: Option<Split>,
     /// The value of the step counter at which inference gives up.
     step_limit: u64,
-    /// The replacements of inputs so far, so that none is repeated. Each has the order of the line
-    /// that needed it, the index of the event, and the new input.
+    /// The replacements of guessed inputs so far, so that none is repeated. Each consists of the
+    /// order of the line that needed it, the index of the event, and the new input.
     revisions: BTreeSet<(u64, usize, Message)>,
 }
 
@@ -103,7 +104,7 @@ enum Progress {
 }
 
 impl<'m> Search<'m> {
-    /// A search without lines.
+    /// Creates a search to which no lines have been added yet.
     pub fn new(model: &'m Model, options: Options) -> Self {
         Self {
             run: Run::new(model, options.has_duplicates),
@@ -132,10 +133,11 @@ impl<'m> Search<'m> {
         {
             self.split.get_or_insert(Split { node: line.node, first, second: line.origin });
         }
-        self.queue(line.node).lines.push_back(Rc::new(line));
+        self.queue_mut(line.node).lines.push_back(Rc::new(line));
     }
 
-    /// The first two lines of a node whose order is only assumed, if there are any.
+    /// Returns the first two lines of a node that are in different files and whose order is only
+    /// assumed, if there are any.
     pub fn split(&self) -> Option<Split> {
         self.split
     }
@@ -158,40 +160,43 @@ impl<'m> Search<'m> {
         })
     }
 
+    /// Explains the lines whose order is below `due`, by backtracking or by inferring events at
+    /// each dead end.
     fn explain_in_order(&mut self, due: u64) -> Result<(), Box<Refusal>> {
-        self.trail.begin();
-        let lines = (self.added - self.explained()) as u64;
+        self.trail.reset_for_new_lines();
+        let lines = (self.added - self.explained_line_count()) as u64;
         let steps = self.options.steps_max.saturating_mul(INFERENCE_FACTOR);
         self.step_limit = steps.saturating_add(self.run.steps() + lines * STEPS_PER_LINE);
         loop {
-            match self.advance(due) {
+            match self.explain_next_line(due) {
                 Progress::Advanced => {}
                 Progress::Finished => return Ok(()),
                 Progress::DeadEnd if self.options.omits.is_empty() => self.backtrack()?,
-                Progress::DeadEnd if self.infer(due) => {}
+                Progress::DeadEnd if self.infer_at_dead_end(due) => {}
                 Progress::DeadEnd => {
-                    let refusal = Refusal::new(&self.run, &self.culprit());
+                    let refusal = Refusal::new(&self.run, &self.line_to_blame());
                     return Err(Refusal { certainty: Certainty::Limited, ..refusal }.into());
                 }
             }
         }
     }
 
-    /// The number of lines of a file that are added and not explained.
+    /// Returns the number of lines of `file` that have been added but not yet explained.
     pub fn backlog(&self, file: usize) -> usize {
         let lines = self.queues.values().flat_map(|queue| &queue.lines);
         lines.filter(|line| line.origin.file == file).count()
     }
 
-    /// Bounds the memory: afterwards, only the last `count` lines can be revised, and only the last
-    /// `count` messages to each node can be received. There is no [`Self::explanation`] then.
+    /// Bounds memory use: afterwards, only the last `count` lines can be revised, and only the last
+    /// `count` messages to each node can be received. [`Self::explanation`] is then no longer
+    /// available.
     pub fn forget(&mut self, count: usize) {
         self.trail.forget(count);
         self.revisions.clear();
         self.trail.is_truncated |= self.run.forget(count + 1);
     }
 
-    /// The run that explains the lines so far.
+    /// Returns the run that explains the lines so far.
     pub fn explanation(&self) -> Explanation {
         Explanation::new(&self.run.histories, u64::MAX)
     }
@@ -205,46 +210,47 @@ impl<'m> Search<'m> {
             all.extend(state.late.logged.iter().map(|kind| LoggedLate {
                 node,
                 name: model.declaration(*kind).name.clone(),
-                lacks_line: state.late.lacks_line(*kind, &state.unlogged),
+                lacks_line: state.late.has_unlogged_send(*kind, &state.unlogged),
             }));
         }
         all
     }
 
-    fn queue(&mut self, node: Loc) -> &mut Queue {
+    fn queue_mut(&mut self, node: Loc) -> &mut Queue {
         self.queues.get_mut(&node).expect("the node of a line is one of the model")
     }
 
-    /// The first line of each node, the earliest first.
-    fn heads(&self) -> Vec<Rc<Line>> {
+    /// Returns the first unexplained line of each node, the earliest first.
+    fn first_pending_lines(&self) -> Vec<Rc<Line>> {
         let heads = self.queues.values().filter_map(|queue| queue.lines.front());
         let mut heads: Vec<_> = heads.cloned().collect();
         heads.sort_by_key(|line| line.origin.order);
         heads
     }
 
-    /// The number of lines that are explained.
-    fn explained(&self) -> usize {
+    /// Returns the number of lines that are explained so far.
+    fn explained_line_count(&self) -> usize {
         self.added - self.queues.values().map(|queue| queue.lines.len()).sum::<usize>()
     }
 
-    /// Explains the earliest line that has a candidate.
-    fn advance(&mut self, due: u64) -> Progress {
-        let heads = self.heads();
+    /// Explains the earliest line that has a candidate. Reports a dead end if no progress is
+    /// possible and a line whose order is below `due` is unexplained.
+    fn explain_next_line(&mut self, due: u64) -> Progress {
+        let heads = self.first_pending_lines();
         for (index, line) in heads.iter().enumerate() {
             let node = line.node;
             let additions = self.run.inbox(node).additions;
             let is_receipt = matches!(line.statement, Statement::Receives(_));
-            let Queue { blocked_at, min_message_id, .. } = *self.queue(node);
+            let Queue { blocked_at, min_message_id, .. } = *self.queue_mut(node);
             if blocked_at.is_none_or(|then| is_receipt && then != additions) {
                 let mut candidates =
-                    candidates(&self.run, line, &|envelope| envelope.id >= min_message_id);
+                    candidates_for_line(&self.run, line, &|envelope| envelope.id >= min_message_id);
                 candidates
                     .retain(|candidate| min_message_id == 0 || candidate.received().is_some());
                 if !candidates.is_empty() {
-                    return self.choose(line, candidates);
+                    return self.choose_first_candidate(line, candidates);
                 }
-                self.queue(node).blocked_at = Some(additions);
+                self.queue_mut(node).blocked_at = Some(additions);
             }
             // No other node can help a line that is not a receipt.
             let needs_backtracking = !is_receipt && self.options.omits.is_empty();
@@ -262,22 +268,25 @@ impl<'m> Search<'m> {
         }
     }
 
-    /// Removes the first line of a node, which is explained.
-    fn dequeue(&mut self, node: Loc) {
-        let queue = self.queue(node);
+    /// Removes the first line from the queue of `node`, after it has been explained.
+    fn dequeue_line(&mut self, node: Loc) {
+        let queue = self.queue_mut(node);
         queue.lines.pop_front();
         *queue = Queue { lines: std::mem::take(&mut queue.lines), ..Queue::default() };
     }
 
-    /// Unblocks the first line of each node. Needed after any change to the run except appending.
-    fn unblock(&mut self) {
-        self.queues.values_mut().for_each(|queue| queue.blocked_at = None);
+    /// Lets the first line of each node be tried again. This is needed after any change to the run
+    /// except appending an entry.
+    fn unblock_all_queues(&mut self) {
+        for queue in self.queues.values_mut() {
+            queue.blocked_at = None;
+        }
     }
 
-    /// The line to blame for a dead end. The other blocked lines probably wait for messages that
-    /// depend on it.
-    fn culprit(&self) -> Rc<Line> {
-        let heads = self.heads();
+    /// Returns the line that is most likely to have caused a dead end. The other blocked lines
+    /// probably wait for messages that depend on it.
+    fn line_to_blame(&self) -> Rc<Line> {
+        let heads = self.first_pending_lines();
         let is_blocked = |line: &&Rc<Line>| {
             self.queues.get(&line.node).is_some_and(|it| it.blocked_at.is_some())
         };
@@ -300,8 +309,8 @@ impl<'m> Search<'m> {
         let blocked = || heads.iter().filter(is_blocked);
         let is_one_file = self.is_one_file;
         let local = blocked().find(|line| !matches!(line.statement, Statement::Receives(_)));
-        let local = local.filter(|_| self.options.omits.is_empty() || !is_one_file);
-        let likely = local.or_else(|| blocked().find(is_suspect).filter(|_| !is_one_file));
+        let local = if self.options.omits.is_empty() || !is_one_file { local } else { None };
+        let likely = if is_one_file { local } else { local.or_else(|| blocked().find(is_suspect)) };
         Rc::clone(
             likely.or_else(|| blocked().next()).or(heads.first()).expect("a dead end has a line"),
         )

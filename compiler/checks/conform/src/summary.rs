@@ -19,7 +19,7 @@ type Path = Vec<usize>;
 pub struct Summary {
     /// Whether it may change the state.
     pub may_change: bool,
-    /// Its sends; `None` if it may send anything.
+    /// The send statements of the handler; `None` if it may send anything.
     sends: Option<Vec<Send>>,
 }
 
@@ -35,12 +35,13 @@ struct Send {
 }
 
 impl Summary {
-    pub fn of(handler: Option<&Action>) -> Self {
+    /// Summarises the effects of `handler`. A missing handler has no effects.
+    pub fn from_handler(handler: Option<&Action>) -> Self {
         let Some(handler) = handler else {
             return Self { may_change: false, sends: Some(Vec::new()) };
         };
         let mut paths = BTreeMap::new();
-        bind(&handler.pattern, Vec::new(), &mut paths);
+        record_variable_paths(&handler.pattern, Vec::new(), &mut paths);
         let mut may_change = false;
         let mut is_opaque = false;
         let mut sends = Vec::new();
@@ -48,7 +49,7 @@ impl Summary {
             StmtKind::Send { to, message, body, .. } => {
                 let mut copies = Vec::new();
                 find_copies(body, Vec::new(), &paths, &mut copies);
-                sends.push(Send { index: message.0, to: path(to, &paths), copies });
+                sends.push(Send { index: message.0, to: path_in_action(to, &paths), copies });
             }
             StmtKind::Perform(_) => is_opaque = true,
             StmtKind::Step { .. } => {
@@ -61,20 +62,20 @@ impl Summary {
             | StmtKind::Case(..)
             | StmtKind::For(..)
             | StmtKind::Yield(_) => {}
-            StmtKind::InPlace(change) => change.unexpected(),
+            StmtKind::InPlace(change) => change.panic_unexpected(),
         });
         Self { may_change, sends: (!is_opaque).then_some(sends) }
     }
 
-    /// Whether the handler may ever send the message with this index.
-    pub fn mentions(&self, index: u32) -> bool {
+    /// Returns whether the handler may ever send the message with the given `index`.
+    pub fn may_send_kind(&self, index: u32) -> bool {
         self.sends.as_ref().is_none_or(|sends| sends.iter().any(|send| send.index == index))
     }
 
-    /// The body of the only action of type `ty` that can send a message, if that is determined. It
-    /// is if the type is `Unit`, or if the message copies all components of the action and these
-    /// are integers or locations.
-    pub fn action_for(
+    /// Infers the body of the only action of type `ty` that can send message `index` with `body` to
+    /// `to`. Returns `None` unless `ty` is `Unit`, or the message copies all components of the
+    /// action and these are integers or locations.
+    pub fn infer_action_body(
         &self,
         ty: &Ty,
         index: u32,
@@ -85,23 +86,30 @@ impl Summary {
             return Some(Value::Unit);
         }
         let mut sends = self.sends.as_ref()?.iter().filter(|send| send.index == index);
-        let send = sends.next().filter(|_| sends.next().is_none())?;
+        let (Some(send), None) = (sends.next(), sends.next()) else { return None };
         let value = |path: &[usize], ty: &Ty| {
-            let destination = to.filter(|_| send.to.as_deref() == Some(path)).map(Value::Loc);
+            if !matches!(ty, Ty::Int | Ty::Loc) {
+                return None;
+            }
+            if send.to.as_deref() == Some(path)
+                && let Some(to) = to
+            {
+                return Some(Value::Loc(to));
+            }
             let mut copies = send.copies.iter().filter(|(from, _)| from == path);
-            let value = destination.or_else(|| copies.find_map(|(_, place)| body.value_at(place)));
-            value.filter(|_| matches!(ty, Ty::Int | Ty::Loc))
+            copies.find_map(|(_, place)| body.value_at(place))
         };
         let Some(types) = ty.components() else { return value(&[], ty) };
         let parts = types.iter().enumerate().map(|(at, ty)| value(&[at], ty));
         Some(Value::product(
-            ty.fields().map(Fields::new).as_ref(),
+            ty.field_names().map(Fields::new).as_ref(),
             parts.collect::<Option<Vec<_>>>()?,
         ))
     }
 
-    /// Whether the handler may send a message for an action with this body. Each of `index` and
-    /// `to` may be unknown.
+    /// Returns whether the handler, given an action with the body `action`, may send message
+    /// `index` to `to` with a body that matches `body`. `None` for `index` or `to` matches
+    /// anything.
     pub fn may_send(
         &self,
         action: &Value,
@@ -110,40 +118,49 @@ impl Summary {
         body: &Pattern,
     ) -> bool {
         let may_be = |send: &Send| {
-            let destination = send.to.as_ref().map(|path| part(action, path));
+            let destination = send.to.as_ref().map(|path| component_at(action, path));
             index.is_none_or(|index| index == send.index)
                 && destination.zip(to).is_none_or(|(value, to)| *value == Value::Loc(to))
-                && send.copies.iter().all(|(from, place)| body.admits(place, part(action, from)))
+                && send
+                    .copies
+                    .iter()
+                    .all(|(from, place)| body.admits_component(place, component_at(action, from)))
         };
         self.sends.as_ref().is_none_or(|sends| sends.iter().any(may_be))
     }
 }
 
-fn part<'v>(value: &'v Value, path: &[usize]) -> &'v Value {
+fn component_at<'v>(value: &'v Value, path: &[usize]) -> &'v Value {
     path.iter().fold(value, |value, at| {
         value.components().and_then(|all| all.get(*at)).expect("a pattern matches its message")
     })
 }
 
-fn extended(path: &[usize], at: usize) -> Path {
+fn extend_path(path: &[usize], at: usize) -> Path {
     [path, &[at]].concat()
 }
 
-fn bind(pat: &Pat, path: Path, paths: &mut BTreeMap<LocalId, Path>) {
+/// Records in `paths` the path of each variable that `pat` binds, where `path` is the path of `pat`
+/// itself.
+fn record_variable_paths(pat: &Pat, path: Path, paths: &mut BTreeMap<LocalId, Path>) {
     match pat {
         Pat::Wild => {}
         Pat::Local(id) => drop(paths.insert(*id, path)),
         Pat::Tuple(parts) => {
-            parts.iter().enumerate().for_each(|(at, part)| bind(part, extended(&path, at), paths));
+            for (at, part) in parts.iter().enumerate() {
+                record_variable_paths(part, extend_path(&path, at), paths);
+            }
         }
     }
 }
 
-/// The path of the part of the action that an expression denotes, if it is a plain variable.
-fn path(expr: &Expr, paths: &BTreeMap<LocalId, Path>) -> Option<Path> {
+/// If `expr` is a variable that the handler's pattern binds, returns its path within the action.
+fn path_in_action(expr: &Expr, paths: &BTreeMap<LocalId, Path>) -> Option<Path> {
     if let ExprKind::Local(id) = &expr.kind { paths.get(id).cloned() } else { None }
 }
 
+/// Adds to `copies` each component of `expr` that copies a part of the action, as its path in the
+/// action and its path in the body. `place` is the path of `expr` in the body.
 fn find_copies(
     expr: &Expr,
     place: Path,
@@ -152,9 +169,9 @@ fn find_copies(
 ) {
     if let ExprKind::Tuple(parts) = &expr.kind {
         for (at, part) in parts.iter().enumerate() {
-            find_copies(part, extended(&place, at), paths, copies);
+            find_copies(part, extend_path(&place, at), paths, copies);
         }
-    } else if let Some(from) = path(expr, paths) {
+    } else if let Some(from) = path_in_action(expr, paths) {
         copies.push((from, place));
     }
 }

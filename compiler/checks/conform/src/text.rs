@@ -1,4 +1,5 @@
-//! Plain text: the errors of lines, and the recognition of data that evc has not read.
+//! Helpers for plain text: the errors of lines, and heuristics that detect data which evc has not
+//! parsed.
 //!
 //! Container runtimes and syslog put text before an object, and loggers colour it. Programs also
 //! print banners and stack traces, which are irrelevant.
@@ -29,12 +30,12 @@ pub struct Unread {
 
 impl Unreadable {
     /// Adds the line number to this reason.
-    pub(crate) fn at(self, number: usize) -> Unread {
+    pub(crate) fn at_line(self, number: usize) -> Unread {
         Unread { number, reason: self }
     }
 
-    /// The same reason, as an error that no caller may ignore.
-    pub(crate) fn certain(self) -> Self {
+    /// Returns the same reason as an error that no caller may ignore.
+    pub(crate) fn into_fatal(self) -> Self {
         self.to_string().into()
     }
 }
@@ -45,8 +46,8 @@ impl From<String> for Unreadable {
     }
 }
 
-/// A line without colour codes, zero bytes, a byte order mark and outer blanks.
-pub fn plain(text: &str) -> Cow<'_, str> {
+/// Returns `text` without colour codes, zero bytes, a byte order mark and surrounding whitespace.
+pub fn to_plain_text(text: &str) -> Cow<'_, str> {
     let text = text.trim_start_matches('\u{feff}').trim();
     if !text.contains(['\0', '\x1b']) {
         return text.into();
@@ -54,13 +55,14 @@ pub fn plain(text: &str) -> Cow<'_, str> {
     anstream::adapter::strip_str(text).to_string().trim().to_owned().into()
 }
 
-/// Compiles a regular expression that is a part of evc.
-pub fn regex(pattern: &str) -> Regex {
+/// Compiles a built-in regular expression. Panics if it is invalid.
+pub fn compile_regex(pattern: &str) -> Regex {
     Regex::new(pattern).expect("the pattern is valid")
 }
 
-/// How many more braces a line of JSON opens than it closes; `None` if it ends within a string.
-pub fn braces(line: &str) -> Option<isize> {
+/// Returns how many more braces a line of JSON opens than it closes, or `None` if it ends within a
+/// string.
+pub fn brace_balance(line: &str) -> Option<isize> {
     let mut depth = 0;
     let mut is_in_string = false;
     let mut bytes = line.bytes();
@@ -76,8 +78,9 @@ pub fn braces(line: &str) -> Option<isize> {
     (!is_in_string).then_some(depth)
 }
 
-/// Whether a text has a key with a value, in any notation: `key=1`, `key: 1` or `'key' => 1`. The
-/// mark `{}` of an object is no value, since syslog writes `program: ` before an object.
+/// Returns whether `text` contains `key` with a value, in any notation: `key=1`, `key: 1` or
+/// `'key' => 1`. The `{}` that replaces a parsed object is not a value, since syslog writes
+/// `program: ` before an object.
 pub fn has_key(text: &str, key: &str) -> bool {
     text.match_indices(key).any(|(at, _)| {
         let after = text[at + key.len()..].trim_start_matches(['"', '\'', '\\', ' ']);
@@ -87,8 +90,9 @@ pub fn has_key(text: &str, key: &str) -> bool {
     })
 }
 
-/// Whether a text has a member of a JSON object, such as `"sum":5`. Its quotes may be escaped.
-pub fn has_member(text: &str) -> bool {
+/// Returns whether `text` contains a field of a JSON object, such as `"sum":5`. The quotes may be
+/// escaped.
+pub fn has_json_field(text: &str) -> bool {
     let text = text.replace('\\', "");
     text.match_indices("\":").any(|(at, separator)| {
         let (before, after) = text.split_at(at);
@@ -100,7 +104,8 @@ pub fn has_member(text: &str) -> bool {
     })
 }
 
-/// Whether a word is the value of a key in a text, as in `key=word` or `'key': 'word'`.
+/// Returns whether `word` occurs in `text` as the value of a key, as in `key=word` or
+/// `'key': 'word'`.
 pub fn has_value(text: &str, word: &str) -> bool {
     text.match_indices(word).any(|(at, _)| {
         let (before, after) = text.split_at(at);
@@ -125,8 +130,8 @@ pub fn has_word(text: &str, word: &str) -> bool {
     })
 }
 
-/// Whether a line is binary data: it has bytes that are not UTF-8, and control characters that
-/// text does not have.
+/// Returns whether a line is binary data: it has both invalid UTF-8 and control characters that do
+/// not occur in text.
 pub fn is_binary(text: &str) -> bool {
     let is_control = |c: char| c.is_ascii_control() && !"\0\t\n\r\x1b".contains(c);
     text.contains(char::REPLACEMENT_CHARACTER) && text.contains(is_control)

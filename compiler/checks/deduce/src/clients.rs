@@ -1,11 +1,13 @@
-//! The states at clients: the external locations, at which no process runs.
+//! Checks that the theory covers the states at clients, which are external locations without a
+//! process.
 //!
-//! The theory has a process there, too. But when a client gets a message, only the classes that
-//! contain the base of that message have values. So a machine whose inputs depend on another state
-//! may miss a transition there, and reach a state that no process has.
+//! The theory runs a process at clients, too. But when a client receives a message, only the
+//! classes that contain the base class of that message produce values. So a state machine whose
+//! inputs depend on another state may miss a transition there, and reach a state that no process
+//! can reach.
 //!
-//! A client that signs counts as a liar, so it takes no step in the theory. Each output to it has a
-//! unit of its own, and an assumption excludes internal messages.
+//! A client that signs counts as Byzantine, so it takes no step in the theory. Each output to such
+//! a client is a separate proof unit, and an assumption excludes internal messages to it.
 
 use std::collections::BTreeSet;
 
@@ -16,10 +18,12 @@ use crate::outline::{Machine, Outline, refusal};
 use crate::theory::Theory;
 use crate::words::{each_outside_states, each_reached};
 
-/// Whether the claims hold only if no internal message goes to a client.
+/// Returns whether the claims hold only under the assumption that no internal message goes to a
+/// client.
 ///
 /// # Errors
-/// A state that a lemma is about, and that an output may lead astray at a client.
+/// Fails if a lemma is about a state machine that may miss an input when a client receives an
+/// output.
 pub(crate) fn needs_internal_to_nodes(
     outline: &Outline<'_>,
     theory: &Theory,
@@ -31,7 +35,7 @@ pub(crate) fn needs_internal_to_nodes(
         if !is_tracked || reads_only_messages(outline, machine) {
             continue;
         }
-        if let Some(output) = heard(hir, machine.class, Direction::Output).first() {
+        if let Some(output) = received_messages(hir, machine.class, Direction::Output).first() {
             let reason = format!(
                 "at a client that gets `{}`, this state may miss an input: let its inputs depend \
                  only on messages",
@@ -39,13 +43,13 @@ pub(crate) fn needs_internal_to_nodes(
             );
             return Err(refusal(machine.class.span, reason));
         }
-        is_needed |= !heard(hir, machine.class, Direction::Internal).is_empty();
+        is_needed |= !received_messages(hir, machine.class, Direction::Internal).is_empty();
     }
     Ok(is_needed)
 }
 
-/// The messages of a direction whose bases a class contains.
-pub(crate) fn heard<'h>(
+/// Returns the messages with the given `direction` whose base classes occur in `class`.
+pub(crate) fn received_messages<'h>(
     hir: &'h Hir,
     class: &'h Expr,
     direction: Direction,
@@ -61,8 +65,8 @@ pub(crate) fn heard<'h>(
     messages
 }
 
-/// Whether the inputs of a machine have values only where the base of a message has one, and read
-/// no state.
+/// Returns whether the inputs of `machine` read no state, and produce values only when the base
+/// class of a message does.
 fn reads_only_messages<'h>(outline: &Outline<'h>, machine: &Machine<'h>) -> bool {
     let mut reads_more = false;
     for (_, input) in machine.transitions {

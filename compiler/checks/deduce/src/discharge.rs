@@ -1,7 +1,7 @@
-//! Asks the solver about obligations.
+//! Sends proof obligations to the solver.
 //!
-//! The goals of one obligation share a context. If the solver gives up on a goal, it gets each
-//! smallest part of that goal again, alone and with more work.
+//! The goals of one obligation share a context. If the solver gives up on a goal, the goal is split
+//! into its smallest parts. Each part is then tried alone, with a higher resource limit.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -15,34 +15,34 @@ use crate::term::{Substitution, Term};
 use crate::theory::{Node, Theory};
 use crate::venn;
 
-/// The work for the first attempt at a goal, in the units of z3's `rlimit`.
+/// The resource limit for the first attempt at a goal, in the units of z3's `rlimit`.
 const FIRST_WORK: u64 = 500_000;
 
-/// The work for each attempt at a part of a goal that has failed.
+/// The resource limits for the successive attempts at each part of a failed goal.
 const LATER_WORK: [u64; 2] = [500_000, 3_000_000];
 
-/// The work for the attempt to refute the premises of a step.
+/// The resource limit for the attempt to refute the premises of a step.
 const PROBE_WORK: u64 = 50_000;
 
-/// The work for the attempt to refute the assumptions.
+/// The resource limit for the attempt to refute the assumptions.
 const ASSUMPTIONS_WORK: u64 = 1_000_000;
 
-/// A goal that the solver has not shown.
+/// A goal that the solver has not proved.
 pub(crate) struct Failed {
-    /// Its index in the obligation.
+    /// The index of the goal in its obligation.
     pub(crate) goal: usize,
-    /// The last query for it, in SMT-LIB.
+    /// The last query for the goal, in SMT-LIB.
     pub(crate) query: String,
 }
 
-/// The line of the cache for a goal that was shown.
+/// The cache entry that marks a goal as proved.
 const SHOWN: &str = "shown";
 
 pub(crate) struct Discharger<'s> {
     solver: &'s mut Solver,
     seed: u32,
-    /// The instances of the lemmas so far, by the indices of the lemma and its conjunct, and the
-    /// values of its variables.
+    /// A cache of instantiated lemmas. The key is the index of the lemma, the index of its
+    /// conjunct, and the values of the conjunct's variables.
     instances: BTreeMap<(usize, usize, Vec<Term>), Term>,
 }
 
@@ -51,14 +51,16 @@ impl<'s> Discharger<'s> {
         Self { solver, seed, instances: BTreeMap::new() }
     }
 
-    /// The script that asserts all that is known at an obligation.
-    fn context(&mut self, theory: &Theory, obligation: &Obligation) -> Script<'static> {
+    /// Returns a script that asserts the assumptions, and the premises and facts of `obligation`.
+    fn context_script(&mut self, theory: &Theory, obligation: &Obligation) -> Script<'static> {
         let world = &obligation.world;
-        let substitution = |node: Option<&Node>| theory.substitution(&world.history, node);
+        let substitution = |node: Option<&Node>| theory.lemma_substitution(&world.history, node);
         let general = [substitution(None)];
         let of_nodes: Vec<Substitution> = world.nodes.iter().map(Some).map(substitution).collect();
         let mut script = Script::default();
-        theory.assumptions.iter().for_each(|fact| script.assert(fact));
+        for fact in &theory.assumptions {
+            script.assert(fact);
+        }
         for &lemma in obligation.premises.iter() {
             for (at, part) in theory.parts[lemma].iter().enumerate() {
                 for values in if part.is_about_node { &of_nodes[..] } else { &general } {
@@ -68,11 +70,14 @@ impl<'s> Discharger<'s> {
                 }
             }
         }
-        obligation.facts.iter().for_each(|fact| script.assert(fact));
+        for fact in &obligation.facts {
+            script.assert(fact);
+        }
         script
     }
 
-    /// The first goal of an obligation that the solver does not show.
+    /// Tries to prove the goals of `obligation`, and returns the first goal that the solver cannot
+    /// prove.
     pub(crate) fn discharge(
         &mut self,
         theory: &Theory,
@@ -81,19 +86,21 @@ impl<'s> Discharger<'s> {
         if obligation.goals.is_empty() {
             return Ok(None);
         }
-        let context = self.context(theory, obligation);
+        let context = self.context_script(theory, obligation);
         let negated = |sequent: &Sequent| {
             let mut formulas = sequent.hypotheses.clone();
             formulas.push(sequent.conclusion.not());
-            formulas.extend(venn::regions(&sequent.hypotheses));
-            let mut script = context.continued();
-            formulas.iter().for_each(|formula| script.assert(formula));
+            formulas.extend(venn::region_facts(&sequent.hypotheses));
+            let mut script = context.continuation();
+            for formula in &formulas {
+                script.assert(formula);
+            }
             script.text().to_owned()
         };
         let mut dialogue = Dialogue::new(self.solver, self.seed, context.text());
         for (at, goal) in obligation.goals.iter().enumerate() {
-            for sequent in goal.sequent.clone().with_hints() {
-                if sequent.conclusion.is(true) {
+            for sequent in goal.sequent.clone().split_at_hints() {
+                if sequent.conclusion.is_literal(true) {
                     continue;
                 }
                 let commands = negated(&sequent);
@@ -101,9 +108,10 @@ impl<'s> Discharger<'s> {
                 if dialogue.solver().recall(query).is_some_and(|line| line == SHOWN) {
                     continue;
                 }
-                if !dialogue.refutes(&commands, FIRST_WORK)? {
-                    for commands in sequent.leaves().iter().map(negated) {
-                        if !retry(self.solver, self.seed, context.text(), &commands)? {
+                if !dialogue.proves_unsat(&commands, FIRST_WORK)? {
+                    for commands in sequent.split_fully().iter().map(negated) {
+                        if !retry_with_new_seeds(self.solver, self.seed, context.text(), &commands)?
+                        {
                             let query = format!("{}{commands}", context.text());
                             return Ok(Some(Failed { goal: at, query }));
                         }
@@ -116,28 +124,41 @@ impl<'s> Discharger<'s> {
         Ok(None)
     }
 
-    /// Whether the solver quickly finds a contradiction in what is known at an obligation.
+    /// Returns whether the solver quickly finds a contradiction among the premises and facts of
+    /// `obligation`.
     pub(crate) fn is_contradictory(
         &mut self,
         theory: &Theory,
         obligation: &Obligation,
     ) -> io::Result<bool> {
-        let context = self.context(theory, obligation);
-        Dialogue::new(self.solver, self.seed, context.text()).refutes("", PROBE_WORK)
+        let context = self.context_script(theory, obligation);
+        Dialogue::new(self.solver, self.seed, context.text()).proves_unsat("", PROBE_WORK)
     }
 
-    /// Whether the solver finds a contradiction in some facts, also where no trigger matches.
-    pub(crate) fn have_no_model(&mut self, facts: &[Term]) -> io::Result<bool> {
+    /// Returns whether the solver finds a contradiction in `facts`. It uses model-based quantifier
+    /// instantiation, so no trigger has to match.
+    pub(crate) fn are_unsatisfiable(&mut self, facts: &[Term]) -> io::Result<bool> {
         let mut script = Script::default();
-        facts.iter().for_each(|fact| script.assert(fact));
-        Dialogue::with_mbqi(self.solver, self.seed, script.text()).refutes("", ASSUMPTIONS_WORK)
+        for fact in facts {
+            script.assert(fact);
+        }
+        Dialogue::with_mbqi(self.solver, self.seed, script.text())
+            .proves_unsat("", ASSUMPTIONS_WORK)
     }
 }
 
-/// Whether a solver that begins anew refutes some commands, with one of the next seeds.
-fn retry(solver: &mut Solver, seed: u32, context: &str, commands: &str) -> io::Result<bool> {
+/// Tries again to refute `commands`, each time in a fresh solver session with the next seed.
+/// Returns whether an attempt succeeds.
+fn retry_with_new_seeds(
+    solver: &mut Solver,
+    seed: u32,
+    context: &str,
+    commands: &str,
+) -> io::Result<bool> {
     for (work, attempt) in LATER_WORK.into_iter().zip(1..) {
-        if Dialogue::new(solver, seed.wrapping_add(attempt), context).refutes(commands, work)? {
+        if Dialogue::new(solver, seed.wrapping_add(attempt), context)
+            .proves_unsat(commands, work)?
+        {
             return Ok(true);
         }
     }

@@ -1,41 +1,42 @@
 //! Proves safety properties by symbolic execution, with ghost state, contracts and loop invariants.
 //!
-//! `evc-prove` states a whole step as one formula, and searches for its premises. That suits small
-//! handlers. This prover is for large ones, such as those of Raft and PBFT. It runs the typed tree
-//! on symbolic values, one path at a time, and asks the solver many small questions. It guesses
-//! nothing: the proof file has all invariants, and its lemmas choose their own triggers.
+//! `evc-prove` encodes a whole step as one formula, and searches for the premises that it needs.
+//! That suits small handlers. This prover is for large handlers, such as those of Raft and PBFT. It
+//! executes the typed tree on symbolic values, one path at a time, and sends the solver many small
+//! queries. It guesses nothing: the proof file contains all invariants, and its lemmas choose their
+//! own triggers.
 //!
 //! The theory over-approximates the runs of a specification. Any message that was sent can arrive
-//! at any time, and with liars any message that has no forged signature. So a proof may fail for a
-//! true claim, but never succeeds for a false one.
+//! at any time. With Byzantine nodes, any message without a forged signature can arrive. So a proof
+//! may fail for a true claim, but never succeeds for a false one.
 //!
 //! | term | is |
 //! |---|---|
-//! | ghost | a relation that only grows, or a function, which only the proof reads and writes |
-//! | version | the value of a ghost at one moment |
-//! | history | a version of each ghost |
-//! | hook | a `writes`: the change of the history by a call or a message |
-//! | machine | a `State`, a `Memory` or a `process` |
+//! | ghost | a ghost variable, which only the proof uses: a growing relation, or a function |
+//! | version | the value of a ghost variable at one moment |
+//! | history | the whole ghost state: a version of each ghost variable |
+//! | hook | a `writes` declaration: how a call or a message changes the ghost state |
+//! | machine | a state machine: a `State`, a `Memory` or a `process` |
 //! | node | a location with the state of each machine |
 //! | invariant | a lemma about the history and at most one node, proved by induction |
 //! | theorem | a lemma that follows from earlier lemmas |
-//! | hidden function | a function that is an atom, unless its `definition` is a premise |
-//! | cut | a place inside a step at which all invariants hold |
+//! | hidden function | a function that is uninterpreted unless its `definition` is a premise |
+//! | cut | a cut point: a point inside a step at which all invariants hold |
 //! | base | the history and the node at the last cut, or at the beginning of the step |
-//! | footprint | the ghosts that some code may change |
+//! | footprint | the ghost variables that some code may change |
 //! | clause | generators, a guard and an element: a part of a comprehension |
 //! | unit | a part of the proof that is explored by itself, such as the step for one message |
-//! | obligation | the goals at one place of one path, with the facts there |
+//! | obligation | the goals at one point of one path, with the facts known there |
 //! | side condition | a goal on which the theory itself rests, such as that a state has one value |
-//! | authentic | of a value: each of its signers lies, or the history has that signature |
+//! | authentic | without forged signatures: each is recorded, or its signer is Byzantine |
 //!
 //! Reading order:
 //!
 //! 1. `words` and `outline` read the forms of the proof file, and `support` checks the machines.
 //! 2. `sort`, `types` and `term` have the language of the solver, and `value` the other values.
 //! 3. `evaluation` states the lemmas of the `theory`, and finds each `obligation` of a unit.
-//! 4. `sequent` takes a goal apart. `script` writes it, with `axioms`, `triggers` and `venn`, and
-//!    `discharge` asks the solver.
+//! 4. `sequent` decomposes a goal. `script` writes it in SMT-LIB, with `axioms`, `triggers` and
+//!    `venn`, and `discharge` queries the solver.
 //! 5. `plan` chooses units and premises, `clients` checks that the theory covers external
 //!    locations, and `proof` makes the verdicts.
 //! 6. `refutation` checks lemmas on simulated runs, with the `model` of terms. It also serves the

@@ -1,5 +1,5 @@
-//! The outline of a proof: its lemmas by their forms, its writes to ghost state, and the machines
-//! of its specification. Reading it evaluates nothing.
+//! The outline of a proof: its lemmas classified by form, its writes to ghost state, and the state
+//! machines of its specification. Building the outline evaluates nothing.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ptr::from_ref;
@@ -22,7 +22,8 @@ pub(crate) struct Lemma<'h> {
     pub(crate) form: Form<'h>,
     /// The indices of the lemmas after `follows`.
     pub(crate) premises: Vec<usize>,
-    /// Whether a `guarantee` names it. Only a definition or a hook may lack one.
+    /// Whether a `guarantee` names the lemma. This can be false only for a `definition` or a
+    /// `writes` hook.
     pub(crate) is_claimed: bool,
 }
 
@@ -36,15 +37,15 @@ pub(crate) enum Form<'h> {
     Definition(Instance<'h>),
     Contract(Contract<'h>),
     Loop(Contract<'h>),
-    /// A hook. Its hints have to be proved.
+    /// A `writes` hook. Its `have` hints have to be proved.
     Hook,
 }
 
-/// The text of an invariant or a claim.
+/// The typed tree of an invariant or a claim.
 #[derive(Clone, Copy)]
 pub(crate) enum Statement<'h> {
     Proposition(&'h Expr),
-    /// A declaration with a keyword.
+    /// A property that is declared with a keyword, such as `invariant`.
     Property(&'h Property),
 }
 
@@ -52,15 +53,16 @@ pub(crate) enum Statement<'h> {
 #[derive(Clone, Copy)]
 pub(crate) struct Instance<'h> {
     pub(crate) id: DefId,
-    /// Its name in the lemma, with those types.
+    /// The expression that names the function in the lemma, with its type arguments.
     pub(crate) name: &'h Expr,
 }
 
-/// The variables in front of a contract or a hook.
+/// The universally quantified variables of a contract or a `writes` hook.
 pub(crate) struct Params {
-    /// Those for the arguments of the call.
+    /// The variables for the arguments of the call.
     pub(crate) args: Vec<LocalId>,
-    /// One more, for the location of the process, if the function does not get that.
+    /// An extra variable for the location of the process, if that is not an argument of the
+    /// function.
     pub(crate) location: Option<LocalId>,
 }
 
@@ -69,18 +71,20 @@ pub(crate) struct Contract<'h> {
     pub(crate) function: Instance<'h>,
     pub(crate) params: Params,
     pub(crate) requires: Option<&'h Expr>,
-    /// A predicate of the result, or of the state of the fold and the elements so far.
+    /// The postcondition, as a predicate on the result. For a loop, it is a predicate on the
+    /// accumulator and the elements processed so far.
     pub(crate) ensures: &'h Expr,
-    /// Whether it uses `invariants`, and so cuts a step into parts that each keep all invariants.
+    /// Whether the contract uses `invariants`. It then cuts a step into parts that each preserve
+    /// all invariants.
     pub(crate) is_cut: bool,
 }
 
 /// A change of ghost state, which a call or a message causes.
 pub(crate) struct Hook<'h> {
     pub(crate) cause: Cause,
-    /// Its index among the lemmas.
+    /// The index of the hook among the lemmas.
     pub(crate) lemma: usize,
-    /// The arguments of a message are its destination and its body.
+    /// The variables of the hook. For a message, the arguments are its destination and its body.
     pub(crate) params: Params,
     pub(crate) effect: &'h Expr,
 }
@@ -91,11 +95,11 @@ pub(crate) enum Cause {
     Send(MessageId),
 }
 
-/// A `State` or a `Memory`. The classes of one `process` are one machine.
+/// A state machine: a `State` or a `Memory` class. The classes of one `process` are one machine.
 pub(crate) struct Machine<'h> {
     pub(crate) class: &'h Expr,
     pub(crate) initial: &'h Expr,
-    /// Each function with the class of its inputs.
+    /// Each transition function, with the class that produces its inputs.
     pub(crate) transitions: &'h [(Expr, Expr)],
     pub(crate) reset: Option<&'h Reset>,
 }
@@ -110,7 +114,7 @@ pub(crate) struct Outline<'h> {
     pub(crate) machines: Vec<Machine<'h>>,
     /// The index of the machine of each `State` and `Memory`, by the address of that expression.
     classes: BTreeMap<usize, usize>,
-    /// Whether the proof covers liars.
+    /// Whether the proof covers Byzantine nodes.
     pub(crate) has_liars: bool,
 }
 
@@ -122,8 +126,8 @@ pub(crate) fn is_in_proof(sources: &SourceMap, span: Span) -> bool {
     sources.source(span.file).name.ends_with(".proof")
 }
 
-/// The definitions in the proof files of a typed tree.
-pub(crate) fn definitions<'h>(
+/// Returns the IDs and the bodies of the definitions in the proof files.
+pub(crate) fn proof_definitions<'h>(
     hir: &'h Hir,
     sources: &SourceMap,
 ) -> impl Iterator<Item = (DefId, &'h Expr)> {
@@ -131,57 +135,63 @@ pub(crate) fn definitions<'h>(
     own.map(|(id, def)| (id, &def.body))
 }
 
-/// The expressions in the definitions and the properties of the proof files, and in constraints.
-fn texts<'h>(hir: &'h Hir, sources: &SourceMap) -> impl Iterator<Item = &'h Expr> {
+/// Returns the top-level expressions of the definitions and properties in the proof files, and the
+/// constraints of the parameters.
+fn proof_expressions<'h>(hir: &'h Hir, sources: &SourceMap) -> impl Iterator<Item = &'h Expr> {
     let properties = hir.properties.iter().filter(|it| is_in_proof(sources, it.span));
-    let bodies = definitions(hir, sources).map(|(_, body)| body);
-    bodies.chain(constraints(hir)).chain(properties.flat_map(|it| [&it.class, &it.body]))
+    let bodies = proof_definitions(hir, sources).map(|(_, body)| body);
+    bodies.chain(parameter_constraints(hir)).chain(properties.flat_map(|it| [&it.class, &it.body]))
 }
 
-/// Whether a proof is for this prover: it uses a word that `evc-prove` does not know.
+/// Returns whether this prover handles the proof: it uses a proof built-in that `evc-prove` does
+/// not support.
 pub fn applies(hir: &Hir, sources: &SourceMap) -> bool {
     choosing_word(hir, sources).is_some()
 }
 
-/// The place of the first word in a proof that only this prover knows.
+/// Returns the source location of the first proof built-in that only this prover supports.
 pub fn choosing_word(hir: &Hir, sources: &SourceMap) -> Option<Span> {
     let words = Words::new(hir, sources);
-    let is_own = |part: &Expr| words.of(part).is_some_and(|word| !word.is_shared());
+    let is_own = |part: &Expr| words.word_named_by(part).is_some_and(|word| !word.is_shared());
     let mut found = None;
-    for body in texts(hir, sources) {
-        body.each(&mut |part| found = found.or_else(|| is_own(part).then_some(part.span)));
+    for body in proof_expressions(hir, sources) {
+        body.for_each_subexpr(&mut |part| {
+            found = found.or_else(|| is_own(part).then_some(part.span))
+        });
     }
     found
 }
 
-/// The constraints of the parameters, which may use the words of proofs too.
-pub(crate) fn constraints(hir: &Hir) -> impl Iterator<Item = &Expr> {
+/// Returns the constraints of the parameters, which may also use proof built-ins.
+pub(crate) fn parameter_constraints(hir: &Hir) -> impl Iterator<Item = &Expr> {
     hir.params.iter().filter_map(|param| param.constraint.as_ref())
 }
 
-/// Any place in the text of a proof that is not empty.
-pub(crate) fn any_place(hir: &Hir, sources: &SourceMap) -> Option<Span> {
-    texts(hir, sources).map(|body| body.span).next()
+/// Returns some source location in the proof, or `None` if the proof is empty.
+pub(crate) fn any_proof_span(hir: &Hir, sources: &SourceMap) -> Option<Span> {
+    proof_expressions(hir, sources).map(|body| body.span).next()
 }
 
-/// The definition that a `guarantee` names.
-pub(crate) fn named(proposition: &Expr) -> Option<DefId> {
+/// Returns the definition that `proposition` refers to, if it is just a name, as in
+/// `guarantee name`.
+pub(crate) fn named_definition(proposition: &Expr) -> Option<DefId> {
     match &proposition.kind {
-        ExprKind::Holds(inner) => named(inner),
+        ExprKind::Holds(inner) => named_definition(inner),
         ExprKind::Global(id, _) => Some(*id),
         _ => None,
     }
 }
 
 impl<'h> Lemma<'h> {
+    /// Creates a lemma without premises that no `guarantee` names.
     fn unclaimed(name: String, span: Span, form: Form<'h>) -> Self {
         Self { name, span, form, premises: Vec::new(), is_claimed: false }
     }
 }
 
 impl Machine<'_> {
-    /// Whether a class is its `State` or its `Memory`.
-    fn is(&self, class: &Expr) -> bool {
+    /// Returns whether `class` is the `State` or the `Memory` of this state machine.
+    fn matches_class(&self, class: &Expr) -> bool {
         let ExprKind::State(_, initial, transitions, reset) = &class.kind else { return false };
         *self.initial == **initial
             && self.transitions == transitions
@@ -202,13 +212,16 @@ impl<'h> Outline<'h> {
         }
     }
 
-    /// The outline of a proof for `evc-prove`, without its lemmas. It has the machines that the
-    /// proof reads, as far as they have no arguments and their states have sorts.
-    pub(crate) fn of_plain(hir: &'h Hir, sources: &SourceMap) -> Self {
+    /// Builds the outline of a proof for `evc-prove`, without its lemmas. It contains the state
+    /// machines that the proof reads, provided that they take no arguments and the solver can
+    /// represent their states.
+    pub(crate) fn for_plain_proof(hir: &'h Hir, sources: &SourceMap) -> Self {
         let mut outline = Self::empty(hir, sources);
         let mut sorts = Sorts::new(hir);
-        for machine in machines(hir, definitions(hir, sources).map(|(_, body)| body)) {
-            let sort = sorts.of(hir.value_type(machine.class), &Generics::new());
+        for machine in
+            reachable_machines(hir, proof_definitions(hir, sources).map(|(_, body)| body))
+        {
+            let sort = sorts.translate_type(hir.value_type(machine.class), &Generics::new());
             if machine.class.free_variables().is_empty() && sort.is_ok_and(|sort| sort.is_data()) {
                 outline.add_machine(machine);
             }
@@ -216,24 +229,26 @@ impl<'h> Outline<'h> {
         outline
     }
 
+    /// Builds the outline of the proof files in `hir`. Fails at the first lemma or hook that has no
+    /// valid form.
     pub(crate) fn read(hir: &'h Hir, sources: &SourceMap) -> Result<Self, Refusal> {
         let mut outline = Self::empty(hir, sources);
         let is_about_liars = |word| matches!(word, Word::Lies | Word::WasSigned);
-        outline.has_liars =
-            texts(hir, sources).any(|text| outline.words.occur_in(text, &is_about_liars));
+        outline.has_liars = proof_expressions(hir, sources)
+            .any(|text| outline.words.any_occurs_in(text, &is_about_liars));
         let mut hidden = BTreeMap::new();
-        for (id, body) in definitions(hir, sources) {
+        for (id, body) in proof_definitions(hir, sources) {
             let mut functions = Vec::new();
-            body.each(&mut |part| {
-                functions.extend(outline.words.applied(Word::Definition, part).map(|[it]| it));
+            body.for_each_subexpr(&mut |part| {
+                functions.extend(outline.words.match_call(Word::Definition, part).map(|[it]| it));
             });
             for function in functions {
-                let function = outline.function(function)?;
+                let function = outline.resolve_function(function)?;
                 hidden.entry(function.id).or_insert(function);
             }
-            let (variables, inner) = universal(body);
-            if let Some([call, effect]) = outline.words.applied(Word::Writes, inner) {
-                outline.hooks.push(outline.hook(call, &variables, effect)?);
+            let (variables, inner) = strip_foralls(body);
+            if let Some([call, effect]) = outline.words.match_call(Word::Writes, inner) {
+                outline.hooks.push(outline.parse_hook(call, &variables, effect)?);
                 outline.lemmas.push(Lemma::unclaimed(
                     hir[id].name.to_string(),
                     hir[id].span,
@@ -261,35 +276,39 @@ impl<'h> Outline<'h> {
         let mut claimed = BTreeSet::new();
         for claim in hir.guarantees.iter().map(|it| &it.proposition) {
             if is_in_proof(sources, claim.span) {
-                claimed.insert(
-                    named(claim)
-                        .ok_or_else(|| refusal(claim.span, "a lemma needs a definition"))?,
-                );
+                claimed.insert(named_definition(claim).ok_or_else(|| {
+                    refusal(
+                        claim.span,
+                        "a lemma needs a name: define it with `let`, and write that name after \
+                         `guarantee`",
+                    )
+                })?);
             }
         }
         let mut indices = BTreeMap::new();
         for id in claimed {
             let def = &hir[id];
-            if let Some(at) = self.definition(&def.body) {
+            if let Some(at) = self.definition_lemma(&def.body) {
                 self.lemmas[at].is_claimed = true;
                 continue;
             }
-            if self.words.applied::<2>(Word::Writes, universal(&def.body).1).is_some() {
+            if self.words.match_call::<2>(Word::Writes, strip_foralls(&def.body).1).is_some() {
                 continue;
             }
             let mut premises = Vec::new();
-            let follows = self.words.applied(Word::Follows, &def.body);
+            let follows = self.words.match_call(Word::Follows, &def.body);
             if let Some([list, _]) = follows {
-                self.premises(list, &indices, &mut premises)?;
+                self.collect_premises(list, &indices, &mut premises)?;
             }
             let body = follows.map_or(&def.body, |[_, body]| body);
-            let form = match self.contract(body)? {
+            let form = match self.parse_contract(body)? {
                 Some(Form::Contract(Contract { is_cut: true, .. }) | Form::Loop(_))
                     if follows.is_some() =>
                 {
                     return Err(refusal(
                         def.span,
-                        "this lemma is a part of steps: leave out `follows`",
+                        "this lemma is proved along with the steps of the protocol: leave out \
+                         `follows`",
                     ));
                 }
                 Some(form) => form,
@@ -308,21 +327,22 @@ impl<'h> Outline<'h> {
         Ok(())
     }
 
-    /// The index of the lemma for an expression `definition f`.
-    fn definition(&self, expr: &Expr) -> Option<usize> {
-        let [function] = self.words.applied(Word::Definition, expr)?;
-        self.hidden(named(function)?).map(|(at, _)| at)
+    /// If `expr` is `definition f`, returns the index of the lemma with the equation of `f`.
+    fn definition_lemma(&self, expr: &Expr) -> Option<usize> {
+        let [function] = self.words.match_call(Word::Definition, expr)?;
+        self.hidden_function(named_definition(function)?).map(|(at, _)| at)
     }
 
-    /// The index of the equation of a function that the proof hides, with that function.
-    pub(crate) fn hidden(&self, function: DefId) -> Option<(usize, Instance<'h>)> {
+    /// If the proof hides `function`, returns the lemma index of its equation, and the instance
+    /// that is hidden.
+    pub(crate) fn hidden_function(&self, function: DefId) -> Option<(usize, Instance<'h>)> {
         self.lemmas.iter().enumerate().find_map(|(at, lemma)| match lemma.form {
             Form::Definition(own) if own.id == function => Some((at, own)),
             _ => None,
         })
     }
 
-    /// The contract of a function, with its index.
+    /// Returns the lemma index and the contract of `function`, if it has one.
     pub(crate) fn contract_of(&self, function: DefId) -> Option<(usize, &Contract<'h>)> {
         self.lemmas.iter().enumerate().find_map(|(at, lemma)| match &lemma.form {
             Form::Contract(contract) if contract.function.id == function => Some((at, contract)),
@@ -330,8 +350,9 @@ impl<'h> Outline<'h> {
         })
     }
 
-    /// Adds the lemmas that an expression names: one, or a list or a conjunction of them.
-    fn premises(
+    /// Appends to `found` the indices of the lemmas that `expr` names. `expr` is one lemma, or a
+    /// list or a conjunction of lemmas.
+    fn collect_premises(
         &self,
         expr: &Expr,
         indices: &BTreeMap<DefId, usize>,
@@ -341,45 +362,47 @@ impl<'h> Outline<'h> {
             || refusal(expr.span, "expected an earlier lemma: name it after `guarantee`");
         match &expr.kind {
             ExprKind::List(parts) => {
-                parts.iter().try_for_each(|it| self.premises(it, indices, found))?
+                parts.iter().try_for_each(|it| self.collect_premises(it, indices, found))?
             }
             ExprKind::Logic(Connective::And(_), a, b) => {
-                self.premises(a, indices, found)?;
-                self.premises(b, indices, found)?;
+                self.collect_premises(a, indices, found)?;
+                self.collect_premises(b, indices, found)?;
             }
-            ExprKind::Holds(inner) => self.premises(inner, indices, found)?,
+            ExprKind::Holds(inner) => self.collect_premises(inner, indices, found)?,
             ExprKind::Global(id, _) if let Some(at) = indices.get(id) => found.push(*at),
             ExprKind::Global(id, _) => {
-                self.premises(&self.hir[*id].body, indices, found).map_err(|_| expected())?;
+                self.collect_premises(&self.hir[*id].body, indices, found)
+                    .map_err(|_| expected())?;
             }
-            _ => found.push(self.definition(expr).ok_or_else(expected)?),
+            _ => found.push(self.definition_lemma(expr).ok_or_else(expected)?),
         }
         Ok(())
     }
 
-    /// The form of a lemma, if it is a contract or the invariant of a loop.
-    fn contract(&self, lemma: &'h Expr) -> Result<Option<Form<'h>>, Refusal> {
-        let (variables, body) = universal(lemma);
+    /// Parses `lemma` as a contract (`ensures`) or a loop invariant (`loop`). Returns `None` if it
+    /// is neither.
+    fn parse_contract(&self, lemma: &'h Expr) -> Result<Option<Form<'h>>, Refusal> {
+        let (variables, body) = strip_foralls(lemma);
         let (requires, promise) = match &body.kind {
             ExprKind::Logic(Connective::Implies, requires, promise) => {
                 (Some(&**requires), &**promise)
             }
             _ => (None, body),
         };
-        let looped = self.words.applied(Word::Loop, promise);
-        let Some([call, ensures]) = looped.or(self.words.applied(Word::Ensures, promise)) else {
+        let looped = self.words.match_call(Word::Loop, promise);
+        let Some([call, ensures]) = looped.or(self.words.match_call(Word::Ensures, promise)) else {
             return Ok(None);
         };
-        let (head, args) = call.spine();
-        let function = self.function(head)?;
-        if args.len() != self.hir[function.id].body.under_lambdas().1 {
+        let (head, args) = call.head_and_args();
+        let function = self.resolve_function(head)?;
+        if args.len() != self.hir[function.id].body.strip_lambdas().1 {
             return Err(refusal(
                 call.span,
                 "expected one argument for each parameter of the definition",
             ));
         }
-        let params = self.params(call, &variables)?;
-        let is_cut = self.words.occur_in(lemma, &|word| word == Word::Invariants);
+        let params = self.parse_params(call, &variables)?;
+        let is_cut = self.words.any_occurs_in(lemma, &|word| word == Word::Invariants);
         let contract = Contract { function, params, requires, ensures, is_cut };
         match (looped, requires) {
             (Some(_), Some(requires)) => {
@@ -387,31 +410,33 @@ impl<'h> Outline<'h> {
             }
             (None, _) if !is_cut && contract.params.location.is_some() => Err(refusal(
                 call.span,
-                "only a contract with `invariants` can speak of the location",
+                "only a contract with `invariants` can refer to the location",
             )),
             (Some(_), None) => Ok(Some(Form::Loop(contract))),
             (None, _) if self.contract_of(function.id).is_some() => {
                 Err(refusal(call.span, "this function has a contract already: join the two"))
             }
-            (None, _) if self.hidden(function.id).is_some() => {
+            (None, _) if self.hidden_function(function.id).is_some() => {
                 Err(refusal(call.span, "a function has a contract or a `definition`, but not both"))
             }
             (None, _) => Ok(Some(Form::Contract(contract))),
         }
     }
 
-    fn hook(
+    /// Builds the hook that runs `effect` at each `call`, which is a function call or an `m'send`
+    /// over the quantified `variables`.
+    fn parse_hook(
         &self,
         call: &'h Expr,
         variables: &[LocalId],
         effect: &'h Expr,
     ) -> Result<Hook<'h>, Refusal> {
-        let (head, args) = call.spine();
+        let (head, args) = call.head_and_args();
         let (cause, arity) = match head.kind {
             ExprKind::Component(id, Component::Send) => (Cause::Send(id), 2),
             _ => {
-                let id = self.function(head)?.id;
-                (Cause::Call(id), self.hir[id].body.under_lambdas().1)
+                let id = self.resolve_function(head)?.id;
+                (Cause::Call(id), self.hir[id].body.strip_lambdas().1)
             }
         };
         if args.len() != arity {
@@ -420,18 +445,24 @@ impl<'h> Outline<'h> {
                 "expected one argument for each parameter of the definition",
             ));
         }
-        Ok(Hook { cause, lemma: self.lemmas.len(), params: self.params(call, variables)?, effect })
+        Ok(Hook {
+            cause,
+            lemma: self.lemmas.len(),
+            params: self.parse_params(call, variables)?,
+            effect,
+        })
     }
 
-    /// The roles of the quantified variables in front of a call.
-    fn params(&self, call: &Expr, variables: &[LocalId]) -> Result<Params, Refusal> {
+    /// Splits the quantified `variables` into the arguments of `call` and an optional variable for
+    /// the location.
+    fn parse_params(&self, call: &Expr, variables: &[LocalId]) -> Result<Params, Refusal> {
         let expected = || {
             let reason = "expected the variables after `forall` as the arguments, each of them once; \
                           one more may stand for the location";
             refusal(call.span, reason)
         };
         let mut args = Vec::new();
-        for arg in call.spine().1 {
+        for arg in call.head_and_args().1 {
             match arg.kind {
                 ExprKind::Local(id, _) if !args.contains(&id) => args.push(id),
                 _ => return Err(expected()),
@@ -447,13 +478,17 @@ impl<'h> Outline<'h> {
         }
     }
 
-    /// The definition of a function that a lemma is about.
-    fn function(&self, head: &'h Expr) -> Result<Instance<'h>, Refusal> {
+    /// Resolves `head` to the function that a lemma is about. Fails unless the specification or the
+    /// proof defines it.
+    fn resolve_function(&self, head: &'h Expr) -> Result<Instance<'h>, Refusal> {
         match head.kind {
             ExprKind::Global(id, _) if id.0 as usize >= self.hir.library => {
                 Ok(Instance { id, name: head })
             }
-            _ => Err(refusal(head.span, "expected a function that the text or the proof defines")),
+            _ => Err(refusal(
+                head.span,
+                "expected a function that the specification or the proof defines",
+            )),
         }
     }
 
@@ -461,7 +496,7 @@ impl<'h> Outline<'h> {
     fn read_machines(&mut self, sources: &SourceMap) {
         let hir = self.hir;
         let system = hir.main.iter().chain(hir.enables.iter().map(|enable| &enable.class));
-        for machine in machines(hir, system.chain(texts(hir, sources))) {
+        for machine in reachable_machines(hir, system.chain(proof_expressions(hir, sources))) {
             self.add_machine(machine);
         }
     }
@@ -471,30 +506,34 @@ impl<'h> Outline<'h> {
         if self.classes.contains_key(&address) {
             return;
         }
-        let known = self.machines.iter().position(|it| it.is(machine.class));
+        let known = self.machines.iter().position(|it| it.matches_class(machine.class));
         self.classes.insert(address, known.unwrap_or(self.machines.len()));
         if known.is_none() {
             self.machines.push(machine);
         }
     }
 
-    /// The indices of the volatile machines that a message restarts, each with its reset.
-    pub(crate) fn resets(&self, message: MessageId) -> impl Iterator<Item = (usize, &'h Reset)> {
+    /// Returns the index and the reset of each volatile state machine that `message` restarts.
+    pub(crate) fn resets_for_message(
+        &self,
+        message: MessageId,
+    ) -> impl Iterator<Item = (usize, &'h Reset)> {
         let all = self.machines.iter().enumerate().filter_map(|(at, it)| Some((at, it.reset?)));
-        all.filter(move |(_, reset)| reset.message() == message)
+        all.filter(move |(_, reset)| reset.restart_message() == message)
     }
 
-    /// The index of the machine that a class is, and whether it is a `State` or a `Memory`.
-    pub(crate) fn machine(&self, class: &Expr) -> Option<(usize, StateKind)> {
+    /// If `class` is a `State` or a `Memory`, returns the index of its state machine and which of
+    /// the two it is.
+    pub(crate) fn machine_of_class(&self, class: &Expr) -> Option<(usize, StateKind)> {
         let ExprKind::State(kind, ..) = class.kind else { return None };
         let known = self.classes.get(&from_ref(class).addr()).copied();
-        // Only a claim may have this class of the machine.
-        Some((known.or_else(|| self.machines.iter().position(|it| it.is(class)))?, kind))
+        // A class that occurs only in a claim is not in `classes`, so compare it with each machine.
+        Some((known.or_else(|| self.machines.iter().position(|it| it.matches_class(class)))?, kind))
     }
 }
 
-/// Each `State` and `Memory` that some expressions reach.
-fn machines<'h>(hir: &'h Hir, roots: impl Iterator<Item = &'h Expr>) -> Vec<Machine<'h>> {
+/// Returns each `State` and `Memory` in `roots` and in the definitions that they use.
+fn reachable_machines<'h>(hir: &'h Hir, roots: impl Iterator<Item = &'h Expr>) -> Vec<Machine<'h>> {
     let mut machines = Vec::new();
     for root in roots {
         each_reached(hir, root, &mut |part| {
@@ -511,8 +550,9 @@ fn machines<'h>(hir: &'h Hir, roots: impl Iterator<Item = &'h Expr>) -> Vec<Mach
     machines
 }
 
-/// The variables of the universal quantifiers in front of a proposition, and the rest.
-fn universal(mut proposition: &Expr) -> (Vec<LocalId>, &Expr) {
+/// Splits `forall x y. body` into the variables and `body`, through any number of leading
+/// quantifiers.
+fn strip_foralls(mut proposition: &Expr) -> (Vec<LocalId>, &Expr) {
     let mut variables = Vec::new();
     while let ExprKind::Quantified(Quantifier::Forall, own, body) = &proposition.kind {
         variables.extend(own);

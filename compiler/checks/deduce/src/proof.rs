@@ -1,5 +1,5 @@
-//! Takes a proof to its verdicts. It ends at the first lemma that fails, because all later verdicts
-//! would rest on that one.
+//! Runs a proof and produces its verdicts. It stops at the first lemma that fails, because all
+//! later verdicts would depend on that lemma.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -15,7 +15,9 @@ use evc_solver::{
 use crate::clients::needs_internal_to_nodes;
 use crate::discharge::Discharger;
 use crate::evaluation::{Evaluator, Unit};
-use crate::outline::{Form, Outline, Statement, any_place, is_in_proof, named, refusal};
+use crate::outline::{
+    Form, Outline, Statement, any_proof_span, is_in_proof, named_definition, refusal,
+};
 use crate::plan::Plan;
 use crate::support;
 use crate::theory::Part;
@@ -26,44 +28,44 @@ use crate::theory::Part;
 pub struct Deduction {
     /// The verdicts. They list the lemmas only if all of them are proved, or one has failed.
     pub findings: Findings,
-    /// The place of each verdict that is [`Verdict::NotProved`].
+    /// The failed goal for each verdict that is [`Verdict::NotProved`].
     pub failures: Vec<Failure>,
-    /// Whether the proof covers nodes that lie.
+    /// Whether the proof covers Byzantine nodes.
     pub has_liars: bool,
-    /// Whether it assumes that different values have different digests.
+    /// Whether the proof assumes that different values have different digests.
     pub has_digests: bool,
 }
 
-/// A goal that the solver has not shown.
+/// A goal that the solver has not proved.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Failure {
     /// The name of the lemma or the claim.
     pub name: String,
-    /// The number of the conjunct from 1, if the lemma has several there.
+    /// The number of the failed conjunct, counted from 1, if there are several.
     pub conjunct: Option<usize>,
-    /// The part of the proof, in words such as ``on `vote`, before the call of `accept` ``.
+    /// A description of the part of the proof, such as ``on `vote`, before the call of `accept` ``.
     pub place: String,
-    /// The conditions of the text that the path has decided, with their values.
+    /// The source locations of the conditions that the path has decided, with their values.
     pub decisions: Vec<(Span, bool)>,
     /// The last query, in SMT-LIB.
     pub query: String,
 }
 
-/// Checks that the lemmas and assumptions of a proof have their forms, without a solver.
+/// Checks that the lemmas and assumptions of a proof are well formed, without a solver.
 ///
 /// # Errors
-/// The first part that has not.
+/// Returns a diagnostic for the first part that is not well formed.
 ///
 /// # Panics
 /// If this prover does not [apply](crate::applies).
 pub fn check(hir: &Hir, sources: &SourceMap) -> Result<(), Box<Diagnostic>> {
-    let outline = Outline::read(hir, sources).map_err(unusable)?;
-    stated(&outline, sources).map(drop).map_err(unusable)
+    let outline = Outline::read(hir, sources).map_err(unsupported_diagnostic)?;
+    prepare_evaluator(&outline, sources).map(drop).map_err(unsupported_diagnostic)
 }
 
-/// Tries to prove the lemmas of a proof, and the selected claims. `seed` is that of the solver's
-/// random choices.
+/// Tries to prove the lemmas of a proof, and the selected claims. `seed` is the solver's random
+/// seed.
 ///
 /// # Errors
 /// If a lemma has no valid form, there is no such claim, or the solver fails.
@@ -76,10 +78,10 @@ pub fn prove(
     seed: u32,
     control: &Control<'_>,
 ) -> Result<Deduction, ProveError> {
-    let error = |refusal| ProveError::NotLowered(vec![*unusable(refusal)]);
+    let error = |refusal| ProveError::NotLowered(vec![*unsupported_diagnostic(refusal)]);
     let outline = Outline::read(task.hir, task.sources).map_err(error)?;
-    let (mut evaluator, assumed) = stated(&outline, task.sources).map_err(error)?;
-    let mut claims = claims(task, &mut evaluator);
+    let (mut evaluator, assumed) = prepare_evaluator(&outline, task.sources).map_err(error)?;
+    let mut claims = translate_claims(task, &mut evaluator);
     let lemmas = outline.lemmas.iter().map(|lemma| lemma.name.clone());
     let known: Vec<String> = lemmas.chain(claims.iter().map(|claim| claim.name.clone())).collect();
     if let Some(name) = task.selected.iter().find(|name| !known.contains(name)) {
@@ -102,29 +104,33 @@ pub fn prove(
             has_digests: false,
         },
     };
-    prover.judge(&claims)?;
+    prover.prove_lemmas_and_claims(&claims)?;
     Ok(Deduction { has_digests: prover.evaluator.has_digests, ..prover.deduction })
 }
 
-fn unusable(Refusal { span, reason }: Refusal) -> Box<Diagnostic> {
+/// Turns a `Refusal` into the diagnostic "a proof cannot use this".
+fn unsupported_diagnostic(Refusal { span, reason }: Refusal) -> Box<Diagnostic> {
     Diagnostic::error(codes::NOT_YET, span, format!("a proof cannot use this: {reason}")).into()
 }
 
-fn name(hir: &Hir, proposition: &Expr) -> String {
-    let Some(id) = named(proposition) else { return "proposition".to_owned() };
+/// Returns the name of `proposition` for reports: that of its definition, prefixed by the name of
+/// its `include` if it has one.
+fn proposition_name(hir: &Hir, proposition: &Expr) -> String {
+    let Some(id) = named_definition(proposition) else { return "proposition".to_owned() };
     let def = &hir[id];
     def.include.map_or_else(|| def.name.to_string(), |it| format!("{}_{}", hir[it].name, def.name))
 }
 
-/// The evaluator for a proof, with the assumptions that it has got. Without the others, and without
-/// those of the specification, the claims are only stronger.
-fn stated<'h>(
+/// Creates the evaluator for a proof, and returns it with the assumptions that it uses. It omits
+/// the specification's own assumptions and those of its constraints that cannot be translated,
+/// which only makes the claims stronger.
+fn prepare_evaluator<'h>(
     outline: &'h Outline<'h>,
     sources: &SourceMap,
 ) -> Result<(Evaluator<'h>, Vec<Assumption>), Refusal> {
     let hir = outline.hir;
-    support::check(outline, sources)?;
-    let place = any_place(hir, sources).expect("the proof uses a word of this prover");
+    support::check_supported_forms(outline, sources)?;
+    let place = any_proof_span(hir, sources).expect("the proof uses a word of this prover");
     let mut evaluator = Evaluator::new(outline, place)?;
     let mut assumed = Vec::new();
     for param in &hir.params {
@@ -141,7 +147,7 @@ fn stated<'h>(
     for proposition in hir.assumptions.iter().filter(|it| is_in_proof(sources, it.span)) {
         evaluator.add_assumption(proposition)?;
         assumed.push(Assumption::Declared {
-            name: name(hir, proposition),
+            name: proposition_name(hir, proposition),
             proposition: proposition.clone(),
         });
     }
@@ -153,30 +159,36 @@ fn stated<'h>(
 
 /// A claim of the specification.
 struct Claim {
-    /// The keyword of its declaration.
+    /// The keyword that declares the claim.
     kind: &'static str,
     name: String,
     parts: Result<Vec<Part>, Refusal>,
 }
 
-fn claims<'h>(task: &Task<'h>, evaluator: &mut Evaluator<'h>) -> Vec<Claim> {
+/// Translates the properties and guarantees of the specification. Refinements are listed as
+/// unsupported.
+fn translate_claims<'h>(task: &Task<'h>, evaluator: &mut Evaluator<'h>) -> Vec<Claim> {
     let hir = task.hir;
     let mut claims = Vec::new();
     let properties = hir.properties.iter().filter(|it| it.is_claim());
     for property in properties.filter(|it| !is_in_proof(task.sources, it.span)) {
         let prefix = property.include.map_or_else(String::new, |it| format!("{}_", hir[it].name));
         let name = format!("{prefix}{}", property.name);
-        let parts = evaluator.claim(Statement::Property(property));
+        let parts = evaluator.translate_claim(Statement::Property(property));
         claims.push(Claim { kind: property.kind.keyword(), name, parts });
     }
     for proposition in hir.guarantees.iter().map(|guarantee| &guarantee.proposition) {
         if !is_in_proof(task.sources, proposition.span) {
-            let parts = evaluator.claim(Statement::Proposition(proposition));
-            claims.push(Claim { kind: "guarantee", name: name(hir, proposition), parts });
+            let parts = evaluator.translate_claim(Statement::Proposition(proposition));
+            claims.push(Claim {
+                kind: "guarantee",
+                name: proposition_name(hir, proposition),
+                parts,
+            });
         }
     }
     for refinement in &hir.refinements {
-        let parts = Err(refusal(refinement.span, "such proofs do not support refinements"));
+        let parts = Err(refusal(refinement.span, "path-by-path proofs do not support refinements"));
         claims.push(Claim { kind: "refines", name: refinement.name.to_string(), parts });
     }
     claims
@@ -184,7 +196,7 @@ fn claims<'h>(task: &Task<'h>, evaluator: &mut Evaluator<'h>) -> Vec<Claim> {
 
 /// Why a unit is not proved.
 enum Unproved {
-    /// The solver has not shown a goal of the lemma or claim with this index.
+    /// The solver has not proved a goal of the lemma or claim with this index.
     Failed(usize, Box<Failure>),
     Refused(Refusal),
 }
@@ -192,7 +204,7 @@ enum Unproved {
 struct Prover<'h, 's> {
     outline: &'h Outline<'h>,
     plan: Plan<'h>,
-    /// The indices of the lemmas whose goals the solver gets.
+    /// The indices of the lemmas whose goals are sent to the solver.
     tried: BTreeSet<usize>,
     evaluator: Evaluator<'h>,
     discharger: Discharger<'s>,
@@ -201,26 +213,28 @@ struct Prover<'h, 's> {
 }
 
 impl Prover<'_, '_> {
-    fn judge(&mut self, claims: &[Claim]) -> io::Result<()> {
+    /// Proves the lemmas and then `claims`, and records the verdicts and the assumptions.
+    fn prove_lemmas_and_claims(&mut self, claims: &[Claim]) -> io::Result<()> {
         let outline = self.outline;
         let listed = |at: &usize| self.control.is_alone || outline.lemmas[*at].is_claimed;
         let listed: Vec<usize> = self.tried.iter().copied().filter(listed).collect();
-        let mut unproved = self.lemmas()?;
-        // Machines run at all locations, so "a node in this state has sent that" is false where
-        // `main` sends nothing. The theory without the `@` of `main` covers all runs, too.
+        let mut unproved = self.prove_lemmas()?;
+        // State machines run at all locations, so a lemma like "a node in this state has sent that
+        // message" is false where `main` sends nothing. Retry without the `@` of `main`: that
+        // theory also covers all runs.
         if unproved.is_some() && !self.evaluator.theory.senders.is_empty() {
             self.evaluator.theory.senders.clear();
-            unproved = self.lemmas()?.and(unproved);
+            unproved = self.prove_lemmas()?.and(unproved);
         }
         let verdict = match unproved {
             Some(Unproved::Failed(lemma, failure)) => {
-                let verdict = self.failed(&outline.lemmas[lemma].name, *failure);
-                self.add("guarantee", &outline.lemmas[lemma].name, true, verdict);
+                let verdict = self.record_failure(&outline.lemmas[lemma].name, *failure);
+                self.add_verdict("guarantee", &outline.lemmas[lemma].name, true, verdict);
                 Verdict::Dependent(outline.lemmas[lemma].name.clone())
             }
             Some(Unproved::Refused(refusal)) => Verdict::NotEvaluated(refusal),
             None if self.control.is_alone => Verdict::Dependent(OTHER_LEMMAS.to_owned()),
-            None => self.vacuity()?,
+            None => self.check_vacuity()?,
         };
         let has_premises = match &verdict {
             Verdict::Dependent(name) => name == OTHER_LEMMAS,
@@ -228,23 +242,23 @@ impl Prover<'_, '_> {
         };
         if self.deduction.failures.is_empty() && (claims.is_empty() || has_premises) {
             for at in listed {
-                self.add("guarantee", &outline.lemmas[at].name, true, verdict.clone());
+                self.add_verdict("guarantee", &outline.lemmas[at].name, true, verdict.clone());
             }
         }
         for Claim { kind, name, parts } in claims {
             let verdict = match (parts, &verdict) {
                 (Err(refusal), _) => Verdict::NotEvaluated(refusal.clone()),
                 (Ok(parts), _) if has_premises => {
-                    self.begins(&format!("proving `{name}`"));
-                    match self.unit(Unit::Theorem(outline.lemmas.len(), parts))? {
+                    self.report_progress(&format!("proving `{name}`"));
+                    match self.prove_unit(Unit::Theorem(outline.lemmas.len(), parts))? {
                         None => verdict.clone(),
-                        Some(Unproved::Failed(_, failure)) => self.failed(name, *failure),
+                        Some(Unproved::Failed(_, failure)) => self.record_failure(name, *failure),
                         Some(Unproved::Refused(refusal)) => Verdict::NotEvaluated(refusal),
                     }
                 }
                 (Ok(_), other) => other.clone(),
             };
-            self.add(kind, name, false, verdict);
+            self.add_verdict(kind, name, false, verdict);
         }
         let assumed = &mut self.deduction.findings.assumed;
         let deciders = outline
@@ -259,21 +273,23 @@ impl Prover<'_, '_> {
         Ok(())
     }
 
-    fn begins(&self, work: &str) {
+    fn report_progress(&self, work: &str) {
         (self.control.progress)(Progress::Work(work));
     }
 
-    fn failed(&mut self, name: &str, failure: Failure) -> Verdict {
+    /// Records `failure` for the lemma or claim `name`, and returns the verdict `NotProved`.
+    fn record_failure(&mut self, name: &str, failure: Failure) -> Verdict {
         self.deduction.failures.push(Failure { name: name.to_owned(), ..failure });
         Verdict::NotProved(
             Counterexample { message: None, change: None, unknown: BTreeSet::new() }.into(),
         )
     }
 
-    fn add(&mut self, kind: &'static str, name: &str, is_lemma: bool, verdict: Verdict) {
+    fn add_verdict(&mut self, kind: &'static str, name: &str, is_lemma: bool, verdict: Verdict) {
         let findings = &mut self.deduction.findings;
         let mut assumed = Vec::new();
-        // The line with all assumptions suffices for the many lemmas.
+        // Lemmas do not list their assumptions: they are many, and the summary line lists all
+        // assumptions.
         if !is_lemma && matches!(verdict, Verdict::Proved | Verdict::Vacuous) {
             for assumption in &findings.assumed {
                 if let Assumption::Declared { name, .. } = assumption {
@@ -292,14 +308,14 @@ impl Prover<'_, '_> {
         });
     }
 
-    /// Proves the theorems, and then the invariants with the contracts.
-    fn lemmas(&mut self) -> io::Result<Option<Unproved>> {
+    /// Proves the theorems, and then the invariants and contracts. Returns the first failure.
+    fn prove_lemmas(&mut self) -> io::Result<Option<Unproved>> {
         let lemmas = &self.outline.lemmas;
         for at in self.tried.clone() {
             if let Form::Theorem(_) = lemmas[at].form {
-                self.begins(&format!("proving `{}`", lemmas[at].name));
+                self.report_progress(&format!("proving `{}`", lemmas[at].name));
                 let parts = self.evaluator.theory.parts[at].clone();
-                if let Some(unproved) = self.unit(Unit::Theorem(at, &parts))? {
+                if let Some(unproved) = self.prove_unit(Unit::Theorem(at, &parts))? {
                     return Ok(Some(unproved));
                 }
                 (self.control.progress)(Progress::Holds(&format!("lemma {}", lemmas[at].name)));
@@ -310,10 +326,14 @@ impl Prover<'_, '_> {
         if self.tried.iter().all(is_proved) && self.control.is_alone {
             return Ok(None);
         }
-        let units = self.plan.steps(&self.evaluator);
+        let units = self.plan.induction_units(&self.evaluator);
         for (at, unit) in units.iter().enumerate() {
-            self.begins(&format!("proving the invariants, part {} of {}", at + 1, units.len()));
-            if let Some(unproved) = self.unit(*unit)? {
+            self.report_progress(&format!(
+                "proving the invariants, part {} of {}",
+                at + 1,
+                units.len()
+            ));
+            if let Some(unproved) = self.prove_unit(*unit)? {
                 return Ok(Some(unproved));
             }
             match *unit {
@@ -344,11 +364,13 @@ impl Prover<'_, '_> {
             .map(|at| Unproved::Refused(refusal(lemmas[*at].span, reason))))
     }
 
-    fn unit(&mut self, unit: Unit<'_>) -> io::Result<Option<Unproved>> {
-        let obligations = match self.evaluator.obligations(unit, &self.plan.premises(unit)) {
-            Ok(obligations) => obligations,
-            Err(refusal) => return Ok(Some(Unproved::Refused(refusal))),
-        };
+    /// Sends the obligations of `unit` to the solver, and returns the first failure.
+    fn prove_unit(&mut self, unit: Unit<'_>) -> io::Result<Option<Unproved>> {
+        let obligations =
+            match self.evaluator.unit_obligations(unit, &self.plan.unit_premises(unit)) {
+                Ok(obligations) => obligations,
+                Err(refusal) => return Ok(Some(Unproved::Refused(refusal))),
+            };
         for mut obligation in obligations {
             if self.control.is_alone {
                 obligation.goals.retain(|goal| {
@@ -373,16 +395,16 @@ impl Prover<'_, '_> {
         Ok(None)
     }
 
-    /// The verdict on the proved lemmas, after a search for contradictions in their premises. Lists
-    /// the messages that cannot be received.
-    fn vacuity(&mut self) -> io::Result<Verdict> {
-        self.begins("looking for contradictions");
+    /// Searches the premises of the proved lemmas for contradictions, and returns the verdict for
+    /// the lemmas. Also records the messages that cannot be received.
+    fn check_vacuity(&mut self) -> io::Result<Verdict> {
+        self.report_progress("looking for contradictions");
         if self.is_impossible(None)? || self.has_false_assumptions()? {
             return Ok(Verdict::Vacuous);
         }
         let hir = self.outline.hir;
         let received =
-            self.plan.events().flatten().filter(|id| hir[*id].direction != Direction::Output);
+            self.plan.all_messages().flatten().filter(|id| hir[*id].direction != Direction::Output);
         let received: Vec<MessageId> = received.collect();
         for id in &received {
             if self.is_impossible(Some(*id))? {
@@ -394,7 +416,8 @@ impl Prover<'_, '_> {
         Ok(if has_step { Verdict::Proved } else { Verdict::NoStep })
     }
 
-    /// Whether the assumptions contradict each other, given the hidden functions that they call.
+    /// Returns whether the solver finds that the assumptions contradict each other, given the
+    /// equations of the hidden functions that they call.
     fn has_false_assumptions(&mut self) -> io::Result<bool> {
         let propositions = self.deduction.findings.assumed.iter().filter_map(|it| match it {
             Assumption::Constraint { proposition, .. }
@@ -403,17 +426,19 @@ impl Prover<'_, '_> {
         });
         let theory = &self.evaluator.theory;
         let mut facts = theory.assumptions.clone();
-        for function in self.outline.hir.definitions_in(propositions) {
-            if let Some((lemma, _)) = self.outline.hidden(function) {
+        for function in self.outline.hir.definitions_used_by(propositions) {
+            if let Some((lemma, _)) = self.outline.hidden_function(function) {
                 facts.extend(theory.parts[lemma].iter().map(|part| part.statement.clone()));
             }
         }
-        self.discharger.have_no_model(&facts)
+        self.discharger.are_unsatisfiable(&facts)
     }
 
+    /// Returns whether the solver quickly shows that the premises rule out any receipt of
+    /// `message`.
     fn is_impossible(&mut self, message: Option<MessageId>) -> io::Result<bool> {
         let unit = Unit::Impossible(message);
-        let obligations = self.evaluator.obligations(unit, &self.plan.premises(unit));
+        let obligations = self.evaluator.unit_obligations(unit, &self.plan.unit_premises(unit));
         let obligations = obligations.expect("each step has begun like this one");
         let probe = obligations.last().expect("the unit ends with its goal");
         self.discharger.is_contradictory(&self.evaluator.theory, probe)

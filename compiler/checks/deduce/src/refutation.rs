@@ -1,11 +1,11 @@
 //! Checks the lemmas of a proof on simulated runs, without a solver.
 //!
-//! The definition of the language evaluates each event again, and notes its calls and messages.
-//! From these notes, `replay` writes the history as the theory does, and the `model` gives the
-//! terms of the lemmas their values. A lemma counts as false only if `falsity` finds an instance
-//! that depends on no guess and on no undefined value. So no proof of it can succeed.
+//! The reference interpreter evaluates each event again, and logs its calls and messages. From this
+//! log, `replay` updates the ghost state as the theory does, and `model` evaluates the lemmas. A
+//! lemma counts as false only if `falsity` finds a counterexample that depends on no guess and on
+//! no undefined value. So no proof of such a lemma can succeed.
 //!
-//! The work is limited in evaluated terms, so a result does not depend on the machine's speed.
+//! The work limit counts evaluated terms, so a result does not depend on the machine's speed.
 
 mod falsity;
 mod replay;
@@ -20,24 +20,25 @@ use evc_runtime::trace::{Happening, Record, Recovery, Trace};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Map, Value};
 use evc_solver::Task;
-use falsity::{Instance, false_instance};
+use falsity::{Instance, find_false_instance};
 use replay::{FalseCondition, Halt, Replay};
 use rules::Rules;
 use world::{Universe, World};
 
 use crate::model::Model;
-use crate::model::values::elements;
+use crate::model::values::expect_elements;
 use crate::outline::applies;
 use crate::sort::Sort;
 use crate::theory::Part;
 
-/// The work for one conjunct of a lemma in one run, in evaluated terms.
+/// The work limit for one conjunct of a lemma in one run, in evaluated terms.
 const PART_FUEL: u64 = 4_000;
 
-/// The work for one conjunct in one world, once a run has shown that some lemma is false.
+/// The work limit for one conjunct in one state of a run, once the run has shown that some lemma is
+/// false.
 const CLOSER_FUEL: u64 = 40_000;
 
-/// The lemmas of a proof, with values for its parameters.
+/// Checks the lemmas of a proof on simulated runs, for given values of the parameters.
 pub struct Refuter {
     rules: Rules,
 }
@@ -48,29 +49,29 @@ pub struct Refuter {
 pub struct Refutation {
     /// The name of the lemma.
     pub name: String,
-    /// The number of the conjunct from 1, if the lemma has several there.
+    /// The number of the false conjunct, counted from 1, if there are several.
     pub conjunct: Option<usize>,
-    /// The number of the events that it takes.
+    /// The number of events after which the lemma is false.
     pub events: usize,
-    /// The place inside the last of them, such as ``after the call of `commit` ``; `None` if the
+    /// The point inside the last event, such as ``after the call of `commit` ``; `None` if the
     /// lemma is false after that event.
     pub place: Option<String>,
     /// The variables of the lemma, with the values that make it false.
     pub values: Vec<(String, Value)>,
 }
 
-/// The world after an event.
+/// The ghost state and the node states after an event.
 struct Moment {
     world: World,
     /// The number of the events so far.
     events: usize,
-    /// The location of the last one.
+    /// The location of the last event.
     loc: Option<Loc>,
 }
 
 impl Refuter {
-    /// The refuter for the selected lemmas of a task, or for all of them; `None` if a run can check
-    /// none.
+    /// Creates a refuter for the selected lemmas of `task`, or for all lemmas if none is selected.
+    /// Returns `None` if a run can check none of them.
     pub fn new(task: &Task<'_>, params: &[Value]) -> Option<Self> {
         if !Self::covers(task, params) {
             return None;
@@ -78,33 +79,34 @@ impl Refuter {
         Some(Self { rules: Rules::new(task, params)? })
     }
 
-    /// Whether the runs with some parameters meet the assumptions that a prover may make itself:
+    /// Returns whether runs with `params` satisfy the assumptions that a prover may add on its own:
     /// that no parameter lists a value twice, and that a refinement has one node.
     pub fn covers(Task { hir, sources, .. }: &Task<'_>, params: &[Value]) -> bool {
         let repeats = |value: &Value| {
             matches!(value, Value::List(_) | Value::Bag(_))
-                && BTreeSet::from_iter(elements(value)).len() < elements(value).len()
+                && BTreeSet::from_iter(expect_elements(value)).len() < expect_elements(value).len()
         };
         !params.iter().any(repeats) && (hir.refinements.is_empty() || applies(hir, sources))
     }
 
-    /// Whether the proof covers nodes that lie.
+    /// Returns whether the proof covers Byzantine nodes.
     pub fn has_liars(&self) -> bool {
         self.rules.has_liars
     }
 
-    /// The names of the lemmas that it checks.
+    /// Returns the names of the lemmas that the refuter checks.
     pub fn lemmas(&self) -> impl Iterator<Item = &str> {
         self.rules.tried.iter().map(|at| self.rules.lemmas[*at].name.as_str())
     }
 
-    /// The assumptions that it cannot evaluate. A refutation counts only if its run meets them.
+    /// Returns the assumptions that the refuter cannot evaluate. A refutation counts only if its
+    /// run satisfies them.
     pub fn unchecked_assumptions(&self) -> &[Expr] {
         &self.rules.unstated
     }
 
-    /// The first lemma that is false in a run, if one is found. `nodes` do not lie, and `others`
-    /// are the clients and the liars.
+    /// Searches `trace` for the first lemma that is false in it. `nodes` are the honest nodes, and
+    /// `others` are the clients and the Byzantine nodes.
     pub fn refute(&self, trace: &Trace, nodes: &[Loc], others: &[Loc]) -> Option<Refutation> {
         let rules = &self.rules;
         let all = [nodes, others].concat();
@@ -118,25 +120,25 @@ impl Refuter {
             states: Map::default(),
         };
         universe.seen.insert(Sort::loc(), all.iter().copied().map(Value::Loc).collect());
-        // With liars, a client counts as one. A plain proof gives classes other values at a client,
-        // so its outputs stay on their way.
+        // If the proof covers Byzantine nodes, a client counts as one. A proof for `evc-prove`
+        // gives classes different values at a client, so outputs are left undelivered.
         let followed = if rules.has_liars || rules.is_plain { nodes } else { &all };
         let mut replay = Replay::new(rules, universe, followed)?;
         let mut moments = vec![Moment { world: replay.world.clone(), events: 0, loc: None }];
         let mut inside = None;
-        for (record, events) in with_states_kept(trace).zip(1..) {
-            // To the theory, such a message is lost.
+        for (record, events) in events_before_state_loss(trace).zip(1..) {
+            // The theory treats such a message as lost.
             if record.fault.is_some() || is_down(trace, record) {
                 continue;
             }
-            match self.follow(&mut replay, record, events, &mut moments) {
+            match self.replay_record(&mut replay, record, events, &mut moments) {
                 Ok(()) => continue,
                 Err(Halt::Unknown) => {}
                 Err(Halt::False(condition)) => inside = Some((events, condition)),
             }
             break;
         }
-        let refutation = self.between_events(&mut replay, &moments).or_else(|| {
+        let refutation = self.refute_between_events(&mut replay, &moments).or_else(|| {
             let (events, condition) = inside?;
             let FalseCondition { lemma, conjunct, place, instance } = *condition;
             let name = rules.lemmas[lemma].name.clone();
@@ -146,8 +148,9 @@ impl Refuter {
         self.meets_assumptions(&replay.universe).then_some(refutation)
     }
 
-    /// Whether the parameters and the liars of a run certainly meet the assumptions. The locations
-    /// of the configuration count as all locations: nothing happens at the others.
+    /// Returns whether the parameters and the Byzantine nodes of a run certainly satisfy the
+    /// assumptions. The locations of the configuration count as all locations, since nothing
+    /// happens at the others.
     fn meets_assumptions(&self, universe: &Universe<'_>) -> bool {
         let mut model = Model::new(universe, Vec::new());
         model.fuel = CLOSER_FUEL;
@@ -156,8 +159,9 @@ impl Refuter {
             && !model.is_doubtful()
     }
 
-    /// Takes the event of a record, and the events of its outputs.
-    fn follow(
+    /// Replays the event of `record` and the deliveries of its outputs, and appends the state after
+    /// each to `moments`.
+    fn replay_record(
         &self,
         replay: &mut Replay<'_>,
         record: &Record,
@@ -185,7 +189,7 @@ impl Refuter {
         let outputs = outputs.map(|send| (send.to, &send.header, &send.value, send.signed));
         for (loc, header, body, authentic) in [own].into_iter().chain(outputs) {
             if replay.world.states.contains_key(&loc) {
-                replay.receive(
+                replay.replay_receipt(
                     loc,
                     id(header),
                     Msg { header: header.clone(), body: body.clone(), authentic },
@@ -196,19 +200,26 @@ impl Refuter {
         Ok(())
     }
 
-    /// The first lemma that is false at the earliest moment at which one was found to be.
-    fn between_events(&self, replay: &mut Replay<'_>, moments: &[Moment]) -> Option<Refutation> {
+    /// Searches `moments`, the states between events, for the earliest in which a lemma is false.
+    /// Returns the first lemma that is false there.
+    fn refute_between_events(
+        &self,
+        replay: &mut Replay<'_>,
+        moments: &[Moment],
+    ) -> Option<Refutation> {
         let lemmas = self.rules.tried.iter().map(|at| &self.rules.lemmas[*at]);
         let parts = lemmas.flat_map(|lemma| (0..lemma.parts.len()).map(move |at| (lemma, at)));
         let mut earliest = None;
         for (lemma, at) in parts.clone() {
             let earlier = &moments[..earliest.unwrap_or(moments.len())];
-            earliest = self.false_moment(replay, &lemma.parts[at], earlier).or(earliest);
+            earliest = self.find_false_moment(replay, &lemma.parts[at], earlier).or(earliest);
         }
         let moment = &moments[earliest?];
         parts.into_iter().find_map(|(lemma, at)| {
             let values =
-                self.instance(replay, &lemma.parts[at], moment, None, &mut { CLOSER_FUEL })?;
+                self.find_counterexample(replay, &lemma.parts[at], moment, None, &mut {
+                    CLOSER_FUEL
+                })?;
             let conjunct = (lemma.parts.len() > 1).then_some(at + 1);
             Some(Refutation {
                 name: lemma.name.clone(),
@@ -220,15 +231,17 @@ impl Refuter {
         })
     }
 
-    /// The index of a moment at which a conjunct has just become false, if one is found.
-    fn false_moment(
+    /// Searches `moments` for a state in which the conjunct `part` has just become false, and
+    /// returns its index.
+    fn find_false_moment(
         &self,
         replay: &mut Replay<'_>,
         part: &Part,
         moments: &[Moment],
     ) -> Option<usize> {
         let last = moments.len().checked_sub(1)?;
-        // The last moment has the most history. The others are spread evenly over the run.
+        // Try the last moment first, since it has the most ghost state. Then try moments that are
+        // spread evenly over the run.
         let mut order: Vec<usize> = (0..last).collect();
         order.sort_by_key(|at| at.reverse_bits());
         order.insert(0, last);
@@ -236,14 +249,19 @@ impl Refuter {
         let is_rigid = part.statement.is_closed() && !self.rules.is_plain;
         let mut late =
             order.into_iter().take(if is_rigid { 1 } else { usize::MAX }).find(|at| {
-                let only = moments[*at].loc.filter(|_| *at != last);
+                let only = if *at == last { None } else { moments[*at].loc };
                 fuel = fuel.saturating_sub(self.rules.ghosts.len() as u64);
-                fuel > 0 && self.instance(replay, part, &moments[*at], only, &mut fuel).is_some()
+                fuel > 0
+                    && self
+                        .find_counterexample(replay, part, &moments[*at], only, &mut fuel)
+                        .is_some()
             })?;
         let mut early = 0;
         while early < late {
             let middle = usize::midpoint(early, late);
-            match self.instance(replay, part, &moments[middle], None, &mut { CLOSER_FUEL }) {
+            match self
+                .find_counterexample(replay, part, &moments[middle], None, &mut { CLOSER_FUEL })
+            {
                 Some(_) => late = middle,
                 None => early = middle + 1,
             }
@@ -251,9 +269,10 @@ impl Refuter {
         Some(late)
     }
 
-    /// The values with which a conjunct is false at a moment. One about a node is checked for
-    /// `only` that location, or else for all.
-    fn instance(
+    /// Searches for values of the variables that make the conjunct `part` false at a moment. A
+    /// conjunct about a node is checked at the location `only`, or at all locations if that is
+    /// `None`.
+    fn find_counterexample(
         &self,
         replay: &mut Replay<'_>,
         part: &Part,
@@ -262,9 +281,9 @@ impl Refuter {
         fuel: &mut u64,
     ) -> Option<Instance> {
         replay.universe.states = world.states.clone();
-        let bindings = replay.bindings(&world.history);
+        let bindings = replay.ghost_bindings(&world.history);
         if !part.is_about_node {
-            return false_instance(&replay.universe, &bindings, &part.statement, fuel);
+            return find_false_instance(&replay.universe, &bindings, &part.statement, fuel);
         }
         let node = &self.rules.node;
         let mut nodes =
@@ -273,16 +292,16 @@ impl Refuter {
             let loc = Value::Loc(*loc);
             let bindings = bindings
                 .clone()
-                .and(from_ref(&node.location), from_ref(&loc))
-                .and(&node.states, states);
-            let instance = false_instance(&replay.universe, &bindings, &part.statement, fuel)?;
+                .extended_with(from_ref(&node.location), from_ref(&loc))
+                .extended_with(&node.states, states);
+            let instance = find_false_instance(&replay.universe, &bindings, &part.statement, fuel)?;
             Some([("the node".to_owned(), loc)].into_iter().chain(instance).collect())
         })
     }
 }
 
-/// The events of a run before a node first restarts without its state.
-fn with_states_kept(trace: &Trace) -> impl Iterator<Item = &Record> {
+/// Returns the events of `trace` up to the first restart at which a node loses its state.
+fn events_before_state_loss(trace: &Trace) -> impl Iterator<Item = &Record> {
     let mut incidents = trace.incidents().iter();
     let fresh =
         incidents.find(|it| matches!(it.happening, Happening::Recovered(_, Recovery::Fresh)));
@@ -292,7 +311,7 @@ fn with_states_kept(trace: &Trace) -> impl Iterator<Item = &Record> {
         .take_while(move |record| fresh.is_none_or(|fresh| record.step < fresh.step))
 }
 
-/// Whether the node of an event has crashed, and has not recovered.
+/// Returns whether the node of `record` has crashed before that event and has not yet recovered.
 fn is_down(trace: &Trace, record: &Record) -> bool {
     let earlier = trace.incidents().iter().filter(|incident| incident.step < record.step);
     earlier.fold(false, |is_down, incident| match incident.happening {

@@ -1,5 +1,5 @@
-//! Terms as commands of SMT-LIB. A script declares each sort and function when it first needs it,
-//! together with the axioms.
+//! Writes terms as SMT-LIB commands. A script declares each sort and function on first use,
+//! together with its axioms.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -8,7 +8,8 @@ use crate::sort::{Kind, Sort};
 use crate::term::{Id, Op, Term};
 use crate::{axioms, triggers};
 
-/// The greatest length of a closed term that is repeated instead of defined.
+/// The maximum length of a closed term that is written out at each use. A longer term gets a
+/// `define-fun`.
 const REPEATED_MAX: usize = 60;
 
 /// A part of a script that has a name.
@@ -19,11 +20,11 @@ enum Named {
     Function(Op, Vec<Sort>, Sort),
     /// A closed term.
     Term(Term),
-    /// A closed term that a trigger could not contain. It is equal to a constant.
+    /// A closed term that cannot appear in a trigger, and is replaced by a constant that equals it.
     Constant(Term),
 }
 
-/// Commands, which may continue another script.
+/// A sequence of SMT-LIB commands, which may continue another script and use its declarations.
 #[derive(Default)]
 pub(crate) struct Script<'o> {
     outer: Option<&'o Script<'o>>,
@@ -36,8 +37,8 @@ pub(crate) struct Script<'o> {
 }
 
 impl<'o> Script<'o> {
-    /// A script whose commands follow those of this one.
-    pub(crate) fn continued(&'o self) -> Self {
+    /// Returns an empty script that continues this one and reuses its declarations.
+    pub(crate) fn continuation(&'o self) -> Self {
         Self { outer: Some(self), count: self.count, ..Self::default() }
     }
 
@@ -45,120 +46,135 @@ impl<'o> Script<'o> {
         &self.text
     }
 
+    /// Writes `(assert formula)`, with the declarations and axioms that the closed `formula` needs.
     pub(crate) fn assert(&mut self, formula: &Term) {
         self.axioms.push(formula.clone());
         while let Some(formula) = self.axioms.pop() {
             assert!(formula.is_closed(), "a query has no free variable: {formula:?}");
-            if !formula.is(true) {
-                let formula = self.term(&formula);
-                self.command(&format!("assert {formula}"));
+            if !formula.is_literal(true) {
+                let formula = self.term_text(&formula);
+                self.write_command(&format!("assert {formula}"));
             }
         }
     }
 
-    fn command(&mut self, command: &str) {
+    fn write_command(&mut self, command: &str) {
         self.text.extend(["(", command, ")\n"]);
     }
 
-    fn known(&self, named: &Named) -> Option<Rc<str>> {
-        self.names.get(named).cloned().or_else(|| self.outer?.known(named))
+    /// Returns the text for `named`, if this script or an outer script has it already.
+    fn lookup_name(&self, named: &Named) -> Option<Rc<str>> {
+        self.names.get(named).cloned().or_else(|| self.outer?.lookup_name(named))
     }
 
-    /// The text of a part, which `make` gives when it is first needed.
-    fn name(&mut self, named: Named, make: impl FnOnce(&mut Self) -> Rc<str>) -> Rc<str> {
-        self.known(&named).unwrap_or_else(|| {
+    /// Returns the text that refers to `named`, calling `make` to create it on first use.
+    fn name_or_declare(
+        &mut self,
+        named: Named,
+        make: impl FnOnce(&mut Self) -> Rc<str>,
+    ) -> Rc<str> {
+        self.lookup_name(&named).unwrap_or_else(|| {
             let name = make(self);
             self.names.insert(named, name.clone());
             name
         })
     }
 
-    fn symbol(&mut self, hint: &str) -> Rc<str> {
+    /// Returns a new SMT-LIB symbol that begins with the letters of `hint`, such as `term!7`.
+    fn fresh_symbol(&mut self, hint: &str) -> Rc<str> {
         self.count += 1;
-        format!("{}!{}", letters(hint), self.count).into()
+        format!("{}!{}", keep_letters(hint), self.count).into()
     }
 
-    fn sort(&mut self, sort: &Sort) -> Rc<str> {
+    /// Returns the SMT-LIB name of `sort`, and declares the sort on first use.
+    fn sort_name(&mut self, sort: &Sort) -> Rc<str> {
         match sort.kind() {
             Kind::Int => "Int".into(),
             Kind::Bool => "Bool".into(),
             Kind::Instruction | Kind::Code => panic!("the solver has no values of {sort:?}"),
-            Kind::Datatype(..) => self.name(Named::Sort(sort.clone()), |this| this.datatype(sort)),
+            Kind::Datatype(..) => {
+                self.name_or_declare(Named::Sort(sort.clone()), |this| this.declare_datatype(sort))
+            }
             Kind::Atom | Kind::Map(..) | Kind::List(_) | Kind::Bag(_) => {
-                self.name(Named::Sort(sort.clone()), |this| {
-                    let name = this.symbol(sort.label());
-                    this.command(&format!("declare-sort {name} 0"));
+                self.name_or_declare(Named::Sort(sort.clone()), |this| {
+                    let name = this.fresh_symbol(sort.label());
+                    this.write_command(&format!("declare-sort {name} 0"));
                     name
                 })
             }
         }
     }
 
-    fn datatype(&mut self, sort: &Sort) -> Rc<str> {
-        let name = self.symbol(sort.label());
+    /// Writes the `declare-datatype` command for `sort`, and returns the name of the datatype.
+    fn declare_datatype(&mut self, sort: &Sort) -> Rc<str> {
+        let name = self.fresh_symbol(sort.label());
         let mut constructors = Vec::new();
         for (variant, own) in sort.variants().iter().enumerate() {
-            let mut parts = vec![constructor(&name, sort, variant)];
+            let mut parts = vec![constructor_name(&name, sort, variant)];
             for (field, (_, inner)) in own.fields.iter().enumerate() {
                 parts.push(format!(
                     "({} {})",
-                    selector(&name, sort, variant, field),
-                    self.sort(inner)
+                    selector_name(&name, sort, variant, field),
+                    self.sort_name(inner)
                 ));
             }
             constructors.push(format!("({})", parts.join(" ")));
         }
-        self.command(&format!("declare-datatype {name} ({})", constructors.join(" ")));
+        self.write_command(&format!("declare-datatype {name} ({})", constructors.join(" ")));
         name
     }
 
-    fn term(&mut self, term: &Term) -> Rc<str> {
+    /// Returns the SMT-LIB text for `term`. A long closed term is defined once with `define-fun`,
+    /// and then referred to by name.
+    fn term_text(&mut self, term: &Term) -> Rc<str> {
         if !term.is_closed() {
-            return self.written(term).into();
+            return self.format_term(term).into();
         }
-        self.name(Named::Term(term.clone()), |this| {
-            let text = this.written(term);
+        self.name_or_declare(Named::Term(term.clone()), |this| {
+            let text = this.format_term(term);
             if text.len() <= REPEATED_MAX {
                 return text.into();
             }
-            let name = this.symbol("term");
-            let sort = this.sort(term.sort());
-            this.command(&format!("define-fun {name} () {sort} {text}"));
+            let name = this.fresh_symbol("term");
+            let sort = this.sort_name(term.sort());
+            this.write_command(&format!("define-fun {name} () {sort} {text}"));
             name
         })
     }
 
-    /// An argument of an uninterpreted function. It becomes a constant if a trigger could not
-    /// contain it, or if the solver would not see it before it has instantiated a quantifier.
-    fn argument(&mut self, term: &Term, is_quantified: bool) -> Rc<str> {
+    /// Returns the SMT-LIB text for `term` as an argument of an uninterpreted function. A closed
+    /// term becomes a constant if a trigger could not contain it, or if the solver would see it
+    /// only after instantiating a quantifier.
+    fn argument_text(&mut self, term: &Term, is_quantified: bool) -> Rc<str> {
         let is_hidden = is_quantified && !term.args().is_empty();
         if !term.is_closed() || !(is_hidden || triggers::is_interpreted(term.op())) {
-            return self.term(term);
+            return self.term_text(term);
         }
-        self.name(Named::Constant(term.clone()), |this| {
-            let text = this.term(term);
-            let name = this.symbol("let");
-            let sort = this.sort(term.sort());
-            this.command(&format!("declare-const {name} {sort}"));
-            this.command(&format!("assert (= {name} {text})"));
+        self.name_or_declare(Named::Constant(term.clone()), |this| {
+            let text = this.term_text(term);
+            let name = this.fresh_symbol("let");
+            let sort = this.sort_name(term.sort());
+            this.write_command(&format!("declare-const {name} {sort}"));
+            this.write_command(&format!("assert (= {name} {text})"));
             if is_quantified && *term.sort() == Sort::int() {
-                // The solver compares only those sums with each other that are arguments somewhere.
+                // The solver compares two sums only if both occur as function arguments somewhere.
                 this.axioms.push(Term::predicate(Op::Using, &[term]));
             }
             name
         })
     }
 
-    fn written(&mut self, term: &Term) -> String {
+    /// Writes out the root of `term` in SMT-LIB. For example, `a <= -1` becomes `(<= a (- 1))`.
+    fn format_term(&mut self, term: &Term) -> String {
         let function = match term.op() {
             Op::Bool(value) => return value.to_string(),
             Op::Int(value) if *value < 0 => return format!("(- {})", value.unsigned_abs()),
             Op::Int(value) => return value.to_string(),
             Op::Variable(Id::Bound { height, index }, _) => return format!("v{height}.{index}"),
-            Op::Forall => return self.quantifier("forall", term),
-            Op::Exists => return self.quantifier("exists", term),
-            Op::Have => return self.term(&term.args()[1]).to_string(),
-            Op::Induction | Op::Trigger => return self.term(&term.args()[0]).to_string(),
+            Op::Forall => return self.format_quantifier("forall", term),
+            Op::Exists => return self.format_quantifier("exists", term),
+            Op::Have => return self.term_text(&term.args()[1]).to_string(),
+            Op::Induction | Op::Trigger => return self.term_text(&term.args()[0]).to_string(),
             Op::Variable(..) | Op::State(_) | Op::Invariants | Op::Sequence | Op::Lambda => {
                 panic!("{term:?} is no part of a query")
             }
@@ -172,16 +188,18 @@ impl<'o> Script<'o> {
             Op::Add => "+".to_owned(),
             Op::Multiply => "*".to_owned(),
             Op::Quotient => "div".to_owned(),
-            Op::Construct(variant) => constructor(&self.sort(term.sort()), term.sort(), *variant),
+            Op::Construct(variant) => {
+                constructor_name(&self.sort_name(term.sort()), term.sort(), *variant)
+            }
             Op::Select { variant, field } => {
                 let sort = term.args()[0].sort();
-                selector(&self.sort(sort), sort, *variant, *field)
+                selector_name(&self.sort_name(sort), sort, *variant, *field)
             }
             Op::Test(variant) => {
                 let sort = term.args()[0].sort();
-                format!("(_ is {})", constructor(&self.sort(sort), sort, *variant))
+                format!("(_ is {})", constructor_name(&self.sort_name(sort), sort, *variant))
             }
-            _ => self.function(term).to_string(),
+            _ => self.function_name(term).to_string(),
         };
         if term.args().is_empty() {
             return function;
@@ -191,21 +209,24 @@ impl<'o> Script<'o> {
         for arg in term.args() {
             text.push(' ');
             text += &if is_interpreted {
-                self.term(arg)
+                self.term_text(arg)
             } else {
-                self.argument(arg, !term.is_closed())
+                self.argument_text(arg, !term.is_closed())
             };
         }
         text + ")"
     }
 
-    fn quantifier(&mut self, keyword: &str, term: &Term) -> String {
-        let declaration = |it: &Term| format!("({} {})", self.written(it), self.sort(it.sort()));
-        let variables: String = term.bound().iter().map(declaration).collect();
-        let body = self.term(term.body());
+    /// Formats the quantifier `term` with its triggers, as in
+    /// `(forall ((v1.0 Int)) (! body :pattern (…)))`.
+    fn format_quantifier(&mut self, keyword: &str, term: &Term) -> String {
+        let declaration =
+            |it: &Term| format!("({} {})", self.format_term(it), self.sort_name(it.sort()));
+        let variables: String = term.bound_variables().iter().map(declaration).collect();
+        let body = self.term_text(term.body());
         let mut patterns = String::new();
-        for trigger in triggers::of(term) {
-            let terms: Vec<String> = trigger.iter().map(|it| self.written(it)).collect();
+        for trigger in triggers::choose_triggers(term) {
+            let terms: Vec<String> = trigger.iter().map(|it| self.format_term(it)).collect();
             patterns += &format!(" :pattern ({})", terms.join(" "));
         }
         if patterns.is_empty() {
@@ -214,24 +235,25 @@ impl<'o> Script<'o> {
         format!("({keyword} ({variables}) (! {body}{patterns}))")
     }
 
-    /// The name of the uninterpreted function at the root of a term.
-    fn function(&mut self, term: &Term) -> Rc<str> {
+    /// Returns the name of the uninterpreted function at the root of `term`. On first use, it
+    /// declares the function and queues its axioms.
+    fn function_name(&mut self, term: &Term) -> Rc<str> {
         let sorts: Vec<Sort> = term.args().iter().map(|arg| arg.sort().clone()).collect();
         let named = Named::Function(term.op().clone(), sorts.clone(), term.sort().clone());
-        self.name(named, |this| {
+        self.name_or_declare(named, |this| {
             let name = match term.op() {
-                Op::Function(name) | Op::Group(name) | Op::Literal(name) => this.symbol(name),
-                Op::Read => this.symbol(sorts[0].label()),
-                Op::Comprehension(_) => this.symbol("Comprehension"),
-                Op::Fold(_) => this.symbol("Fold"),
-                other => this.symbol(&format!("{other:?}")),
+                Op::Function(name) | Op::Group(name) | Op::Literal(name) => this.fresh_symbol(name),
+                Op::Read => this.fresh_symbol(sorts[0].label()),
+                Op::Comprehension(_) => this.fresh_symbol("Comprehension"),
+                Op::Fold(_) => this.fresh_symbol("Fold"),
+                other => this.fresh_symbol(&format!("{other:?}")),
             };
-            let domain: Vec<Rc<str>> = sorts.iter().map(|sort| this.sort(sort)).collect();
-            let range = this.sort(term.sort());
-            this.command(&format!("declare-fun {name} ({}) {range}", domain.join(" ")));
+            let domain: Vec<Rc<str>> = sorts.iter().map(|sort| this.sort_name(sort)).collect();
+            let range = this.sort_name(term.sort());
+            this.write_command(&format!("declare-fun {name} ({}) {range}", domain.join(" ")));
             let params = sorts.iter().map(|sort| Term::variable("given", sort)).collect();
             let application = Term::raw(term.op().clone(), params, term.sort().clone());
-            this.axioms.extend(axioms::of(&application));
+            this.axioms.extend(axioms::function_axioms(&application));
             if let Op::Literal(_) = term.op() {
                 // Different literals get different numbers.
                 let number = Term::function("literal", vec![application], &Sort::int());
@@ -243,15 +265,16 @@ impl<'o> Script<'o> {
     }
 }
 
-fn constructor(datatype: &str, sort: &Sort, variant: usize) -> String {
-    format!("{datatype}.{}{variant}", letters(&sort.variants()[variant].name))
+fn constructor_name(datatype: &str, sort: &Sort, variant: usize) -> String {
+    format!("{datatype}.{}{variant}", keep_letters(&sort.variants()[variant].name))
 }
 
-fn selector(datatype: &str, sort: &Sort, variant: usize, field: usize) -> String {
+fn selector_name(datatype: &str, sort: &Sort, variant: usize, field: usize) -> String {
     let (name, _) = &sort.variants()[variant].fields[field];
-    format!("{datatype}.{}{variant}.{field}", letters(name))
+    format!("{datatype}.{}{variant}.{field}", keep_letters(name))
 }
 
-fn letters(hint: &str) -> String {
+/// Returns `hint` with only its ASCII letters and underscores.
+fn keep_letters(hint: &str) -> String {
     hint.chars().filter(|it| it.is_ascii_alphabetic() || *it == '_').collect()
 }

@@ -1,13 +1,14 @@
-//! Sequents: a conclusion with its hypotheses, and the rules that take one apart.
+//! Sequents, which pair a conclusion with its hypotheses, and the rules that split them into
+//! smaller sequents.
 
 use crate::term::{Op, Substitution, Term};
 
-/// The claim that some closed formulas imply another one.
+/// The claim that the closed formulas in `hypotheses` imply `conclusion`.
 #[derive(Clone)]
 pub(crate) struct Sequent {
     pub(crate) hypotheses: Vec<Term>,
     pub(crate) conclusion: Term,
-    /// The number of its Skolem constants.
+    /// The number of Skolem constants introduced so far.
     constants: usize,
 }
 
@@ -16,8 +17,8 @@ impl Sequent {
         Self { hypotheses: Vec::new(), conclusion: conclusion.clone(), constants: 0 }
     }
 
-    /// The sequent that a formula stays true: it follows with the `after` values from itself with
-    /// the `before` values. `None` if these give the same formula.
+    /// Returns the sequent that `formula` stays true: its instance under `before` implies its
+    /// instance under `after`. Returns `None` if both instances are the same.
     pub(crate) fn preserving(
         formula: &Term,
         before: &Substitution,
@@ -33,47 +34,51 @@ impl Sequent {
         })
     }
 
-    /// The sequent with constants for the variables of a universal conclusion. An induction gives
-    /// its hypothesis.
+    /// Replaces the variables of a universal conclusion by Skolem constants. If its body is an
+    /// `induction`, also adds the induction hypothesis.
     pub(crate) fn skolemised(mut self) -> Self {
         if *self.conclusion.op() != Op::Forall {
             return self;
         }
         let mut constant = |variable: &Term| {
             self.constants += 1;
-            let name = format!("{} skolem {}", variable.hint(), self.constants);
+            let name = format!("{} skolem {}", variable.variable_name(), self.constants);
             Term::function(&name, Vec::new(), variable.sort())
         };
-        let constants: Vec<Term> = self.conclusion.bound().iter().map(&mut constant).collect();
-        let instance = self.conclusion.instance(&constants);
+        let constants: Vec<Term> =
+            self.conclusion.bound_variables().iter().map(&mut constant).collect();
+        let instance = self.conclusion.instantiate(&constants);
         if *self.conclusion.body().op() == Op::Induction {
-            let (variables, body) = self.conclusion.open();
-            let is_smaller = precedes(&body.args()[1..], &instance.args()[1..]);
+            let (variables, body) = self.conclusion.open_binder();
+            let is_smaller = lexicographically_less(&body.args()[1..], &instance.args()[1..]);
             let holds = is_smaller.implies(&without_hints(&body));
             self.hypotheses.push(Term::forall(&variables, &holds));
         }
         Self { conclusion: instance, ..self }
     }
 
-    /// Sequents that together imply this one, and have no hints left in their conclusions.
-    pub(crate) fn with_hints(self) -> Vec<Self> {
+    /// Splits the sequent until no `have` or `induction` hints are left in the conclusions. The
+    /// resulting sequents together imply this one.
+    pub(crate) fn split_at_hints(self) -> Vec<Self> {
         let has_hint = self.conclusion.has_part(&|it| matches!(it.op(), Op::Have | Op::Induction));
-        match has_hint.then(|| self.parts()).flatten() {
-            Some(parts) => parts.into_iter().flat_map(Self::with_hints).collect(),
+        match has_hint.then(|| self.split_once()).flatten() {
+            Some(parts) => parts.into_iter().flat_map(Self::split_at_hints).collect(),
             None => vec![self],
         }
     }
 
-    /// The smallest sequents that together imply this one.
-    pub(crate) fn leaves(self) -> Vec<Self> {
-        match self.parts() {
-            Some(parts) => parts.into_iter().flat_map(Self::leaves).collect(),
+    /// Splits the sequent as far as possible. The resulting sequents together imply this one.
+    pub(crate) fn split_fully(self) -> Vec<Self> {
+        match self.split_once() {
+            Some(parts) => parts.into_iter().flat_map(Self::split_fully).collect(),
             None => vec![self],
         }
     }
 
-    /// The premises of the rule for the root of the conclusion, if there is one.
-    fn parts(&self) -> Option<Vec<Self>> {
+    /// Splits the sequent by the rule for the root of its conclusion, or returns `None` if no rule
+    /// applies. For example, the goal `a & b` becomes the goal `a`, and the goal `b` with the
+    /// hypothesis `a`.
+    fn split_once(&self) -> Option<Vec<Self>> {
         let part = |assumed: &[Term], conclusion: &Term| Self {
             hypotheses: [&self.hypotheses, assumed].concat(),
             conclusion: conclusion.clone(),
@@ -95,19 +100,20 @@ impl Sequent {
     }
 }
 
-/// The lexicographic order on natural numbers.
-fn precedes(smaller: &[Term], greater: &[Term]) -> Term {
+/// Returns the formula that `smaller` comes before `greater` in the lexicographic order on natural
+/// numbers.
+fn lexicographically_less(smaller: &[Term], greater: &[Term]) -> Term {
     smaller.iter().zip(greater).rev().fold(Term::bool(false), |later, (a, b)| {
         Term::int(0).at_most(a).and(&a.less(b).or(&a.equals(b).and(&later)))
     })
 }
 
-/// The statement of a formula, without the hints for its proof.
+/// Returns `formula` without its `have` and `induction` hints.
 pub(crate) fn without_hints(formula: &Term) -> Term {
     if !formula.has_part(&|part| matches!(part.op(), Op::Have | Op::Induction)) {
         return formula.clone();
     }
-    formula.rewritten(&mut |part, _| match (part.op(), part.args()) {
+    formula.replace_subterms(&mut |part, _| match (part.op(), part.args()) {
         (Op::Have, [_, body]) | (Op::Induction, [body, ..]) => Some(without_hints(body)),
         _ => None,
     })

@@ -31,7 +31,7 @@ pub(crate) enum Kind {
     /// The finite maps from the first sort to the second.
     Map(Sort, Sort),
     List(Sort),
-    /// Bags. Like those of the engines, they keep the order in which they were built.
+    /// A bag. Like the bags of the engines, it keeps the order in which it was built.
     Bag(Sort),
     /// A message with its destination.
     Instruction,
@@ -45,7 +45,7 @@ pub(crate) enum Shape {
     Pair,
     /// A record. `Unit` is the one without fields.
     Record,
-    /// The signer and the content.
+    /// A signed value, with the fields `signer` and `content`.
     Signed,
     /// A sum or a `data` type. Each variant has one field.
     Sum,
@@ -65,7 +65,7 @@ thread_local! {
 
 impl Sort {
     fn new(kind: Kind, text: String) -> Self {
-        let parts = kind.parts();
+        let parts = kind.child_sorts();
         let is_data =
             !matches!(kind, Kind::Instruction | Kind::Code) && parts.iter().all(|it| it.is_data());
         let has_bag = matches!(kind, Kind::Bag(_)) || parts.iter().any(|it| it.has_bag());
@@ -97,6 +97,7 @@ impl Sort {
         Self::new(Kind::Atom, name.to_owned())
     }
 
+    /// Returns a sort for values that the solver cannot represent, such as functions.
     pub(crate) fn code(name: &str) -> Self {
         Self::new(Kind::Code, name.to_owned())
     }
@@ -144,7 +145,7 @@ impl Sort {
         Self::new(Kind::Datatype(shape, vec![Variant { name: "make".into(), fields }]), text)
     }
 
-    /// A sum with a name that no other `data` type has.
+    /// Returns the sum sort with `variants`. No other `data` type may have the same `name`.
     pub(crate) fn sum(name: &str, variants: Vec<(SmolStr, Self)>) -> Self {
         let text = format!("{name}{variants:?}");
         let variant = |(name, sort)| Variant { name, fields: vec![("value".into(), sort)] };
@@ -155,18 +156,20 @@ impl Sort {
         &self.0.kind
     }
 
-    /// The first word of its text.
+    /// Returns the first word of the sort's text, such as `Map` for `Map(Int,Bool)`.
     pub(crate) fn label(&self) -> &str {
         let text = &self.0.text;
         text.split_once(['(', '[', ' ']).map_or(text, |(label, _)| label)
     }
 
-    /// Whether the solver has values of it: it contains no function, class or instruction.
+    /// Returns whether the solver can represent values of this sort: it contains no function, class
+    /// or send instruction.
     pub(crate) fn is_data(&self) -> bool {
         self.0.is_data
     }
 
-    /// Whether it contains a bag. The `=` of evml then ignores an order that the solver's sees.
+    /// Returns whether the sort contains a bag. The `=` of evml ignores the order of a bag, but the
+    /// solver's equality does not.
     pub(crate) fn has_bag(&self) -> bool {
         self.0.has_bag
     }
@@ -176,13 +179,13 @@ impl Sort {
         Some(*shape)
     }
 
-    /// Its constructors; none unless it is a datatype.
+    /// Returns the constructors of a datatype, and an empty slice for any other sort.
     pub(crate) fn variants(&self) -> &[Variant] {
         let Kind::Datatype(_, variants) = self.kind() else { return &[] };
         variants
     }
 
-    /// Its fields, if it is a pair, a record or a signed value.
+    /// Returns the fields, if the sort is a pair, a record or a signed value.
     pub(crate) fn fields(&self) -> Option<&[(SmolStr, Self)]> {
         match self.kind() {
             Kind::Datatype(shape, variants) if *shape != Shape::Sum => Some(&variants[0].fields),
@@ -194,31 +197,31 @@ impl Sort {
         self.fields().is_some_and(<[_]>::is_empty)
     }
 
-    /// The sort of the elements, if it is a list or a bag.
+    /// Returns the sort of the elements, if the sort is a list or a bag.
     pub(crate) fn element(&self) -> Option<&Self> {
         let (Kind::List(element) | Kind::Bag(element)) = self.kind() else { return None };
         Some(element)
     }
 
-    /// The sorts of the keys and the values, if it is a map.
-    pub(crate) fn entry(&self) -> Option<(&Self, &Self)> {
+    /// Returns the sorts of the keys and the values, if the sort is a map.
+    pub(crate) fn key_and_value(&self) -> Option<(&Self, &Self)> {
         let Kind::Map(key, value) = self.kind() else { return None };
         Some((key, value))
     }
 
-    /// Whether it is a list or a bag of instructions.
+    /// Returns whether the sort is a list or a bag of send instructions.
     pub(crate) fn is_sends(&self) -> bool {
         self.element().is_some_and(|element| matches!(element.kind(), Kind::Instruction))
     }
 
-    /// Whether it or one of its parts meets a condition.
-    pub(crate) fn any(&self, is_it: &dyn Fn(&Self) -> bool) -> bool {
-        is_it(self) || self.kind().parts().iter().any(|part| part.any(is_it))
+    /// Returns whether this sort or any sort nested in it satisfies `is_it`.
+    pub(crate) fn has_part(&self, is_it: &dyn Fn(&Self) -> bool) -> bool {
+        is_it(self) || self.kind().child_sorts().iter().any(|part| part.has_part(is_it))
     }
 }
 
 impl Kind {
-    fn parts(&self) -> Vec<&Sort> {
+    fn child_sorts(&self) -> Vec<&Sort> {
         match self {
             Self::Int | Self::Bool | Self::Atom | Self::Instruction | Self::Code => Vec::new(),
             Self::Datatype(_, variants) => {

@@ -1,21 +1,26 @@
-//! The check that all machines, and the other code that steps run, have supported forms.
+//! Checks that all state machines, and the other code that steps run, use only supported forms.
 //!
-//! It comes before any evaluation, which skips the code on which no lemma depends.
+//! The check precedes evaluation, because evaluation skips the code on which no lemma depends.
 
 use evc_base::SourceMap;
 use evc_hir::ty::{Con, View};
 use evc_hir::{Component, Expr, ExprKind};
 use evc_solver::Refusal;
 
-use crate::outline::{Form, Outline, definitions, refusal};
+use crate::outline::{Form, Outline, proof_definitions, refusal};
 use crate::words::{Word, each_reached};
 
-/// The reason for refusing a form of class.
-pub(crate) const CLASS_FORMS: &str = "such proofs support only `process`, `State`, `Memory`, `o`, \
-    `||`, `@`, the bases of messages, and `Output` in `main`";
+/// The error message for an unsupported form of class.
+pub(crate) const CLASS_FORMS: &str = "path-by-path proofs support only `process`, `State`, \
+                                      `Memory`, `o`, `||`, `@`, the bases of messages, and \
+                                      `Output` in `main`";
 
-/// Returns the first part that is not supported as an error.
-pub(crate) fn check(outline: &Outline<'_>, sources: &SourceMap) -> Result<(), Refusal> {
+/// Checks that the prover supports all state machines and other code in `outline`. Returns the
+/// first unsupported part as an error.
+pub(crate) fn check_supported_forms(
+    outline: &Outline<'_>,
+    sources: &SourceMap,
+) -> Result<(), Refusal> {
     let hir = outline.hir;
     let mut found = Vec::new();
     let machines = outline.machines.iter().map(|machine| machine.class);
@@ -32,28 +37,28 @@ pub(crate) fn check(outline: &Outline<'_>, sources: &SourceMap) -> Result<(), Re
         });
     }
     let is_class = |body: &&Expr| matches!(hir.types.view(body.ty), View::Con(Con::Class, _));
-    let classes = definitions(hir, sources).map(|(_, body)| body).filter(is_class);
+    let classes = proof_definitions(hir, sources).map(|(_, body)| body).filter(is_class);
     let functions = outline.lemmas.iter().filter_map(|lemma| match &lemma.form {
         Form::Contract(contract) => Some(&hir[contract.function.id].body),
         _ => None,
     });
     for code in machines.chain(classes).chain(functions) {
         each_reached(hir, code, &mut |part| {
-            if matches!(outline.words.of(part), Some(Word::ValueAt | Word::Invariants)) {
+            if matches!(outline.words.word_named_by(part), Some(Word::ValueAt | Word::Invariants)) {
                 let reason = "only a lemma can use this word: give a class or a function the state \
                               as an input, such as `Server'memory`";
                 found.push(refusal(part.span, reason));
             }
         });
     }
-    for (_, body) in definitions(hir, sources) {
-        body.each(&mut |part| {
+    for (_, body) in proof_definitions(hir, sources) {
+        body.for_each_subexpr(&mut |part| {
             if let ExprKind::Global(id, _) = part.kind
                 && hir[id].name == "ranking"
                 && sources.is_library(hir[id].span)
             {
-                let reason = "only plain proofs have rankings: remove this one, and list its claim \
-                              after `only-searched`";
+                let reason = "path-by-path proofs do not support rankings: remove this one, and \
+                              list its claim after `only-searched`";
                 found.push(refusal(part.span, reason));
             }
         });

@@ -1,5 +1,5 @@
-//! Terms with sorts. Their constructors simplify, so a field of a record that was just built is the
-//! term that was put there.
+//! Terms with sorts. Their constructors simplify: for example, selecting a field of a record that
+//! was just built returns the term in that field.
 //!
 //! Each simplification is exact in the intended model, in which maps and lists are finite, and a
 //! part that does not exist has the value [`Op::Missing`].
@@ -35,9 +35,9 @@ struct Node {
     sort: Sort,
     /// A hash of the structure, which shortens comparisons.
     hash: u64,
-    /// The variables that it does not bind itself, ascending.
+    /// The free variables of the term, in ascending order.
     free: Vec<Id>,
-    /// The greatest nesting of binders in it.
+    /// The maximum nesting depth of binders in the term.
     height: u32,
 }
 
@@ -45,15 +45,17 @@ struct Node {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Id {
     Free(u64),
-    /// A binder numbers its variables by its own height, so that their names do not matter
-    /// (Axelsson and Claessen 2013, "Using circular programs for higher-order syntax").
+    /// A bound variable. It is identified by the height of its binder and its index there, so that
+    /// names do not matter (Axelsson and Claessen 2013, "Using circular programs for higher-order
+    /// syntax").
     Bound {
         height: u32,
         index: u32,
     },
 }
 
-/// The name of a variable in the text. All are equal.
+/// The source name of a variable. All hints compare as equal, so that names do not affect the
+/// equality of terms.
 #[derive(Clone, Debug)]
 pub(crate) struct Hint(pub(crate) SmolStr);
 
@@ -64,7 +66,8 @@ pub(crate) enum Op {
     Int(i64),
     /// A string or a token.
     Literal(SmolStr),
-    /// The value of a key that is not bound, and of the field of another constructor.
+    /// An undefined value: the result of looking up an absent key, or of selecting a field of the
+    /// wrong constructor.
     Missing,
     Variable(Id, Hint),
     /// An uninterpreted function or constant.
@@ -99,13 +102,13 @@ pub(crate) enum Op {
     Empty,
     Put,
     Remove,
-    /// The entries of the second map, and those of the first one for other keys.
+    /// The union of two maps. The second map wins where both have a key.
     Union,
     Has,
     Get,
     Find,
     Size,
-    /// The greatest of an integer and the members of a set.
+    /// The maximum of an integer and the members of a set.
     Greatest,
     Least,
 
@@ -120,17 +123,18 @@ pub(crate) enum Op {
     /// Whether a list has one value before another.
     Precedes,
 
-    /// The list or map that this function of its arguments describes, as a sequence of clauses.
+    /// A list or map comprehension. The inner term is a function from the arguments to the sequence
+    /// of clauses.
     Comprehension(Term),
-    /// The result of a fold whose step this function of its arguments describes. The solver knows
-    /// only that it is a function.
+    /// The result of a fold. The inner term is a function from the leading arguments to the step of
+    /// the fold. The solver treats the fold as an uninterpreted function.
     Fold(Term),
-    /// Some terms, as a part of a comprehension or a trigger.
+    /// A sequence of terms inside a comprehension or a trigger.
     Sequence,
 
     /// The value of a version of ghost state at some keys.
     Read,
-    /// A version with another value at some keys.
+    /// A copy of a version of ghost state, with a new value at some keys.
     Write,
 
     Using,
@@ -138,7 +142,7 @@ pub(crate) enum Op {
     Have,
     /// A formula and the measures of its induction.
     Induction,
-    /// That all invariants hold if a location has a state.
+    /// The claim that all invariants hold when the given location has the given state.
     Invariants,
     /// The body of a quantifier, and sequences of terms that trigger it.
     Trigger,
@@ -156,7 +160,8 @@ impl Op {
 }
 
 impl Term {
-    /// The term as it is given, without simplification.
+    /// Builds the term `op(args)` without simplification, except that a term of the unit sort
+    /// becomes `()`.
     pub(crate) fn raw(op: Op, args: Vec<Self>, sort: Sort) -> Self {
         if sort.is_unit() && !matches!(op, Op::Construct(_) | Op::Variable(..)) {
             return Self::unit();
@@ -182,13 +187,13 @@ impl Term {
         Self(Rc::new(Node { op, args, sort, hash, free, height }))
     }
 
-    /// The simplified term with the root of this one, and other arguments.
+    /// Rebuilds this term with `args` as its arguments, and simplifies the result.
     fn with_args(&self, args: Vec<Self>) -> Self {
         match (self.op(), &args[..]) {
             (Op::Not, [a]) => a.not(),
             (Op::And, _) => Self::all(args),
             (Op::Or, _) => Self::any(args),
-            (Op::Ite, [condition, yes, no]) => condition.choose(yes, no),
+            (Op::Ite, [condition, yes, no]) => condition.if_then_else(yes, no),
             (Op::Equal | Op::SameMap, [a, b]) => a.equals(b),
             (Op::Less, [a, b]) => a.less(b),
             (Op::AtMost, [a, b]) => a.at_most(b),
@@ -197,14 +202,14 @@ impl Term {
             }
             (Op::Multiply, [a, b]) => a.times(b),
             (Op::Construct(variant), _) => Self::construct(self.sort(), *variant, args),
-            (Op::Select { variant, field }, [whole]) => whole.select(*variant, *field),
-            (Op::Test(variant), [whole]) => whole.test(*variant),
+            (Op::Select { variant, field }, [whole]) => whole.select_field(*variant, *field),
+            (Op::Test(variant), [whole]) => whole.is_variant(*variant),
             (Op::Union, [base, more]) => base.union(more),
-            (Op::Has, [map, key]) => map.has(key),
+            (Op::Has, [map, key]) => map.has_key(key),
             (Op::Get, [map, key]) => map.get(key),
             (Op::Size, [map]) => map.size(),
             (Op::Length, [list]) => list.length(),
-            (Op::At, [list, index]) => list.at(index),
+            (Op::At, [list, index]) => list.element_at(index),
             (Op::Tail, [list]) => list.tail(),
             (Op::Member, [list, value]) => list.contains(value),
             (Op::Precedes, [list, a, b]) => list.precedes(a, b),
@@ -213,7 +218,8 @@ impl Term {
         }
     }
 
-    /// An uninterpreted function with its arguments. Its name and the sorts identify it.
+    /// Applies the uninterpreted function `name` to `args`. The name and the sorts identify the
+    /// function.
     pub(crate) fn function(name: &str, args: Vec<Self>, sort: &Sort) -> Self {
         Self::raw(Op::Function(name.into()), args, sort.clone())
     }
@@ -226,18 +232,18 @@ impl Term {
         Self::raw(Op::Sequence, parts, Sort::bool())
     }
 
-    /// The value of this version of ghost state at some keys.
+    /// Returns the value at `keys` of this term, which is a version of a ghost variable.
     pub(crate) fn read(&self, keys: &[Self], sort: &Sort) -> Self {
         match (self.op(), self.args()) {
             (Op::Write, [old, written @ .., value]) => {
                 let is_there = Self::all(keys.iter().zip(written).map(|(a, b)| a.equals(b)));
-                is_there.choose(value, &old.read(keys, sort))
+                is_there.if_then_else(value, &old.read(keys, sort))
             }
             _ => Self::raw(Op::Read, [std::slice::from_ref(self), keys].concat(), sort.clone()),
         }
     }
 
-    /// This version of ghost state with a value at some keys.
+    /// Returns a copy of this version of a ghost variable that has `value` at `keys`.
     pub(crate) fn write(&self, keys: &[Self], value: &Self) -> Self {
         let args = [self].into_iter().chain(keys).chain([value]).cloned().collect();
         Self::raw(Op::Write, args, self.sort().clone())
@@ -255,13 +261,13 @@ impl Term {
         &self.0.sort
     }
 
-    /// Whether it has no free variable.
+    /// Returns whether the term has no free variable.
     pub(crate) fn is_closed(&self) -> bool {
         self.0.free.is_empty()
     }
 
-    /// Visits each of its subterms once, parents first.
-    pub(crate) fn each(&self, visit: &mut dyn FnMut(&Self)) {
+    /// Visits each subterm once, parents first.
+    pub(crate) fn each_subterm(&self, visit: &mut dyn FnMut(&Self)) {
         let mut seen = BTreeSet::new();
         let mut waiting = vec![self];
         while let Some(term) = waiting.pop() {
@@ -272,10 +278,11 @@ impl Term {
         }
     }
 
-    /// Whether one of its subterms meets a condition, also inside comprehensions.
+    /// Returns whether any subterm satisfies `is_it`, including subterms inside comprehensions and
+    /// folds.
     pub(crate) fn has_part(&self, is_it: &dyn Fn(&Self) -> bool) -> bool {
         let mut found = false;
-        self.each(&mut |part| {
+        self.each_subterm(&mut |part| {
             found = found || is_it(part);
             if let Op::Comprehension(template) | Op::Fold(template) = part.op() {
                 found = found || template.has_part(is_it);
@@ -292,7 +299,7 @@ impl Debug for Term {
     }
 }
 
-/// The order depends on hashes, so it may decide no output.
+/// The order depends on hashes, so no output may depend on it.
 impl Ord for Term {
     fn cmp(&self, other: &Self) -> Ordering {
         if Rc::ptr_eq(&self.0, &other.0) {

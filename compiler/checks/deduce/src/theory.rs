@@ -1,4 +1,5 @@
-//! The theory of a proof: its ghost state, and its lemmas as formulas about any history and node.
+//! The theory of a proof: its ghost variables, and its lemmas as formulas about an arbitrary ghost
+//! state and node.
 
 use std::collections::BTreeMap;
 
@@ -7,13 +8,15 @@ use evc_hir::{DefId, MessageId};
 use crate::sort::{Kind, Shape, Sort};
 use crate::term::{Clause, Substitution, Term};
 
-/// A relation that only grows, or a function, which the proof keeps beside the states of the nodes.
+/// A ghost variable, which the proof keeps beside the states of the nodes. It is either a relation
+/// that only grows, or a function.
 pub(crate) struct Ghost {
     pub(crate) origin: Origin,
     pub(crate) name: String,
     pub(crate) keys: Vec<Sort>,
     pub(crate) value: Sort,
-    /// The variable that stands for its version in the formulas of lemmas.
+    /// The variable that represents the current version of the ghost variable in the formulas of
+    /// lemmas.
     pub(crate) variable: Term,
 }
 
@@ -40,18 +43,18 @@ pub(crate) struct Part {
     /// The formula with the hints for its proof.
     pub(crate) formula: Term,
     pub(crate) statement: Term,
-    /// Whether it is about the states of a node.
+    /// Whether the conjunct is about the states of a node.
     pub(crate) is_about_node: bool,
 }
 
-/// A location with a state for each machine.
+/// A location with a state for each state machine.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Node {
     pub(crate) location: Term,
     pub(crate) states: Vec<Term>,
 }
 
-/// A version of each ghost, and the nodes that a query is about.
+/// A version of each ghost variable, and the nodes that a query is about.
 #[derive(Clone, Default)]
 pub(crate) struct World {
     pub(crate) history: Vec<Term>,
@@ -64,12 +67,12 @@ pub(crate) struct Theory {
     pub(crate) node: Node,
     /// For each machine, whether a lemma is about its state.
     pub(crate) is_tracked: Vec<bool>,
-    /// The conjuncts of each lemma. Cuts and loops have none.
+    /// The conjuncts of each lemma. Contracts with `invariants` and loop invariants have none.
     pub(crate) parts: Vec<Vec<Part>>,
     /// The facts about the parameters.
     pub(crate) assumptions: Vec<Term>,
-    /// For the ghost of a message, the condition that `main` sends that message at the location of
-    /// `node`. A message that any location may send has no entry.
+    /// Maps the ghost relation of a message to the condition that `main` sends that message at the
+    /// location of `node`. A message that any location may send has no entry.
     pub(crate) senders: BTreeMap<usize, Term>,
 }
 
@@ -78,23 +81,23 @@ impl Ghost {
         self.value == Sort::bool()
     }
 
-    /// New variables for its keys.
+    /// Returns a fresh variable for each key of the ghost variable.
     pub(crate) fn key_variables(&self) -> Vec<Term> {
         self.keys.iter().map(|sort| Term::variable("key", sort)).collect()
     }
 
-    /// The facts that define a version of a relation: it has the tuples of an old one, and the
-    /// elements of some clauses.
-    pub(crate) fn extension(&self, old: &Term, new: &Term, clauses: &[Clause]) -> Vec<Term> {
+    /// Returns the facts that the version `new` of this relation consists of the tuples of `old`
+    /// and the elements of `clauses`.
+    pub(crate) fn extension_facts(&self, old: &Term, new: &Term, clauses: &[Clause]) -> Vec<Term> {
         let keys = self.key_variables();
         let [before, after] = [old, new].map(|version| version.read(&keys, &self.value));
         let tuple = Term::sequence(keys.clone());
         let has_tuple = |clause: &Clause| {
-            let matching = clause.clone().matching(&clause.element, &tuple);
+            let matching = clause.clone().where_equal(&clause.element, &tuple);
             Term::exists(&matching.variables(), &matching.guard)
         };
         let grows = after.equals(&before.or(&Term::any(clauses.iter().map(has_tuple))));
-        let mut facts = vec![Term::triggered(&keys, &[&[&after], &[&before]], &grows)];
+        let mut facts = vec![Term::forall_with_triggers(&keys, &[&[&after], &[&before]], &grows)];
         // The solver needs to see each new tuple.
         for clause in clauses.iter().filter(|clause| clause.generators.is_empty()) {
             facts.push(clause.guard.implies(&new.read(clause.element.args(), &self.value)));
@@ -102,21 +105,21 @@ impl Ghost {
         facts
     }
 
-    /// The fact that a later version of a relation has the tuples of an earlier one.
-    pub(crate) fn growth(&self, old: &Term, new: &Term) -> Term {
+    /// Returns the fact that the version `new` of this relation contains all tuples of `old`.
+    pub(crate) fn growth_fact(&self, old: &Term, new: &Term) -> Term {
         let keys = self.key_variables();
         let [before, after] = [old, new].map(|version| version.read(&keys, &self.value));
-        Term::triggered(&keys, &[&[&before]], &before.implies(&after))
+        Term::forall_with_triggers(&keys, &[&[&before]], &before.implies(&after))
     }
 }
 
-/// Whether a location lies.
-pub(crate) fn lies(location: &Term) -> Term {
+/// Returns the formula that `location` is Byzantine.
+pub(crate) fn is_byzantine(location: &Term) -> Term {
     Term::function("lies", vec![location.clone()], &Sort::bool())
 }
 
 impl Theory {
-    pub(crate) fn ghost(&self, origin: &Origin) -> Option<usize> {
+    pub(crate) fn ghost_index(&self, origin: &Origin) -> Option<usize> {
         self.ghosts.iter().position(|ghost| ghost.origin == *origin)
     }
 
@@ -124,13 +127,14 @@ impl Theory {
         self.ghosts.iter().any(|ghost| matches!(ghost.origin, Origin::Signed(_)))
     }
 
-    /// Whether the history records the signed values of a sort.
-    pub(crate) fn records(&self, signed: &Sort) -> bool {
-        self.ghost(&Origin::Signed(signed.clone())).is_some()
+    /// Returns whether a ghost relation records the signed values of the sort `signed`.
+    pub(crate) fn records_signed(&self, signed: &Sort) -> bool {
+        self.ghost_index(&Origin::Signed(signed.clone())).is_some()
     }
 
-    /// The values for the variables in the formulas of lemmas.
-    pub(crate) fn substitution(&self, history: &[Term], node: Option<&Node>) -> Substitution {
+    /// Returns the substitution that instantiates the formulas of lemmas for the ghost versions
+    /// `history` and for `node`.
+    pub(crate) fn lemma_substitution(&self, history: &[Term], node: Option<&Node>) -> Substitution {
         let variables: Vec<Term> = self.ghosts.iter().map(|ghost| ghost.variable.clone()).collect();
         let mut substitution = Substitution::new(&variables, history);
         if let Some(Node { location, states }) = node {
@@ -141,19 +145,22 @@ impl Theory {
         substitution
     }
 
-    /// The formula that no signature in a value is forged: its signer lies, or has made it. It is
-    /// about the signed sorts that `is_wanted` accepts.
-    pub(crate) fn authentic(
+    /// Returns the formula that no signature in `value` is forged: each signer is Byzantine, or
+    /// `history` records the signed value. It covers only the signed sorts that `is_wanted`
+    /// accepts.
+    pub(crate) fn authenticity_formula(
         &self,
         value: &Term,
         history: &[Term],
         is_wanted: &dyn Fn(&Sort) -> bool,
     ) -> Term {
-        let authentic = |part: &Term| self.authentic(part, history, is_wanted);
+        let authentic = |part: &Term| self.authenticity_formula(part, history, is_wanted);
         let sort = value.sort();
-        let signed =
-            |sort: &Sort| self.ghost(&Origin::Signed(sort.clone())).filter(|_| is_wanted(sort));
-        if !sort.any(&|part| signed(part).is_some()) {
+        let signed = |sort: &Sort| {
+            let ghost = self.ghost_index(&Origin::Signed(sort.clone()))?;
+            is_wanted(sort).then_some(ghost)
+        };
+        if !sort.has_part(&|part| signed(part).is_some()) {
             return Term::bool(true);
         }
         match sort.kind() {
@@ -161,17 +168,17 @@ impl Theory {
                 let mut facts = Vec::new();
                 if let (Shape::Signed, Some(ghost)) = (shape, signed(sort)) {
                     let is_made = history[ghost].read(std::slice::from_ref(value), &Sort::bool());
-                    facts.push(lies(&value.field(0)).or(&is_made));
+                    facts.push(is_byzantine(&value.field(0)).or(&is_made));
                 }
                 for (variant, own) in variants.iter().enumerate() {
-                    let fields = (0..own.fields.len()).map(|at| value.select(variant, at));
+                    let fields = (0..own.fields.len()).map(|at| value.select_field(variant, at));
                     let fields = Term::all(fields.map(|field| authentic(&field)));
-                    facts.push(value.test(variant).implies(&fields));
+                    facts.push(value.is_variant(variant).implies(&fields));
                 }
                 Term::all(facts)
             }
             Kind::Map(..) => {
-                let entries = Clause::entries(value);
+                let entries = Clause::map_entries(value);
                 entries.forall(&authentic(&entries.element))
             }
             Kind::List(element) | Kind::Bag(element) => {

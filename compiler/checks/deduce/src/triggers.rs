@@ -1,11 +1,11 @@
-//! The triggers of a quantifier: the solver instantiates it where it sees these terms.
+//! Chooses the triggers of a quantifier: the term patterns for which the solver instantiates it.
 //!
-//! A trigger consists of the first applications in the body that together have all variables. So a
-//! lemma decides by the order of its premises when it is used.
+//! A trigger consists of the first applications in the body that together mention all bound
+//! variables. So the order of a lemma's premises determines when the solver uses the lemma.
 
 use crate::term::{Op, Term};
 
-/// Whether the solver interprets a function itself. A trigger cannot contain such a function.
+/// Returns whether the solver interprets `op` itself. A trigger cannot contain such a function.
 pub(crate) fn is_interpreted(op: &Op) -> bool {
     op.is_binder()
         || matches!(
@@ -28,18 +28,22 @@ pub(crate) fn is_interpreted(op: &Op) -> bool {
         )
 }
 
-/// The triggers of a quantifier, each of which suffices; none if it has no suitable terms.
-pub(crate) fn of(quantifier: &Term) -> Vec<Vec<Term>> {
+/// Returns the alternative triggers of `quantifier`, or none if it has no suitable terms. For
+/// example, `forall x. p(x) => q(x)` gets the trigger `p(x)`.
+pub(crate) fn choose_triggers(quantifier: &Term) -> Vec<Vec<Term>> {
     let body = quantifier.body();
     if *body.op() == Op::Trigger {
         let triggers = body.args()[1..].iter().map(|trigger| trigger.args().to_vec());
         return triggers.filter(|trigger| trigger.iter().all(is_pattern)).collect();
     }
-    let mut search =
-        Search { left: quantifier.bound().to_vec(), found: Vec::new(), takes_fields: false };
-    search.visit(body, &[]);
+    let mut search = Search {
+        left: quantifier.bound_variables().to_vec(),
+        found: Vec::new(),
+        takes_fields: false,
+    };
+    search.collect_patterns(body, &[]);
     search.takes_fields = true;
-    search.visit(body, &[]);
+    search.collect_patterns(body, &[]);
     if !search.left.is_empty() {
         return Vec::new();
     }
@@ -55,29 +59,32 @@ pub(crate) fn of(quantifier: &Term) -> Vec<Vec<Term>> {
     triggers
 }
 
-/// Whether a term can be a part of a trigger. The script gives each closed term a name.
+/// Returns whether `term` can appear in a trigger. A closed term always can, since the script
+/// replaces it by a name.
 fn is_pattern(term: &Term) -> bool {
     term.is_closed() || !is_interpreted(term.op()) && term.args().iter().all(is_pattern)
 }
 
 struct Search {
-    /// The variables that no term has so far.
+    /// The bound variables that no term in `found` mentions yet.
     left: Vec<Term>,
     found: Vec<Term>,
-    /// Whether a field of a record will do. Each record has it, so this is the last resort.
+    /// Whether a field selection may be part of the trigger. It matches every record, so it is the
+    /// last resort.
     takes_fields: bool,
 }
 
 impl Search {
-    /// `inner` has the variables of the binders between the quantifier and the term.
-    fn visit(&mut self, term: &Term, inner: &[Term]) {
+    /// Adds to `found` the first applications in `term` that mention a variable in `left`. `inner`
+    /// lists the variables of the binders between the quantifier and `term`.
+    fn collect_patterns(&mut self, term: &Term, inner: &[Term]) {
         if !term.mentions_any(&self.left) {
             return;
         }
         let is_application = match term.op() {
             Op::Variable(..) | Op::Construct(_) => false,
             Op::Select { .. } => self.takes_fields,
-            // The term itself is the trigger, unless it is only a label, such as a tuple.
+            // The argument of `using` is the trigger, unless it is only a label, such as a tuple.
             Op::Using => matches!(term.args()[0].op(), Op::Construct(_) | Op::Variable(..)),
             _ => true,
         };
@@ -85,9 +92,11 @@ impl Search {
             self.left.retain(|variable| !term.mentions(variable));
             self.found.push(term.clone());
         } else if term.op().is_binder() {
-            self.visit(term.body(), &[inner, term.bound()].concat());
+            self.collect_patterns(term.body(), &[inner, term.bound_variables()].concat());
         } else {
-            term.args().iter().for_each(|arg| self.visit(arg, inner));
+            for arg in term.args() {
+                self.collect_patterns(arg, inner);
+            }
         }
     }
 }

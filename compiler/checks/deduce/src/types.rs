@@ -1,4 +1,4 @@
-//! The sorts of the types of a specification.
+//! Translates the types of a specification into sorts.
 
 use std::collections::BTreeMap;
 
@@ -10,17 +10,18 @@ use crate::sort::{Shape, Sort};
 /// The sorts for the type variables of a generic definition.
 pub(crate) type Generics = BTreeMap<GenericId, Sort>;
 
-/// A sort, or a description of the type that has none.
+/// A sort, or the description of an unsupported type.
 type Translated = Result<Sort, &'static str>;
 
-/// The translation of types.
+/// Translates types into sorts, and caches the results.
 pub(crate) struct Sorts<'h> {
     hir: &'h Hir,
     /// The sorts of types without variables.
     known: BTreeMap<TyId, Sort>,
-    /// The declared types whose translation has begun.
+    /// The declared types that are being translated, to detect recursive types.
     open: Vec<TypeDefId>,
-    /// The number of type variables that were replaced.
+    /// The number of type variables replaced so far. A result is cached only if its translation
+    /// replaced none.
     replaced: usize,
 }
 
@@ -29,8 +30,9 @@ impl<'h> Sorts<'h> {
         Self { hir, known: BTreeMap::new(), open: Vec::new(), replaced: 0 }
     }
 
-    pub(crate) fn of(&mut self, ty: TyId, generics: &Generics) -> Translated {
-        let ty = self.hir.types.shallow(ty);
+    /// Returns the sort of `ty`, with the sorts in `generics` for its type variables.
+    pub(crate) fn translate_type(&mut self, ty: TyId, generics: &Generics) -> Translated {
+        let ty = self.hir.types.follow_links(ty);
         if let Some(known) = self.known.get(&ty) {
             return Ok(known.clone());
         }
@@ -42,7 +44,7 @@ impl<'h> Sorts<'h> {
                 self.replaced += 1;
                 generics.get(&id).cloned().ok_or("a generic type")?
             }
-            View::Con(con, args) => self.applied(con, args, generics)?,
+            View::Con(con, args) => self.translate_constructor(con, args, generics)?,
         };
         if replaced == self.replaced {
             self.known.insert(ty, sort.clone());
@@ -50,8 +52,14 @@ impl<'h> Sorts<'h> {
         Ok(sort)
     }
 
-    fn applied(&mut self, con: &Con, args: &[TyId], generics: &Generics) -> Translated {
-        let mut arg = |at: usize| self.of(args[at], generics);
+    /// Returns the sort of the type constructor `con` applied to `args`.
+    fn translate_constructor(
+        &mut self,
+        con: &Con,
+        args: &[TyId],
+        generics: &Generics,
+    ) -> Translated {
+        let mut arg = |at: usize| self.translate_type(args[at], generics);
         Ok(match con {
             Con::Int => Sort::int(),
             Con::Bool | Con::Prop => Sort::bool(),
@@ -82,11 +90,17 @@ impl<'h> Sorts<'h> {
                     names.iter().enumerate().map(|(at, name)| Ok((name.clone(), arg(at)?)));
                 Sort::product(Shape::Record, fields.collect::<Result<_, _>>()?)
             }
-            Con::Named(id, _) => self.declared(*id, args, generics)?,
+            Con::Named(id, _) => self.translate_declared(*id, args, generics)?,
         })
     }
 
-    fn declared(&mut self, id: TypeDefId, args: &[TyId], generics: &Generics) -> Translated {
+    /// Returns the sort of the declared type `id` applied to `args`.
+    fn translate_declared(
+        &mut self,
+        id: TypeDefId,
+        args: &[TyId],
+        generics: &Generics,
+    ) -> Translated {
         if self.open.contains(&id) {
             return Err("recursive types");
         }
@@ -94,24 +108,27 @@ impl<'h> Sorts<'h> {
         let name = format!("{} {}", def.name, id.0);
         match &def.kind {
             TypeDefKind::Constant { library: Some(LibraryType::Map), .. } => {
-                let key = self.of(args[0], generics)?;
+                let key = self.translate_type(args[0], generics)?;
                 if key.has_bag() {
                     return Err("keys that contain bags");
                 }
-                Ok(Sort::map(key, self.of(args[1], generics)?))
+                Ok(Sort::map(key, self.translate_type(args[1], generics)?))
             }
             TypeDefKind::Constant { library: Some(LibraryType::Signed), .. } => {
-                Ok(Sort::signed(self.of(args[0], generics)?))
+                Ok(Sort::signed(self.translate_type(args[0], generics)?))
             }
             TypeDefKind::Constant { library: Some(LibraryType::Digest), .. } => {
                 Ok(Sort::atom("Digest"))
             }
             _ if !args.is_empty() => Err("declared types with arguments"),
             TypeDefKind::Parameter { .. } => Ok(Sort::atom(&name)),
-            TypeDefKind::Abstract(ty) => self.inside(id, |this| this.of(*ty, generics)),
-            TypeDefKind::Data(constructors) => self.inside(id, |this| {
-                let variants =
-                    constructors.iter().map(|it| Ok((it.name.clone(), this.of(it.ty, generics)?)));
+            TypeDefKind::Abstract(ty) => {
+                self.with_type_open(id, |this| this.translate_type(*ty, generics))
+            }
+            TypeDefKind::Data(constructors) => self.with_type_open(id, |this| {
+                let variants = constructors
+                    .iter()
+                    .map(|it| Ok((it.name.clone(), this.translate_type(it.ty, generics)?)));
                 Ok(Sort::sum(&name, variants.collect::<Result<_, _>>()?))
             }),
             TypeDefKind::Constant { library: None, .. } => Err("types that are constants"),
@@ -122,8 +139,13 @@ impl<'h> Sorts<'h> {
         }
     }
 
-    /// Translates the definition of a declared type.
-    fn inside(&mut self, id: TypeDefId, body: impl FnOnce(&mut Self) -> Translated) -> Translated {
+    /// Runs `body` with the declared type `id` marked as being translated, so that recursion is
+    /// detected.
+    fn with_type_open(
+        &mut self,
+        id: TypeDefId,
+        body: impl FnOnce(&mut Self) -> Translated,
+    ) -> Translated {
         self.open.push(id);
         let sort = body(self);
         self.open.pop();

@@ -12,16 +12,17 @@ use crate::types::Generics;
 #[derive(Clone)]
 pub(crate) enum Value<'h> {
     Term(Term),
-    /// A pair or a record with a part that is no term.
+    /// A pair or a record with a field that is not a term.
     Parts(Sort, Rc<[Self]>),
     /// A list or a bag. It becomes a term only where it is stored.
     Elements(Rc<Elements<'h>>),
     Function(Rc<Function<'h>>),
-    /// A form of class, with the definition that names it.
+    /// An unevaluated class expression, with its environment and the definition that names it, if
+    /// any.
     Class(&'h Expr, Env<'h>, Option<DefId>),
     /// A message with its destination; `None` if it counts as sent already.
     Instruction(Option<Rc<Send>>),
-    /// One of two functions, classes or instructions.
+    /// A conditional choice between two functions, classes or send instructions.
     Choice(Term, Rc<[Self; 2]>),
 }
 
@@ -32,7 +33,7 @@ pub(crate) struct Elements<'h> {
     pub(crate) clauses: Vec<Clause<Value<'h>>>,
     /// Whether the clauses and their generators give the order of the elements.
     pub(crate) is_ordered: bool,
-    /// Their number, if it is known without counting.
+    /// The number of elements, if it is known without counting.
     pub(crate) length: Option<Term>,
 }
 
@@ -63,8 +64,8 @@ pub(crate) struct Send {
 pub(crate) struct Env<'h> {
     locals: Option<Rc<Link<'h>>>,
     pub(crate) generics: Rc<Generics>,
-    /// The call of the definition that has the expression. A function of the library has that of
-    /// its caller.
+    /// The call of the definition that contains the expression. In a library function, it is the
+    /// call of the caller.
     pub(crate) call: Option<Rc<Call<'h>>>,
     pub(crate) is_library: bool,
 }
@@ -88,7 +89,7 @@ pub(crate) enum Binding<'h> {
 }
 
 impl<'h> Env<'h> {
-    pub(crate) fn with(&self, id: LocalId, binding: Binding<'h>) -> Self {
+    pub(crate) fn with_binding(&self, id: LocalId, binding: Binding<'h>) -> Self {
         Self {
             locals: Some(Rc::new(Link { id, binding, next: self.locals.clone() })),
             ..self.clone()
@@ -103,8 +104,12 @@ impl<'h> Env<'h> {
             .binding
     }
 
-    /// An environment without variables, for the body of a definition.
-    pub(crate) fn inside(generics: Generics, call: Option<Rc<Call<'h>>>, is_library: bool) -> Self {
+    /// Returns an environment without local variables, for the body of a definition.
+    pub(crate) fn for_body(
+        generics: Generics,
+        call: Option<Rc<Call<'h>>>,
+        is_library: bool,
+    ) -> Self {
         Self { locals: None, generics: generics.into(), call, is_library }
     }
 }
@@ -114,7 +119,7 @@ impl<'h> Elements<'h> {
         Self { sort, clauses, is_ordered: true, length: None }
     }
 
-    /// Whether no clause has a generator, as in a list that is written out.
+    /// Returns whether the order is known and no clause has a generator, as in a list literal.
     pub(crate) fn is_literal(&self) -> bool {
         self.is_ordered && self.clauses.iter().all(|clause| clause.generators.is_empty())
     }
@@ -128,7 +133,7 @@ impl From<Term> for Value<'_> {
 
 impl<'h> From<Elements<'h>> for Value<'h> {
     fn from(mut elements: Elements<'h>) -> Self {
-        elements.clauses.retain(|clause| !clause.guard.is(false));
+        elements.clauses.retain(|clause| !clause.guard.is_literal(false));
         Self::Elements(elements.into())
     }
 }
@@ -151,12 +156,13 @@ impl Value<'_> {
         }
     }
 
-    pub(crate) fn term(&self) -> Option<Term> {
+    pub(crate) fn as_term(&self) -> Option<Term> {
         if let Self::Term(term) = self { Some(term.clone()) } else { None }
     }
 
-    /// A field of a pair or a record; `None` for an instruction, which stays whole.
-    pub(crate) fn part(&self, at: usize) -> Option<Self> {
+    /// Returns field `at` of a pair or a record, or `None` for a send instruction, which cannot be
+    /// taken apart.
+    pub(crate) fn field_at(&self, at: usize) -> Option<Self> {
         match self {
             Self::Term(term) => Some(term.field(at).into()),
             Self::Parts(_, parts) => Some(parts[at].clone()),

@@ -1,4 +1,5 @@
-//! The words of proof files that this prover interprets.
+//! The built-in functions of proof files that this prover interprets, such as `ghost` and
+//! `ensures`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,7 +28,7 @@ pub(crate) enum Word {
 }
 
 impl Word {
-    fn named(name: &str) -> Option<Self> {
+    fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "ghost" => Self::Ghost,
             "unset" => Self::Unset,
@@ -49,13 +50,13 @@ impl Word {
         })
     }
 
-    /// Whether `evc-prove` knows it, too.
+    /// Returns whether `evc-prove` also supports this built-in.
     pub(crate) fn is_shared(self) -> bool {
         matches!(self, Self::WasSent | Self::WasObserved | Self::ValueAt | Self::Ensures)
     }
 }
 
-/// The declarations of the words in a typed tree.
+/// The declarations of the proof built-ins in a typed tree.
 pub(crate) struct Words<'h> {
     hir: &'h Hir,
     constants: BTreeMap<ConstantId, Word>,
@@ -67,7 +68,7 @@ impl<'h> Words<'h> {
         let word = |name: &str, span: Span| {
             let is_vocabulary =
                 sources.is_library(span) && sources.source(span.file).name == "proof.evml";
-            if is_vocabulary { Word::named(name) } else { None }
+            if is_vocabulary { Word::from_name(name) } else { None }
         };
         let constants = (0..).map(ConstantId).zip(&hir.constants);
         let definitions = (0..).map(DefId).zip(&hir.defs);
@@ -82,8 +83,8 @@ impl<'h> Words<'h> {
         }
     }
 
-    /// The word that an expression is.
-    pub(crate) fn of(&self, expr: &Expr) -> Option<Word> {
+    /// Returns the proof built-in that `expr` names, if any.
+    pub(crate) fn word_named_by(&self, expr: &Expr) -> Option<Word> {
         match &expr.kind {
             ExprKind::Constant(id, _) => self.constants.get(id).copied(),
             ExprKind::Global(id, _) => self.definitions.get(id).copied(),
@@ -91,33 +92,36 @@ impl<'h> Words<'h> {
         }
     }
 
-    /// The arguments of a word, if an expression applies it to so many.
-    pub(crate) fn applied<'e, const N: usize>(
+    /// Returns the arguments if `expr` applies the built-in `word` to exactly `N` arguments.
+    pub(crate) fn match_call<'e, const N: usize>(
         &self,
         word: Word,
         expr: &'e Expr,
     ) -> Option<[&'e Expr; N]> {
-        let (head, args) = expr.spine();
-        if self.of(head) == Some(word) { args.try_into().ok() } else { None }
+        let (head, args) = expr.head_and_args();
+        if self.word_named_by(head) == Some(word) { args.try_into().ok() } else { None }
     }
 
-    /// Whether an expression uses a word that meets a condition, also through definitions.
-    pub(crate) fn occur_in(&self, expr: &'h Expr, is_it: &dyn Fn(Word) -> bool) -> bool {
+    /// Returns whether `expr`, or a definition that it uses, contains a proof built-in that
+    /// satisfies `is_it`.
+    pub(crate) fn any_occurs_in(&self, expr: &'h Expr, is_it: &dyn Fn(Word) -> bool) -> bool {
         let mut found = false;
-        each_reached(self.hir, expr, &mut |part| found |= self.of(part).is_some_and(is_it));
+        each_reached(self.hir, expr, &mut |part| {
+            found |= self.word_named_by(part).is_some_and(is_it)
+        });
         found
     }
 }
 
-/// Visits the parts of an expression, and of all definitions that it uses.
+/// Visits all subexpressions of `expr`, and of all definitions that it uses.
 pub(crate) fn each_reached<'h>(hir: &'h Hir, expr: &'h Expr, visit: &mut dyn FnMut(&'h Expr)) {
-    expr.each(visit);
-    for id in hir.definitions_in([expr]) {
-        hir[id].body.each(visit);
+    expr.for_each_subexpr(visit);
+    for id in hir.definitions_used_by([expr]) {
+        hir[id].body.for_each_subexpr(visit);
     }
 }
 
-/// Like [`each_reached`], but without the first states and the transitions of machines.
+/// Like [`each_reached`], but skips the initial states and the transitions of state machines.
 pub(crate) fn each_outside_states<'h>(
     hir: &'h Hir,
     expr: &'h Expr,
@@ -130,7 +134,7 @@ pub(crate) fn each_outside_states<'h>(
         match part.kind {
             ExprKind::State(..) => {}
             ExprKind::Global(id, _) if seen.insert(id) => waiting.push(&hir[id].body),
-            _ => part.each_child(&mut |child| waiting.push(child)),
+            _ => part.for_each_child(&mut |child| waiting.push(child)),
         }
     }
 }

@@ -2,13 +2,13 @@
 //!
 //! One unit is the work for one word of a bit set, which takes about a nanosecond.
 
-/// The work for one atom of one row.
+/// The cost of evaluating one atom for one row.
 pub(crate) const ATOM_COST: u64 = 5;
 
-/// The work for one cube that unit propagation reads.
+/// The cost of visiting one cube during unit propagation.
 pub(crate) const VISIT_COST: u64 = 4;
 
-/// The work for one cube that is carried into another frame, or that follows from a law of logic.
+/// The cost of carrying one cube into another frame, or of deriving it from a law of logic.
 pub(crate) const CUBE_COST: u64 = 200;
 
 /// The work that is left.
@@ -29,7 +29,7 @@ impl Budget {
         self.left == 0
     }
 
-    /// Spends the work for so many items with a cost each.
+    /// Charges the budget for `count` items of `cost` units each.
     pub(crate) fn spend(&mut self, count: usize, cost: u64) {
         self.left = self.left.saturating_sub(count as u64 * cost);
     }

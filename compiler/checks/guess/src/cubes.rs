@@ -1,16 +1,17 @@
-//! Finds the empty cubes of one length in the rows of a frame.
+//! Finds the empty cubes of a given length: the conjunctions of literals that no row of a frame
+//! satisfies.
 
 use crate::budget::{Budget, VISIT_COST};
 use crate::frame::Row;
-use crate::implied::{EmptyCubes, Literal, literal};
+use crate::implied::{EmptyCubes, Literal, encode_literal};
 
 /// The number of rows that are read before the remaining literals are tested one by one.
 const ROWS_READ: usize = 24;
 
-/// The least number of runs in which a situation is not rare.
+/// The minimum number of runs in which a situation must occur so as not to count as rare.
 const RUNS_MIN: u32 = 16;
 
-/// The greatest work of one search.
+/// The maximum work of one search.
 const WORK_MAX: u64 = 500_000_000;
 
 /// A set of rows, or of literals, with one bit for each.
@@ -22,19 +23,20 @@ pub(crate) struct Table {
     columns: Vec<Bits>,
     /// For each row, the literals that hold in it.
     rows: Vec<Bits>,
-    /// For each row, its [runs](Row::runs).
+    /// For each row, the set of [runs](Row::runs) in which it occurs.
     runs: Vec<u64>,
 }
 
-fn has(bits: &[u64], index: usize) -> bool {
+fn has_bit(bits: &[u64], index: usize) -> bool {
     bits[index / 64] >> (index % 64) & 1 == 1
 }
 
-fn insert(bits: &mut [u64], index: usize) {
+fn set_bit(bits: &mut [u64], index: usize) {
     bits[index / 64] |= 1 << (index % 64);
 }
 
-fn members(bits: &[u64]) -> impl Iterator<Item = usize> {
+/// Returns the indices of the set bits, in ascending order.
+fn set_bit_indices(bits: &[u64]) -> impl Iterator<Item = usize> {
     bits.iter().enumerate().flat_map(|(index, word)| {
         let rests = std::iter::successors(Some(*word), |rest| Some(rest & rest.wrapping_sub(1)));
         rests
@@ -44,27 +46,28 @@ fn members(bits: &[u64]) -> impl Iterator<Item = usize> {
 }
 
 impl Table {
-    /// Returns the table of some rows about so many atoms.
+    /// Builds the table from `atom_rows`, each of which has the truth values of `atoms` atoms.
     pub(crate) fn new(atom_rows: &[Row], atoms: usize) -> Self {
         let mut columns = vec![vec![0; atom_rows.len().div_ceil(64)]; 2 * atoms];
         let mut rows = vec![vec![0; (2 * atoms).div_ceil(64)]; atom_rows.len()];
         for (index, row) in atom_rows.iter().enumerate() {
             for atom in 0..atoms {
-                let literal = literal(atom, has(&row.truths, atom));
-                insert(&mut columns[literal], index);
-                insert(&mut rows[index], literal);
+                let literal = encode_literal(atom, has_bit(&row.truths, atom));
+                set_bit(&mut columns[literal], index);
+                set_bit(&mut rows[index], literal);
             }
         }
         Self { columns, rows, runs: atom_rows.iter().map(|row| row.runs).collect() }
     }
 
-    /// Returns the number of rows in which a literal holds.
+    /// Returns the number of rows in which `literal` holds.
     pub(crate) fn frequency(&self, literal: Literal) -> u32 {
         self.columns[literal].iter().map(|word| word.count_ones()).sum()
     }
 
-    /// Whether an empty cube may be empty by chance: without one of its literals, it holds only in
-    /// a few runs. These runs had little occasion to satisfy that literal, too.
+    /// Returns whether no row satisfies `cube` perhaps only by chance: without one of its literals,
+    /// the rest holds in only a few runs. These runs had little opportunity to satisfy that literal
+    /// too.
     pub(crate) fn may_be_chance(&self, cube: &[Literal], budget: &mut Budget) -> bool {
         let is_rare_without = |left_out: &Literal| {
             let mut rows = self.all_rows();
@@ -74,7 +77,7 @@ impl Table {
                 }
             }
             let mut runs: u64 = 0;
-            members(&rows).all(|row| {
+            set_bit_indices(&rows).all(|row| {
                 runs |= self.runs[row];
                 runs.count_ones() < RUNS_MIN
             })
@@ -90,8 +93,9 @@ impl Table {
         rows
     }
 
-    /// Returns the empty cubes of so many `allowed` literals, without many that `known` implies.
-    /// A search that reaches its limit returns only some of them.
+    /// Returns the cubes of `length` literals from `allowed` that no row satisfies, omitting many
+    /// of those that `known` already implies. A search that reaches its work limit returns only
+    /// some of the cubes.
     pub(crate) fn empty_cubes(
         &self,
         length: usize,
@@ -110,7 +114,7 @@ impl Table {
             found: Vec::new(),
             budget: Budget::new(work),
         };
-        search.extend(&self.all_rows(), allowed, length);
+        search.extend_cube(&self.all_rows(), allowed, length);
         budget.spend(1, work - search.budget.left());
         search.found
     }
@@ -127,13 +131,14 @@ struct Search<'s> {
 }
 
 impl Search<'_> {
-    /// Adds `missing` of the `candidates` to the cube, which holds in some `rows`.
-    fn extend(&mut self, rows: &[u64], candidates: &[Literal], missing: usize) {
+    /// Tries all ways to extend the current cube, which holds in `rows`, by `missing` literals from
+    /// `candidates`, and records the empty cubes.
+    fn extend_cube(&mut self, rows: &[u64], candidates: &[Literal], missing: usize) {
         if self.budget.is_spent() {
             return;
         }
         if missing == 1 {
-            return self.complete(rows, candidates);
+            return self.complete_cube(rows, candidates);
         }
         self.budget.spend(candidates.len(), rows.len() as u64);
         // A literal that holds in all of the rows, or in none, is in no shortest empty cube.
@@ -149,21 +154,22 @@ impl Search<'_> {
                 *word = row & own;
             }
             self.cube.push(*literal);
-            self.extend(&fewer, &candidates[index + 1..], missing - 1);
+            self.extend_cube(&fewer, &candidates[index + 1..], missing - 1);
             self.cube.pop();
         }
     }
 
-    /// Finds the candidates that hold in none of the rows.
-    fn complete(&mut self, rows: &[u64], candidates: &[Literal]) {
+    /// Completes the current cube with each of `candidates` that holds in none of `rows`. Records
+    /// the resulting empty cubes, unless the known cubes imply them.
+    fn complete_cube(&mut self, rows: &[u64], candidates: &[Literal]) {
         let mut possible = vec![0; self.table.rows[0].len()];
-        for row in members(rows).take(ROWS_READ) {
+        for row in set_bit_indices(rows).take(ROWS_READ) {
             for (word, own) in possible.iter_mut().zip(&self.table.rows[row]) {
                 *word |= own;
             }
         }
         let holds_nowhere = |literal: &&Literal| {
-            !has(&possible, **literal)
+            !has_bit(&possible, **literal)
                 && rows.iter().zip(&self.table.columns[**literal]).all(|(row, own)| row & own == 0)
         };
         let last: Vec<Literal> = candidates.iter().filter(holds_nowhere).copied().collect();
@@ -172,7 +178,7 @@ impl Search<'_> {
         if last.is_empty() {
             return;
         }
-        let mark = self.known.mark();
+        let mark = self.known.checkpoint();
         if self.cube.iter().all(|literal| self.known.assume(*literal)) {
             for literal in last.into_iter().filter(|literal| !self.known.is_false(*literal)) {
                 self.found.push([&self.cube[..], &[literal]].concat());

@@ -1,30 +1,32 @@
 //! Embeddings: the ways to instantiate the variables of one frame with the terms of another.
 //!
-//! A guess about any node also holds of the receiver of a message. An embedding carries it into the
-//! frame of that message, where it would otherwise be found again.
+//! A guess about any node also holds for the receiver of a message. An embedding carries the guess
+//! into the frame of that message, where it would otherwise be found again.
 
 use crate::frame::{Atom, Frame, Guard, Term};
-use crate::implied::{Literal, is_positive, literal};
+use crate::implied::{Literal, encode_literal, is_positive};
 use crate::symbols::Vocabulary;
 
-/// The greatest number of embeddings of one frame into another.
+/// The maximum number of embeddings of one frame into another.
 const EMBEDDINGS_MAX: usize = 64;
 
-/// An instantiation of the variables of a source frame.
+/// An instantiation of the variables of a source frame with terms of a target frame.
 pub(crate) struct Embedding {
-    /// The literals of the target that say that the guards of the source hold.
+    /// The literals of the target frame that state the guards of the source frame.
     guards: Vec<Literal>,
     /// The term of the target for each variable of the source.
     variables: Vec<usize>,
 }
 
-/// Returns the embeddings of a frame into another. Those that use the target's guards come first.
-pub(crate) fn embeddings(
+/// Returns the ways to instantiate the variables of `source` with terms of `target`. Embeddings
+/// that use the guards of `target` come first.
+pub(crate) fn find_embeddings(
     source: &Frame,
     target: &Frame,
     vocabulary: &Vocabulary,
 ) -> Vec<Embedding> {
-    // Each way has the terms for the variables so far, and the literals for their guards.
+    // Each partial embedding has the terms for the variables so far, and the literals for their
+    // guards.
     let mut ways: Vec<(Vec<usize>, Vec<Literal>)> = vec![(Vec::new(), Vec::new())];
     for Guard { symbol, variables } in &source.guards {
         let mut choices: Vec<(Vec<usize>, Option<Literal>)> = Vec::new();
@@ -35,7 +37,7 @@ pub(crate) fn embeddings(
         }
         for (index, atom) in target.atoms.iter().enumerate() {
             if matches!(atom, Atom::Holds(own, _) if own == symbol) {
-                choices.push((atom.terms(), Some(literal(index, true))));
+                choices.push((atom.terms(), Some(encode_literal(index, true))));
             }
         }
         let mut longer = Vec::new();
@@ -52,8 +54,9 @@ pub(crate) fn embeddings(
 }
 
 impl Embedding {
-    /// Returns the cube of the target that is empty if a cube of the source is, if there is one.
-    pub(crate) fn apply(
+    /// Translates the empty `cube` of `source` into a cube of `target` that must be empty too.
+    /// Returns `None` if `target` cannot express it, or if it is trivially empty.
+    pub(crate) fn translate_cube(
         &self,
         cube: &[Literal],
         source: &Frame,
@@ -78,7 +81,7 @@ impl Embedding {
                 Atom::Less(..) => Atom::Less(terms[0], terms[1]),
                 Atom::Equal(..) => Atom::equal(terms[0], terms[1]),
             };
-            image.push(literal(target.atoms.get_index_of(&atom)?, is_positive));
+            image.push(encode_literal(target.atoms.get_index_of(&atom)?, is_positive));
         }
         Some(image)
     }

@@ -1,33 +1,34 @@
 //! Enumerates the guesses by their size, frame by frame.
 
 use crate::budget::{Budget, CUBE_COST};
-use crate::embedding::{Embedding, embeddings};
+use crate::embedding::{Embedding, find_embeddings};
 use crate::explored::{Explored, Found};
 use crate::guess::Guess;
 use crate::samples::Samples;
 use crate::sorts::NODES;
 use crate::symbols::Vocabulary;
 
-/// The greatest number of guesses of one size in one frame. If there are more, the rows are too few
-/// to tell what is true.
+/// The maximum number of guesses of one size in one frame. If there are more, the frame has too few
+/// rows to distinguish true guesses from false ones.
 const GUESSES_OF_FRAME_MAX: usize = 100;
 
 /// The frames, and the guesses so far.
 pub(crate) struct Enumeration {
-    /// The guards of each frame that has not been needed yet, the last one first.
+    /// The guards of each frame that has not been built yet, in reverse order.
     waiting: Vec<Vec<usize>>,
     frames: Vec<Explored>,
-    /// For each frame, what it has taken over from each frame.
+    /// What each frame has imported from each other frame, indexed by target and then by source.
     imports: Vec<Vec<Import>>,
     /// The size up to which all guesses are known.
     size: usize,
     pub(crate) guesses: Vec<Guess>,
     pub(crate) budget: Budget,
-    /// The work for the rows of each frame. All frames together may take a quarter of the budget.
+    /// The work limit for collecting the rows of one frame. All frames together may take a quarter
+    /// of the budget.
     work_for_rows: u64,
 }
 
-/// The empty cubes of one frame that another frame knows.
+/// The progress of importing the empty cubes of a source frame into a target frame.
 #[derive(Default)]
 struct Import {
     /// The embeddings of the source into the target, once they are needed.
@@ -62,8 +63,8 @@ impl Enumeration {
         }
     }
 
-    /// Finds the guesses up to a size, as far as the budget allows.
-    pub(crate) fn extend_to(
+    /// Finds the guesses up to `size`, as far as the budget allows.
+    pub(crate) fn extend_to_size(
         &mut self,
         size: usize,
         vocabulary: &Vocabulary,
@@ -86,15 +87,15 @@ impl Enumeration {
                 if self.budget.is_spent() {
                     return;
                 }
-                self.add_guesses_of(index, vocabulary);
+                self.add_guesses_of_frame(index, vocabulary);
             }
         }
     }
 
-    /// Adds the guesses of the current size in the frame with an index.
-    fn add_guesses_of(&mut self, index: usize, vocabulary: &Vocabulary) {
+    /// Adds the guesses of the current size from the frame `index`.
+    fn add_guesses_of_frame(&mut self, index: usize, vocabulary: &Vocabulary) {
         for source in 0..self.frames.len() {
-            self.import(source, index, vocabulary);
+            self.import_cubes(source, index, vocabulary);
         }
         let first = self.guesses.len();
         while let Some(candidates) =
@@ -103,7 +104,9 @@ impl Enumeration {
             self.budget.spend(candidates.len(), CUBE_COST);
             for found in candidates {
                 let explored = &mut self.frames[index];
-                if self.guesses.len() - first == GUESSES_OF_FRAME_MAX || explored.implies(&found) {
+                if self.guesses.len() - first == GUESSES_OF_FRAME_MAX
+                    || explored.implies_cube(&found)
+                {
                     continue;
                 }
                 if !explored.is_rigid(&found.cube, vocabulary) {
@@ -114,15 +117,16 @@ impl Enumeration {
                         vocabulary,
                     ));
                 }
-                explored.learn(&found);
+                explored.learn_cube(&found);
                 explored.kept.push(found);
-                self.import(index, index, vocabulary);
+                self.import_cubes(index, index, vocabulary);
             }
         }
     }
 
-    /// Tells one frame the new cubes of another, or its own with the guards exchanged.
-    fn import(&mut self, source: usize, target: usize, vocabulary: &Vocabulary) {
+    /// Imports the new empty cubes of the frame `source` into the frame `target`. If both are the
+    /// same frame, this adds the cubes with their guards exchanged.
+    fn import_cubes(&mut self, source: usize, target: usize, vocabulary: &Vocabulary) {
         self.imports[target].resize_with(self.frames.len(), Import::default);
         let import = &mut self.imports[target][source];
         let from = &self.frames[source];
@@ -134,16 +138,16 @@ impl Enumeration {
         }
         let mut images = Vec::new();
         for embedding in
-            import.embeddings.get_or_insert_with(|| embeddings(&from.frame, to, vocabulary))
+            import.embeddings.get_or_insert_with(|| find_embeddings(&from.frame, to, vocabulary))
         {
             images.extend(new.iter().filter_map(|it| {
-                Some(Found { cube: embedding.apply(&it.cube, &from.frame, to)?, ..*it })
+                Some(Found { cube: embedding.translate_cube(&it.cube, &from.frame, to)?, ..*it })
             }));
         }
         let embedding_count = import.embeddings.iter().flatten().count();
         self.budget.spend(embedding_count * (new.len() + 1), CUBE_COST);
         for image in images {
-            self.frames[target].learn(&image);
+            self.frames[target].learn_cube(&image);
         }
     }
 }

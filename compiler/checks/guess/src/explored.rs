@@ -5,46 +5,49 @@ use std::cmp::Reverse;
 use crate::budget::{Budget, CUBE_COST};
 use crate::cubes::Table;
 use crate::frame::{Atom, Frame};
-use crate::implied::{EmptyCubes, Literal, is_positive, literal};
+use crate::implied::{EmptyCubes, Literal, encode_literal, is_positive};
 use crate::samples::Samples;
 use crate::symbols::{Meaning, Vocabulary};
 
-/// The greatest number of literals of a cube.
+/// The maximum number of literals in a cube.
 const LENGTH_MAX: usize = 5;
 
-/// What a cube that may be empty by chance adds to the size of its guess. Most such guesses are
-/// false, and together they would overwhelm the solver.
+/// The penalty that is added to the size of a guess whose cube may be empty by chance. Most such
+/// guesses are false, and together they would overwhelm the solver.
 const DOUBT: usize = 2;
 
-/// The greatest number of atoms of a frame.
+/// The maximum number of atoms in a frame.
 const ATOMS_MAX: usize = 600;
 
-/// An empty cube.
+/// A conjunction of literals that no row satisfies.
 pub(crate) struct Found {
     pub(crate) cube: Vec<Literal>,
-    /// The size of its guess.
+    /// The size of the guess that the cube gives.
     pub(crate) size: usize,
-    /// Whether it has no atom of a guard. Another cube can say that a message was sent to each node,
-    /// which is often true but hard to prove. So such cubes must not displace the plain ones.
+    /// Whether the cube contains no atom of a guard. A cube with such an atom can say that a
+    /// message was sent to each node, which is often true but hard to prove. So such cubes must not
+    /// displace the plain cubes.
     pub(crate) is_plain: bool,
 }
 
 pub(crate) struct Explored {
     pub(crate) frame: Frame,
     pub(crate) table: Table,
-    /// The consequences of the plain cubes, and those of all cubes.
+    /// The known empty cubes, for unit propagation: `by_plain` has only the plain cubes, and
+    /// `by_all` has all.
     by_plain: EmptyCubes,
     by_all: EmptyCubes,
     /// The cubes that were found here, and did not follow from others.
     pub(crate) kept: Vec<Found>,
-    /// The cubes that were found, and wait until guesses of their size are made.
+    /// The cubes that were found, but are held back until guesses of their size are made.
     postponed: Vec<Found>,
-    /// The least length that has not been searched.
+    /// The shortest cube length that has not been searched yet.
     next_length: usize,
 }
 
 impl Explored {
-    /// Collects the rows of the frame with some guards, unless it has too many atoms.
+    /// Builds the frame for `guards` and collects its rows. Returns `None` if it has too many
+    /// atoms.
     pub(crate) fn new(
         vocabulary: &Vocabulary,
         samples: &mut Samples,
@@ -71,19 +74,22 @@ impl Explored {
         })
     }
 
-    pub(crate) fn learn(&mut self, found: &Found) {
-        self.by_all.add(&found.cube);
+    /// Adds `found` to the cubes that are known to be empty.
+    pub(crate) fn learn_cube(&mut self, found: &Found) {
+        self.by_all.add_cube(&found.cube);
         if found.is_plain {
-            self.by_plain.add(&found.cube);
+            self.by_plain.add_cube(&found.cube);
         }
     }
 
-    pub(crate) fn implies(&mut self, found: &Found) -> bool {
-        if found.is_plain { &mut self.by_plain } else { &mut self.by_all }.imply(&found.cube)
+    /// Returns whether the known cubes imply that `found` is empty. Only plain cubes count for a
+    /// plain cube.
+    pub(crate) fn implies_cube(&mut self, found: &Found) -> bool {
+        if found.is_plain { &mut self.by_plain } else { &mut self.by_all }.imply_empty(&found.cube)
     }
 
-    /// Returns further empty cubes up to a size, in the order in which they should be kept; `None`
-    /// if there are no more.
+    /// Returns the next batch of empty cubes whose guesses have at most `size`, in the order in
+    /// which they should be kept. Returns `None` if there are no more.
     pub(crate) fn next_candidates(
         &mut self,
         size: usize,
@@ -107,14 +113,16 @@ impl Explored {
         Some(due)
     }
 
+    /// Finds the empty cubes of the next length, and adds them to `postponed` with the sizes of
+    /// their guesses.
     fn search_next_length(&mut self, vocabulary: &Vocabulary, budget: &mut Budget) {
         let length = self.next_length;
         self.next_length += 1;
         let mut plain = Vec::new();
         let mut all = Vec::new();
         for index in 0..self.frame.atoms.len() {
-            for literal in [literal(index, true), literal(index, false)] {
-                let cost = self.cost_of(literal, vocabulary);
+            for literal in [encode_literal(index, true), encode_literal(index, false)] {
+                let cost = self.literal_penalty(literal, vocabulary);
                 plain.extend(cost.is_none().then_some(literal));
                 all.extend(cost.is_none_or(|cost| length + cost < LENGTH_MAX).then_some(literal));
             }
@@ -128,7 +136,8 @@ impl Explored {
             self.postponed.push(Found { cube, size, is_plain: true });
         }
         for cube in self.table.empty_cubes(length, &all, &mut self.by_all, budget) {
-            let costs = cube.iter().filter_map(|literal| self.cost_of(*literal, vocabulary));
+            let costs =
+                cube.iter().filter_map(|literal| self.literal_penalty(*literal, vocabulary));
             if let Some(cost) = costs.reduce(|sum, cost| sum + cost) {
                 let size = size_of(&cube, budget) + cost;
                 self.postponed.push(Found { cube, size, is_plain: false });
@@ -136,10 +145,10 @@ impl Explored {
         }
     }
 
-    /// Returns what a literal of a guard adds to the size of a guess, and `None` for a plain one.
-    /// Such literals are rarely needed, and give the solver new facts to which further guesses
-    /// apply.
-    fn cost_of(&self, literal: Literal, vocabulary: &Vocabulary) -> Option<usize> {
+    /// Returns the penalty that `literal` adds to the size of a guess if it is about a guard, and
+    /// `None` for a plain literal. Such literals are rarely needed, and give the solver new facts
+    /// to which further guesses apply.
+    fn literal_penalty(&self, literal: Literal, vocabulary: &Vocabulary) -> Option<usize> {
         let Atom::Holds(symbol, _) = self.frame.atoms[literal / 2] else { return None };
         let symbol = &vocabulary.symbols[symbol];
         let is_premise = is_positive(literal);
@@ -157,10 +166,11 @@ impl Explored {
         }
     }
 
-    /// Whether no step can change a cube or its guards. The solver knows all about such cubes.
+    /// Returns whether no step can change `cube` or the guards of the frame. The solver needs no
+    /// lemma for such a cube.
     pub(crate) fn is_rigid(&self, cube: &[Literal], vocabulary: &Vocabulary) -> bool {
         let guards = self.frame.guards.iter().map(|guard| guard.symbol);
-        let others = cube.iter().flat_map(|literal| self.frame.symbols_in(literal / 2));
+        let others = cube.iter().flat_map(|literal| self.frame.symbols_in_atom(literal / 2));
         guards.chain(others).all(|symbol| vocabulary.symbols[symbol].is_rigid())
     }
 }

@@ -8,21 +8,23 @@ use crate::samples::{Code, Sample, Samples, Tuple};
 use crate::sorts::{SortId, SortKind};
 use crate::symbols::{ARITY_MAX, Meaning, Symbol, Vocabulary};
 
-/// The greatest number of atoms of one predicate in a frame with at most one guard, and in others.
+/// The maximum number of atoms for one predicate: in a frame with at most one guard, and in any
+/// other frame.
 const ATOMS_OF_SYMBOL_MAX: [usize; 2] = [64, 32];
 
-/// The greatest number of assignments for which a frame evaluates its atoms.
+/// The maximum number of assignments for which a frame evaluates its atoms.
 const ASSIGNMENTS_MAX: usize = 200_000;
 
-/// The number of assignments without a new row after which a frame is taken to have all its rows,
-/// if these are also most of the assignments so far.
+/// Collecting rows stops after this many assignments in a row have yielded no new row, provided
+/// that these are most of the assignments so far.
 const FRUITLESS_MAX: usize = 20_000;
 
-/// The greatest number of assignments in one sample, so that late samples do not displace others.
+/// The maximum number of assignments taken from one sample, so that samples from late in a run do
+/// not crowd out the others.
 const ASSIGNMENTS_OF_SAMPLE_MAX: usize = 12;
 
-/// A variable, or a function of variables. Symbols, variables and terms are indices, and each
-/// variable is the term with its own index.
+/// A variable, or a function symbol applied to variables. Symbols, variables and terms are referred
+/// to by index, and a variable has the same index as its term.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Term {
     Variable(usize),
@@ -55,7 +57,7 @@ impl Atom {
 pub(crate) struct Row {
     /// One bit for each atom.
     pub(crate) truths: Vec<u64>,
-    /// The runs in which it occurs, with one bit for each remainder of their numbers.
+    /// The set of runs in which the row occurs: bit `n % 64` is set for run `n`.
     pub(crate) runs: u64,
 }
 
@@ -75,7 +77,7 @@ pub(crate) struct Frame {
 }
 
 impl Frame {
-    /// Returns the frame of the guards with some indices.
+    /// Builds the frame whose guards are the symbols with the indices `symbols`.
     pub(crate) fn new(vocabulary: &Vocabulary, symbols: &[usize]) -> Self {
         let mut frame = Self {
             guards: Vec::new(),
@@ -106,8 +108,8 @@ impl Frame {
         self.guards.iter().map(|guard| guard.variables.len()).sum()
     }
 
-    /// Returns the predicate and the functions in the atom with an index.
-    pub(crate) fn symbols_in(&self, atom: usize) -> Vec<usize> {
+    /// Returns the predicate and function symbols in the atom with the index `atom`.
+    pub(crate) fn symbols_in_atom(&self, atom: usize) -> Vec<usize> {
         let atom = &self.atoms[atom];
         let mut symbols = Vec::new();
         if let Atom::Holds(symbol, _) = atom {
@@ -121,8 +123,8 @@ impl Frame {
         symbols
     }
 
-    /// Returns all lists of arguments for a symbol, unless there are too many. Each argument is one
-    /// of the first `term_count` terms, but the node of a state is always a variable.
+    /// Returns all argument lists for `symbol`, or `None` if there are too many. Each argument is
+    /// one of the first `term_count` terms, but the node whose state is read is always a variable.
     fn argument_lists(
         &self,
         vocabulary: &Vocabulary,
@@ -186,8 +188,8 @@ impl Frame {
         }
     }
 
-    /// Compares the numbers in the state of one process, even if their sorts differ. Two counters
-    /// may grow together although the specification never compares them.
+    /// Adds atoms that compare the numbers in the state of one process, even if their sorts differ.
+    /// Two counters may grow together although the specification never compares them.
     fn add_comparisons_across_sorts(&mut self, vocabulary: &Vocabulary) {
         if self.guards.iter().any(|guard| !vocabulary.symbols[guard.symbol].is_any()) {
             return;
@@ -195,7 +197,8 @@ impl Frame {
         let owner = |term: usize| match &self.terms[term] {
             Term::Applied(symbol, arguments) => {
                 let is_ordered = vocabulary.sorts[self.sorts[term]].kind == SortKind::Ordered;
-                Some((vocabulary.symbols[*symbol].state().filter(|_| is_ordered)?, arguments))
+                let class = vocabulary.symbols[*symbol].state_class()?;
+                is_ordered.then_some((class, arguments))
             }
             Term::Variable(_) => None,
         };
@@ -206,7 +209,8 @@ impl Frame {
         }
     }
 
-    /// Returns the different rows of the samples. It stops after about `work_max` units of work.
+    /// Evaluates the atoms on `samples`, and returns the distinct rows. Stops after about
+    /// `work_max` units of work.
     pub(crate) fn collect_rows(
         &self,
         vocabulary: &Vocabulary,
@@ -225,7 +229,7 @@ impl Frame {
             let sample = samples.all[index].clone();
             let choices = self.guards.iter().map(|guard| sample.tuples[guard.symbol].len());
             let count: usize = choices.product();
-            let stride = stride_for(count);
+            let stride = sampling_stride(count);
             for assignment in (index % stride..count).step_by(stride) {
                 self.assign_variables(&sample, assignment, &mut codes);
                 self.evaluate_row(vocabulary, samples, &sample, &mut codes, &mut row);
@@ -247,7 +251,8 @@ impl Frame {
         rows.into_iter().map(|(truths, runs)| Row { truths, runs }).collect()
     }
 
-    /// Gives the variables the values of the assignment with a number.
+    /// Writes to `codes` the values of the variables for the index `assignment`, which selects one
+    /// tuple of each guard in `sample`.
     fn assign_variables(&self, sample: &Sample, mut assignment: usize, codes: &mut [Code]) {
         for Guard { symbol, variables } in &self.guards {
             let tuples = &sample.tuples[*symbol];
@@ -258,7 +263,8 @@ impl Frame {
         }
     }
 
-    /// Computes the codes of the other terms from those of the variables, and then the row.
+    /// Computes the `codes` of the function terms from those of the variables, and writes the truth
+    /// values of the atoms to `row`.
     fn evaluate_row(
         &self,
         vocabulary: &Vocabulary,
@@ -272,7 +278,7 @@ impl Frame {
             for (argument, term) in arguments.iter_mut().zip(terms) {
                 *argument = codes[*term];
             }
-            samples.evaluate(vocabulary, symbol, sample, arguments)
+            samples.evaluate_symbol(vocabulary, symbol, sample, arguments)
         };
         for (index, term) in self.terms.iter().enumerate() {
             if let Term::Applied(symbol, variables) = term {
@@ -291,9 +297,9 @@ impl Frame {
     }
 }
 
-/// Returns the distance between the assignments that are taken from so many. It has no factor in
-/// common with their number, so each tuple of each guard occurs.
-fn stride_for(count: usize) -> usize {
+/// Returns the step size for picking a few of `count` assignments. It is coprime to `count`, so
+/// that each tuple of each guard occurs.
+fn sampling_stride(count: usize) -> usize {
     let is_coprime =
         |stride: &usize| (2..=*stride).all(|factor| stride % factor + count % factor > 0);
     (count.div_ceil(ASSIGNMENTS_OF_SAMPLE_MAX).max(1)..).find(is_coprime).expect("there are primes")

@@ -1,4 +1,4 @@
-//! Draws the values of parameters and inputs.
+//! Generates random values for parameters and inputs.
 
 use std::sync::Arc;
 
@@ -6,14 +6,14 @@ use evc_runtime::record::Fields;
 use evc_runtime::rng::Rng;
 use evc_runtime::{Function, Loc, Map, Tok, Value};
 
-/// The number of locations at which the classes run. A group may leave some out. With fewer
-/// than five, no loser of an election would have a vote besides its own.
+/// The number of locations at which the classes run. A group of nodes need not include all of them.
+/// With fewer than five, the loser of an election could never have a vote besides its own.
 pub(crate) const NODE_COUNT: usize = 5;
 
-/// The greatest number of elements of a drawn collection, and of values of an unordered sort.
+/// The maximum number of elements in a generated collection, and of values in an unordered sort.
 const FEW: u64 = 3;
 
-/// A description of the values of a type.
+/// A recipe for generating random values of a type.
 #[derive(Clone)]
 pub(crate) enum Generator {
     Unit,
@@ -35,34 +35,34 @@ pub(crate) enum Generator {
     List(Box<Self>),
     Bag(Box<Self>),
     Map(Box<Self>, Box<Self>),
-    /// A function whose results are drawn from this generator.
+    /// A function whose results come from this generator.
     Function(Arc<Self>),
     Decider,
 }
 
-/// Returns the node with an index.
-pub(crate) fn node(index: usize) -> Loc {
+/// Returns the location of the node with `index`: `n1` for 0, and so on.
+pub(crate) fn node_location(index: usize) -> Loc {
     Loc::new(["n1", "n2", "n3", "n4", "n5"][index])
 }
 
 /// Returns the locations that receive outputs.
-pub(crate) fn clients() -> [Loc; 2] {
+pub(crate) fn client_locations() -> [Loc; 2] {
     ["c1", "c2"].map(Loc::new)
 }
 
 impl Generator {
-    /// Draws a value. `variety` decides how many values each sort has: with few keys, a
-    /// run has many conflicts, and with many it shows which values can differ.
-    pub(crate) fn draw(&self, variety: u64, rng: &mut Rng) -> Value {
+    /// Generates a random value. `variety` determines how many values each sort has: with few keys,
+    /// a run has many conflicts, and with many keys it shows which values can differ.
+    pub(crate) fn generate(&self, variety: u64, rng: &mut Rng) -> Value {
         let mut draw_some = |element: &Self| -> Vec<Value> {
-            (0..rng.below(FEW + 1)).map(|_| element.draw(variety, rng)).collect()
+            (0..rng.below(FEW + 1)).map(|_| element.generate(variety, rng)).collect()
         };
         match self {
             Self::List(element) => Value::list(draw_some(element)),
             Self::Bag(element) => Value::bag(draw_some(element)),
             Self::Map(key, value) => {
                 let keys = draw_some(key);
-                let entries = keys.into_iter().map(|key| (key, value.draw(variety, rng)));
+                let entries = keys.into_iter().map(|key| (key, value.generate(variety, rng)));
                 Value::Map(entries.collect::<Map<_, _>>())
             }
             Self::Unit => Value::Unit,
@@ -82,35 +82,39 @@ impl Generator {
             }
             Self::Token => Value::Tok(Tok::new(["a", "b", "c"][rng.below(FEW) as usize])),
             Self::String => Value::Str(["a", "b", "c"][rng.below(FEW) as usize].into()),
-            Self::Node => Value::Loc(node(rng.below(NODE_COUNT as u64) as usize)),
-            Self::Client => Value::Loc(clients()[rng.below(2) as usize]),
-            Self::Tuple(parts) => Value::tuple(parts.iter().map(|part| part.draw(variety, rng))),
-            Self::Record(fields, parts) => {
-                fields.with(parts.iter().map(|part| part.draw(variety, rng)))
+            Self::Node => Value::Loc(node_location(rng.below(NODE_COUNT as u64) as usize)),
+            Self::Client => Value::Loc(client_locations()[rng.below(2) as usize]),
+            Self::Tuple(parts) => {
+                Value::tuple(parts.iter().map(|part| part.generate(variety, rng)))
             }
-            Self::Sum(left, _) if rng.below(2) == 0 => Value::Inl(left.draw(variety, rng).into()),
-            Self::Sum(_, right) => Value::Inr(right.draw(variety, rng).into()),
+            Self::Record(fields, parts) => {
+                fields.with(parts.iter().map(|part| part.generate(variety, rng)))
+            }
+            Self::Sum(left, _) if rng.below(2) == 0 => {
+                Value::Inl(left.generate(variety, rng).into())
+            }
+            Self::Sum(_, right) => Value::Inr(right.generate(variety, rng).into()),
             Self::Data(constructors) => {
                 let (name, argument) = &constructors[rng.below(constructors.len() as u64) as usize];
-                Value::Data(name.clone(), argument.draw(variety, rng).into())
+                Value::Data(name.clone(), argument.generate(variety, rng).into())
             }
             Self::Function(result) => {
                 let result = result.clone();
                 let seed = rng.next_u64();
-                function(move |argument| {
+                function_value(move |argument| {
                     let mix = |seed: u64, byte| Rng::new(seed ^ u64::from(byte)).next_u64();
                     let seed = argument.to_string().bytes().fold(seed, mix);
-                    result.draw(variety, &mut Rng::new(seed))
+                    result.generate(variety, &mut Rng::new(seed))
                 })
             }
-            Self::Decider => {
-                function(|one| function(move |other| Value::Bool(one.equals(&other) == Some(true))))
-            }
+            Self::Decider => function_value(|one| {
+                function_value(move |other| Value::Bool(one.equals(&other) == Some(true)))
+            }),
         }
     }
 }
 
-/// Returns a function without faults as a value.
-pub(crate) fn function(body: impl Fn(Value) -> Value + Send + Sync + 'static) -> Value {
+/// Wraps `body`, which never fails, as a function value.
+pub(crate) fn function_value(body: impl Fn(Value) -> Value + Send + Sync + 'static) -> Value {
     Value::Function(Function::new(move |argument| Ok(body(argument))))
 }

@@ -1,4 +1,4 @@
-//! Guesses, in the form that a prover and the writer of lemmas take.
+//! Guessed lemmas, in the form that the prover and the lemma writer use.
 
 use smol_str::SmolStr;
 
@@ -10,13 +10,13 @@ use crate::text::fill_holes;
 
 /// The statement that some literals never hold together, whatever values the variables have.
 pub struct Guess {
-    /// The number of its guards and of the other literals in its text, and more if it is unlikely
-    /// to help. A prover should try the small guesses first.
+    /// The number of guards and other literals in the guess, plus a penalty if it is unlikely to
+    /// help. A prover should try the small guesses first.
     pub size: usize,
     /// The literals, with the guards first. Their variables are numbered from 0 without gaps.
     pub literals: Vec<Literal>,
     pub(crate) variables: Vec<Variable>,
-    /// A word of the specification that says what it is about.
+    /// A name from the specification that says what the guess is about.
     pub(crate) subject: SmolStr,
 }
 
@@ -24,7 +24,7 @@ pub struct Guess {
 pub struct Literal {
     /// The predicate.
     pub predicate: Predicate,
-    /// The number of the variable for each parameter.
+    /// The index of the variable for each parameter.
     pub arguments: Vec<usize>,
     /// Whether the predicate holds.
     pub is_positive: bool,
@@ -34,7 +34,7 @@ pub struct Literal {
 /// A statement about a state of the system and some values.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Predicate {
-    /// Its text, with a hole for each parameter.
+    /// The source text of the predicate, with a hole for each parameter.
     pub(crate) text: String,
     /// The type of each parameter, as evml text.
     pub(crate) types: Vec<String>,
@@ -50,20 +50,21 @@ pub(crate) enum Form {
 
 /// A variable of a guess.
 pub(crate) struct Variable {
-    /// The name that suits it; `None` for a node, which gets a letter.
+    /// A suitable name for the variable; `None` for a node, which is named by a letter.
     pub(crate) name: Option<SmolStr>,
     pub(crate) ty: String,
 }
 
 impl Literal {
-    /// Whether it equates two variables, which the text of a lemma then writes as one.
-    pub(crate) fn is_join(&self) -> bool {
+    /// Returns whether the literal equates two variables. The written lemma then uses one variable
+    /// for both.
+    pub(crate) fn equates_variables(&self) -> bool {
         self.is_positive && self.predicate.text == "$0 = $1"
     }
 }
 
 impl Guess {
-    /// Returns the guess that a cube of a frame is empty.
+    /// Returns the guess that no state satisfies `cube` together with the guards of `frame`.
     pub(crate) fn new(
         frame: &Frame,
         cube: &[implied::Literal],
@@ -78,19 +79,19 @@ impl Guess {
             fields.extend(symbol.parameters.iter().map(|parameter| parameter.field.clone()));
             if !symbol.is_any() {
                 let atom = Atom::Holds(guard.symbol, guard.variables.clone());
-                literals
-                    .push(Literal { form: Form::Guard, ..literal(frame, &atom, true, vocabulary) });
+                literals.push(Literal {
+                    form: Form::Guard,
+                    ..literal_of_atom(frame, &atom, true, vocabulary)
+                });
             }
         }
-        literals.extend(
-            cube.iter().map(|it| {
-                literal(frame, &frame.atoms[it / 2], implied::is_positive(*it), vocabulary)
-            }),
-        );
+        literals.extend(cube.iter().map(|it| {
+            literal_of_atom(frame, &frame.atoms[it / 2], implied::is_positive(*it), vocabulary)
+        }));
 
         let mut used = Vec::new();
         for variable in literals.iter_mut().flat_map(|literal| &mut literal.arguments) {
-            *variable = position_in(&mut used, *variable);
+            *variable = position_or_push(&mut used, *variable);
         }
         let variable = |index: usize| {
             let sort = frame.sorts[index];
@@ -101,26 +102,32 @@ impl Guess {
             }
         };
         let guards = frame.guards.iter().map(|guard| guard.symbol);
-        let others = cube.iter().flat_map(|it| frame.symbols_in(it / 2));
+        let others = cube.iter().flat_map(|it| frame.symbols_in_atom(it / 2));
         let subject = guards.chain(others).map(|it| &symbols[it]).find(|it| !it.is_rigid());
         let subject = subject.expect("a guess is not rigid").subject.clone();
-        let size = size - literals.iter().filter(|literal| literal.is_join()).count();
+        let size = size - literals.iter().filter(|literal| literal.equates_variables()).count();
         Self { size, literals, variables: used.into_iter().map(variable).collect(), subject }
     }
 }
 
-/// Returns the position of a variable in a list, to which it is added if it is new.
-fn position_in(variables: &mut Vec<usize>, variable: usize) -> usize {
+/// Returns the position of `variable` in `variables`, appending it first if it is absent.
+fn position_or_push(variables: &mut Vec<usize>, variable: usize) -> usize {
     variables.iter().position(|known| *known == variable).unwrap_or_else(|| {
         variables.push(variable);
         variables.len() - 1
     })
 }
 
-/// Returns the literal of an atom. The parameters of its predicate are the variables of the atom.
-fn literal(frame: &Frame, atom: &Atom, is_positive: bool, vocabulary: &Vocabulary) -> Literal {
+/// Converts `atom` of `frame` to a literal. The variables of the atom become the parameters of its
+/// predicate, so `x < f y` has the text `$0 < f $1`.
+fn literal_of_atom(
+    frame: &Frame,
+    atom: &Atom,
+    is_positive: bool,
+    vocabulary: &Vocabulary,
+) -> Literal {
     let mut arguments = Vec::new();
-    let mut hole = |variable: &usize| format!("${}", position_in(&mut arguments, *variable));
+    let mut hole = |variable: &usize| format!("${}", position_or_push(&mut arguments, *variable));
     let write_term = |term: usize| match &frame.terms[term] {
         Term::Variable(variable) => hole(variable),
         Term::Applied(symbol, variables) => {

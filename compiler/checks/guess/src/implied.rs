@@ -1,4 +1,4 @@
-//! Decides by unit propagation whether a cube is empty because some known cubes are.
+//! Decides by unit propagation whether the known empty cubes imply that another cube is empty.
 
 use std::collections::BTreeMap;
 
@@ -9,7 +9,7 @@ use crate::symbols::{Meaning, Vocabulary};
 /// An atom of a frame or its negation: twice the index of the atom, plus 1 for the negation.
 pub(crate) type Literal = usize;
 
-pub(crate) fn literal(atom: usize, is_positive: bool) -> Literal {
+pub(crate) fn encode_literal(atom: usize, is_positive: bool) -> Literal {
     2 * atom + usize::from(!is_positive)
 }
 
@@ -17,7 +17,7 @@ pub(crate) fn is_positive(literal: Literal) -> bool {
     literal.is_multiple_of(2)
 }
 
-pub(crate) fn negated(literal: Literal) -> Literal {
+pub(crate) fn negate_literal(literal: Literal) -> Literal {
     literal ^ 1
 }
 
@@ -25,19 +25,21 @@ pub(crate) fn negated(literal: Literal) -> Literal {
 #[derive(Clone)]
 pub(crate) struct EmptyCubes {
     cubes: Vec<Vec<Literal>>,
-    /// For each literal, the indices of the cubes that have it.
+    /// For each literal, the indices of the cubes that contain it.
     occurrences: Vec<Vec<usize>>,
     is_true: Vec<bool>,
     /// The true literals, in the order in which they were assumed or derived.
     trail: Vec<Literal>,
-    /// Whether the known cubes leave no row at all.
+    /// Whether the known cubes rule out every row.
     is_contradictory: bool,
-    /// The number of cubes that propagation has read, for which no budget has paid yet.
+    /// The number of cubes that propagation has visited and that no budget has been charged for
+    /// yet.
     pub(crate) unpaid_visits: usize,
 }
 
 impl EmptyCubes {
-    /// Returns the cubes that the guards and the laws of equality and order make empty.
+    /// Returns the cubes of `frame` that are empty by logic alone: by its guards, and by the laws
+    /// of equality and order.
     pub(crate) fn by_logic(frame: &Frame, vocabulary: &Vocabulary) -> Self {
         let literals = 2 * frame.atoms.len();
         let mut known = Self {
@@ -49,9 +51,10 @@ impl EmptyCubes {
             unpaid_visits: 0,
         };
         let mut add = |atoms: Vec<(Atom, bool)>| {
-            let index = |(atom, truth)| Some(literal(frame.atoms.get_index_of(&atom)?, truth));
+            let index =
+                |(atom, truth)| Some(encode_literal(frame.atoms.get_index_of(&atom)?, truth));
             if let Some(cube) = atoms.into_iter().map(index).collect::<Option<Vec<_>>>() {
-                known.add(&cube);
+                known.add_cube(&cube);
             }
         };
         add_laws_of_comparisons(frame, vocabulary, &mut add);
@@ -64,19 +67,19 @@ impl EmptyCubes {
     }
 
     pub(crate) fn is_false(&self, literal: Literal) -> bool {
-        self.is_true[negated(literal)]
+        self.is_true[negate_literal(literal)]
     }
 
-    /// Adds an empty cube. Nothing may be assumed.
-    pub(crate) fn add(&mut self, cube: &[Literal]) {
+    /// Records that `cube` is empty. Must not be called while literals are assumed.
+    pub(crate) fn add_cube(&mut self, cube: &[Literal]) {
         let mut open: Vec<Literal> = cube.iter().copied().filter(|it| !self.is_true[*it]).collect();
         open.sort_unstable();
         open.dedup();
-        let is_satisfied = |it: &Literal| self.is_false(*it) || open.contains(&negated(*it));
+        let is_satisfied = |it: &Literal| self.is_false(*it) || open.contains(&negate_literal(*it));
         match open[..] {
             _ if open.iter().any(is_satisfied) => {}
             [] => self.is_contradictory = true,
-            [only] => self.is_contradictory |= !self.assume(negated(only)),
+            [only] => self.is_contradictory |= !self.assume(negate_literal(only)),
             _ => {
                 for literal in &open {
                     self.occurrences[*literal].push(self.cubes.len());
@@ -86,16 +89,16 @@ impl EmptyCubes {
         }
     }
 
-    /// Whether the known cubes show that a cube is empty.
-    pub(crate) fn imply(&mut self, cube: &[Literal]) -> bool {
-        let mark = self.mark();
+    /// Returns whether the known cubes imply that `cube` is empty.
+    pub(crate) fn imply_empty(&mut self, cube: &[Literal]) -> bool {
+        let mark = self.checkpoint();
         let is_empty = self.is_contradictory || !cube.iter().all(|literal| self.assume(*literal));
         self.retract_to(mark);
         is_empty
     }
 
-    /// Returns the point to which [`Self::retract_to`] can return.
-    pub(crate) fn mark(&self) -> usize {
+    /// Returns a checkpoint of the assumed literals, to which [`Self::retract_to`] can roll back.
+    pub(crate) fn checkpoint(&self) -> usize {
         self.trail.len()
     }
 
@@ -105,7 +108,8 @@ impl EmptyCubes {
         }
     }
 
-    /// Assumes a literal with its consequences. Returns `false` if an empty cube becomes true.
+    /// Assumes `literal`, and derives its consequences by unit propagation. Returns `false` on a
+    /// conflict: all literals of an empty cube become true.
     pub(crate) fn assume(&mut self, literal: Literal) -> bool {
         if self.is_true[literal] || self.is_false(literal) {
             return self.is_true[literal];
@@ -119,9 +123,9 @@ impl EmptyCubes {
                 let mut open = self.cubes[*cube].iter().filter(|it| !self.is_true[**it]);
                 match (open.next(), open.next()) {
                     (None, _) => return false,
-                    (Some(last), None) if !self.is_true[negated(*last)] => {
-                        self.is_true[negated(*last)] = true;
-                        self.trail.push(negated(*last));
+                    (Some(last), None) if !self.is_true[negate_literal(*last)] => {
+                        self.is_true[negate_literal(*last)] = true;
+                        self.trail.push(negate_literal(*last));
                     }
                     _ => {}
                 }
@@ -132,7 +136,8 @@ impl EmptyCubes {
     }
 }
 
-/// Adds the cubes against transitivity, and against the trichotomy of an order.
+/// Calls `add` with the cubes that would violate transitivity, or the trichotomy of an order. An
+/// example is `a < b` together with `b < a`.
 fn add_laws_of_comparisons(
     frame: &Frame,
     vocabulary: &Vocabulary,
@@ -169,7 +174,7 @@ fn add_laws_of_comparisons(
     }
 }
 
-/// Adds the cubes in which a symbol has different values for equal arguments.
+/// Calls `add` with the cubes in which a symbol has different values for equal arguments.
 fn add_congruence(frame: &Frame, add: &mut dyn FnMut(Vec<(Atom, bool)>)) {
     let with_equal_arguments = |one: &[usize], other: &[usize], rest: &[(Atom, bool)]| {
         let different = one.iter().zip(other).filter(|(a, b)| a != b);
@@ -204,7 +209,8 @@ fn add_congruence(frame: &Frame, add: &mut dyn FnMut(Vec<(Atom, bool)>)) {
     }
 }
 
-/// Adds the cubes in which a predicate holds at a node, but at no node.
+/// Calls `add` with the cubes in which a predicate holds at a given node, while its "at some node"
+/// form is false.
 fn add_witnesses(frame: &Frame, vocabulary: &Vocabulary, add: &mut dyn FnMut(Vec<(Atom, bool)>)) {
     for (index, symbol) in vocabulary.symbols.iter().enumerate() {
         let Meaning::Exists(inner) = symbol.meaning else { continue };

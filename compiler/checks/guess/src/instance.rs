@@ -1,4 +1,5 @@
-//! Draws values for the parameters of a specification, until they meet its constraints.
+//! Generates random values for the parameters of a specification, until they satisfy its
+//! constraints.
 
 use evc_hir::Expr;
 use evc_reference::Reference;
@@ -6,36 +7,37 @@ use evc_runtime::rng::Rng;
 use evc_runtime::{Map, Value};
 use evc_spec::Analysis;
 
-use crate::generator::{Generator, NODE_COUNT, clients, function, node};
+use crate::generator::{Generator, NODE_COUNT, client_locations, function_value, node_location};
 
-/// The greatest number of draws for all instances.
+/// The maximum total number of attempts to generate instances.
 const ATTEMPTS_MAX: usize = 2_000;
 
 /// Values for all parameters.
 pub(crate) struct Instance {
     pub(crate) values: Vec<Value>,
-    /// The evaluator of the probes, with these values.
+    /// The reference interpreter that evaluates the probes with these parameter values.
     pub(crate) reference: Reference,
 }
 
-/// Draws up to `count` instances. `probed` is the specification with its probes.
+/// Generates up to `count` random instances. `probed` is the specification with its probes.
 ///
-/// Small values may never meet a constraint, such as `timeout >= 100`. So the instances only have
-/// to break as few constraints as the best one does. Most lemmas hold without such a one.
-pub(crate) fn draw_all(
+/// Small values may never satisfy a constraint, such as `timeout >= 100`. So an instance is
+/// accepted if it violates no more constraints than the best instance found. Most lemmas hold
+/// without such a constraint.
+pub(crate) fn generate_instances(
     probed: &Analysis,
     generators: &[&Generator],
     count: usize,
     rng: &mut Rng,
 ) -> Vec<Instance> {
     let hir = &probed.hir;
-    let locations: Vec<_> = (0..NODE_COUNT).map(node).chain(clients()).collect();
+    let locations: Vec<_> = (0..NODE_COUNT).map(node_location).chain(client_locations()).collect();
     let mut instances = Vec::new();
     let mut fewest = usize::MAX;
     for attempt in 0..ATTEMPTS_MAX {
-        let group = draw_group(rng);
+        let group = random_group(rng);
         let values: Vec<Value> =
-            generators.iter().map(|generator| draw_parameter(generator, &group, rng)).collect();
+            generators.iter().map(|generator| random_parameter(generator, &group, rng)).collect();
         let Ok(reference) = Reference::new(hir, &probed.sources, &values) else { continue };
         let reference = reference.at(locations.iter().copied());
         let broken = reference.at_ease(count_broken_constraints);
@@ -53,7 +55,8 @@ pub(crate) fn draw_all(
     instances
 }
 
-/// Counts the constraints and assumptions that are false. One about events has no value yet.
+/// Counts the constraints and assumptions that are false. An assumption about events has no value
+/// yet, and is not counted.
 fn count_broken_constraints(reference: &Reference) -> usize {
     let hir = reference.hir();
     let is_false = |proposition: &&Expr| {
@@ -64,10 +67,11 @@ fn count_broken_constraints(reference: &Reference) -> usize {
     constraints.chain(&hir.assumptions).filter(is_false).count()
 }
 
-/// Draws some different nodes in a random order, mostly three.
-fn draw_group(rng: &mut Rng) -> Vec<Value> {
+/// Picks a random group of distinct nodes in a random order. The most likely size is three.
+fn random_group(rng: &mut Rng) -> Vec<Value> {
     let size = [1, 2, 2, 2, 3, 3, 3, 3, 3, 4, 5, 5][rng.below(12) as usize];
-    let mut group = shuffled((0..NODE_COUNT).map(|index| Value::Loc(node(index))).collect(), rng);
+    let mut group =
+        shuffled((0..NODE_COUNT).map(|index| Value::Loc(node_location(index))).collect(), rng);
     group.truncate(size);
     group
 }
@@ -79,16 +83,16 @@ fn shuffled(mut values: Vec<Value>, rng: &mut Rng) -> Vec<Value> {
     values
 }
 
-/// Draws the value of a parameter. Most values fit a `group` as constraints usually demand: its
-/// members, different numbers for them, or a ring through them.
-fn draw_parameter(generator: &Generator, group: &[Value], rng: &mut Rng) -> Value {
+/// Generates a random value for a parameter. Most values fit `group` in the ways that constraints
+/// usually demand: they list its members, number them distinctly, or link them into a ring.
+fn random_parameter(generator: &Generator, group: &[Value], rng: &mut Rng) -> Value {
     let is_usual = rng.below(4) > 0;
-    let members = if is_usual { group.to_vec() } else { draw_group(rng) };
-    let any = generator.draw(rng.next_u64(), rng);
+    let members = if is_usual { group.to_vec() } else { random_group(rng) };
+    let any = generator.generate(rng.next_u64(), rng);
     let table = |results: Vec<Value>| {
         let table: Map<Value, Value> = group.iter().cloned().zip(results).collect();
         let Value::Function(others) = any.clone() else { panic!("it is a function") };
-        function(move |argument| match table.get(&argument) {
+        function_value(move |argument| match table.get(&argument) {
             Some(result) => result.clone(),
             None => others.call(argument).expect("a drawn function has no faults"),
         })

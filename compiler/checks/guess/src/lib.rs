@@ -1,4 +1,4 @@
-//! Guesses the lemmas of a proof: the short clauses that all states of some random runs satisfy.
+//! Guesses the lemmas of a proof: short clauses that hold in all states of some random runs.
 //!
 //! Nothing here is trusted. A guess may be false, and counts only when a solver has proved it.
 //!
@@ -20,14 +20,15 @@
 //!
 //! 1. `roles`, `patterns` and `excerpts` read the specification, and `vocabulary` derives the
 //!    `sorts` and `symbols` from them. `text` fills in their arguments.
-//! 2. `generator` and `instance` draw parameters and inputs. `runs` steps the interpreter, and
-//!    `samples` evaluates the symbols in its states, with `probes` for the excerpts.
+//! 2. `generator` and `instance` generate random parameters and inputs. `runs` steps the
+//!    interpreter, and `samples` evaluates the symbols in its states, with `probes` for the
+//!    excerpts.
 //! 3. `frame` collects rows. `cubes` finds the shortest empty cubes, as in the discovery of denial
 //!    constraints (X. Chu, I. Ilyas, P. Papotti, 2013). `implied` and `embedding` leave out the
 //!    cubes that follow from others, `explored` keeps the others, and `enumeration` takes the
 //!    frames in turn, until its `budget` is spent.
-//! 4. `guess` is the result, and `writer` turns it into the text of a lemma. `scope`, `names` and
-//!    `lines` make generated texts fit the specification.
+//! 4. `guess` is the result, and `writer` turns it into the source text of a lemma. `scope`,
+//!    `names` and `lines` make the generated source fit the specification.
 
 #![expect(clippy::indexing_slicing, reason = "each index comes from the list that it indexes")]
 
@@ -67,10 +68,10 @@ use self::samples::Samples;
 use self::scope::Scope;
 use self::symbols::Vocabulary;
 
-/// A function that analyses the specification with the text of a proof.
+/// A function that analyses the specification together with the given source text of a proof.
 pub type Analyse<'a> = &'a dyn Fn(&str) -> Analysis;
 
-/// The samples of a specification, and the guesses that were made from them so far.
+/// The sampled states of a specification, and the lemmas guessed from them so far.
 pub struct Guesser<'a> {
     vocabulary: Vocabulary,
     scope: Scope<'a>,
@@ -79,30 +80,32 @@ pub struct Guesser<'a> {
 }
 
 impl<'a> Guesser<'a> {
-    /// Makes random runs of a specification. `plain` is its analysis with an empty proof, and its
-    /// claims read the past values of the `observed` classes. All guessing may take so
-    /// many units of `work`, each of about a nanosecond. Returns `None` if no run is possible.
+    /// Creates a guesser by making random runs of a specification. `plain` is the analysis of the
+    /// specification with an empty proof, and `observed` lists the classes whose past values its
+    /// claims read. `work` limits all guessing, in units of about a nanosecond. Returns `None` if
+    /// no run is possible.
     pub fn new(
         plain: &Analysis,
         observed: &[&Expr],
         work: u64,
         analyse: Analyse<'a>,
     ) -> Option<Self> {
-        let vocabulary = vocabulary::derive(plain, observed);
+        let vocabulary = vocabulary::derive_vocabulary(plain, observed);
         let scope = Scope::new(plain, &vocabulary, analyse);
         let probes = Probes::new(&vocabulary, &scope)?;
-        let runs = runs::simulate(plain, &vocabulary, &probes)?;
+        let runs = runs::simulate_runs(plain, &vocabulary, &probes)?;
         let samples = Samples::new(&vocabulary, probes, runs);
         let enumeration = Enumeration::new(&vocabulary, Budget::new(work));
         Some(Self { vocabulary, scope, samples, enumeration })
     }
 
-    /// Makes the guesses up to a [size](Guess::size), in which equations of variables count.
+    /// Makes all guesses whose [size](Guess::size) is at most `size`. For this limit, equations
+    /// between variables count as literals too.
     pub fn guess_up_to(&mut self, size: usize) {
-        self.enumeration.extend_to(size, &self.vocabulary, &mut self.samples);
+        self.enumeration.extend_to_size(size, &self.vocabulary, &mut self.samples);
     }
 
-    /// Whether work is left for further guesses.
+    /// Returns whether the budget allows further guesses.
     pub fn has_work_left(&self) -> bool {
         !self.enumeration.budget.is_spent()
     }
@@ -112,18 +115,19 @@ impl<'a> Guesser<'a> {
         &self.enumeration.guesses
     }
 
-    /// Analyses a proof with one guarantee for each predicate, so that a prover can translate them.
-    /// Also returns the indices of the predicates that it has: the others have errors.
-    pub fn state_predicates(&self, predicates: &[Predicate]) -> Option<(Analysis, Vec<usize>)> {
-        writer::state_predicates(&self.scope, predicates)
+    /// Analyses a generated proof with one guarantee for each of `predicates`, so that a prover can
+    /// translate them. Predicates with errors are left out; the indices of the others are returned
+    /// too.
+    pub fn analyse_predicates(&self, predicates: &[Predicate]) -> Option<(Analysis, Vec<usize>)> {
+        writer::analyse_predicates(&self.scope, predicates)
     }
 
-    /// Returns the names that [`Self::write_lemmas`] gives to some guesses.
+    /// Returns the names that [`Self::write_lemmas`] gives to `guesses`.
     pub fn name_lemmas(&self, guesses: &[&Guess]) -> Vec<String> {
         writer::name_lemmas(&self.scope, guesses)
     }
 
-    /// Returns the text of a proof with some guesses as its lemmas, in this order.
+    /// Returns the source text of a proof that has `guesses` as its lemmas, in that order.
     pub fn write_lemmas(&self, guesses: &[&Guess]) -> String {
         writer::write_lemmas(&self.scope, guesses)
     }

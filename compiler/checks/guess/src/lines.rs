@@ -1,6 +1,7 @@
-//! Analyses a generated text whose lines do not depend on each other, without those that are wrong.
+//! Analyses generated source text whose lines are independent of each other, dropping the lines
+//! with errors.
 //!
-//! A line with a piece of the specification can be wrong in a proof. For example, the `infix`
+//! A line copied from the specification can be an error in a proof. For example, the `infix`
 //! declarations of the specification do not apply there.
 
 use std::collections::BTreeSet;
@@ -9,12 +10,13 @@ use evc_spec::Analysis;
 
 use crate::Analyse;
 
-/// The number of analyses after which a text is given up. A syntax error can hide later errors.
+/// The maximum number of analyses of one text. Several may be needed, because a syntax error can
+/// hide later errors.
 const ATTEMPTS_MAX: usize = 8;
 
-/// Returns the analysis of `head` followed by the right lines, and the indices of these lines.
-/// Returns `None` if an error is elsewhere.
-pub(crate) fn analyse_right_lines(
+/// Analyses `head` followed by `lines`, dropping the lines with errors. Returns the analysis and
+/// the indices of the remaining lines, or `None` if an error is elsewhere.
+pub(crate) fn analyse_valid_lines(
     head: &str,
     lines: &[String],
     analyse: Analyse<'_>,
@@ -23,11 +25,11 @@ pub(crate) fn analyse_right_lines(
     for _ in 0..ATTEMPTS_MAX {
         let body: String = kept.iter().map(|index| format!("{}\n", lines[*index])).collect();
         let analysis = analyse(&format!("{head}{body}"));
-        if analysis.is_sound() {
+        if analysis.has_no_errors() {
             return Some((analysis, kept));
         }
         let proof = *analysis.included.last().expect("the proof is the last included file");
-        // A written proof may come before the generated text.
+        // The user's own proof may come before the generated text.
         let start = analysis.sources.source(proof).text.len() - body.len();
         let mut wrong = BTreeSet::new();
         for error in analysis.diagnostics.iter().filter(|found| found.is_error()) {

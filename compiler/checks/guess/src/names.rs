@@ -1,14 +1,14 @@
-//! Finds names for a generated proof that hide no other name.
+//! Finds names for a generated proof that shadow no other name.
 
 use std::collections::BTreeSet;
 
 use evc_spec::Analysis;
 
-/// The names that a specification and its proof declare. A new name must hide none of them.
+/// The names that a specification and its proof declare. A new name must not shadow any of them.
 pub(crate) struct Names(BTreeSet<String>);
 
 impl Names {
-    pub(crate) fn of(Analysis { hir, .. }: &Analysis) -> Self {
+    pub(crate) fn declared_in(Analysis { hir, .. }: &Analysis) -> Self {
         let definitions = hir.defs.iter().map(|def| &def.name);
         let parameters = hir.params.iter().map(|param| &param.name);
         let properties = hir.properties.iter().map(|property| &property.name);
@@ -17,14 +17,14 @@ impl Names {
         Self(names.map(ToString::to_string).collect())
     }
 
-    /// Returns the name itself if it is unused, or else the first unused one of `name2`, `name3`
+    /// Returns `name` if it is unused, and otherwise the first unused name among `name2`, `name3`
     /// and so on.
-    pub(crate) fn unused(&self, name: &str) -> String {
-        self.unused_besides(name, &[])
+    pub(crate) fn unused_name(&self, name: &str) -> String {
+        self.unused_name_besides(name, &[])
     }
 
-    /// Like [`Self::unused`], but also avoids the `taken` names.
-    pub(crate) fn unused_besides(&self, name: &str, taken: &[String]) -> String {
+    /// Like [`Self::unused_name`], but also avoids the `taken` names.
+    pub(crate) fn unused_name_besides(&self, name: &str, taken: &[String]) -> String {
         let separator = if name.ends_with(|c: char| c.is_ascii_digit()) || name.contains('_') {
             "_"
         } else {

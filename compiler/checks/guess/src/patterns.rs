@@ -1,4 +1,4 @@
-//! Patterns that take a value apart into the arguments of a predicate, and their texts.
+//! Patterns that destructure a value into the arguments of a predicate, and their evml source text.
 
 use evc_runtime::Value;
 use smol_str::SmolStr;
@@ -27,7 +27,7 @@ pub(crate) enum Pattern {
     Entry(Box<Self>, Box<Self>),
 }
 
-/// The kinds of collection whose tests of membership differ.
+/// The kinds of collection that need different membership tests.
 #[derive(Clone, Copy)]
 pub(crate) enum Collection {
     Set,
@@ -35,7 +35,7 @@ pub(crate) enum Collection {
 }
 
 impl Pattern {
-    fn parts(&self) -> Vec<&Self> {
+    fn subpatterns(&self) -> Vec<&Self> {
         match self {
             Self::Variable(_) | Self::Ignored | Self::Unit | Self::Bool(_) => Vec::new(),
             Self::Tuple(parts) => parts.iter().collect(),
@@ -48,22 +48,23 @@ impl Pattern {
     pub(crate) fn variables(&self) -> Vec<Parameter> {
         match self {
             Self::Variable(parameter) => vec![parameter.clone()],
-            _ => self.parts().into_iter().flat_map(Self::variables).collect(),
+            _ => self.subpatterns().into_iter().flat_map(Self::variables).collect(),
         }
     }
 
-    /// Whether its variables determine the value, so that it can be written as an expression.
+    /// Returns whether the variables of the pattern determine the matched value, so that the
+    /// pattern can be written as an expression.
     pub(crate) fn is_expression(&self) -> bool {
         !matches!(self, Self::Ignored | Self::Element(..) | Self::Entry(..))
-            && self.parts().into_iter().all(Self::is_expression)
+            && self.subpatterns().into_iter().all(Self::is_expression)
     }
 
-    /// Returns the values of the variables for each way in which a value matches.
-    pub(crate) fn matches(&self, value: &Value) -> Vec<Vec<Value>> {
+    /// Returns the values of the variables for each way in which `value` matches the pattern.
+    pub(crate) fn all_matches(&self, value: &Value) -> Vec<Vec<Value>> {
         let all_parts = |values: &[&Value]| {
             let mut ways = vec![Vec::new()];
-            for (part, value) in self.parts().into_iter().zip(values) {
-                let ends = part.matches(value);
+            for (part, value) in self.subpatterns().into_iter().zip(values) {
+                let ends = part.all_matches(value);
                 let longer = |way: &Vec<Value>| -> Vec<_> {
                     ends.iter().map(|end| [&way[..], end].concat()).collect()
                 };
@@ -82,16 +83,16 @@ impl Pattern {
             }
             (Self::Constructor { name, argument, .. }, _) => match (name.as_str(), value) {
                 ("inl" | "some", Value::Inl(inner)) | ("inr" | "none", Value::Inr(inner)) => {
-                    argument.matches(inner)
+                    argument.all_matches(inner)
                 }
-                (_, Value::Data(own, inner)) if own.as_str() == name => argument.matches(inner),
+                (_, Value::Data(own, inner)) if own.as_str() == name => argument.all_matches(inner),
                 _ => Vec::new(),
             },
             (Self::Element(_, element), Value::Map(set)) => {
-                set.keys().flat_map(|value| element.matches(value)).collect()
+                set.keys().flat_map(|value| element.all_matches(value)).collect()
             }
             (Self::Element(_, element), Value::Bag(values) | Value::List(values)) => {
-                values.iter().flat_map(|value| element.matches(value)).collect()
+                values.iter().flat_map(|value| element.all_matches(value)).collect()
             }
             (Self::Entry(..), Value::Map(map)) => {
                 map.iter().flat_map(|(key, value)| all_parts(&[key, value])).collect()
@@ -100,17 +101,19 @@ impl Pattern {
         }
     }
 
-    /// Returns the expression with these values, as in `{key := $1; mode := Busy $2}`.
+    /// Writes the pattern as an expression with holes for its variables, numbered from `next_hole`,
+    /// as in `{key := $1; mode := Busy $2}`.
     pub(crate) fn as_expression(&self, next_hole: &mut usize) -> String {
-        self.write(&mut |leaf| {
+        self.write_with_leaves(&mut |leaf| {
             assert!(matches!(leaf, Self::Variable(_)), "the pattern is an expression");
             *next_hole += 1;
             format!("${}", *next_hole - 1)
         })
     }
 
-    /// Returns the test that a value matches, as in `set-has $1 s.votes`, `s.mode = Busy $1` or
-    /// `(case s.mode of Busy (x, _) => x = $1 of _ => false)`. `fresh` yields unused names.
+    /// Writes the test that the expression `value` matches the pattern, as in `set-has $1 s.votes`,
+    /// `s.mode = Busy $1` or `(case s.mode of Busy (x, _) => x = $1 of _ => false)`. `fresh` yields
+    /// unused names.
     pub(crate) fn as_test(
         &self,
         value: &str,
@@ -146,6 +149,8 @@ impl Pattern {
         }
     }
 
+    /// Writes the test that `value` matches as a `case`, or as a `let` if the pattern is
+    /// irrefutable, as in `(let (x, _) = v in x = $1)`.
     fn as_case(
         &self,
         value: &str,
@@ -153,7 +158,7 @@ impl Pattern {
         fresh: &mut dyn FnMut() -> String,
     ) -> String {
         let mut tests = Vec::new();
-        let pattern = self.write(&mut |leaf| {
+        let pattern = self.write_with_leaves(&mut |leaf| {
             if matches!(leaf, Self::Ignored) {
                 return "_".to_owned();
             }
@@ -169,33 +174,36 @@ impl Pattern {
         }
     }
 
-    /// Whether a value can differ from it in a constructor outside of collections.
+    /// Returns whether a value can fail to match because of a constructor or a boolean outside of
+    /// collections.
     fn is_refutable(&self) -> bool {
         match self {
             Self::Bool(_) | Self::Constructor { .. } => true,
             Self::Element(..) | Self::Entry(..) => false,
-            _ => self.parts().into_iter().any(Self::is_refutable),
+            _ => self.subpatterns().into_iter().any(Self::is_refutable),
         }
     }
 
-    /// Writes its constructors. `write_leaf` writes the variables, collections and ignored parts.
-    fn write(&self, write_leaf: &mut dyn FnMut(&Self) -> String) -> String {
+    /// Writes the pattern as evml text, calling `write_leaf` for its variables, collections and
+    /// ignored parts.
+    fn write_with_leaves(&self, write_leaf: &mut dyn FnMut(&Self) -> String) -> String {
         match self {
             Self::Unit => "()".to_owned(),
             Self::Bool(truth) => truth.to_string(),
             Self::Tuple(parts) => {
-                let parts: Vec<String> = parts.iter().map(|part| part.write(write_leaf)).collect();
+                let parts: Vec<String> =
+                    parts.iter().map(|part| part.write_with_leaves(write_leaf)).collect();
                 format!("({})", parts.join(", "))
             }
             Self::Record(fields) => {
                 let field = |(name, part): &(SmolStr, Self)| {
-                    format!("{name} := {}", part.write(write_leaf))
+                    format!("{name} := {}", part.write_with_leaves(write_leaf))
                 };
                 format!("{{{}}}", fields.iter().map(field).collect::<Vec<_>>().join("; "))
             }
             Self::Constructor { name, is_constant: true, .. } => name.to_string(),
             Self::Constructor { name, argument, .. } => {
-                format!("{name} {}", as_operand(&argument.write(write_leaf)))
+                format!("{name} {}", as_operand(&argument.write_with_leaves(write_leaf)))
             }
             Self::Variable(_) | Self::Ignored | Self::Element(..) | Self::Entry(..) => {
                 write_leaf(self)

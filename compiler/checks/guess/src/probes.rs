@@ -1,4 +1,5 @@
-//! Evaluates the excerpts of a specification, as the definitions of a generated proof.
+//! Evaluates the excerpts of a specification by turning each into a *probe*: a function in a
+//! generated proof.
 
 use evc_hir::{DefId, ExprKind, PatKind};
 use evc_reference::Reference;
@@ -10,7 +11,8 @@ use crate::scope::Scope;
 use crate::symbols::{Probe, Vocabulary};
 use crate::text::fill_holes;
 
-/// The number of failures after which a probe is given up. It may be a recursion that does not end.
+/// The number of failures after which a probe is no longer evaluated. It may be an endless
+/// recursion.
 const FAILURES_MAX: usize = 50;
 
 /// The specification with a function for each probe.
@@ -18,15 +20,15 @@ pub(crate) struct Probes {
     pub(crate) analysis: Analysis,
     /// The function of each probe; `None` if its text has an error.
     functions: Vec<Option<DefId>>,
-    /// The number of evaluations of each probe that have had no value.
+    /// The number of failed evaluations of each probe.
     failures: Vec<usize>,
 }
 
 impl Probes {
     pub(crate) fn new(vocabulary: &Vocabulary, scope: &Scope<'_>) -> Option<Self> {
-        let name = |index: usize| scope.names.unused(&format!("probe_{index}"));
+        let name = |index: usize| scope.names.unused_name(&format!("probe_{index}"));
         let line = |(index, Probe { text, types }): (usize, &Probe)| {
-            let variable = |index: usize| scope.names.unused(&format!("argument_{index}"));
+            let variable = |index: usize| scope.names.unused_name(&format!("argument_{index}"));
             let variables: Vec<String> = (0..types.len()).map(variable).collect();
             let typed = variables.iter().zip(types).map(|(name, ty)| format!("({name} : {ty}) "));
             let typed: String = typed.collect();
@@ -42,7 +44,8 @@ impl Probes {
         Some(Self { analysis, functions, failures: vec![0; lines.len()] })
     }
 
-    /// Returns the value of a probe in an instance; `None` if it has a fault or an error.
+    /// Evaluates `probe` for `arguments` with the interpreter of an instance. Returns `None` if the
+    /// probe does not compile or fails at run time.
     pub(crate) fn evaluate(
         &mut self,
         reference: &Reference,

@@ -1,7 +1,7 @@
 //! Infers the roles of values, so that a lemma compares epochs with epochs, but not with keys.
 //!
-//! Two expressions have one role if the specification copies one into the other, or compares them.
-//! This is a type inference by unification, in which each `Int` begins as a type of its own
+//! Two expressions have the same role if the specification copies one into the other, or compares
+//! them. This is a type inference by unification, in which each `Int` begins as a type of its own
 //! (R. O'Callahan and D. Jackson, 1997).
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -13,11 +13,12 @@ use evc_hir::{
 };
 use smol_str::SmolStr;
 
-/// A role. Different numbers can stand for one role; [`Roles::canonical`] tells.
+/// The ID of a role. Several IDs can denote the same role; [`Roles::canonical`] returns their
+/// representative.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Role(usize);
 
-/// The way from a value to one of its parts.
+/// A selector for one part of a value.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Label {
     /// An argument of a type constructor, or the argument of a data constructor, by its index.
@@ -44,14 +45,14 @@ pub(crate) enum Owner {
     Receivers(MessageId),
 }
 
-/// What is known of the values of a role.
+/// How the specification uses the values of a role.
 #[derive(Default)]
 pub(crate) struct Usage {
-    /// Whether the specification computes with them, or compares their sizes.
+    /// Whether the specification does arithmetic on the values, or compares them by size.
     pub(crate) is_ordered: bool,
-    /// The integers among them that the specification writes out.
+    /// The integer literals that the specification uses in this role.
     pub(crate) literals: BTreeSet<i64>,
-    /// The names of the variables that hold them.
+    /// The names of the variables that hold such values.
     pub(crate) names: Vec<SmolStr>,
     parts: BTreeMap<Label, Role>,
 }
@@ -65,35 +66,36 @@ pub(crate) struct Roles<'h> {
 }
 
 impl<'h> Roles<'h> {
+    /// Infers the roles of all definitions, actions, properties and constraints in `hir`.
     pub(crate) fn infer(hir: &'h Hir) -> Self {
         let mut roles =
             Self { hir, parents: Vec::new(), usages: Vec::new(), owned: BTreeMap::new() };
         for (id, def) in (0..).map(DefId).zip(&hir.defs).skip(hir.library) {
-            let role = roles.of_owner(Owner::Definition(id));
-            roles.assign(&def.body, role);
+            let role = roles.role_of_owner(Owner::Definition(id));
+            roles.unify_with_expr(&def.body, role);
         }
         for enable in &hir.enables {
-            let body = roles.of_owner(Owner::Body(enable.action));
-            let class = roles.with_parts(&[body]);
-            roles.assign(&enable.class, class);
+            let body = roles.role_of_owner(Owner::Body(enable.action));
+            let class = roles.role_with_parts(&[body]);
+            roles.unify_with_expr(&enable.class, class);
         }
         for property in &hir.properties {
-            let value = roles.element_of(&property.class);
+            let value = roles.element_role(&property.class);
             for pattern in [&property.first].into_iter().chain(&property.second) {
                 if !property.kind.is_on_all() {
-                    roles.bind(pattern, value);
+                    roles.bind_pattern(pattern, value);
                 }
             }
-            roles.of_expr(&property.body);
+            roles.role_of_expr(&property.body);
         }
         let constraints = hir.params.iter().filter_map(|param| param.constraint.as_ref());
         for expr in hir.main.iter().chain(constraints) {
-            roles.of_expr(expr);
+            roles.role_of_expr(expr);
         }
         roles
     }
 
-    /// Returns the number that stands for all numbers of a role.
+    /// Returns the representative of `role` in the union-find structure.
     pub(crate) fn canonical(&self, mut role: Role) -> Role {
         while self.parents[role.0] != role {
             role = self.parents[role.0];
@@ -110,59 +112,63 @@ impl<'h> Roles<'h> {
         &mut self.usages[index]
     }
 
-    fn fresh(&mut self) -> Role {
+    fn fresh_role(&mut self) -> Role {
         let role = Role(self.parents.len());
         self.parents.push(role);
         self.usages.push(Usage::default());
         role
     }
 
-    pub(crate) fn of_owner(&mut self, owner: Owner) -> Role {
+    pub(crate) fn role_of_owner(&mut self, owner: Owner) -> Role {
         if let Some(role) = self.owned.get(&owner) {
             return *role;
         }
-        let role = self.fresh();
+        let role = self.fresh_role();
         self.owned.insert(owner, role);
         role
     }
 
     /// Returns the role of the locations to which a message is sent.
-    pub(crate) fn of_receivers(&mut self, message: MessageId) -> Role {
+    pub(crate) fn role_of_receivers(&mut self, message: MessageId) -> Role {
         let is_output = self.hir[message].direction == Direction::Output;
-        self.of_owner(if is_output { Owner::Receivers(message) } else { Owner::Nodes })
+        self.role_of_owner(if is_output { Owner::Receivers(message) } else { Owner::Nodes })
     }
 
-    /// Returns the role of a part of the values of a role.
-    pub(crate) fn part(&mut self, whole: Role, label: Label) -> Role {
+    /// Returns the role of the part `label` in values of the role `whole`, and creates it on first
+    /// use.
+    pub(crate) fn role_of_part(&mut self, whole: Role, label: Label) -> Role {
         if let Some(part) = self.usage(whole).parts.get(&label) {
             return *part;
         }
-        let part = self.fresh();
+        let part = self.fresh_role();
         self.usage_mut(whole).parts.insert(label, part);
         part
     }
 
-    /// Returns the roles of the components of a tuple. Products are pairs, nested to the right.
-    pub(crate) fn components(&mut self, mut tuple: Role, count: usize) -> Vec<Role> {
+    /// Returns the roles of the `count` components of `tuple`. Tuples are pairs, nested to the
+    /// right.
+    pub(crate) fn component_roles(&mut self, mut tuple: Role, count: usize) -> Vec<Role> {
         let mut components = Vec::new();
         for _ in 1..count {
-            components.push(self.part(tuple, FIRST));
-            tuple = self.part(tuple, SECOND);
+            components.push(self.role_of_part(tuple, FIRST));
+            tuple = self.role_of_part(tuple, SECOND);
         }
         components.push(tuple);
         components
     }
 
-    fn with_parts(&mut self, parts: &[Role]) -> Role {
-        let whole = self.fresh();
+    /// Returns a new role whose positional parts have the roles `parts`.
+    fn role_with_parts(&mut self, parts: &[Role]) -> Role {
+        let whole = self.fresh_role();
         self.usages[whole.0].parts = (0..).map(Label::Position).zip(parts.to_vec()).collect();
         whole
     }
 
-    /// Returns the role of a curried function. The last of `roles` is that of its result.
-    fn function(&mut self, roles: &[Role]) -> Role {
+    /// Returns the role of a curried function. `roles` lists the roles of its arguments, and last
+    /// the role of its result.
+    fn function_role(&mut self, roles: &[Role]) -> Role {
         let (result, arguments) = roles.split_last().expect("a function has a result");
-        arguments.iter().rfold(*result, |rest, argument| self.with_parts(&[*argument, rest]))
+        arguments.iter().rfold(*result, |rest, argument| self.role_with_parts(&[*argument, rest]))
     }
 
     fn unify(&mut self, one: Role, other: Role) {
@@ -179,26 +185,29 @@ impl<'h> Roles<'h> {
         usage.literals.extend(literals);
         usage.names.extend(names);
         for (label, part) in parts {
-            let own = self.part(kept, label);
+            let own = self.role_of_part(kept, label);
             self.unify(own, part);
         }
     }
 
-    fn assign(&mut self, expr: &Expr, role: Role) {
-        let own = self.of_expr(expr);
+    /// Infers the role of `expr`, and unifies it with `role`.
+    fn unify_with_expr(&mut self, expr: &Expr, role: Role) {
+        let own = self.role_of_expr(expr);
         self.unify(own, role);
     }
 
-    /// Returns the role of the values of a class, or of the elements of a collection.
-    pub(crate) fn element_of(&mut self, expr: &Expr) -> Role {
-        let whole = self.of_expr(expr);
-        self.part(whole, FIRST)
+    /// Returns the role of the values that the class `expr` produces, or of the elements of the
+    /// collection `expr`.
+    pub(crate) fn element_role(&mut self, expr: &Expr) -> Role {
+        let whole = self.role_of_expr(expr);
+        self.role_of_part(whole, FIRST)
     }
 
-    fn bind(&mut self, pattern: &Pat, role: Role) {
+    /// Gives the variables of `pattern` their roles, for a matched value that has `role`.
+    fn bind_pattern(&mut self, pattern: &Pat, role: Role) {
         let mut bind_part = |label: Label, inner: &Pat| {
-            let part = self.part(role, label);
-            self.bind(inner, part);
+            let part = self.role_of_part(role, label);
+            self.bind_pattern(inner, part);
         };
         match &pattern.kind {
             PatKind::Inl(inner) => bind_part(FIRST, inner),
@@ -213,17 +222,17 @@ impl<'h> Roles<'h> {
             }
             PatKind::Cons(head, tail) => {
                 bind_part(FIRST, head);
-                self.bind(tail, role);
+                self.bind_pattern(tail, role);
             }
             PatKind::Tuple(parts) => {
-                for (inner, part) in parts.iter().zip(self.components(role, parts.len())) {
-                    self.bind(inner, part);
+                for (inner, part) in parts.iter().zip(self.component_roles(role, parts.len())) {
+                    self.bind_pattern(inner, part);
                 }
             }
             PatKind::Var(id) => {
                 let name = self.hir[*id].name.clone();
                 self.usage_mut(role).names.push(name);
-                let own = self.of_owner(Owner::Local(*id));
+                let own = self.role_of_owner(Owner::Local(*id));
                 self.unify(own, role);
             }
             PatKind::Int(literal) => _ = self.usage_mut(role).literals.insert(*literal),
@@ -236,72 +245,75 @@ impl<'h> Roles<'h> {
         }
     }
 
-    /// Returns the role of an expression, and unifies the roles inside it.
-    pub(crate) fn of_expr(&mut self, expr: &Expr) -> Role {
+    /// Returns the role of `expr`, and unifies the roles of its subexpressions.
+    pub(crate) fn role_of_expr(&mut self, expr: &Expr) -> Role {
         let hir = self.hir;
         match &expr.kind {
-            ExprKind::Local(id, _) => self.of_owner(Owner::Local(*id)),
-            ExprKind::Param(id) => self.of_owner(Owner::Parameter(*id)),
+            ExprKind::Local(id, _) => self.role_of_owner(Owner::Local(*id)),
+            ExprKind::Param(id) => self.role_of_owner(Owner::Parameter(*id)),
             ExprKind::Global(id, _) => {
                 let is_own = id.0 as usize >= hir.library;
-                let shared = is_own.then(|| self.of_owner(Owner::Definition(*id)));
-                self.instantiate(hir[*id].scheme.ty, shared, &mut BTreeMap::new())
+                let shared = is_own.then(|| self.role_of_owner(Owner::Definition(*id)));
+                self.instantiate_role(hir[*id].scheme.ty, shared, &mut BTreeMap::new())
             }
             ExprKind::Constant(id, _) => {
-                self.instantiate(hir[*id].scheme.ty, None, &mut BTreeMap::new())
+                self.instantiate_role(hir[*id].scheme.ty, None, &mut BTreeMap::new())
             }
-            ExprKind::Builtin(builtin) => self.of_builtin(*builtin),
-            ExprKind::Component(message, component) => self.of_component(*message, *component),
+            ExprKind::Builtin(builtin) => self.role_of_builtin(*builtin),
+            ExprKind::Component(message, component) => self.role_of_component(*message, *component),
             ExprKind::Data(_, index, function) => {
-                let whole = self.fresh();
-                let argument = self.part(whole, Label::Position(*index as usize));
+                let whole = self.fresh_role();
+                let argument = self.role_of_part(whole, Label::Position(*index as usize));
                 match function {
-                    DataFunction::Build => self.function(&[argument, whole]),
-                    DataFunction::Get => self.function(&[whole, argument]),
-                    DataFunction::Test => self.fresh(),
+                    DataFunction::Build => self.function_role(&[argument, whole]),
+                    DataFunction::Get => self.function_role(&[whole, argument]),
+                    DataFunction::Test => self.fresh_role(),
                 }
             }
             ExprKind::Apply(function, argument) => {
-                let role = self.of_expr(function);
-                let parameter = self.part(role, FIRST);
+                let role = self.role_of_expr(function);
+                let parameter = self.role_of_part(role, FIRST);
                 // The 1 in `n + 1` is a difference, not a value of the role.
                 let is_operand = matches!(argument.kind, ExprKind::Int(_))
                     && matches!(
-                        expr.spine().0.kind,
+                        expr.head_and_args().0.kind,
                         ExprKind::Builtin(Builtin::Add | Builtin::Subtract | Builtin::Multiply)
                     );
                 if !is_operand {
-                    self.assign(argument, parameter);
+                    self.unify_with_expr(argument, parameter);
                 }
-                self.part(role, SECOND)
+                self.role_of_part(role, SECOND)
             }
             ExprKind::Access(record, field) => {
-                let whole = self.of_expr(record);
-                self.part(whole, Label::Field(field.clone()))
+                let whole = self.role_of_expr(record);
+                self.role_of_part(whole, Label::Field(field.clone()))
             }
-            ExprKind::Elements(collection) if hir.source(expr, collection) == Source::Map => {
+            ExprKind::Elements(collection)
+                if hir.generator_source(expr, collection) == Source::Map =>
+            {
                 // An entry has the same two parts as its map.
-                let entry = self.of_expr(collection);
-                self.with_parts(&[entry])
+                let entry = self.role_of_expr(collection);
+                self.role_with_parts(&[entry])
             }
             ExprKind::Elements(collection) => {
-                let element = self.element_of(collection);
-                self.with_parts(&[element])
+                let element = self.element_role(collection);
+                self.role_with_parts(&[element])
             }
-            ExprKind::ToBag(inner) | ExprKind::ToInt(inner) => self.of_expr(inner),
+            ExprKind::ToBag(inner) | ExprKind::ToInt(inner) => self.role_of_expr(inner),
             _ => {
-                let role = self.fresh();
+                let role = self.fresh_role();
                 self.relate_parts(expr, role);
                 role
             }
         }
     }
 
-    /// Unifies the roles of the subexpressions with the parts of the role of an expression.
+    /// Unifies the roles of the subexpressions of `expr` with the corresponding parts of `role`,
+    /// which is the role of `expr`.
     fn relate_parts(&mut self, expr: &Expr, role: Role) {
         let mut assign_part = |label: Label, inner: &Expr| {
-            let part = self.part(role, label);
-            self.assign(inner, part);
+            let part = self.role_of_part(role, label);
+            self.unify_with_expr(inner, part);
         };
         match &expr.kind {
             ExprKind::Int(literal) => _ = self.usage_mut(role).literals.insert(*literal),
@@ -313,156 +325,159 @@ impl<'h> Roles<'h> {
             ExprKind::Record(values) => {
                 let View::Con(Con::Record(names), _) = self.hir.types.view(expr.ty) else { return };
                 for (name, value) in names.iter().zip(values) {
-                    let part = self.part(role, Label::Field(name.clone()));
-                    self.assign(value, part);
+                    let part = self.role_of_part(role, Label::Field(name.clone()));
+                    self.unify_with_expr(value, part);
                 }
             }
             ExprKind::Update(record, fields) => {
                 for (name, value) in fields {
                     assign_part(Label::Field(name.clone()), value);
                 }
-                self.assign(record, role);
+                self.unify_with_expr(record, role);
             }
             ExprKind::Tuple(parts) => {
-                for (inner, part) in parts.iter().zip(self.components(role, parts.len())) {
-                    self.assign(inner, part);
+                for (inner, part) in parts.iter().zip(self.component_roles(role, parts.len())) {
+                    self.unify_with_expr(inner, part);
                 }
             }
             ExprKind::Lambda(pattern, body) => {
                 assign_part(SECOND, body);
-                let argument = self.part(role, FIRST);
-                self.bind(pattern, argument);
+                let argument = self.role_of_part(role, FIRST);
+                self.bind_pattern(pattern, argument);
             }
             ExprKind::Let(pattern, value, body) => {
-                let value = self.of_expr(value);
-                self.bind(pattern, value);
-                self.assign(body, role);
+                let value = self.role_of_expr(value);
+                self.bind_pattern(pattern, value);
+                self.unify_with_expr(body, role);
             }
             ExprKind::LetRec(id, function, body) => {
-                let own = self.of_owner(Owner::Local(*id));
-                self.assign(function, own);
-                self.assign(body, role);
+                let own = self.role_of_owner(Owner::Local(*id));
+                self.unify_with_expr(function, own);
+                self.unify_with_expr(body, role);
             }
             ExprKind::If(condition, then, otherwise) => {
-                self.of_expr(condition);
-                self.assign(then, role);
-                self.assign(otherwise, role);
+                self.role_of_expr(condition);
+                self.unify_with_expr(then, role);
+                self.unify_with_expr(otherwise, role);
             }
             ExprKind::Case(subject, arms) => {
-                let subject = self.of_expr(subject);
+                let subject = self.role_of_expr(subject);
                 for (pattern, body) in arms {
-                    self.bind(pattern, subject);
-                    self.assign(body, role);
+                    self.bind_pattern(pattern, subject);
+                    self.unify_with_expr(body, role);
                 }
             }
             ExprKind::Member(value, collection) | ExprKind::Observes(collection, value, _) => {
-                let element = self.element_of(collection);
-                self.assign(value, element);
+                let element = self.element_role(collection);
+                self.unify_with_expr(value, element);
             }
             ExprKind::Msg(message, body) => {
-                let own = self.of_owner(Owner::Body(*message));
-                self.assign(body, own);
+                let own = self.role_of_owner(Owner::Body(*message));
+                self.unify_with_expr(body, own);
             }
             _ => self.relate_classes(expr, role),
         }
     }
 
-    /// Does the same for the class operators. A class has the role of a bag of its values.
+    /// Unifies the roles of the operands of the class operator `expr` with the corresponding parts
+    /// of `role`. A class has the role of a bag of its values.
     fn relate_classes(&mut self, expr: &Expr, role: Role) {
-        let node = self.of_owner(Owner::Nodes);
-        let value = self.part(role, FIRST);
+        let node = self.role_of_owner(Owner::Nodes);
+        let value = self.role_of_part(role, FIRST);
         let assign_function = |this: &mut Self, function: &Expr, roles: &[Role]| {
-            let own = this.function(roles);
-            this.assign(function, own);
+            let own = this.function_role(roles);
+            this.unify_with_expr(function, own);
         };
         match &expr.kind {
             ExprKind::Compose(function, classes, prior) => {
                 let mut roles = vec![node];
-                roles.extend(classes.iter().map(|class| self.element_of(class)));
+                roles.extend(classes.iter().map(|class| self.element_role(class)));
                 roles.extend(prior.as_ref().map(|_| value));
                 roles.push(role);
                 assign_function(self, function, &roles);
             }
             ExprKind::ComposeBags(function, classes) => {
                 let mut roles = vec![node];
-                roles.extend(classes.iter().map(|class| self.of_expr(class)));
+                roles.extend(classes.iter().map(|class| self.role_of_expr(class)));
                 roles.push(role);
                 assign_function(self, function, &roles);
             }
             ExprKind::State(_, first, transitions, _) => {
                 assign_function(self, first, &[node, value]);
                 for (function, class) in transitions {
-                    let input = self.element_of(class);
+                    let input = self.element_role(class);
                     assign_function(self, function, &[node, input, value, value]);
                 }
             }
             ExprKind::Default(class, function) => {
-                self.assign(class, role);
+                self.unify_with_expr(class, role);
                 assign_function(self, function, &[node, role]);
             }
             ExprKind::Form(ClassForm::Output | ClassForm::OnLoc, function) => {
                 assign_function(self, function, &[node, role]);
             }
             ExprKind::Delegate(class, function) => {
-                let input = self.element_of(class);
+                let input = self.element_role(class);
                 assign_function(self, function, &[input, role]);
             }
-            ExprKind::Form(_, class) => self.assign(class, role),
+            ExprKind::Form(_, class) => self.unify_with_expr(class, role),
             ExprKind::Parallel(one, other) | ExprKind::Otherwise(one, other) => {
-                self.assign(one, role);
-                self.assign(other, role);
+                self.unify_with_expr(one, role);
+                self.unify_with_expr(other, role);
             }
             ExprKind::Until(class, end) => {
-                self.assign(class, role);
-                self.of_expr(end);
+                self.unify_with_expr(class, role);
+                self.role_of_expr(end);
             }
             ExprKind::At(class, nodes) => {
-                self.assign(class, role);
-                let member = self.element_of(nodes);
+                self.unify_with_expr(class, role);
+                let member = self.element_role(nodes);
                 self.unify(member, node);
             }
-            _ => expr.each_child(&mut |child| _ = self.of_expr(child)),
+            _ => expr.for_each_child(&mut |child| _ = self.role_of_expr(child)),
         }
     }
 
-    /// Returns the role of one use of a declaration with a type. Each type variable gets a new
-    /// role. The other parts have the `shared` role of the declaration. In the library there is
-    /// none, so all integers of one use get one role, and so do its locations.
-    fn instantiate(
+    /// Returns the role for one use of a declaration of type `ty`. Each type variable gets a new
+    /// role, and the other parts take the declaration's `shared` role. A library declaration has no
+    /// shared role, so all integers of one use get one role, and so do all its locations.
+    fn instantiate_role(
         &mut self,
         ty: TyId,
         shared: Option<Role>,
         leaves: &mut BTreeMap<Result<GenericId, Con>, Role>,
     ) -> Role {
         let types = &self.hir.types;
-        let is_generic = types.any(ty, &|view| matches!(view, View::Generic(_)));
+        let is_generic = types.any_part(ty, &|view| matches!(view, View::Generic(_)));
         let (con, arguments) = match (types.view(ty), shared) {
-            (View::Generic(id), _) => return *leaves.entry(Ok(id)).or_insert_with(|| self.fresh()),
-            (View::Var, _) => return self.fresh(),
+            (View::Generic(id), _) => {
+                return *leaves.entry(Ok(id)).or_insert_with(|| self.fresh_role());
+            }
+            (View::Var, _) => return self.fresh_role(),
             (_, Some(shared)) if !is_generic => return shared,
             (View::Con(con, []), _) => {
-                let role = *leaves.entry(Err(con.clone())).or_insert_with(|| self.fresh());
+                let role = *leaves.entry(Err(con.clone())).or_insert_with(|| self.fresh_role());
                 self.usage_mut(role).is_ordered |= *con == Con::Int;
                 return role;
             }
             (View::Con(con, arguments), _) => (con, arguments),
         };
-        let whole = self.fresh();
+        let whole = self.fresh_role();
         for (index, argument) in arguments.iter().enumerate() {
             let label = match con {
                 Con::Record(names) => Label::Field(names[index].clone()),
                 _ => Label::Position(index),
             };
-            let shared = shared.map(|shared| self.part(shared, label.clone()));
-            let part = self.instantiate(*argument, shared, leaves);
+            let shared = shared.map(|shared| self.role_of_part(shared, label.clone()));
+            let part = self.instantiate_role(*argument, shared, leaves);
             self.usage_mut(whole).parts.insert(label, part);
         }
         whole
     }
 
-    fn of_builtin(&mut self, builtin: Builtin) -> Role {
-        let value = self.fresh();
-        let other = self.fresh();
+    fn role_of_builtin(&mut self, builtin: Builtin) -> Role {
+        let value = self.fresh_role();
+        let other = self.fresh_role();
         let roles = match builtin {
             Builtin::Add | Builtin::Subtract | Builtin::Multiply | Builtin::Divide => {
                 self.usage_mut(value).is_ordered = true;
@@ -473,15 +488,15 @@ impl<'h> Roles<'h> {
                 vec![value, value, other]
             }
             Builtin::Equal | Builtin::Unequal => vec![value, value, other],
-            Builtin::EqualBy => vec![self.fresh(), value, value, other],
+            Builtin::EqualBy => vec![self.fresh_role(), value, value, other],
             Builtin::Negate => vec![value, value],
             Builtin::Append => vec![value, value, value],
-            Builtin::First => vec![value, self.part(value, FIRST)],
-            Builtin::Second => vec![value, self.part(value, SECOND)],
-            Builtin::Inl => vec![self.part(value, FIRST), value],
-            Builtin::Inr => vec![self.part(value, SECOND), value],
-            Builtin::Cons => vec![self.part(value, FIRST), value, value],
-            Builtin::Location => vec![value, self.of_owner(Owner::Nodes)],
+            Builtin::First => vec![value, self.role_of_part(value, FIRST)],
+            Builtin::Second => vec![value, self.role_of_part(value, SECOND)],
+            Builtin::Inl => vec![self.role_of_part(value, FIRST), value],
+            Builtin::Inr => vec![self.role_of_part(value, SECOND), value],
+            Builtin::Cons => vec![self.role_of_part(value, FIRST), value, value],
+            Builtin::Location => vec![value, self.role_of_owner(Owner::Nodes)],
             Builtin::Not
             | Builtin::IsLeft
             | Builtin::Decider
@@ -489,21 +504,24 @@ impl<'h> Roles<'h> {
             | Builtin::Before
             | Builtin::LocallyBefore => vec![value],
         };
-        self.function(&roles)
+        self.function_role(&roles)
     }
 
-    fn of_component(&mut self, message: MessageId, component: Component) -> Role {
-        let body = self.of_owner(Owner::Body(message));
-        let receiver = self.of_receivers(message);
-        let receivers = self.with_parts(&[receiver]);
-        let delay = self.fresh();
-        let result = self.fresh();
+    /// Returns the role of a component of `message`, such as `m'base` or `m'send`.
+    fn role_of_component(&mut self, message: MessageId, component: Component) -> Role {
+        let body = self.role_of_owner(Owner::Body(message));
+        let receiver = self.role_of_receivers(message);
+        let receivers = self.role_with_parts(&[receiver]);
+        let delay = self.fresh_role();
+        let result = self.fresh_role();
         match component {
-            Component::Base | Component::Verify => self.with_parts(&[body]),
-            Component::Send | Component::Sign => self.function(&[receiver, body, result]),
-            Component::Broadcast | Component::SignAll => self.function(&[receivers, body, result]),
-            Component::SendAfter => self.function(&[delay, receiver, body, result]),
-            Component::BroadcastAfter => self.function(&[delay, receivers, body, result]),
+            Component::Base | Component::Verify => self.role_with_parts(&[body]),
+            Component::Send | Component::Sign => self.function_role(&[receiver, body, result]),
+            Component::Broadcast | Component::SignAll => {
+                self.function_role(&[receivers, body, result])
+            }
+            Component::SendAfter => self.function_role(&[delay, receiver, body, result]),
+            Component::BroadcastAfter => self.function_role(&[delay, receivers, body, result]),
         }
     }
 }

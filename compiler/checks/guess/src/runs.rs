@@ -11,7 +11,7 @@ use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Send, Value};
 use evc_spec::Analysis;
 
-use crate::generator::{NODE_COUNT, node};
+use crate::generator::{NODE_COUNT, node_location};
 use crate::instance::{self, Instance};
 use crate::probes::Probes;
 use crate::symbols::Vocabulary;
@@ -20,20 +20,20 @@ use crate::symbols::Vocabulary;
 const INSTANCES: usize = 64;
 const RUNS_OF_INSTANCE: usize = 28;
 
-/// The number of steps with an effect after which a run ends, and the number of all its steps.
+/// A run ends after `EFFECTS_MAX` steps with an effect, or after `STEPS_MAX` steps in total.
 const EFFECTS_MAX: usize = 40;
 const STEPS_MAX: usize = 200;
 
-/// The factor by which a message that has not arrived yet is preferred. Such messages lead deep
-/// into a protocol.
+/// The extra weight factor for a message that has not arrived yet. Such messages lead deep into a
+/// protocol.
 const FIRST_ARRIVAL: u64 = 4;
 
-/// The number of parts of a state or a message above which a run ends. A list that doubles at each
-/// step would otherwise fill the memory.
+/// A run ends if a state or a message has more parts than this. A list that doubles at each step
+/// would otherwise fill the memory.
 const PARTS_MAX: usize = 200;
 
-/// The number of steps that do not return after which no further run is made. Each takes as long
-/// as many runs.
+/// No further runs are made after this many steps have diverged. Each such step takes as long as
+/// many runs.
 const DIVERGENCES_MAX: usize = 100;
 
 /// The instances, and their runs.
@@ -42,27 +42,32 @@ pub(crate) struct Runs {
     pub(crate) all: Vec<Run>,
 }
 
-/// A run, as its steps that have an effect.
+/// A run, recorded as the list of its steps that have an effect.
 pub(crate) struct Run {
-    /// The index of its instance.
+    /// The index of the instance whose parameter values the run uses.
     pub(crate) instance: usize,
     /// The effects of each step. The first step is the boot of all nodes.
     pub(crate) steps: Vec<Vec<Effect>>,
 }
 
-/// A change that lemmas can speak of.
+/// A change that lemmas can refer to.
 #[derive(Clone, PartialEq)]
 pub(crate) enum Effect {
-    /// The state class with an index has a new value at the node with an index.
+    /// The state class `class` has a new value at the node `node`. Both are indices.
     State { class: usize, node: usize, value: Value },
-    /// The message with an index is sent with this body for the first time.
+    /// The message with the index `message` is sent to `to` with this body for the first time.
     Sent { message: usize, to: Loc, body: Value },
-    /// The observed class with an index has this value for the first time.
+    /// The observed class with the index `class` produces this value at `at` for the first time.
     Observed { class: usize, at: Loc, value: Value },
 }
 
-/// Makes the runs. Returns `None` if the specification cannot run, or no instance is found.
-pub(crate) fn simulate(plain: &Analysis, vocabulary: &Vocabulary, probes: &Probes) -> Option<Runs> {
+/// Generates random instances, and simulates runs of each. Returns `None` if the specification
+/// cannot run, or no instance is found.
+pub(crate) fn simulate_runs(
+    plain: &Analysis,
+    vocabulary: &Vocabulary,
+    probes: &Probes,
+) -> Option<Runs> {
     let generators: Vec<_> =
         vocabulary.parameters.iter().map(Option::as_ref).collect::<Option<_>>()?;
     let classes = vocabulary.states.iter().map(|state| &state.expr).chain(&vocabulary.observed);
@@ -71,7 +76,7 @@ pub(crate) fn simulate(plain: &Analysis, vocabulary: &Vocabulary, probes: &Probe
     let rng = &mut Rng::new(0);
     let mut runs = Runs { instances: Vec::new(), all: Vec::new() };
     let mut divergences = 0;
-    for instance in instance::draw_all(&probes.analysis, &generators, INSTANCES, rng) {
+    for instance in instance::generate_instances(&probes.analysis, &generators, INSTANCES, rng) {
         let Ok(program) = Program::new(&system, instance.values.clone(), &plain.sources) else {
             continue;
         };
@@ -80,7 +85,7 @@ pub(crate) fn simulate(plain: &Analysis, vocabulary: &Vocabulary, probes: &Probe
                 break;
             }
             let mut network = Network::new(&plain.hir, vocabulary, &instance);
-            let end = network.boot(&program).and_then(|()| network.run(rng));
+            let end = network.boot(&program).and_then(|()| network.take_random_steps(rng));
             divergences += usize::from(end == Err(Failure::Divergence));
             if !network.steps.is_empty() {
                 runs.all.push(Run { instance: runs.instances.len(), steps: network.steps });
@@ -99,7 +104,8 @@ struct Network<'n> {
     machines: Vec<Machine>,
     /// The value of each state class at each node.
     states: Vec<[Option<Value>; NODE_COUNT]>,
-    /// The messages to nodes that have not arrived yet, and those that have, by their receivers.
+    /// The messages in flight (`pending`) and those already delivered (`arrived`), each with the
+    /// index of its receiver.
     pending: Vec<(usize, Message)>,
     arrived: Vec<(usize, Message)>,
     steps: Vec<Vec<Effect>>,
@@ -108,7 +114,7 @@ struct Network<'n> {
 /// The reason why a step has no effects.
 #[derive(PartialEq, Eq)]
 enum Failure {
-    /// It has a fault that costs little time, such as a division by zero.
+    /// The step has a run-time error that costs little time, such as a division by zero.
     Fault,
     /// A recursion has reached its limit.
     Divergence,
@@ -150,7 +156,7 @@ impl<'n> Network<'n> {
     fn boot(&mut self, program: &Program) -> Result<(), Failure> {
         let mut effects = Vec::new();
         for index in 0..NODE_COUNT {
-            self.machines.push(program.at(node(index))?.ok_or(Failure::Fault)?);
+            self.machines.push(program.at(node_location(index))?.ok_or(Failure::Fault)?);
             let boot = Message { index: None, body: Value::Unit, authentic: false };
             effects.extend(self.deliver(index, boot)?);
         }
@@ -158,8 +164,9 @@ impl<'n> Network<'n> {
         Ok(())
     }
 
-    /// Takes random steps. After a failure, the steps before it are still a run.
-    fn run(&mut self, rng: &mut Rng) -> Result<(), Failure> {
+    /// Takes random steps until the run reaches its limit. After a failure, the steps taken so far
+    /// are still a valid run.
+    fn take_random_steps(&mut self, rng: &mut Rng) -> Result<(), Failure> {
         let variety = rng.next_u64();
         let mut draw_weight = || [1, 4, 16, 16, 16, 64][rng.below(6) as usize];
         let weights: Vec<u64> = self.hir.messages.iter().map(|_| draw_weight()).collect();
@@ -177,10 +184,10 @@ impl<'n> Network<'n> {
                 is_passed
             });
             let (chosen, _) = chosen.next().expect("the weights add up to the total");
-            let (receiver, message) = self.prepare(chosen, variety, rng);
+            let (receiver, message) = self.prepare_move(chosen, variety, rng);
             match self.deliver(receiver, message) {
                 Ok(effects) => self.steps.extend((!effects.is_empty()).then_some(effects)),
-                // A step with a fault has no effect.
+                // A step that fails at run time has no effect.
                 Err(Failure::Fault) => {}
                 Err(failure) => return Err(failure),
             }
@@ -188,6 +195,8 @@ impl<'n> Network<'n> {
         Ok(())
     }
 
+    /// Returns all possible moves with their weights. `weights` has a weight for each kind of
+    /// message, and `repetition` is the weight of delivering a message again.
     fn weighted_moves(
         &self,
         weights: &[u64],
@@ -217,8 +226,9 @@ impl<'n> Network<'n> {
         Ok(moves)
     }
 
-    /// Returns the receiver and the message of a move.
-    fn prepare(&mut self, chosen: Move, variety: u64, rng: &mut Rng) -> (usize, Message) {
+    /// Returns the receiver and the message for the move `chosen`. It marks a pending message as
+    /// arrived, and generates the body of an input.
+    fn prepare_move(&mut self, chosen: Move, variety: u64, rng: &mut Rng) -> (usize, Message) {
         match chosen {
             Move::Arrival(index) => {
                 let arrival = self.pending.swap_remove(index);
@@ -228,7 +238,7 @@ impl<'n> Network<'n> {
             Move::Repetition => self.arrived[rng.below(self.arrived.len() as u64) as usize].clone(),
             Move::Input(index) => {
                 let (message, generator) = &self.vocabulary.inputs[index];
-                let body = generator.draw(variety, rng);
+                let body = generator.generate(variety, rng);
                 let receiver = rng.below(NODE_COUNT as u64) as usize;
                 (receiver, Message { index: Some(message.0), body, authentic: false })
             }
@@ -236,7 +246,7 @@ impl<'n> Network<'n> {
         }
     }
 
-    /// Gives a message to a node, and returns the effects that are new.
+    /// Delivers `message` to the node `receiver`, and returns the effects that are new in this run.
     fn deliver(&mut self, receiver: usize, message: Message) -> Result<Vec<Effect>, Failure> {
         let mut sends = Effects::new();
         self.machines[receiver].step(message, &mut sends)?;
@@ -255,7 +265,7 @@ impl<'n> Network<'n> {
                 }
                 Some(class) => {
                     let class = class - self.states.len();
-                    Effect::Observed { class, at: node(receiver), value: msg.body.clone() }
+                    Effect::Observed { class, at: node_location(receiver), value: msg.body.clone() }
                 }
             };
             if effects.contains(&effect) || self.steps.iter().any(|step| step.contains(&effect)) {
@@ -264,18 +274,20 @@ impl<'n> Network<'n> {
             effects.push(effect);
             let declared = self.hir.messages.get(index);
             if declared.is_some_and(|declared| declared.direction != Direction::Output) {
-                let receiver = (0..NODE_COUNT).find(|index| node(*index) == to);
+                let receiver = (0..NODE_COUNT).find(|index| node_location(*index) == to);
                 self.pending.extend(receiver.map(|receiver| (receiver, msg)));
             }
         }
         Ok(effects)
     }
 
-    /// Notes the value of a state class at a node. Returns the effect, if lemmas can see a change.
+    /// Stores `value` as the state of `class` at the node `at`. Returns the effect if this is a
+    /// change that lemmas can see.
     fn update_state(&mut self, class: usize, at: usize, value: Value) -> Option<Effect> {
         let only_node = self.vocabulary.states[class].only_node;
-        let is_seen = only_node
-            .is_none_or(|param| self.instance.values[param.0 as usize] == Value::Loc(node(at)));
+        let is_seen = only_node.is_none_or(|param| {
+            self.instance.values[param.0 as usize] == Value::Loc(node_location(at))
+        });
         let known = &mut self.states[class][at];
         if !is_seen || known.as_ref() == Some(&value) {
             return None;

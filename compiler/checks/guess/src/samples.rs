@@ -10,15 +10,15 @@ use evc_runtime::{Value, text};
 use foldhash::fast::FixedState;
 use indexmap::{IndexMap, IndexSet};
 
-use crate::generator::{NODE_COUNT, node};
+use crate::generator::{NODE_COUNT, node_location};
 use crate::instance::Instance;
 use crate::probes::Probes;
 use crate::runs::{self, Effect, Runs};
 use crate::sorts::{NODES, SortId, SortKind};
 use crate::symbols::{ARITY_MAX, Access, Meaning, Symbol, Vocabulary};
 
-/// A value of a sort in one run. Codes of an ordered sort have the order of their integers. The
-/// code of a node is its index, and that of a truth value is 0 or 1.
+/// A compact encoding of a value within one run. Codes of an ordered sort are ordered like their
+/// integers. The code of a node is its index, and the code of a truth value is 0 or 1.
 pub(crate) type Code = u16;
 
 /// The arguments of a symbol, followed by zeros.
@@ -27,15 +27,15 @@ pub(crate) type Tuple = [Code; ARITY_MAX];
 /// The code of the integer 0.
 const ZERO: i64 = 1 << 14;
 
-/// The code of a function without a value. Very large integers and very late values share it, which
-/// can only make a guess false.
+/// The code for an undefined result. Very large integers, and values that appear after all codes
+/// are used up, share it. At worst, that makes a guess false.
 const UNDEFINED: Code = Code::MAX;
 
-/// The integers that a key can have although no message shows it.
+/// The integers that are tried as keys even if no message contains them.
 const USUAL_KEYS: std::ops::Range<i64> = 0..3;
 
 /// The number of steps between two samples of a run. Neighbouring states hardly differ, so more
-/// runs show more than further states of one run would.
+/// runs are worth more than more states of one run.
 const SPACING: usize = 3;
 
 /// The index of a probe, and its arguments.
@@ -48,7 +48,7 @@ pub(crate) struct Samples {
     /// The results of probes in each instance.
     results: Vec<BTreeMap<Call, Option<Value>>>,
     runs: Vec<Run>,
-    /// All samples, in a random order. So each prefix has states of all runs and depths.
+    /// All samples, in a random order, so that each prefix covers all runs and depths.
     pub(crate) all: Vec<Arc<Sample>>,
 }
 
@@ -59,21 +59,22 @@ struct Run {
     values: IndexSet<Value, FixedState>,
     /// The values of state classes.
     states: IndexSet<Value, FixedState>,
-    /// The codes of each sort that a variable without a guard takes.
+    /// For each sort, the codes that a variable without a guard ranges over.
     domains: Vec<Vec<Code>>,
-    /// The results of symbols, by the symbol, the state that it reads, and its arguments.
+    /// A cache of the results of symbols, keyed by the symbol, the state that it reads, and its
+    /// arguments.
     results: IndexMap<(u16, u16, Tuple), Code, FixedState>,
 }
 
 /// A state of the system.
 #[derive(Clone)]
 pub(crate) struct Sample {
-    /// The number of its run.
+    /// The index of the run that the sample comes from.
     pub(crate) run: usize,
-    /// For each state class and node, the index of its value in the run. A class with only one node
-    /// has that index everywhere.
+    /// For each state class and node, the index of its value in the run. A class that runs on only
+    /// one node has the same index for all nodes.
     states: Vec<[u16; NODE_COUNT]>,
-    /// For each symbol that is a guard, the arguments of which it holds.
+    /// For each symbol that is a guard, the argument tuples for which it holds.
     pub(crate) tuples: Vec<Vec<Tuple>>,
 }
 
@@ -95,7 +96,7 @@ impl Samples {
     fn add_run(&mut self, vocabulary: &Vocabulary, run: &runs::Run) {
         self.runs.push(Run {
             instance: run.instance,
-            values: (0..NODE_COUNT).map(|index| Value::Loc(node(index))).collect(),
+            values: (0..NODE_COUNT).map(|index| Value::Loc(node_location(index))).collect(),
             states: IndexSet::default(),
             domains: Vec::new(),
             results: IndexMap::default(),
@@ -115,16 +116,20 @@ impl Samples {
             }
         }
         // The guards about states take their keys from the values of the whole run.
-        self.runs[sample.run].domains = self.domains_of(vocabulary, &sample);
+        self.runs[sample.run].domains = self.sort_domains(vocabulary, &sample);
         let mut listed = BTreeMap::new();
         for mut sample in samples {
             for (index, symbol) in vocabulary.symbols.iter().enumerate() {
                 if symbol.is_any() {
                     let domain = &self.runs[sample.run].domains[symbol.parameters[0].sort];
-                    sample.tuples[index] = domain.iter().map(|code| tuple_of(&[*code])).collect();
-                } else if let Some(class) = symbol.state().filter(|_| symbol.is_guard()) {
+                    sample.tuples[index] =
+                        domain.iter().map(|code| padded_tuple(&[*code])).collect();
+                } else if let Some(class) = symbol.state_class()
+                    && symbol.is_guard()
+                {
                     let tuples = listed.entry((index, sample.states[class]));
-                    let tuples = tuples.or_insert_with(|| self.list(vocabulary, symbol, &sample));
+                    let tuples = tuples
+                        .or_insert_with(|| self.list_guard_tuples(vocabulary, symbol, &sample));
                     sample.tuples[index].clone_from(tuples);
                 }
             }
@@ -156,15 +161,16 @@ impl Samples {
                 }
                 _ => continue,
             };
-            for mut values in pattern.matches(value) {
+            for mut values in pattern.all_matches(value) {
                 values.insert(0, Value::Loc(*location));
                 tuples.push(run.encode_arguments(vocabulary, symbol, &values));
             }
         }
     }
 
-    /// Returns the codes of each sort: those that occur in the last sample, and a few usual ones.
-    fn domains_of(&mut self, vocabulary: &Vocabulary, last: &Sample) -> Vec<Vec<Code>> {
+    /// Returns the codes to try for each sort: the codes in the `last` sample of a run, and a few
+    /// small integers.
+    fn sort_domains(&mut self, vocabulary: &Vocabulary, last: &Sample) -> Vec<Vec<Code>> {
         let run = &mut self.runs[last.run];
         let mut domains = vec![Vec::new(); vocabulary.sorts.len()];
         for (id, sort) in vocabulary.sorts.iter().enumerate() {
@@ -186,8 +192,13 @@ impl Samples {
         domains
     }
 
-    /// Lists the arguments of which a guard about a state holds.
-    fn list(&mut self, vocabulary: &Vocabulary, symbol: &Symbol, sample: &Sample) -> Vec<Tuple> {
+    /// Lists the argument tuples for which `symbol`, a guard about a state, holds in `sample`.
+    fn list_guard_tuples(
+        &mut self,
+        vocabulary: &Vocabulary,
+        symbol: &Symbol,
+        sample: &Sample,
+    ) -> Vec<Tuple> {
         let Meaning::Matches { value, inputs, pattern } = &symbol.meaning else {
             panic!("only a pattern makes a guard about a state");
         };
@@ -203,8 +214,10 @@ impl Samples {
         }
         let mut tuples = Vec::new();
         for inputs in all_inputs {
-            let Some(value) = self.access(vocabulary, value, sample, &inputs) else { continue };
-            for outputs in pattern.matches(&value) {
+            let Some(value) = self.evaluate_access(vocabulary, value, sample, &inputs) else {
+                continue;
+            };
+            for outputs in pattern.all_matches(&value) {
                 let arguments = [&inputs[..], &outputs].concat();
                 tuples.push(self.runs[sample.run].encode_arguments(vocabulary, symbol, &arguments));
             }
@@ -212,8 +225,9 @@ impl Samples {
         tuples
     }
 
-    /// Returns the code of the value of a symbol, with its index, for some arguments.
-    pub(crate) fn evaluate(
+    /// Evaluates the symbol `index` for `arguments` in `sample`, and returns the code of the
+    /// result. Results are cached.
+    pub(crate) fn evaluate_symbol(
         &mut self,
         vocabulary: &Vocabulary,
         index: usize,
@@ -229,7 +243,7 @@ impl Samples {
             }
             let holds_at = |node: Code| {
                 tuple[0] = node;
-                self.evaluate(vocabulary, inner, sample, tuple) == 1
+                self.evaluate_symbol(vocabulary, inner, sample, tuple) == 1
             };
             return (0..NODE_COUNT as Code).any(holds_at).into();
         }
@@ -237,17 +251,21 @@ impl Samples {
             return sample.tuples[index].contains(&arguments).into();
         }
         let node = usize::from(arguments[0]) % NODE_COUNT;
-        let key = (index as u16, symbol.state().map_or(0, |it| sample.states[it][node]), arguments);
+        let key =
+            (index as u16, symbol.state_class().map_or(0, |it| sample.states[it][node]), arguments);
         if let Some(code) = self.runs[sample.run].results.get(&key) {
             return *code;
         }
         let undefined = if symbol.result.is_some() { UNDEFINED } else { 0 };
-        let code = self.compute(vocabulary, symbol, sample, arguments).unwrap_or(undefined);
+        let code =
+            self.evaluate_uncached(vocabulary, symbol, sample, arguments).unwrap_or(undefined);
         self.runs[sample.run].results.insert(key, code);
         code
     }
 
-    fn compute(
+    /// Evaluates `symbol` for `arguments` in `sample`, without the cache. Returns `None` if the
+    /// result is undefined.
+    fn evaluate_uncached(
         &mut self,
         vocabulary: &Vocabulary,
         symbol: &Symbol,
@@ -260,11 +278,12 @@ impl Samples {
         let arguments: Vec<Value> = arguments.collect::<Option<_>>()?;
         match &symbol.meaning {
             Meaning::Matches { value, inputs, pattern } => {
-                let ways = pattern.matches(&self.access(vocabulary, value, sample, &arguments)?);
+                let ways = pattern
+                    .all_matches(&self.evaluate_access(vocabulary, value, sample, &arguments)?);
                 Some(ways.iter().any(|way| way[..] == arguments[*inputs..]).into())
             }
             Meaning::Value(value) => {
-                let value = self.access(vocabulary, value, sample, &arguments)?;
+                let value = self.evaluate_access(vocabulary, value, sample, &arguments)?;
                 Some(match symbol.result {
                     Some(sort) => self.runs[sample.run].encode(vocabulary, sort, &value),
                     None => (value == Value::Bool(true)).into(),
@@ -274,8 +293,8 @@ impl Samples {
         }
     }
 
-    /// Returns the value of an expression; `None` if it has a fault.
-    fn access(
+    /// Evaluates the expression `access` in `sample`. Returns `None` if it fails at run time.
+    fn evaluate_access(
         &mut self,
         vocabulary: &Vocabulary,
         access: &Access,
@@ -294,16 +313,17 @@ impl Samples {
                 run.states.get_index(usize::from(*sample.states[*class].get(node)?)).cloned()
             }
             Access::Component(whole, position) => {
-                let whole = self.access(vocabulary, whole, sample, arguments)?;
+                let whole = self.evaluate_access(vocabulary, whole, sample, arguments)?;
                 whole.components()?.get(*position).cloned()
             }
             Access::Call(function, argument) => {
-                let function = self.access(vocabulary, function, sample, arguments)?;
-                let argument = self.access(vocabulary, argument, sample, arguments)?;
+                let function = self.evaluate_access(vocabulary, function, sample, arguments)?;
+                let argument = self.evaluate_access(vocabulary, argument, sample, arguments)?;
                 text::function(&function)?.call(argument).ok()
             }
             Access::Probe(probe, inner) => {
-                let values = inner.iter().map(|it| self.access(vocabulary, it, sample, arguments));
+                let values =
+                    inner.iter().map(|it| self.evaluate_access(vocabulary, it, sample, arguments));
                 let key = (*probe, values.collect::<Option<_>>()?);
                 let reference = &self.instances[instance].reference;
                 let evaluate =
@@ -345,7 +365,8 @@ impl Run {
     }
 }
 
-fn tuple_of(codes: &[Code]) -> Tuple {
+/// Pads `codes` with zeros to a full tuple.
+fn padded_tuple(codes: &[Code]) -> Tuple {
     let mut tuple = [0; ARITY_MAX];
     tuple[..codes.len()].copy_from_slice(codes);
     tuple

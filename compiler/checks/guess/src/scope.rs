@@ -3,14 +3,15 @@
 use evc_spec::Analysis;
 
 use crate::Analyse;
-use crate::lines::analyse_right_lines;
+use crate::lines::analyse_valid_lines;
 use crate::names::Names;
 use crate::symbols::{Helper, Vocabulary};
 
-/// The names of the library that symbols use, and that a specification may not have in scope.
+/// The library names that symbols use, and that a specification may not have in scope.
 const LIBRARY: [&str; 6] = ["assert", "is-between", "map-find", "map-has", "set-has", "some"];
 
-/// What the text of a proof can use, and what it has to declare first.
+/// The names that a generated proof can use, and the imports and helpers that it has to declare
+/// first.
 pub(crate) struct Scope<'a> {
     pub(crate) names: Names,
     helpers: Vec<Helper>,
@@ -21,22 +22,23 @@ pub(crate) struct Scope<'a> {
 
 impl<'a> Scope<'a> {
     pub(crate) fn new(plain: &Analysis, vocabulary: &Vocabulary, analyse: Analyse<'a>) -> Self {
-        let names = Names::of(plain);
+        let names = Names::declared_in(plain);
         let uses = LIBRARY
-            .map(|name| format!("let {} = {name} ;;", names.unused(&format!("uses_{name}"))));
-        let in_scope = analyse_right_lines("", &uses, analyse).map(|(_, right)| right);
+            .map(|name| format!("let {} = {name} ;;", names.unused_name(&format!("uses_{name}"))));
+        let in_scope = analyse_valid_lines("", &uses, analyse).map(|(_, right)| right);
         let is_missing = |index: &usize| in_scope.as_ref().is_some_and(|it| !it.contains(index));
         let missing = (0..LIBRARY.len()).filter(is_missing).map(|index| LIBRARY[index]).collect();
         Self { names, helpers: vocabulary.helpers.clone(), missing, analyse }
     }
 
-    /// Analyses those of some declarations that have no errors, and returns their indices.
+    /// Analyses the declarations in `lines`, dropping those with errors. Returns the analysis and
+    /// the indices of the remaining lines.
     pub(crate) fn analyse_lines(&self, lines: &[String]) -> Option<(Analysis, Vec<usize>)> {
-        analyse_right_lines(&self.head_for(&lines.join("\n")), lines, self.analyse)
+        analyse_valid_lines(&self.preamble_for(&lines.join("\n")), lines, self.analyse)
     }
 
-    /// Returns the imports and helpers that a text needs.
-    pub(crate) fn head_for(&self, text: &str) -> String {
+    /// Returns the imports and helper definitions that have to precede `text`.
+    pub(crate) fn preamble_for(&self, text: &str) -> String {
         let helpers = self.helpers.iter().filter(|helper| text.contains(&helper.name));
         let helpers: String = helpers.map(|helper| format!("{}\n\n", helper.declaration)).collect();
         let is_used = |name: &&str| text.contains(name) || helpers.contains(name);

@@ -15,14 +15,14 @@ pub(crate) struct Sort {
     pub(crate) name: SmolStr,
 }
 
-/// The comparisons that the values of a sort have.
+/// The comparisons that a sort supports.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SortKind {
-    /// They are integers whose order matters.
+    /// The values are integers whose order matters.
     Ordered,
-    /// They have only equality.
+    /// The values are only compared for equality.
     Unordered,
-    /// They are not compared, like functions or bags.
+    /// The values are never compared, like functions or bags.
     Opaque,
 }
 
@@ -30,6 +30,6 @@ pub(crate) enum SortKind {
 #[derive(Clone)]
 pub(crate) struct Parameter {
     pub(crate) sort: SortId,
-    /// The name of the field that it stands for, if it is one.
+    /// The name of the record field that the parameter represents, if any.
     pub(crate) field: Option<SmolStr>,
 }

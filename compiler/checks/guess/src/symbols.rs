@@ -7,35 +7,39 @@ use crate::generator::Generator;
 use crate::patterns::Pattern;
 use crate::sorts::{Parameter, Sort, SortId};
 
-/// The greatest number of arguments of a symbol.
+/// The maximum number of arguments of a symbol.
 pub(crate) const ARITY_MAX: usize = 8;
 
 /// A predicate or a function.
 pub(crate) struct Symbol {
-    /// Its text, with a hole for each parameter: `(value-at Node'state $0).epoch`.
+    /// The source text of the symbol, with a hole for each parameter:
+    /// `(value-at Node'state $0).epoch`.
     pub(crate) text: String,
-    /// A word of the specification that says what it is about: `epoch`.
+    /// A name from the specification that says what the symbol is about, such as `epoch`.
     pub(crate) subject: SmolStr,
     pub(crate) parameters: Vec<Parameter>,
-    /// The sort of its values; `None` for a predicate.
+    /// The sort of the result; `None` for a predicate.
     pub(crate) result: Option<SortId>,
     pub(crate) meaning: Meaning,
 }
 
 /// The way to evaluate a symbol.
 pub(crate) enum Meaning {
-    /// A message was sent to the first argument, and the others match its body.
+    /// This message was sent to the first argument, with a body that the pattern matches to the
+    /// other arguments.
     Sent(MessageId, Pattern),
-    /// The observed class with this index has had a value at the first argument, and the others
-    /// match that value.
+    /// The observed class with this index has produced a value at the first argument, and the
+    /// pattern matches that value to the other arguments.
     Observed(usize, Pattern),
-    /// A value depends on so many first arguments, and the others match it.
+    /// `value` is computed from the first `inputs` arguments, and `pattern` matches it to the other
+    /// arguments.
     Matches { value: Access, inputs: usize, pattern: Pattern },
-    /// It has this value.
+    /// The symbol has the value of this expression.
     Value(Access),
-    /// The predicate with this index holds for some first argument and the given other ones.
+    /// The predicate with this index holds for some first argument, followed by the given
+    /// arguments.
     Exists(usize),
-    /// It is true. As a guard, it binds a variable to any value of its sort.
+    /// The symbol is always true. As a guard, it binds a variable to any value of its sort.
     Any,
 }
 
@@ -60,27 +64,27 @@ pub(crate) enum Access {
 pub(crate) struct StateClass {
     /// The class, in the form that has the value after each event.
     pub(crate) expr: Expr,
-    /// The parameter with the only node that runs it, if there is one.
+    /// If the class runs on only one node, the parameter that names this node.
     pub(crate) only_node: Option<ParamId>,
 }
 
-/// An expression that only the evaluator of the language can compute.
+/// An expression that only the reference interpreter can evaluate.
 #[derive(PartialEq, Eq)]
 pub(crate) struct Probe {
-    /// Its text, with a hole for each argument.
+    /// The source text of the expression, with a hole for each argument.
     pub(crate) text: String,
     /// The types of the arguments, as evml text.
     pub(crate) types: Vec<String>,
 }
 
-/// A definition that a proof needs if its lemmas use the name.
+/// A definition that a generated proof has to contain if its lemmas use `name`.
 #[derive(Clone)]
 pub(crate) struct Helper {
     pub(crate) name: String,
     pub(crate) declaration: String,
 }
 
-/// All that is derived from the text of a specification.
+/// The sorts, symbols and generators that are derived from the source of a specification.
 #[derive(Default)]
 pub(crate) struct Vocabulary {
     pub(crate) sorts: Vec<Sort>,
@@ -89,47 +93,48 @@ pub(crate) struct Vocabulary {
     pub(crate) observed: Vec<Expr>,
     pub(crate) probes: Vec<Probe>,
     pub(crate) helpers: Vec<Helper>,
-    /// The generator of each parameter; `None` if its values cannot be drawn.
+    /// The generator for each parameter; `None` if its values cannot be generated.
     pub(crate) parameters: Vec<Option<Generator>>,
-    /// The inputs whose bodies can be drawn.
+    /// The input messages whose bodies can be generated, each with its generator.
     pub(crate) inputs: Vec<(MessageId, Generator)>,
 }
 
 impl Vocabulary {
-    /// Whether the first argument of a symbol is the node whose state it reads.
+    /// Returns whether the first argument of `symbol` is the node whose state it reads.
     pub(crate) fn takes_node(&self, symbol: &Symbol) -> bool {
-        symbol.state().is_some_and(|class| self.states[class].only_node.is_none())
+        symbol.state_class().is_some_and(|class| self.states[class].only_node.is_none())
     }
 }
 
 impl Access {
-    /// Returns the index of the state class that it reads, if it reads one.
-    pub(crate) fn state(&self) -> Option<usize> {
+    /// Returns the index of the state class that the expression reads, if any.
+    pub(crate) fn state_class(&self) -> Option<usize> {
         match self {
             Self::State(class) => Some(*class),
-            Self::Component(whole, _) => whole.state(),
-            Self::Probe(_, arguments) => arguments.iter().find_map(Self::state),
+            Self::Component(whole, _) => whole.state_class(),
+            Self::Probe(_, arguments) => arguments.iter().find_map(Self::state_class),
             Self::Argument(_) | Self::Parameter(_) | Self::Integer(_) | Self::Call(..) => None,
         }
     }
 }
 
 impl Symbol {
-    /// Returns the index of the state class that it reads, if it reads one.
-    pub(crate) fn state(&self) -> Option<usize> {
+    /// Returns the index of the state class that the symbol reads, if any.
+    pub(crate) fn state_class(&self) -> Option<usize> {
         match &self.meaning {
-            Meaning::Matches { value, .. } | Meaning::Value(value) => value.state(),
+            Meaning::Matches { value, .. } | Meaning::Value(value) => value.state_class(),
             Meaning::Sent(..) | Meaning::Observed(..) | Meaning::Exists(_) | Meaning::Any => None,
         }
     }
 
-    /// Whether no step changes it.
+    /// Returns whether no step can change the value of the symbol.
     pub(crate) fn is_rigid(&self) -> bool {
         let is_history = matches!(self.meaning, Meaning::Sent(..) | Meaning::Observed(..));
-        self.state().is_none() && !is_history && !matches!(self.meaning, Meaning::Exists(_))
+        self.state_class().is_none() && !is_history && !matches!(self.meaning, Meaning::Exists(_))
     }
 
-    /// Whether it can bind variables, because a sample lists the arguments of which it holds.
+    /// Returns whether the symbol can bind variables, because each sample lists the arguments for
+    /// which it holds.
     pub(crate) fn is_guard(&self) -> bool {
         match &self.meaning {
             Meaning::Sent(..) | Meaning::Observed(..) | Meaning::Any => true,
@@ -138,6 +143,7 @@ impl Symbol {
         }
     }
 
+    /// Returns whether this is the guard that holds for every value of its sort.
     pub(crate) fn is_any(&self) -> bool {
         matches!(self.meaning, Meaning::Any)
     }

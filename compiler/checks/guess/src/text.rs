@@ -1,4 +1,4 @@
-//! Texts of expressions with holes, which are written `$0`, `$1` and so on.
+//! Source text of expressions with holes, which are written `$0`, `$1` and so on.
 
 /// Fills the holes of a text: `f $1 + $0` with `n` and `s.x - 1` gives `f (s.x - 1) + n`.
 pub(crate) fn fill_holes(text: &str, arguments: &[String]) -> String {
@@ -17,8 +17,8 @@ pub(crate) fn fill_holes(text: &str, arguments: &[String]) -> String {
     filled
 }
 
-/// Puts a text in parentheses unless each of its spaces is inside brackets: `f x` gives `(f x)`,
-/// but `(f x).y` stays.
+/// Puts `text` in parentheses if it has a space outside brackets: `f x` gives `(f x)`, but
+/// `(f x).y` stays.
 pub(crate) fn as_operand(text: &str) -> String {
     let mut depth = 0;
     for character in text.chars() {
@@ -32,7 +32,7 @@ pub(crate) fn as_operand(text: &str) -> String {
     text.to_owned()
 }
 
-/// Returns the holes with the numbers of a range: `1..3` gives `$1` and `$2`.
-pub(crate) fn holes(numbers: std::ops::Range<usize>) -> Vec<String> {
+/// Returns the names of the holes with `numbers`: `1..3` gives `$1` and `$2`.
+pub(crate) fn hole_names(numbers: std::ops::Range<usize>) -> Vec<String> {
     numbers.map(|number| format!("${number}")).collect()
 }

@@ -20,24 +20,25 @@ use crate::patterns::Pattern;
 use crate::roles::{FIRST, Label, Owner, SECOND};
 use crate::sorts::{NODES, Parameter};
 use crate::symbols::{ARITY_MAX, Access, Helper, Meaning, Probe, StateClass, Symbol, Vocabulary};
-use crate::text::{as_operand, fill_holes, holes};
+use crate::text::{as_operand, fill_holes, hole_names};
 
-/// The greatest number of excerpts that are applied to each other, as in `is_majority (votes e s)`.
+/// The maximum nesting depth of excerpts, which is 2 in `is_majority (votes e s)`.
 const NESTING_MAX: usize = 2;
 
-/// The greatest number of written integers that the values of one sort are compared with.
+/// The maximum number of integer literals that the values of one sort are compared with.
 const LITERALS_MAX: usize = 2;
 
-/// Returns the vocabulary of a specification whose claims read the past of the `observed` classes.
-pub(crate) fn derive(plain: &Analysis, observed: &[&Expr]) -> Vocabulary {
+/// Derives the vocabulary of the specification `plain`. `observed` lists the classes whose past
+/// values its claims read.
+pub(crate) fn derive_vocabulary(plain: &Analysis, observed: &[&Expr]) -> Vocabulary {
     let hir = &plain.hir;
     let running = hir.main.iter().chain(hir.enables.iter().map(|enable| &enable.class));
-    let definitions = hir.definitions_in(running.chain(observed.iter().copied()));
-    let excerpts = excerpts::collect(hir, &plain.sources, &definitions);
+    let definitions = hir.definitions_used_by(running.chain(observed.iter().copied()));
+    let excerpts = excerpts::collect_excerpts(hir, &plain.sources, &definitions);
     let mut builder = Builder {
         plain,
         hir,
-        names: Names::of(plain),
+        names: Names::declared_in(plain),
         types: Types::new(hir),
         excerpts: &excerpts,
         made: Vocabulary::default(),
@@ -59,18 +60,18 @@ pub(crate) fn derive(plain: &Analysis, observed: &[&Expr]) -> Vocabulary {
     Vocabulary { sorts: builder.types.sorts, ..builder.made }
 }
 
-/// A value about which symbols are wanted: a state, a parameter, or a part or function of one.
+/// A value for which symbols are generated: a state, a parameter, or a part or function of these.
 #[derive(Clone)]
 struct Subject {
-    /// Its text, with a hole for each parameter.
+    /// The source text of the value, with a hole for each parameter.
     text: String,
     name: SmolStr,
     parameters: Vec<Parameter>,
     access: Access,
     typed: Typed,
-    /// The text and the value of the node whose state it belongs to.
+    /// The node whose state the value belongs to, as source text and as an expression.
     node: Option<(String, Access)>,
-    /// The number of excerpts that have led to it.
+    /// The number of excerpts that were applied to obtain the value.
     nesting: usize,
 }
 
@@ -84,6 +85,7 @@ struct Builder<'b> {
 }
 
 impl Builder<'_> {
+    /// Adds `symbol`, unless the vocabulary has it already or it has too many parameters.
     fn add_symbol(&mut self, symbol: Symbol) {
         let is_new = self.made.symbols.iter().all(|known| {
             known.text != symbol.text || known.result != symbol.result || known.is_any()
@@ -93,17 +95,18 @@ impl Builder<'_> {
         }
     }
 
-    /// Adds the inputs, and the messages that were sent. No process reads an output, so that counts
-    /// only if it is among the `observed` classes.
+    /// Adds the generators for input messages, and the `was-sent` symbols for sent messages. No
+    /// process reads an output, so an output gets symbols only if an `observed` class reads it.
     fn add_messages(&mut self, observed: &[&Expr]) {
         for (id, message) in (0..).map(MessageId).zip(&self.hir.messages) {
-            let body = Typed { ty: message.ty, role: self.types.roles.of_owner(Owner::Body(id)) };
+            let body =
+                Typed { ty: message.ty, role: self.types.roles.role_of_owner(Owner::Body(id)) };
             if message.direction == Direction::Input || message.input_of.contains(&None) {
-                self.made.inputs.extend(self.types.generator(body).map(|it| (id, it)));
+                self.made.inputs.extend(self.types.generator_for(body).map(|it| (id, it)));
             }
             let reads_it = |class: &&Expr| {
                 let mut reads = false;
-                class.each(&mut |part| {
+                class.for_each_subexpr(&mut |part| {
                     reads |= matches!(part.kind, ExprKind::Component(own, _) if own == id);
                 });
                 reads
@@ -111,16 +114,17 @@ impl Builder<'_> {
             let is_read = message.direction == Direction::Internal
                 || message.direction == Direction::Output && observed.iter().any(reads_it);
             if is_read && message.include.is_none() {
-                let receivers = self.types.roles.of_receivers(id);
+                let receivers = self.types.roles.role_of_receivers(id);
                 let receiver = Parameter { sort: self.types.location_sort(receivers), field: None };
                 let relation = format!("was-sent {}'base", message.name);
                 let meaning = |pattern| Meaning::Sent(id, pattern);
-                self.add_history(&relation, &message.name, &receiver, body, &meaning);
+                self.add_history_symbols(&relation, &message.name, &receiver, body, &meaning);
             }
         }
     }
 
-    /// Adds the past values of a class, unless the messages that were sent already say as much.
+    /// Adds the `was-observed` symbols for the past values of `class`, unless the `was-sent`
+    /// symbols already cover them.
     fn add_observed_class(&mut self, class: &Expr) {
         let (text, name) = match class.kind {
             ExprKind::Component(id, Component::Base) => {
@@ -136,12 +140,13 @@ impl Builder<'_> {
             }
             _ => return,
         };
-        let value = Typed { ty: self.value_type(class), role: self.types.roles.element_of(class) };
+        let value =
+            Typed { ty: self.value_type(class), role: self.types.roles.element_role(class) };
         let index = self.made.observed.len();
         self.made.observed.push(class.clone());
         let node = Parameter { sort: NODES, field: None };
         let meaning = |pattern| Meaning::Observed(index, pattern);
-        self.add_history(&format!("was-observed {text}"), name, &node, value, &meaning);
+        self.add_history_symbols(&format!("was-observed {text}"), name, &node, value, &meaning);
     }
 
     /// Adds the symbols about the sets and maps that messages carry, such as `set-has $1 $0`.
@@ -166,8 +171,9 @@ impl Builder<'_> {
         *ty
     }
 
-    /// Adds a relation between a location and a value, with one symbol for each form of the value.
-    fn add_history(
+    /// Adds the symbols for `relation`, a `was-sent` or `was-observed` relation between a location
+    /// and a value. Each pattern of the value gets one symbol.
+    fn add_history_symbols(
         &mut self,
         relation: &str,
         name: &SmolStr,
@@ -186,10 +192,11 @@ impl Builder<'_> {
         }
     }
 
-    /// Adds the state classes among some definitions, and those of the processes among them.
+    /// Adds the symbols for the state classes in `definitions`, including the state classes of
+    /// processes.
     fn add_states(&mut self, definitions: &BTreeSet<DefId>) {
         let hir = self.hir;
-        let placements = placements(hir);
+        let placements = single_node_placements(hir);
         let mut texts = BTreeSet::new();
         for id in definitions {
             let own = &hir[*id];
@@ -222,7 +229,7 @@ impl Builder<'_> {
                 ("$0".into(), Access::Argument(0), vec![Parameter { sort: NODES, field: None }])
             }
         };
-        let role = self.types.roles.element_of(&def.body);
+        let role = self.types.roles.element_role(&def.body);
         let subject = Subject {
             text: format!("value-at {} {node}", def.name),
             name: def.declared_name().into(),
@@ -237,8 +244,9 @@ impl Builder<'_> {
     }
 
     fn add_parameter(&mut self, id: ParamId, param: &Param) {
-        let typed = Typed { ty: param.ty, role: self.types.roles.of_owner(Owner::Parameter(id)) };
-        self.made.parameters.push(self.types.generator(typed));
+        let typed =
+            Typed { ty: param.ty, role: self.types.roles.role_of_owner(Owner::Parameter(id)) };
+        self.made.parameters.push(self.types.generator_for(typed));
         let mut subject = Subject {
             text: param.name.to_string(),
             name: param.name.clone(),
@@ -252,13 +260,13 @@ impl Builder<'_> {
             if !is_scalar(self.hir, *from) {
                 return;
             }
-            let role = self.types.roles.part(subject.typed.role, FIRST);
+            let role = self.types.roles.role_of_part(subject.typed.role, FIRST);
             let argument = Access::Argument(subject.parameters.len());
             subject.text += &format!(" ${}", subject.parameters.len());
-            subject.parameters.push(self.types.parameter(Typed { ty: *from, role }));
+            subject.parameters.push(self.types.parameter_for(Typed { ty: *from, role }));
             subject.access = Access::Call(subject.access.into(), argument.into());
             subject.typed =
-                Typed { ty: *to, role: self.types.roles.part(subject.typed.role, SECOND) };
+                Typed { ty: *to, role: self.types.roles.role_of_part(subject.typed.role, SECOND) };
         }
         match ring_members(self.hir, param) {
             Some(members) => self.add_order_of_ring(members, &param.name),
@@ -266,10 +274,11 @@ impl Builder<'_> {
         }
     }
 
-    /// Adds the order of a ring. With successors alone, lemmas would need chains of any length.
+    /// Adds a predicate for the order of three nodes in the ring that `next` forms on `members`.
+    /// With only the successor function, lemmas would need chains of any length.
     fn add_order_of_ring(&mut self, members: &str, next: &str) {
-        let name = self.names.unused(&format!("in_order_of_{}", next.replace('-', "_")));
-        let [a, b, c, member] = ["a", "b", "c", "member"].map(|name| self.names.unused(name));
+        let name = self.names.unused_name(&format!("in_order_of_{}", next.replace('-', "_")));
+        let [a, b, c, member] = ["a", "b", "c", "member"].map(|name| self.names.unused_name(name));
         let is_member = |node| format!("(exists {member} in {members} : {member} = {node})");
         let tests = [&a, &b, &c].map(is_member).join("\n  & ");
         let between = format!("is-between {members} {next} {a} {b} {c}");
@@ -294,7 +303,8 @@ impl Builder<'_> {
         })
     }
 
-    /// Adds the symbols about a value, its parts, and the excerpts that apply to them.
+    /// Adds the symbols about the value `subject`, about its parts, and about the excerpts that
+    /// apply to them.
     fn add_subject(&mut self, subject: &Subject) {
         let Subject { text, name, parameters, access, typed, nesting, .. } = subject;
         let hir = self.hir;
@@ -307,18 +317,19 @@ impl Builder<'_> {
         };
         let view = hir.types.view(typed.ty);
         if is_scalar(hir, typed.ty) || matches!(view, View::Con(Con::Bool, _)) {
-            let result = is_scalar(hir, typed.ty).then(|| self.types.parameter(*typed).sort);
+            let result = is_scalar(hir, typed.ty).then(|| self.types.parameter_for(*typed).sort);
             let meaning = Meaning::Value(access.clone());
             return self.add_symbol(symbol(text.clone(), Vec::new(), result, meaning));
         }
         if matches!(view, View::Con(Con::Record(_) | Con::Product, _)) {
-            for part in self.parts_of(subject) {
+            for part in self.subject_parts(subject) {
                 self.add_subject(&part);
             }
         } else {
             for pattern in self.types.partial_patterns(*typed) {
                 let inputs = parameters.len();
-                let mut names = ["x", "y", "z"].into_iter().cycle().map(|it| self.names.unused(it));
+                let mut names =
+                    ["x", "y", "z"].into_iter().cycle().map(|it| self.names.unused_name(it));
                 let fresh = &mut || names.next().expect("the names repeat");
                 let test = pattern.as_test(text, &mut inputs.clone(), fresh);
                 let variables = pattern.variables();
@@ -326,16 +337,19 @@ impl Builder<'_> {
                 self.add_symbol(symbol(test, variables, None, meaning));
             }
         }
-        for excerpt in self.excerpts.iter().filter(|_| *nesting < NESTING_MAX) {
-            let hole = excerpt.structured.map(|hole| excerpt.holes[hole]);
-            if hole.is_some_and(|hole| hir.types.is_same(hole.ty, typed.ty)) {
-                self.apply_excerpt(excerpt, Some(subject));
+        if *nesting < NESTING_MAX {
+            for excerpt in self.excerpts {
+                let hole = excerpt.structured.map(|hole| excerpt.holes[hole]);
+                if hole.is_some_and(|hole| hir.types.is_same(hole.ty, typed.ty)) {
+                    self.apply_excerpt(excerpt, Some(subject));
+                }
             }
         }
     }
 
-    /// Returns the fields of a record, or the components of a tuple.
-    fn parts_of(&mut self, whole: &Subject) -> Vec<Subject> {
+    /// Returns a subject for each field of the record `whole`, or for each component of the tuple
+    /// `whole`.
+    fn subject_parts(&mut self, whole: &Subject) -> Vec<Subject> {
         let operand = as_operand(&whole.text);
         let part = |position: usize, text: String, name: &SmolStr, typed: Typed| Subject {
             text,
@@ -347,7 +361,8 @@ impl Builder<'_> {
         let mut parts = Vec::new();
         if let View::Con(Con::Record(names), types) = self.hir.types.view(whole.typed.ty) {
             for (position, (name, ty)) in names.iter().zip(types).enumerate() {
-                let role = self.types.roles.part(whole.typed.role, Label::Field(name.clone()));
+                let role =
+                    self.types.roles.role_of_part(whole.typed.role, Label::Field(name.clone()));
                 parts.push(part(
                     position,
                     format!("{operand}.{name}"),
@@ -368,8 +383,8 @@ impl Builder<'_> {
         parts
     }
 
-    /// Adds the symbols about an excerpt whose structured hole has a value. A hole for `slf` gets
-    /// the node of that value, and the other holes become parameters.
+    /// Adds the symbols about `excerpt`, with `value` in its hole for a record or a collection. A
+    /// hole for `slf` gets the node of `value`, and the other holes become parameters.
     fn apply_excerpt(&mut self, excerpt: &Excerpt<'_>, value: Option<&Subject>) {
         let hir = self.hir;
         let node = value.and_then(|value| value.node.clone());
@@ -385,8 +400,8 @@ impl Builder<'_> {
                 }
                 (_, Some(node)) if is_own_location => node.clone(),
                 _ => {
-                    let role = self.types.roles.of_expr(hole);
-                    parameters.push(self.types.parameter(Typed { ty: hole.ty, role }));
+                    let role = self.types.roles.role_of_expr(hole);
+                    parameters.push(self.types.parameter_for(Typed { ty: hole.ty, role }));
                     (format!("${}", parameters.len() - 1), Access::Argument(parameters.len() - 1))
                 }
             };
@@ -395,7 +410,7 @@ impl Builder<'_> {
         }
         let types = excerpt.holes.iter().map(|hole| hir.types.show(hole.ty)).collect();
         let probe = self.add_probe(Probe { text: excerpt.text.clone(), types });
-        let role = self.types.roles.of_expr(excerpt.expr);
+        let role = self.types.roles.role_of_expr(excerpt.expr);
         let function = excerpt.text.split(' ').next().expect("a text has a first word");
         self.add_subject(&Subject {
             text: fill_holes(&excerpt.text, &texts),
@@ -408,10 +423,10 @@ impl Builder<'_> {
         });
     }
 
-    /// Adds the integers that the specification writes out, each as a constant of its sort.
+    /// Adds the integer literals of the specification, each as a constant of its sort.
     fn add_literals(&mut self) {
         for sort in 0..self.types.sorts.len() {
-            for literal in self.types.literals(sort).into_iter().take(LITERALS_MAX) {
+            for literal in self.types.literals_of_sort(sort).into_iter().take(LITERALS_MAX) {
                 self.add_symbol(Symbol {
                     text: literal.to_string().replace('-', "~"),
                     subject: self.types.sorts[sort].name.clone(),
@@ -429,14 +444,14 @@ impl Builder<'_> {
         let mut quantified = Vec::new();
         for (index, symbol) in self.made.symbols.iter().enumerate() {
             let Symbol { text, subject, parameters, result, meaning } = symbol;
-            if symbol.state().is_some() && !symbol.is_guard() {
+            if symbol.state_class().is_some() && !symbol.is_guard() {
                 sorts.extend(parameters.iter().map(|parameter| parameter.sort));
             }
             let is_about_node = self.made.takes_node(symbol);
             let is_history = matches!(meaning, Meaning::Sent(..) | Meaning::Observed(..));
             if result.is_none() && (is_about_node && !symbol.is_guard() || is_history) {
-                let node = self.names.unused("some_node");
-                let arguments = [vec![node.clone()], holes(0..parameters.len() - 1)].concat();
+                let node = self.names.unused_name("some_node");
+                let arguments = [vec![node.clone()], hole_names(0..parameters.len() - 1)].concat();
                 quantified.push(Symbol {
                     text: format!("(exists {node} : Loc. {})", fill_holes(text, &arguments)),
                     subject: subject.clone(),
@@ -459,14 +474,16 @@ impl Builder<'_> {
     }
 }
 
-/// Whether a proof can name a definition, and needs no type for it.
+/// Returns whether a proof can refer to `def` by its name alone: it is neither included nor
+/// generic.
 fn is_nameable(def: &Def) -> bool {
     def.include.is_none() && def.scheme.generics.is_empty()
 }
 
-/// Returns for each declared name that the main class uses the parameter with its only node, if it
-/// has one: `main Server @ {server} || Worker @ workers` gives `server` only for `Server`.
-fn placements(hir: &Hir) -> BTreeMap<&str, Option<ParamId>> {
+/// Maps each name that `main` uses to the parameter for its only node, or to `None` if there is no
+/// such parameter. For example, `main Server @ {server} || Worker @ workers` maps `Server` to
+/// `server`, and `Worker` to `None`.
+fn single_node_placements(hir: &Hir) -> BTreeMap<&str, Option<ParamId>> {
     let mut placements = BTreeMap::new();
     let mut classes: Vec<&Expr> = hir.main.iter().collect();
     while let Some(class) = classes.pop() {
@@ -485,7 +502,7 @@ fn placements(hir: &Hir) -> BTreeMap<&str, Option<ParamId>> {
             },
             _ => None,
         };
-        for id in hir.definitions_in([class]) {
+        for id in hir.definitions_used_by([class]) {
             let known = placements.entry(hir[id].declared_name()).or_insert(only_node);
             if *known != only_node {
                 *known = None;
@@ -495,12 +512,12 @@ fn placements(hir: &Hir) -> BTreeMap<&str, Option<ParamId>> {
     placements
 }
 
-/// Returns the name of the members, if the constraint of a parameter says that the parameter links
-/// them into a ring.
+/// If the constraint of `param` contains `is-ring members param`, returns the name of the parameter
+/// `members`.
 fn ring_members<'h>(hir: &'h Hir, param: &Param) -> Option<&'h str> {
     let mut found = None;
-    param.constraint.as_ref()?.each(&mut |expr| {
-        let (function, arguments) = expr.spine();
+    param.constraint.as_ref()?.for_each_subexpr(&mut |expr| {
+        let (function, arguments) = expr.head_and_args();
         if let (ExprKind::Global(id, _), [members, next]) = (&function.kind, &arguments[..])
             && let (ExprKind::Param(members), ExprKind::Param(next)) = (&members.kind, &next.kind)
             && hir[*id].name == "is-ring"

@@ -1,4 +1,5 @@
-//! Writes the texts of proofs: one that only the analysis reads, and the one with the lemmas.
+//! Writes the source text of two proofs: an internal proof that only states predicates for
+//! analysis, and the proof with the guessed lemmas.
 
 use std::collections::BTreeMap;
 
@@ -8,21 +9,22 @@ use crate::guess::{Form, Guess, Literal, Predicate};
 use crate::scope::Scope;
 use crate::text::{as_operand, fill_holes};
 
-/// The greatest length of a line that can be broken.
+/// The maximum length of a line that can be broken.
 const WIDTH: usize = 100;
 
-/// Analyses a proof with one guarantee for each predicate that has no errors.
-pub(crate) fn state_predicates(
+/// Analyses a generated proof with one guarantee for each of `predicates`. Returns the analysis and
+/// the indices of the predicates without errors.
+pub(crate) fn analyse_predicates(
     scope: &Scope<'_>,
     predicates: &[Predicate],
 ) -> Option<(Analysis, Vec<usize>)> {
     let line = |(index, Predicate { text, types }): (usize, &Predicate)| {
-        let variable = |index: usize| scope.names.unused(&format!("argument_{index}"));
+        let variable = |index: usize| scope.names.unused_name(&format!("argument_{index}"));
         let variables: Vec<String> = (0..types.len()).map(variable).collect();
         let binders = variables.iter().zip(types).map(|(it, ty)| format!("forall {it} : {ty}. "));
         let binders: String = binders.collect();
         let body = as_proposition(&fill_holes(text, &variables));
-        let name = scope.names.unused(&format!("predicate_{index}"));
+        let name = scope.names.unused_name(&format!("predicate_{index}"));
         format!("let {name} : Prop = {binders}true => {body} ;; guarantee {name}")
     };
     scope.analyse_lines(&Vec::from_iter(predicates.iter().enumerate().map(line)))
@@ -33,7 +35,7 @@ pub(crate) fn name_lemmas(scope: &Scope<'_>, guesses: &[&Guess]) -> Vec<String> 
     let mut names = Vec::new();
     for guess in guesses {
         let subject = guess.subject.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "_");
-        names.push(scope.names.unused_besides(&format!("about_{subject}"), &names));
+        names.push(scope.names.unused_name_besides(&format!("about_{subject}"), &names));
     }
     names
 }
@@ -46,16 +48,17 @@ pub(crate) fn write_lemmas(scope: &Scope<'_>, guesses: &[&Guess]) -> String {
         lemmas.push(format!("let {name} : Prop ={statement} ;;\nguarantee {name}\n"));
     }
     let text = lemmas.join("\n");
-    scope.head_for(&text) + &text
+    scope.preamble_for(&text) + &text
 }
 
-/// Writes the lines of a guess, as an implication: `forall a b : Loc.`, `P a /\ P b => a = b`.
+/// Writes `guess` as a quantified implication, such as `forall a b : Loc.` followed by
+/// `P a /\ P b => a = b`.
 fn write_statement(scope: &Scope<'_>, guess: &Guess) -> String {
     // The one-point rule: two variables that the premise equates become one.
     let mut representatives: Vec<usize> = (0..guess.variables.len()).collect();
     let mut literals: Vec<&Literal> = Vec::new();
     for literal in &guess.literals {
-        if literal.is_join() {
+        if literal.equates_variables() {
             let [kept, merged] = [0, 1].map(|side| representatives[literal.arguments[side]]);
             for representative in representatives.iter_mut().filter(|it| **it == merged) {
                 *representative = kept;
@@ -70,14 +73,18 @@ fn write_statement(scope: &Scope<'_>, guess: &Guess) -> String {
     for (index, variable) in guess.variables.iter().enumerate() {
         if representatives[index] == index {
             let name = variable.name.as_ref().map(ToString::to_string).or_else(|| letters.next());
-            names[index] = scope.names.unused_besides(name.as_deref().unwrap_or("node"), &names);
+            names[index] =
+                scope.names.unused_name_besides(name.as_deref().unwrap_or("node"), &names);
             let alike = binders.entry((variable.ty != "Loc", &variable.ty));
             alike.or_default().push(names[index].clone());
         }
     }
     let write = |literal: &Literal, is_positive: bool| {
         let arguments = literal.arguments.iter().map(|it| names[representatives[*it]].clone());
-        as_proposition(&fill_holes(&signed_text(literal, is_positive), &Vec::from_iter(arguments)))
+        as_proposition(&fill_holes(
+            &text_with_polarity(literal, is_positive),
+            &Vec::from_iter(arguments),
+        ))
     };
     let (premises, conclusions) = split_implication(literals);
     let premises: Vec<String> = premises.iter().map(|it| write(it, it.is_positive)).collect();
@@ -91,7 +98,7 @@ fn write_statement(scope: &Scope<'_>, guess: &Guess) -> String {
     let line = format!("{premise} => {conclusion}");
     let body = if premises.is_empty() {
         conclusion
-    } else if fits(&line) {
+    } else if fits_on_line(&line) {
         line
     } else {
         format!("{premise}\n    => {conclusion}")
@@ -99,8 +106,8 @@ fn write_statement(scope: &Scope<'_>, guess: &Guess) -> String {
     if binders.is_empty() { format!("\n  {body}") } else { format!("\n  {binders}\n    {body}") }
 }
 
-/// Splits the literals of a cube into the premises of an implication, and those whose negations
-/// are its conclusions. It has a conclusion unless it has only one guard.
+/// Splits the `literals` of a cube into the premises of an implication, and the literals whose
+/// negations are its conclusions. There is always a conclusion, unless the only literal is a guard.
 fn split_implication(literals: Vec<&Literal>) -> (Vec<&Literal>, Vec<&Literal>) {
     let is_premise = |it: &&Literal| it.is_positive || matches!(it.form, Form::Less(..));
     let (mut premises, mut conclusions): (Vec<_>, Vec<_>) =
@@ -112,8 +119,9 @@ fn split_implication(literals: Vec<&Literal>) -> (Vec<&Literal>, Vec<&Literal>) 
     (premises, conclusions)
 }
 
-/// Returns the text of a literal's predicate, or that of its negation.
-fn signed_text(literal: &Literal, is_positive: bool) -> String {
+/// Returns the text of the predicate of `literal`, negated unless `is_positive` is set. For
+/// example, the negation of `a < b` is `b <= a`.
+fn text_with_polarity(literal: &Literal, is_positive: bool) -> String {
     match &literal.form {
         _ if is_positive => literal.predicate.text.clone(),
         Form::Less(one, other) => format!("{other} <= {one}"),
@@ -122,7 +130,7 @@ fn signed_text(literal: &Literal, is_positive: bool) -> String {
     }
 }
 
-fn fits(line: &str) -> bool {
+fn fits_on_line(line: &str) -> bool {
     !line.contains('\n') && line.len() + "    =>  ;;".len() <= WIDTH
 }
 
@@ -131,13 +139,14 @@ fn join_operands(operands: &[String], connective: &str, neutral: &str) -> String
     let line = operands.join(&format!(" {connective} "));
     match operands {
         [] => neutral.to_owned(),
-        _ if fits(&line) => line,
+        _ if fits_on_line(&line) => line,
         _ => operands.join(&format!("\n    {connective} ")),
     }
 }
 
-/// Returns the proposition that an expression is true. Without `assert`, the branches of a `case`
-/// would be propositions, which a claim cannot compute, and a quantifier would reach too far.
+/// Writes the boolean `expression` as a proposition, wrapping a `case`, a `let` or a quantifier in
+/// `assert`. Otherwise the branches of a `case` would be propositions, which a claim cannot
+/// compute, and the scope of a quantifier would extend too far.
 fn as_proposition(expression: &str) -> String {
     let starts = ["(case ", "(let ", "forall ", "exists "];
     if starts.iter().any(|start| expression.starts_with(start)) {

@@ -16,13 +16,13 @@ pub enum Object {
     Register,
     /// A string that usually begins empty, with `:get`, `:put` and `:append`.
     Store,
-    /// A queue in which the oldest element comes first, with `:enqueue` and `:dequeue`.
+    /// A FIFO queue, with `:enqueue` and `:dequeue`.
     Queue,
 }
 
 impl Object {
-    /// The names of its functions.
-    pub(crate) fn functions(self) -> &'static [&'static str] {
+    /// Returns the names of the object's operations, as Jepsen writes them in `:f`.
+    pub(crate) fn function_names(self) -> &'static [&'static str] {
         match self {
             Self::Register => &["read", "write", "cas"],
             Self::Store => &["get", "put", "append"],
@@ -34,9 +34,9 @@ impl Object {
 /// A client.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Process {
-    /// One with a number, as usual.
+    /// A client that is identified by a number, as is usual.
     Number(i64),
-    /// One with any other value, such as `:final`.
+    /// A client that is identified by any other value, such as `:final`.
     Name(Text),
 }
 
@@ -52,24 +52,24 @@ impl Display for Process {
 /// An operation with its result.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Operation {
-    /// A read with its result, which an uncertain call does not have.
+    /// A read with its result, or `None` if the outcome of the call is unknown.
     Read(Option<Text>),
     /// A write.
     Write(Text),
-    /// A compare-and-set that finds the first value and leaves the second.
+    /// A compare-and-set that expects the first value and writes the second.
     Swap(Text, Text),
     /// An append.
     Append(Text),
     /// An enqueue.
     Enqueue(Text),
-    /// A dequeue with its result, which an uncertain call does not have.
+    /// A dequeue with its result, or `None` if the outcome of the call is unknown.
     Dequeue(Option<Text>),
 }
 
 /// The invocation or the completion of a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
-    /// The number of earlier ones in the history.
+    /// The number of invocations and completions before it in the history.
     pub index: usize,
     /// The number of its line.
     pub line: usize,
@@ -80,19 +80,19 @@ pub struct Moment {
 pub struct Call {
     /// The client.
     pub process: Process,
-    /// Its key as in EDN, if the history has several objects.
+    /// The key of the call, written as in EDN, if the history has several objects.
     pub key: Option<Text>,
-    /// What it does.
+    /// The operation, with its result.
     pub operation: Operation,
     /// Its invocation.
     pub began: Moment,
-    /// Its completion, if it is certain.
+    /// The completion, if the call completed with `:ok`.
     pub ended: Option<Moment>,
 }
 
 impl Call {
-    /// The same call with an unknown outcome.
-    pub(crate) fn uncertain(&self) -> Self {
+    /// Returns a copy of the call with an unknown outcome: it has no completion and no result.
+    pub(crate) fn with_unknown_outcome(&self) -> Self {
         let operation = match &self.operation {
             Operation::Read(_) => Operation::Read(None),
             Operation::Dequeue(_) => Operation::Dequeue(None),
@@ -103,8 +103,8 @@ impl Call {
 }
 
 impl Operation {
-    /// The operation in the words of an object.
-    pub fn shown(&self, object: Object) -> String {
+    /// Formats the operation with the names that `object` uses, as in `read → 5` or `put "a"`.
+    pub fn describe(&self, object: Object) -> String {
         let is_store = object == Object::Store;
         let value =
             move |text: &Text| if is_store { format!("{text:?}") } else { text.to_string() };

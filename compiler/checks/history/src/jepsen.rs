@@ -1,9 +1,10 @@
 //! Jepsen's histories: maps in EDN or JSON, or the lines of its log.
 //!
-//! `maps` and `log` find the entries of a text. `exchange` joins each invocation with its
-//! completion, `keys` finds out whether values have keys, and `meaning` makes the calls. A step
-//! that cannot account for a part of a call fails: a verdict on the rest could be wrong. So
-//! `mention` finds the parts of entries in a log's other lines, and `unread` accounts for them.
+//! `maps` and `log` find the entries in the input. `exchange` joins each invocation with its
+//! completion, `keys` determines whether values have keys, and `meaning` builds the calls. A step
+//! that cannot account for a part of a call fails, because a verdict on the rest could be wrong. So
+//! `mention` finds fragments of entries in the other lines of a log, and `unread` accounts for
+//! them.
 
 mod entry;
 mod exchange;
@@ -25,17 +26,18 @@ use crate::edn::{self, Notation, quoted};
 /// The calls of a history.
 #[derive(Clone, Debug)]
 pub struct History {
-    /// Those that may have had an effect, in the order of their invocations.
+    /// The calls that may have had an effect, in the order of their invocations.
     pub calls: Vec<Call>,
-    /// The number of those that have failed.
+    /// The number of calls that completed with `:fail`.
     pub failed: usize,
-    /// The number of lines and maps that are no part of a client's call.
+    /// The number of lines and maps that are not part of a client's call.
     pub skipped: usize,
-    /// Whether a pair was taken for `[KEY VALUE]`, if that was asked for or the question arises.
+    /// Whether pairs were interpreted as `[KEY VALUE]`; `None` if the caller did not specify it and
+    /// the question did not arise.
     pub has_keys_in_values: Option<bool>,
 }
 
-/// Why a text is no history of an object.
+/// An error that prevents the input from being read as a history of the object.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mistake {
     /// The number of the line.
@@ -51,31 +53,35 @@ impl Mistake {
         Self { line, reason: reason.into(), help: None }
     }
 
-    fn help(self, help: &'static str) -> Self {
+    fn with_help(self, help: &'static str) -> Self {
         Self { help: Some(help), ..self }
     }
 }
 
 impl History {
-    /// Reads a history. Entries of the nemesis, and other lines of a log, are left out. Unless
-    /// `has_keys_in_values` says whether values have the form `[KEY VALUE]`, the calls show it.
+    /// Parses `text` as a history of `object`, leaving out the entries of the nemesis and unrelated
+    /// log lines. `has_keys_in_values` says whether values have the form `[KEY VALUE]`; with
+    /// `None`, this is inferred from the calls.
     ///
     /// # Errors
-    /// An entry that is broken or ambiguous, or that the object does not have.
+    /// If an entry is malformed or ambiguous, or has an operation that the object does not support.
     pub fn read(
         object: Object,
         text: &str,
         has_keys_in_values: Option<bool>,
     ) -> Result<Self, Mistake> {
-        let text = plain(text);
-        let entries = if maps::begin(&text) { maps::entries(&text)? } else { log::entries(&text)? };
+        let text = clean_up_text(text);
+        let entries =
+            if maps::begins_with_map(&text) { maps::entries(&text)? } else { log::entries(&text)? };
         let (exchanges, notes) = exchange::join(entries.all)?;
-        exchanges.iter().try_for_each(|exchange| meaning::check_form(object, exchange))?;
+        exchanges
+            .iter()
+            .try_for_each(|exchange| meaning::check_call_is_supported(object, exchange))?;
         let pairs = match has_keys_in_values {
             Some(given) => Some(given),
-            None => keys::guess(object, &exchanges)?,
+            None => keys::guess_keys_in_values(object, &exchanges)?,
         };
-        let calls = meaning::calls(object, &exchanges, pairs == Some(true))?;
+        let calls = meaning::calls_from_exchanges(object, &exchanges, pairs == Some(true))?;
         Ok(Self {
             failed: exchanges.len() - calls.len(),
             calls,
@@ -85,26 +91,28 @@ impl History {
     }
 }
 
-/// The first value of a register or a store, from its text in EDN.
+/// Parses the EDN `text` as the initial value of a register or a store.
 ///
 /// # Errors
 /// What was expected and found, if the text is not one value of the object.
-pub fn first_value(object: Object, text: &str) -> Result<Text, String> {
+pub fn parse_initial_value(object: Object, text: &str) -> Result<Text, String> {
     if object == Object::Queue {
-        return Err("a queue begins empty, and has no first value".to_owned());
+        return Err("a queue begins empty, so it takes no initial value".to_owned());
     }
     match edn::read(text, Notation::Edn) {
-        Ok((value, rest)) if edn::blank(rest).is_empty() => meaning::text(object, &value),
+        Ok((value, rest)) if edn::skip_blanks(rest).is_empty() => {
+            meaning::stored_text(object, &value)
+        }
         _ => Err(format!("expected one value in EDN, found {}", quoted(text))),
     }
 }
 
-/// A text whose lines end in `\n`, without colour codes, zero bytes and byte order marks outside
-/// its strings.
-fn plain(text: &str) -> Cow<'_, str> {
+/// Returns `text` with `\n` as its line ending, and without colour codes, zero bytes and byte order
+/// marks outside its strings.
+fn clean_up_text(text: &str) -> Cow<'_, str> {
     static INVISIBLE: LazyLock<Regex> = LazyLock::new(|| {
         let string = r#""(?:[^"\\\n]|\\.)*""#;
-        // The quote in the character `\"` begins no string.
+        // The quote in the character literal `\"` does not begin a string.
         let character = r#"\\["\\]"#;
         let colour = r"\x1b(?:\[[0-9;:?]*[A-Za-z]|\(B)";
         Regex::new(&format!(r"({string}|{character})|{colour}|[\x00\x{{feff}}]"))

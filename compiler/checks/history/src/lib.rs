@@ -1,11 +1,11 @@
 //! Linearizability of the histories that Jepsen records, for a register, a store and a queue.
 //!
-//! Reading order: `jepsen` turns a text into [`Call`]s, with the values of `edn`. `decision` judges
-//! the calls of one key. It first looks for `one_order`, and then keeps `all_orders` with the
-//! [algorithm](evc_reference::linearizability) of the library's `linearizable`. `sequential` has
-//! the objects, which know the whole history and so keep few states apart. `witness` reduces a
-//! violation to a few calls. Keys are independent: a history is linearizable if that of each key is
-//! (M. Herlihy, J. Wing, 1990).
+//! Reading order: `jepsen` parses a history into [`Call`]s, with the values of `edn`. `decision`
+//! judges the calls of one key. It first searches for `one_order`, and then tracks `all_orders`
+//! with the [algorithm](evc_reference::linearizability) of the library's `linearizable`.
+//! `sequential` has the sequential objects, which use the whole history to distinguish as few
+//! states as possible. `witness` reduces a violation to a few calls. Keys are independent: a
+//! history is linearizable if the history of each key is (M. Herlihy, J. Wing, 1990).
 //!
 //! # Terms
 //!
@@ -32,29 +32,32 @@ mod witness;
 use std::collections::BTreeMap;
 
 pub use call::{Call, Moment, Object, Operation, Process, Text};
-pub use jepsen::{History, Mistake, first_value};
+pub use jepsen::{History, Mistake, parse_initial_value};
 use sequential::Start;
 pub use witness::Witness;
 
 /// Whether a history is linearizable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// It is.
+    /// The history is linearizable.
     Linearizable,
-    /// It is not.
+    /// The history is not linearizable, as the witness shows.
     Violated(Witness),
-    /// No key is known to be violated, but too many orders fit the completion of this call.
+    /// No violation was found, but too many orders were possible at the completion of this call.
     Undecided(Call),
 }
 
-/// Decides whether calls are linearizable. Each key begins with the [`first_value`], or else empty.
+/// Decides whether `calls` are linearizable. Each key begins with `first`, a result of
+/// [`parse_initial_value`], or else empty.
 pub fn check(object: Object, first: Option<Text>, calls: &[Call]) -> Verdict {
     let start = first.map_or(Start::Empty, Start::Value);
     let mut keys: BTreeMap<_, Vec<Call>> = BTreeMap::new();
-    calls.iter().for_each(|call| keys.entry(&call.key).or_default().push(call.clone()));
+    for call in calls {
+        keys.entry(&call.key).or_default().push(call.clone());
+    }
     let mut verdict = Verdict::Linearizable;
     for calls in keys.into_values() {
-        match decision::verdict(object, calls, &start) {
+        match decision::check_key(object, calls, &start) {
             Verdict::Linearizable => {}
             violated @ Verdict::Violated(_) => return violated,
             undecided @ Verdict::Undecided(_) => verdict = undecided,
@@ -63,9 +66,10 @@ pub fn check(object: Object, first: Option<Text>, calls: &[Call]) -> Verdict {
     verdict
 }
 
-/// Whether the calls of a violated register are linearizable without their reads of `nil`.
+/// Returns whether the non-linearizable `calls` of a register become linearizable when their reads
+/// of `nil` are removed.
 ///
-/// Knossos takes such a read for one whose result is unknown, and so allows it at any time.
+/// Knossos treats such a read as a read with an unknown result, and so allows it at any time.
 pub fn fails_only_for_nil(first: Option<Text>, calls: &[Call], witness: &Witness) -> bool {
     let reads_nil = |call: &Call| call.operation == Operation::Read(Some(call::NIL.into()));
     // A witness without such a read proves a violation of the other calls.

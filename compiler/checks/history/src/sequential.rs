@@ -1,7 +1,7 @@
-//! The sequential objects.
+//! The sequential specifications of the objects.
 //!
-//! An object knows all calls of its history. So it merges states that no call tells apart, and
-//! refuses steps that a later call would contradict. Neither changes a verdict.
+//! A specification has access to all calls of its history. So it merges states that no call
+//! distinguishes, and rejects steps that a later call would contradict. Neither changes a verdict.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -21,18 +21,18 @@ pub enum Start {
 /// The state of an object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum State {
-    /// Whatever value suits the next call.
+    /// An unknown value, which matches whatever the next call expects.
     Any,
     Value(Text),
-    /// A value that no call finds, not even after appends.
+    /// A value that no call observes, even after further appends.
     Unread,
-    /// The elements of a queue, with `None` for those that no certain call dequeues.
+    /// The elements of a queue, with `None` for each element that no `:ok` call dequeues.
     Queue(Vec<Option<Text>>),
 }
 
 impl State {
-    /// About the number of its words in memory.
-    pub fn size(&self) -> usize {
+    /// Returns the approximate size of the state in words of memory.
+    pub fn size_in_words(&self) -> usize {
         match self {
             Self::Any | Self::Unread => 0,
             Self::Value(text) => text.len() / 8,
@@ -41,19 +41,21 @@ impl State {
     }
 }
 
-/// An object with what its calls find.
+/// The sequential specification of an object, with the values that the calls of its history
+/// observe.
 pub struct Sequential<'c> {
     object: Object,
-    /// The values that calls find.
+    /// The values that some call observes.
     found: BTreeSet<&'c str>,
-    /// The certain dequeue of each element that is enqueued once and dequeued once.
+    /// For each element that is enqueued once and dequeued once, the call that dequeues it.
     dequeues: BTreeMap<&'c str, &'c Call>,
-    /// The index of the invocation of the first uncertain dequeue.
+    /// The index of the invocation of the first dequeue with an unknown outcome.
     first_loss: Option<usize>,
 }
 
-/// The value that an operation has to find.
-pub fn expected(operation: &Operation) -> Option<&Text> {
+/// Returns the value that `operation` must observe: the result of a read or a dequeue, or the old
+/// value of a compare-and-set.
+pub fn observed_value(operation: &Operation) -> Option<&Text> {
     match operation {
         Operation::Read(found) | Operation::Dequeue(found) => found.as_ref(),
         Operation::Swap(old, _) => Some(old),
@@ -61,8 +63,9 @@ pub fn expected(operation: &Operation) -> Option<&Text> {
     }
 }
 
-/// The value or the element that an operation leaves, whatever was there before.
-pub fn left(operation: &Operation) -> Option<&Text> {
+/// Returns the value that `operation` writes or enqueues, if that does not depend on the previous
+/// state.
+pub fn written_value(operation: &Operation) -> Option<&Text> {
     match operation {
         Operation::Write(new) | Operation::Swap(_, new) | Operation::Enqueue(new) => Some(new),
         Operation::Read(_) | Operation::Append(_) | Operation::Dequeue(_) => None,
@@ -71,7 +74,7 @@ pub fn left(operation: &Operation) -> Option<&Text> {
 
 impl<'c> Sequential<'c> {
     pub fn new(object: Object, calls: &'c [Call]) -> Self {
-        let found = calls.iter().filter_map(|call| expected(&call.operation)).map(|it| &**it);
+        let found = calls.iter().filter_map(|call| observed_value(&call.operation)).map(|it| &**it);
         let mut by_element: BTreeMap<&str, Vec<&Call>> = BTreeMap::new();
         for call in calls {
             if let Operation::Enqueue(element) | Operation::Dequeue(Some(element)) = &call.operation
@@ -91,19 +94,19 @@ impl<'c> Sequential<'c> {
         Self { object, found: found.collect(), dequeues: dequeues.collect(), first_loss }
     }
 
-    pub fn initial(&self, start: &Start) -> State {
+    pub fn initial_state(&self, start: &Start) -> State {
         match (start, self.object) {
-            (Start::Empty, Object::Register) => self.value(NIL),
-            (Start::Empty, Object::Store) => self.value(""),
+            (Start::Empty, Object::Register) => self.state_with_value(NIL),
+            (Start::Empty, Object::Store) => self.state_with_value(""),
             (Start::Empty, Object::Queue) => State::Queue(Vec::new()),
             (_, Object::Queue) => panic!("a queue begins empty"),
-            (Start::Value(text), _) => self.value(text),
+            (Start::Value(text), _) => self.state_with_value(text),
             (Start::Any, _) => State::Any,
         }
     }
 
-    /// The state with a value.
-    fn value(&self, text: &str) -> State {
+    /// Returns the state that holds `text`, or `State::Unread` if no call can observe that value.
+    fn state_with_value(&self, text: &str) -> State {
         let next = self.found.range(text..).next();
         let may_be_found = |found: &&str| match self.object {
             Object::Store => found.starts_with(text),
@@ -112,28 +115,29 @@ impl<'c> Sequential<'c> {
         if next.is_some_and(may_be_found) { State::Value(text.into()) } else { State::Unread }
     }
 
-    /// Whether an order may need an uncertain call with an operation.
+    /// Returns whether a linearisation may need a call with `operation` whose outcome is unknown.
     pub fn may_need(&self, operation: &Operation) -> bool {
         match operation {
             Operation::Read(_) => false,
             Operation::Write(new) | Operation::Swap(_, new) | Operation::Enqueue(new) => {
-                self.value(new) != State::Unread
+                self.state_with_value(new) != State::Unread
             }
             Operation::Append(rest) => self.found.iter().any(|found| found.contains(&**rest)),
             Operation::Dequeue(_) => true,
         }
     }
 
-    /// The state after an operation, if that can happen with its result.
-    pub fn after(&self, operation: &Operation, state: &State) -> Option<State> {
+    /// Applies `operation` to `state` and returns the next state, or `None` if the operation cannot
+    /// have its recorded result there.
+    pub fn apply_operation(&self, operation: &Operation, state: &State) -> Option<State> {
         let has =
             |text: &Text| matches!(state, State::Value(own) if own == text) || *state == State::Any;
         match (operation, state) {
-            (Operation::Read(Some(found)), _) => has(found).then(|| self.value(found)),
-            (Operation::Write(new), _) => Some(self.value(new)),
-            (Operation::Swap(old, new), _) => has(old).then(|| self.value(new)),
+            (Operation::Read(Some(found)), _) => has(found).then(|| self.state_with_value(found)),
+            (Operation::Write(new), _) => Some(self.state_with_value(new)),
+            (Operation::Swap(old, new), _) => has(old).then(|| self.state_with_value(new)),
             (Operation::Append(rest), State::Value(text)) => {
-                Some(self.value(&format!("{text}{rest}")))
+                Some(self.state_with_value(&format!("{text}{rest}")))
             }
             (Operation::Read(None) | Operation::Append(_), _) => Some(state.clone()),
             (Operation::Enqueue(element), State::Queue(queue)) => {
@@ -159,8 +163,9 @@ impl<'c> Sequential<'c> {
         }
     }
 
-    /// Whether an operation fits a state, and changes no state that it fits.
-    pub fn observes(&self, operation: &Operation, state: &State) -> bool {
+    /// Returns whether `operation` is possible in `state`, and leaves unchanged every state in
+    /// which it is possible.
+    pub fn is_pure_observation(&self, operation: &Operation, state: &State) -> bool {
         match (operation, state) {
             (Operation::Read(Some(found)), State::Value(own)) => found == own,
             (Operation::Swap(old, new), State::Value(own)) => old == own && new == own,
@@ -171,8 +176,9 @@ impl<'c> Sequential<'c> {
         }
     }
 
-    /// The moment by which all elements that are enqueued before a call have left the queue: the
-    /// end of the dequeue of its own element, or its own end if it finds the queue empty.
+    /// Returns the moment by which all elements enqueued before `call` must have left the queue.
+    /// For an enqueue, this is the completion of its element's dequeue. For a dequeue that finds
+    /// the queue empty, it is its own completion.
     pub fn deadline(&self, call: &Call) -> Option<Moment> {
         match &call.operation {
             Operation::Enqueue(element) => self.dequeues.get(&**element)?.ended,
@@ -181,22 +187,23 @@ impl<'c> Sequential<'c> {
         }
     }
 
-    /// Whether an element may leave a queue before a moment.
-    pub fn may_leave(&self, element: &str, limit: Moment) -> bool {
-        self.may_leave_as(self.found.get(element).copied(), limit)
+    /// Returns whether `element` may be dequeued before the moment `limit`.
+    pub fn may_dequeue_before(&self, element: &str, limit: Moment) -> bool {
+        self.may_dequeue_stored_before(self.found.get(element).copied(), limit)
     }
 
-    /// The same for an element as a state has it.
-    fn may_leave_as(&self, element: Option<&str>, limit: Moment) -> bool {
+    /// Returns whether a stored queue element may be dequeued before `limit`. `None` is an element
+    /// that no `:ok` call dequeues.
+    fn may_dequeue_stored_before(&self, element: Option<&str>, limit: Moment) -> bool {
         match element {
             Some(element) => self.dequeues.get(element).is_none_or(|call| call.began < limit),
             None => self.first_loss.is_some_and(|began| began < limit.index),
         }
     }
 
-    /// Whether one element may leave a queue before another.
+    /// Returns whether the element `first` may be dequeued before the element `second`.
     fn may_precede(&self, first: Option<&str>, second: &str) -> bool {
         let limit = self.dequeues.get(second).and_then(|call| call.ended);
-        limit.is_none_or(|limit| self.may_leave_as(first, limit))
+        limit.is_none_or(|limit| self.may_dequeue_stored_before(first, limit))
     }
 }

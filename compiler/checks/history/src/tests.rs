@@ -165,9 +165,13 @@ fn of_key(calls: &[Call], key: &str) -> Vec<Call> {
 /// Whether the calls of one key have an order. Both methods have to agree.
 fn by_both_methods(object: Object, calls: &[Call], start: &Start, text: &str) -> bool {
     let mut work = usize::MAX;
-    let has_order = one_order::exists(object, calls, start, &mut work).unwrap();
+    let has_order = one_order::has_linearization(object, calls, start, &mut work).unwrap();
     let expected = if has_order { Decision::Linearizable } else { Decision::Violated };
-    assert_eq!(all_orders::decide(object, calls, start), expected, "{start:?}\n{text}");
+    assert_eq!(
+        all_orders::decide_linearizability(object, calls, start),
+        expected,
+        "{start:?}\n{text}"
+    );
     has_order
 }
 
@@ -249,7 +253,8 @@ fn both_methods_agree_on_longer_histories() {
 fn a_search_without_enough_work_has_no_answer() {
     let text = "0 :invoke :write 1\n0 :ok :write 1\n0 :invoke :read nil\n0 :ok :read 2\n";
     let calls = History::read(Object::Register, text, None).unwrap().calls;
-    let search = |mut work| one_order::exists(Object::Register, &calls, &Start::Empty, &mut work);
+    let search =
+        |mut work| one_order::has_linearization(Object::Register, &calls, &Start::Empty, &mut work);
     assert_eq!([0, 10, 1000].map(search), [None, None, Some(false)]);
 }
 
@@ -294,7 +299,7 @@ fn values_are_equal_as_in_clojure() {
     let all =
         || (0..).zip(classes).flat_map(|(class, texts)| texts.iter().map(move |it| (class, *it)));
     for (class, text) in all() {
-        assert_eq!(value(text).flaw(), None);
+        assert_eq!(value(text).find_incomparable_part(), None);
         for (other_class, other) in all() {
             let is_equal = value(text).to_string() == value(other).to_string();
             assert_eq!(is_equal, class == other_class, "{text} and {other}");
@@ -303,7 +308,7 @@ fn values_are_equal_as_in_clojure() {
     for text in
         ["010", "1x", "1/0", "1e999", "[\"\\q\"]", "\"\\ud83d\"", "\"\u{fffd}\"", "{1 2 1 3}"]
     {
-        assert!(value(text).flaw().is_some(), "{text}");
+        assert!(value(text).find_incomparable_part().is_some(), "{text}");
     }
 }
 

@@ -1,8 +1,9 @@
-//! Lies that have the same effect.
+//! Merges Byzantine messages that have the same effect.
 //!
-//! From a certificate, a process only takes what it certifies. So of all certificates that liars
-//! can make, they need to send only one for each effect. If honest processes sign such
-//! certificates, liars only have to know that one with that effect has been signed.
+//! A process takes from a certificate only what it certifies. So of all certificates that Byzantine
+//! nodes can build, they need to send only one for each effect. If honest processes sign such
+//! certificates, Byzantine nodes only need to know that some certificate with that effect has been
+//! signed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,22 +15,25 @@ use evc_search::{Fact, Lie, Lies};
 use super::signed::Signature;
 use super::universe::Universe;
 
-/// The effects of a message on the nodes to which liars send it.
+/// The effects of a Byzantine message: its index, and the ID of the response of each receiver.
 type Effects = (Option<u32>, Vec<(Loc, usize)>);
 
-/// The messages that liars can send, each with the signed values of others that it needs. Of lies
-/// with the same effect on a node, only one is kept.
-pub(super) fn distinct(lies: &[Lie<Message>], universe: &Universe<'_>) -> Lies<Message> {
+/// Converts `lies` into the set that a search uses, in which each message lists the honest
+/// signatures that it requires. Of messages with the same effect on a node, only one is kept.
+pub(super) fn merge_equivalent_lies(
+    lies: &[Lie<Message>],
+    universe: &Universe<'_>,
+) -> Lies<Message> {
     let Universe { schema, signatures, given, listeners, .. } = universe;
-    let numbers = facts(lies, universe);
+    let numbers = assign_fact_ids(lies, universe);
     let mut all = Vec::new();
     let mut alike = BTreeMap::new();
     let mut first: BTreeMap<_, Message> = BTreeMap::new();
     for lie in lies {
-        let needs = signatures.needed(schema.header(&lie.msg), &lie.msg.body);
+        let needs = signatures.required_to_send(schema.header(&lie.msg), &lie.msg.body);
         let needs = needs.iter().filter(|signature| !given.contains(signature));
         let needs: BTreeSet<Fact> = needs.map(|signature| numbers[signature]).collect();
-        if let Some(response) = listeners.as_ref().and_then(|it| it.response(lie.to, &lie.msg)) {
+        if let Some(response) = listeners.as_ref().and_then(|it| it.response_id(lie.to, &lie.msg)) {
             let key = (lie.to, lie.msg.index, lie.msg.authentic, response, needs.clone());
             if let Some(same) = first.get(&key) {
                 alike.insert((lie.to, lie.msg.clone()), same.clone());
@@ -42,25 +46,26 @@ pub(super) fn distinct(lies: &[Lie<Message>], universe: &Universe<'_>) -> Lies<M
     let schema = schema.clone();
     let signatures = signatures.clone();
     let learns = move |msg: &Message| {
-        let learned = signatures.learned(schema.header(msg), &msg.body).into_iter();
+        let learned = signatures.learned_from(schema.header(msg), &msg.body).into_iter();
         learned.filter_map(|signature| numbers.get(&signature).copied()).collect()
     };
     Lies::new(all, Arc::new(learns)).standing_for(alike)
 }
 
-/// A number for each value that others have signed and that lies need. Values have the same number
-/// if liars can do the same with them.
-fn facts(lies: &[Lie<Message>], universe: &Universe<'_>) -> BTreeMap<Signature, Fact> {
+/// Assigns a fact ID to each honestly signed value that `lies` require. Values share an ID if
+/// Byzantine nodes can achieve the same effects with them.
+fn assign_fact_ids(lies: &[Lie<Message>], universe: &Universe<'_>) -> BTreeMap<Signature, Fact> {
     let Universe { schema, signatures, listeners, .. } = universe;
-    // The effects of each value as a whole message; `None` if it is also a part of others.
+    // The effects of each signed value when it is sent as a whole message. `None` if it is also
+    // part of other messages.
     let mut uses: BTreeMap<Signature, Option<Effects>> = BTreeMap::new();
     for Lie { to, msg, .. } in lies {
-        for signature in signatures.needed(schema.header(msg), &msg.body) {
+        for signature in signatures.required_to_send(schema.header(msg), &msg.body) {
             let is_whole = signature.value == msg.body;
-            let response = || listeners.as_ref()?.response(*to, msg).filter(|_| is_whole);
+            let response = || listeners.as_ref()?.response_id(*to, msg);
             let usage = uses.entry(signature).or_insert_with(|| Some((msg.index, Vec::new())));
             match (usage.as_mut(), response()) {
-                (Some((index, effects)), Some(response)) if *index == msg.index => {
+                (Some((index, effects)), Some(response)) if is_whole && *index == msg.index => {
                     effects.push((*to, response));
                 }
                 _ => *usage = None,

@@ -1,15 +1,15 @@
-//! The values that liars try, at each place of a message.
+//! The values that Byzantine nodes try at each position in a message.
 //!
-//! Most types have infinitely many values. Liars use those that occur, as claims do: a place of a
-//! lie, such as the second component of a vote, has the values that this place has in messages of
-//! honest runs. Only a message that never occurs in these runs takes the values of its types from
-//! all places, or small ones (`small`). A later search gives each place all values of its type
-//! (`wide`).
+//! Most types have infinitely many values. Like claims, Byzantine nodes use the values that occur:
+//! a position in a message, such as the second component of a vote, takes the values that it has in
+//! the messages of honest runs. Only a message that never occurs in these runs takes the values of
+//! its types from all positions, or small values (`small`). A later search gives each position all
+//! values of its type (`wide`).
 //!
-//! A signed value has the same domain wherever it is. Liars sign all values of that domain
-//! themselves, and pass on the values that others have signed. A digest that occurs stands for a
-//! value of some type, and liars also use the digests of the other values that they can make of
-//! this type.
+//! A signed value has the same domain wherever it appears. Byzantine nodes sign all values of that
+//! domain themselves, and pass on the values that others have signed. A digest that occurs stands
+//! for a value of some type, and Byzantine nodes also use the digests of the other values of this
+//! type that they can build.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +23,7 @@ mod effective;
 pub(crate) mod small;
 mod wide;
 
-/// The values at one place of a message, by their forms.
+/// The values that can appear at one position in a message, grouped by their form.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Domain {
     /// Values without parts, in the order in which they occurred.
@@ -31,29 +31,30 @@ pub(crate) struct Domain {
     /// The components of tuples and records, by the number of components and the names of the
     /// fields.
     tuples: BTreeMap<(usize, Option<Fields>), Vec<Domain>>,
-    /// The elements of lists and of bags, with the greatest length.
+    /// The domain of list elements, with the maximum length. `bags` is the same for bags.
     lists: Option<(Box<Domain>, usize)>,
     bags: Option<(Box<Domain>, usize)>,
-    /// The keys and the values of maps, with the greatest number of entries.
+    /// The domains of the keys and the values of maps, with the maximum number of entries.
     maps: Option<(Box<[Domain; 2]>, usize)>,
     left: Option<Box<Domain>>,
     right: Option<Box<Domain>>,
     /// The arguments of data constructors.
     data: BTreeMap<Tok, Domain>,
-    /// The type of what is signed.
+    /// The type of the contents, if signed values appear here.
     signed: Option<Ty>,
-    /// Whether it has values that liars cannot make, such as functions.
+    /// Whether the domain has values that Byzantine nodes cannot build, such as functions.
     is_opaque: bool,
 }
 
 /// The signed values with contents of one type.
 #[derive(Default)]
 struct Signatures {
-    /// The contents; `None` while a value is added to them.
+    /// The domain of the signed contents. It is `None` while a value is being added to it.
     contents: Option<Domain>,
-    /// The contents that are still to be added, which were found inside others.
+    /// Contents that were found nested inside other contents, and are yet to be added.
     nested: Vec<Value>,
-    /// The values that occur, of honest nodes and of liars.
+    /// The occurring values that honest nodes have signed. `own` has those that Byzantine nodes
+    /// have signed.
     honest: Vec<Value>,
     own: Vec<Value>,
 }
@@ -64,21 +65,21 @@ impl Signatures {
     }
 }
 
-/// The context in which values are made.
+/// The context in which values are generated.
 #[derive(Clone, Copy)]
 struct Making<'a> {
     common: &'a Common<'a>,
     /// The maximum number of values.
     most: usize,
-    /// Whether the values are made for their digests. They then contain only digests that occur,
-    /// because a value could contain the digest of a value of its own type.
+    /// Whether the values are generated only to take their digests. They then contain only digests
+    /// that occur, because a value could contain the digest of a value of its own type.
     is_digested: bool,
-    /// The types of the signed contents of which the values are parts. A part of such a type is one
-    /// that occurs, because there would be no end to chains of signatures.
+    /// The types of the signed contents that enclose the values. A nested signed value of such a
+    /// type is limited to those that occur, because chains of signatures would otherwise never end.
     signed: &'a [&'a Ty],
 }
 
-/// The data that the domains of all places share.
+/// The data that the domains of all positions share.
 pub(crate) struct Common<'a> {
     pub(crate) system: &'a System,
     pub(crate) liars: &'a [Loc],
@@ -93,7 +94,7 @@ pub(crate) struct Common<'a> {
 }
 
 impl<'a> Common<'a> {
-    /// Nothing has occurred yet.
+    /// Creates the shared data for `system`, with no values recorded yet.
     pub(crate) fn new(system: &'a System, liars: &'a [Loc]) -> Self {
         let atoms = BTreeMap::new();
         let signed = BTreeMap::new();
@@ -101,8 +102,9 @@ impl<'a> Common<'a> {
         Self { system, liars, atoms, signed, digests: BTreeMap::new(), everywhere }
     }
 
-    /// Notes a value, whose digest may occur.
-    fn digest(&mut self, value: &Value, ty: &Ty) {
+    /// Records the digest of `value`, and adds `value` to the values of type `ty` that occur
+    /// anywhere.
+    fn record_value(&mut self, value: &Value, ty: &Ty) {
         let Some(digest) = value.digest().filter(|digest| !self.digests.contains_key(digest))
         else {
             return;
@@ -114,39 +116,46 @@ impl<'a> Common<'a> {
                 self.everywhere.len() - 1
             });
         let mut domain = std::mem::take(&mut self.everywhere[place].1);
-        domain.put(value, ty, self, false);
+        domain.add_recursively(value, ty, self, false);
         self.everywhere[place].1 = domain;
     }
 
     /// The domain that contains the value with this digest, if that value occurs.
-    fn digested(&self, digest: &Digest) -> Option<&Domain> {
+    fn domain_of_digest(&self, digest: &Digest) -> Option<&Domain> {
         let ty = self.digests.get(digest)?;
         self.everywhere.iter().find(|(other, _)| other == ty).map(|(_, domain)| domain)
     }
 
-    fn atom(&mut self, value: &Value, ty: &Ty) {
-        add_once(self.atoms.entry(ty.clone()).or_default(), value);
+    /// Records `value` among the values without parts of type `ty`.
+    fn record_atom(&mut self, value: &Value, ty: &Ty) {
+        push_if_absent(self.atoms.entry(ty.clone()).or_default(), value);
     }
 
-    fn signatures(&mut self, ty: &Ty) -> &mut Signatures {
+    /// Returns the entry for signed values with contents of type `ty`, and creates it if necessary.
+    fn signatures_entry(&mut self, ty: &Ty) -> &mut Signatures {
         let none = || Signatures { contents: Some(Domain::default()), ..Signatures::default() };
         self.signed.entry(ty.clone()).or_insert_with(none)
     }
 
-    fn sign(&mut self, value: &Value, signed: &Signed<Value>, ty: &Ty) {
+    /// Records the signed `value` as honest or Byzantine according to its signer, and adds its
+    /// content to the domain for type `ty`.
+    fn record_signed_value(&mut self, value: &Value, signed: &Signed<Value>, ty: &Ty) {
         let is_own = self.liars.contains(signed.signer());
-        let signatures = self.signatures(ty);
-        add_once(if is_own { &mut signatures.own } else { &mut signatures.honest }, value);
+        let signatures = self.signatures_entry(ty);
+        push_if_absent(if is_own { &mut signatures.own } else { &mut signatures.honest }, value);
         signatures.nested.push(signed.content().clone());
+        // If the domain is missing, an enclosing call is adding to it, and will also add the
+        // content queued in `nested`.
         let Some(mut contents) = signatures.contents.take() else { return };
-        while let Some(content) = self.signatures(ty).nested.pop() {
+        while let Some(content) = self.signatures_entry(ty).nested.pop() {
             contents.add(&content, ty, self);
         }
-        self.signatures(ty).contents = Some(contents);
+        self.signatures_entry(ty).contents = Some(contents);
     }
 
-    /// The type of the argument of a data constructor; `None` if the type hides its constructors.
-    fn argument(&self, ty: &Ty, constructor: &Tok) -> Option<Ty> {
+    /// Returns the argument type of `constructor` in the data type `ty`, or `None` if the type
+    /// hides its constructors.
+    fn constructor_argument_type(&self, ty: &Ty, constructor: &Tok) -> Option<Ty> {
         let Ty::Named(name) = ty else { return None };
         match &self.system.types.iter().find(|def| def.name == *name)?.kind {
             TypeKind::Data(all) => {
@@ -159,20 +168,23 @@ impl<'a> Common<'a> {
 }
 
 impl Domain {
-    /// Adds a value of that type that occurs at this place.
+    /// Adds `value`, which has type `ty` and occurs at this position.
     pub(crate) fn add(&mut self, value: &Value, ty: &Ty, common: &mut Common<'_>) {
-        self.put(value, ty, common, true);
+        self.add_recursively(value, ty, common, true);
     }
 
-    /// Adds a value. `is_new` is false if this domain is one of `Common::everywhere`.
-    fn put(&mut self, value: &Value, ty: &Ty, common: &mut Common<'_>, is_new: bool) {
+    /// Adds `value` of type `ty` to this domain, and its parts to the inner domains. `is_new` is
+    /// false if this domain belongs to `Common::everywhere`.
+    fn add_recursively(&mut self, value: &Value, ty: &Ty, common: &mut Common<'_>, is_new: bool) {
         if is_new {
-            common.digest(value, ty);
+            common.record_value(value, ty);
         }
         let mut all = |slot: &mut Option<(Box<Self>, usize)>, elements: &[Value], ty: &Ty| {
             let (domain, length) = slot.get_or_insert_default();
             *length = elements.len().max(*length);
-            elements.iter().for_each(|element| domain.put(element, ty, &mut *common, is_new));
+            for element in elements {
+                domain.add_recursively(element, ty, &mut *common, is_new);
+            }
         };
         match (value, ty) {
             (_, Ty::Tuple(types) | Ty::Record(_, types))
@@ -181,7 +193,7 @@ impl Domain {
                 let places = self.tuples.entry((parts.len(), value.fields())).or_default();
                 places.resize(parts.len(), Self::default());
                 for (place, (part, ty)) in places.iter_mut().zip(parts.iter().zip(types.iter())) {
-                    place.put(part, ty, &mut *common, is_new);
+                    place.add_recursively(part, ty, &mut *common, is_new);
                 }
             }
             (Value::List(elements), Ty::List(ty)) => all(&mut self.lists, elements, ty),
@@ -189,19 +201,21 @@ impl Domain {
             (Value::Map(entries), Ty::Map(key_ty, other)) => {
                 let (parts, length) = self.maps.get_or_insert_default();
                 *length = entries.len().max(*length);
-                for (key, value) in entries.iter() {
-                    parts[0].put(key, key_ty, &mut *common, is_new);
-                    parts[1].put(value, other, &mut *common, is_new);
+                for (key, value) in entries {
+                    parts[0].add_recursively(key, key_ty, &mut *common, is_new);
+                    parts[1].add_recursively(value, other, &mut *common, is_new);
                 }
             }
             (Value::Inl(inner), Ty::Sum(ty, _)) => {
-                self.left.get_or_insert_default().put(inner, ty, &mut *common, is_new);
+                self.left.get_or_insert_default().add_recursively(inner, ty, &mut *common, is_new);
             }
             (Value::Inr(inner), Ty::Sum(_, ty)) => {
-                self.right.get_or_insert_default().put(inner, ty, &mut *common, is_new);
+                self.right.get_or_insert_default().add_recursively(inner, ty, &mut *common, is_new);
             }
-            (Value::Data(name, inner), ty) if let Some(argument) = common.argument(ty, name) => {
-                self.data.entry(name.clone()).or_default().put(
+            (Value::Data(name, inner), ty)
+                if let Some(argument) = common.constructor_argument_type(ty, name) =>
+            {
+                self.data.entry(name.clone()).or_default().add_recursively(
                     inner,
                     &argument,
                     &mut *common,
@@ -210,82 +224,97 @@ impl Domain {
             }
             (Value::Signed(signed), Ty::Signed(ty)) => {
                 self.signed = Some((**ty).clone());
-                common.sign(value, signed, ty);
+                common.record_signed_value(value, signed, ty);
             }
-            // A liar can always send both booleans.
+            // A Byzantine node can always send both booleans.
             (Value::Bool(_), _) => self.atoms = [false, true].map(Value::Bool).into(),
             // Functions cannot be compared.
             (Value::Function(_), _) => self.is_opaque = true,
             (value, ty) => {
-                common.atom(value, ty);
-                add_once(&mut self.atoms, value);
+                common.record_atom(value, ty);
+                push_if_absent(&mut self.atoms, value);
                 self.is_opaque = false;
             }
         }
     }
 
-    /// The values that can be made for this place, at most `most`. Values whose parts occurred
-    /// first come first.
+    /// Returns at most `most` values that can be built for this position. Values whose parts
+    /// occurred first come first.
     pub(crate) fn values(&self, common: &Common<'_>, most: usize) -> Listing<Value> {
-        self.made(Making { common, most, is_digested: false, signed: &[] })
+        self.generate_values(Making { common, most, is_digested: false, signed: &[] })
     }
 
-    /// The values that liars can make.
-    fn made(&self, making: Making<'_>) -> Listing<Value> {
+    /// Generates the values of this domain that Byzantine nodes can build, up to the limit in
+    /// `making`.
+    fn generate_values(&self, making: Making<'_>) -> Listing<Value> {
         let most = making.most;
         let rows = |places: &[Self]| {
-            let parts: Listing<Vec<Value>> = places.iter().map(|part| part.made(making)).collect();
-            parts.and_then(|parts| Listing::first(most, |more| combinations(&parts, more)))
+            let parts: Listing<Vec<Value>> =
+                places.iter().map(|part| part.generate_values(making)).collect();
+            parts
+                .and_then(|parts| Listing::enumerate_up_to(most, |more| combinations(&parts, more)))
         };
-        let mut values = self.whole(making);
+        let mut values = self.atomic_values(making);
         for ((_, fields), places) in &self.tuples {
             values.append(rows(places).map(|row| Value::product(fields.as_ref(), row)));
         }
         if let Some((domain, length)) = &self.lists {
-            let lists = domain.made(making).and_then(|all| extended(&all, *length, most, |_| 0));
+            let lists = domain
+                .generate_values(making)
+                .and_then(|all| ordered_sequences(&all, *length, most, |_| 0));
             values.append(lists.map(Value::list));
         }
         if let Some((domain, length)) = &self.bags {
-            let bags = |all: Vec<Value>| extended(&all, *length, most, |last| last);
-            values.append(domain.made(making).and_then(bags).map(Value::bag));
+            let bags = |all: Vec<Value>| ordered_sequences(&all, *length, most, |last| last);
+            values.append(domain.generate_values(making).and_then(bags).map(Value::bag));
         }
         if let Some((parts, length)) = &self.maps {
-            values.append(rows(&parts[..]).and_then(|entries| maps(&entries, *length, most)));
+            values.append(
+                rows(&parts[..]).and_then(|entries| enumerate_maps(&entries, *length, most)),
+            );
         }
         for (inner, make) in [(&self.left, Value::Inl as fn(_) -> _), (&self.right, Value::Inr)] {
             let Some(inner) = inner else { continue };
-            values.append(inner.made(making).map(|value| make(value.into())));
+            values.append(inner.generate_values(making).map(|value| make(value.into())));
         }
         for (name, inner) in &self.data {
-            values.append(inner.made(making).map(|value| Value::Data(name.clone(), value.into())));
+            values.append(
+                inner.generate_values(making).map(|value| Value::Data(name.clone(), value.into())),
+            );
         }
         if let Some(ty) = &self.signed {
             values.append(signed_values(ty, making));
         }
-        values.limited(most)
+        values.truncated_to(most)
     }
 
-    /// The values without parts, including the digests of other values that liars can make.
-    fn whole(&self, making: Making<'_>) -> Listing<Value> {
-        let mut values = match self.is_opaque {
-            true => Listing::some(self.atoms.clone(), Gap::Type),
-            false => Listing::all(self.atoms.clone()),
+    /// Returns the values without parts. If they include digests, the digests of other values of
+    /// the same type that Byzantine nodes can build are added.
+    fn atomic_values(&self, making: Making<'_>) -> Listing<Value> {
+        let mut values = if self.is_opaque {
+            Listing::incomplete(self.atoms.clone(), Gap::Type)
+        } else {
+            Listing::complete(self.atoms.clone())
         };
+        if making.is_digested {
+            return values;
+        }
         let mut known: BTreeSet<Value> = self.atoms.iter().cloned().collect();
         let mut done: Vec<&Self> = Vec::new();
-        for atom in self.atoms.iter().filter(|_| !making.is_digested) {
+        for atom in &self.atoms {
             let Value::Digest(digest) = atom else { continue };
-            let Some(domain) = making.common.digested(digest) else { continue };
+            let Some(domain) = making.common.domain_of_digest(digest) else { continue };
             if done.iter().any(|other| std::ptr::eq(*other, domain)) {
                 continue;
             }
             done.push(domain);
-            let others = domain.made(Making { is_digested: true, signed: &[], ..making });
+            let others =
+                domain.generate_values(Making { is_digested: true, signed: &[], ..making });
             values = values.and_then(|mut values| {
                 others.and_then(|others| {
                     let digests = others.iter().filter_map(Value::digest).map(Value::Digest);
                     values.extend(digests.filter(|digest| known.insert(digest.clone())));
-                    Listing::all(values)
+                    Listing::complete(values)
                 })
             });
         }
@@ -293,47 +322,47 @@ impl Domain {
     }
 }
 
-/// The values with contents of a type that liars can sign, and those that they can pass on.
+/// Returns the signed values with contents of type `ty` that Byzantine nodes can sign themselves or
+/// pass on.
 fn signed_values(ty: &Ty, making: Making<'_>) -> Listing<Value> {
     let signatures = &making.common.signed[ty];
-    let mut values = match making.signed.contains(&ty) {
-        true => Listing::all(signatures.own.clone()),
-        false => {
-            let signed = &[making.signed, &[ty]].concat();
-            signatures.contents().made(Making { signed, ..making }).and_then(|contents| {
-                Listing::all(contents.iter().flat_map(|content| {
-                    let sign = |liar: &Loc| Value::Signed(Signed::new(*liar, content.clone()));
-                    making.common.liars.iter().map(sign)
-                }))
-            })
-        }
+    let mut values = if making.signed.contains(&ty) {
+        Listing::complete(signatures.own.clone())
+    } else {
+        let signed = &[making.signed, &[ty]].concat();
+        signatures.contents().generate_values(Making { signed, ..making }).and_then(|contents| {
+            Listing::complete(contents.iter().flat_map(|content| {
+                let sign = |liar: &Loc| Value::Signed(Signed::new(*liar, content.clone()));
+                making.common.liars.iter().map(sign)
+            }))
+        })
     };
-    values.append(Listing::all(signatures.honest.clone()));
+    values.append(Listing::complete(signatures.honest.clone()));
     values
 }
 
-fn add_once(values: &mut Vec<Value>, value: &Value) {
+fn push_if_absent(values: &mut Vec<Value>, value: &Value) {
     if !values.contains(value) {
         values.push(value.clone());
     }
 }
 
-/// The combinations of one value for each place, at most `most`. Combinations of earlier values
-/// come first.
+/// Returns at most `most` combinations that take one value from each of `places`. Combinations of
+/// earlier values come first.
 fn combinations(places: &[Vec<Value>], most: usize) -> Vec<Vec<Value>> {
     let mut all = Vec::new();
     let last: usize = places.iter().map(|values| values.len().saturating_sub(1)).sum();
     for rank in 0..=last {
         if places.iter().all(|values| !values.is_empty()) && all.len() < most {
-            choose(places, rank, &mut Vec::new(), most, &mut all);
+            push_combinations_of_rank(places, rank, &mut Vec::new(), most, &mut all);
         }
     }
     all
 }
 
-/// Appends the combinations that begin with `begun`, and in which the indices of the remaining
-/// values add up to `rank`.
-fn choose(
+/// Appends to `all` the combinations that begin with `begun`, and in which the indices of the
+/// remaining values add up to `rank`.
+fn push_combinations_of_rank(
     places: &[Vec<Value>],
     rank: usize,
     begun: &mut Vec<Value>,
@@ -353,17 +382,18 @@ fn choose(
             return;
         }
         begun.push(value.clone());
-        choose(rest, rank - at, begun, most, all);
+        push_combinations_of_rank(rest, rank - at, begun, most, all);
         begun.pop();
     }
 }
 
-/// The maps with up to `length` of some entries, at most `most`. Small ones come first.
-fn maps(entries: &[Vec<Value>], length: usize, most: usize) -> Listing<Value> {
+/// Returns at most `most` maps, each built from up to `length` of the key-value `entries`. Small
+/// maps come first.
+fn enumerate_maps(entries: &[Vec<Value>], length: usize, most: usize) -> Listing<Value> {
     let may_follow = |earlier: &[usize], next: usize| {
         earlier.iter().all(|at| *at < next && entries[*at][0] != entries[next][0])
     };
-    sequences(entries, length, most, may_follow).map(|entries| {
+    enumerate_sequences(entries, length, most, may_follow).map(|entries| {
         let mut map = Map::EMPTY;
         for entry in entries {
             map.insert(entry[0].clone(), entry[1].clone());
@@ -372,9 +402,10 @@ fn maps(entries: &[Vec<Value>], length: usize, most: usize) -> Listing<Value> {
     })
 }
 
-/// The sequences of up to `length` values, at most `most`. `least` maps the index of a value to the
-/// least index that may follow it.
-fn extended(
+/// Returns at most `most` sequences of up to `length` of the `values`. `least` maps the index of a
+/// value to the least index that may follow it: always 0 gives lists, and the same index gives
+/// bags.
+fn ordered_sequences(
     values: &[Value],
     length: usize,
     most: usize,
@@ -382,18 +413,19 @@ fn extended(
 ) -> Listing<Vec<Value>> {
     let may_follow =
         |earlier: &[usize], next| earlier.last().is_none_or(|last| least(*last) <= next);
-    sequences(values, length, most, may_follow)
+    enumerate_sequences(values, length, most, may_follow)
 }
 
-/// The sequences of up to `length` values, at most `most`. Short ones come first. `may_follow` gets
-/// the indices of a sequence, and that of a value that would extend it.
-fn sequences<T: Clone>(
+/// Returns at most `most` sequences of up to `length` of the `values`, shortest first. `may_follow`
+/// receives the indices of a sequence and the index of a value, and says whether the value may
+/// extend the sequence.
+fn enumerate_sequences<T: Clone>(
     values: &[T],
     length: usize,
     most: usize,
     may_follow: impl Fn(&[usize], usize) -> bool,
 ) -> Listing<Vec<T>> {
-    let indices = Listing::first(most, |more| {
+    let indices = Listing::enumerate_up_to(most, |more| {
         let mut all: Vec<Vec<usize>> = vec![Vec::new()];
         let mut at = 0;
         while let Some(begun) = all.get(at).filter(|begun| begun.len() < length).cloned() {

@@ -24,13 +24,17 @@ impl Process for Filtered {
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
         self.machine.step(msg, fx)?;
-        self.filter.iter().for_each(|filter| filter.keep(fx));
+        for filter in self.filter.iter() {
+            filter.retain_allowed(fx);
+        }
         Ok(())
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
         self.machine.offer(fx)?;
-        self.filter.iter().for_each(|filter| filter.keep(fx));
+        for filter in self.filter.iter() {
+            filter.retain_allowed(fx);
+        }
         Ok(())
     }
 

@@ -1,14 +1,15 @@
-//! The messages that nodes can send if they lie.
+//! The messages that Byzantine nodes (*liars*) can send.
 //!
-//! A liar has its keys, and knows whatever any process has sent. `evc_search` lets it send any
-//! message that it can make; this crate determines which these are. There are infinitely many, so
-//! liars use the values that occur in runs without liars (`domain`), and the values with which
-//! honest processes answer lies. Of messages with the same effect, liars send one (`alike`). If
-//! there are far too many, they send a `sample`.
+//! A Byzantine node has its own keys, and knows whatever any process has sent. `evc_search` lets it
+//! send any message that it can construct, and this crate determines these messages (*lies*). There
+//! are infinitely many, so they are built from the values that occur in honest runs (`domain`), and
+//! the values with which honest processes answer Byzantine messages. Of several messages with the
+//! same effect, only one is sent (`alike`). If there are far too many, only a `sample` is sent.
 //!
-//! A liar must be able to send whatever its node sends when it is honest, so a verification gives
-//! it these messages to [imitate](Liars::imitate). Every list on the way from the values to the
-//! lies is a [`Listing`], which keeps the reason if it is incomplete.
+//! A Byzantine node must be able to send whatever it would send if it were honest, so a
+//! verification gives it these messages to [imitate](Liars::add_honest_messages). Every
+//! intermediate list between the values and the messages is a [`Listing`], which records the reason
+//! if it is incomplete.
 
 #![expect(
     clippy::indexing_slicing,
@@ -45,24 +46,27 @@ mod signed;
 pub mod simulated;
 mod universe;
 
-/// The messages that the liars of a search can send.
+/// Generates the messages that Byzantine nodes can send in a search.
 pub struct Liars<'a> {
     universe: Universe<'a>,
     /// The maximum number of bodies for each header.
     bodies_max: usize,
-    /// The lies of the current search.
+    /// The Byzantine messages of the current search.
     tried: Arc<Repertoire>,
-    /// The lies that can be made of all values so far.
+    /// The Byzantine messages that can be built from all values seen so far.
     known: Arc<Repertoire>,
-    /// Why the nodes of the liars may send other values when they are honest.
+    /// The reason why the Byzantine nodes, if they were honest, might send values that are still
+    /// unknown.
     honest: Option<Gap>,
-    /// The budget for each list of lies, if a place also has the values that occur only elsewhere.
+    /// The budget of trial messages for each enumeration. It is set only if each position in a
+    /// message may also take values that occur only at other positions.
     other_places: Option<usize>,
 }
 
 impl<'a> Liars<'a> {
-    /// The liars of a deployment with that lowered specification. `observed` is the specification
-    /// with the observations of the claims, if these are known.
+    /// Creates the generator for the Byzantine nodes of `deployment`, whose lowered specification
+    /// is `system`. `observed` is the specification with the observations of the claims, if these
+    /// are known.
     ///
     /// # Errors
     /// If the specification cannot run with the configuration.
@@ -80,22 +84,26 @@ impl<'a> Liars<'a> {
         Ok(Self { universe, bodies_max, tried, known, honest, other_places: None })
     }
 
-    /// Whether they send only a sample of their lies, so that no search can be complete.
+    /// Returns whether only a sample of the Byzantine messages is sent, so that no search can be
+    /// complete.
     pub fn are_sampled(&self) -> bool {
         self.universe.is_sampled
     }
 
-    /// Whether a place of a lie also has the values that occur only elsewhere.
-    pub fn have_other_places(&self) -> bool {
+    /// Returns whether each position in a Byzantine message also takes values that occur only at
+    /// other positions.
+    pub fn uses_other_places(&self) -> bool {
         self.other_places.is_some()
     }
 
-    /// The lies for a search.
+    /// Returns the Byzantine messages for the current search, with one representative for messages
+    /// that have the same effect.
     pub fn lies(&self) -> Arc<Lies<Message>> {
-        alike::distinct(&self.tried.lies, &self.universe).into()
+        alike::merge_equivalent_lies(&self.tried.lies, &self.universe).into()
     }
 
-    /// Like [`Self::lies`], with some further lies. Each needs the signatures that it contains.
+    /// Returns the Byzantine messages like [`Self::lies`], together with the `further` ones. Each
+    /// requires the honest signatures that it contains.
     pub fn lies_with(&self, further: &[Lie<Message>]) -> Arc<Lies<Message>> {
         let mut lies = self.tried.lies.clone();
         for lie in further {
@@ -103,78 +111,88 @@ impl<'a> Liars<'a> {
                 lies.push(lie.clone());
             }
         }
-        alike::distinct(&lies, &self.universe).into()
+        alike::merge_equivalent_lies(&lies, &self.universe).into()
     }
 
-    /// Adds messages that have occurred in a search.
+    /// Adds the values in `messages`, which have occurred in a search, and rebuilds the Byzantine
+    /// messages from them.
     ///
     /// # Errors
-    /// If a condition of `[verify.only]` faults for a lie.
-    pub fn hear<'m>(&mut self, messages: impl IntoIterator<Item = &'m Msg>) -> Outcome<()> {
-        messages.into_iter().for_each(|msg| self.universe.add(&msg.header, &msg.body));
-        self.make_lies()
+    /// If a condition of `[verify.only]` fails at run time for a Byzantine message.
+    pub fn add_observed_messages<'m>(
+        &mut self,
+        messages: impl IntoIterator<Item = &'m Msg>,
+    ) -> Outcome<()> {
+        for msg in messages {
+            self.universe.add_message(&msg.header, &msg.body);
+        }
+        self.rebuild_known_lies()
     }
 
-    /// From now on, each place of a lie has the values of its type that occur in any message.
-    /// To list the lies, processes get about `tries` messages.
+    /// Lets each position in a Byzantine message take all values of its type that occur in any
+    /// message. To enumerate the messages, about `tries` candidates are tried on the processes.
     ///
     /// # Errors
-    /// If a condition of `[verify.only]` faults for a lie.
+    /// If a condition of `[verify.only]` fails at run time for a Byzantine message.
     pub fn use_other_places(&mut self, tries: usize) -> Outcome<()> {
         self.other_places = Some(tries);
-        self.make_lies()
+        self.rebuild_known_lies()
     }
 
-    fn make_lies(&mut self) -> Outcome<()> {
+    /// Rebuilds the known Byzantine messages from all values seen so far.
+    fn rebuild_known_lies(&mut self) -> Outcome<()> {
         if let Some(tries) = self.other_places {
             self.universe.tries.set(tries);
-            self.universe.widen();
+            self.universe.widen_domains();
         }
-        self.known = self.universe.repertoire(self.bodies_max)?.into();
+        self.known = self.universe.build_repertoire(self.bodies_max)?.into();
         Ok(())
     }
 
-    /// Adds the messages that the nodes of the liars send to other nodes in runs without liars.
+    /// Adds `messages`, which the Byzantine nodes send to other nodes in runs in which they are
+    /// honest.
     ///
     /// # Errors
-    /// If a condition of `[verify.only]` faults for a lie.
-    pub fn imitate(&mut self, messages: &Listing<(Loc, Message)>) -> Outcome<()> {
-        let (messages, gap) = messages.parts();
+    /// If a condition of `[verify.only]` fails at run time for a Byzantine message.
+    pub fn add_honest_messages(&mut self, messages: &Listing<(Loc, Message)>) -> Outcome<()> {
+        let (messages, gap) = messages.items_and_gap();
         let known: BTreeSet<_> = self.known.lies.iter().map(|lie| (lie.to, &lie.msg)).collect();
         let new: Vec<_> =
             messages.iter().filter(|(to, msg)| !known.contains(&(*to, msg))).collect();
         for (_, msg) in &new {
             let header = self.universe.schema.header(msg).clone();
-            self.universe.add_own(&header, &msg.body);
+            self.universe.add_own_message(&header, &msg.body);
         }
         if !new.is_empty() {
-            self.make_lies()?;
+            self.rebuild_known_lies()?;
         }
         self.honest = gap;
         Ok(())
     }
 
-    /// Whether they can make lies that the current search does not have.
-    pub fn have_more(&self) -> bool {
+    /// Returns whether Byzantine messages can be built that the current search does not include.
+    pub fn has_untried_lies(&self) -> bool {
         self.known.lies != self.tried.lies
     }
 
-    /// Gives all lies that they can make to the next search.
-    pub fn try_more(&mut self) {
+    /// Makes the next search use all Byzantine messages that can be built so far.
+    pub fn use_all_known_lies(&mut self) {
         self.tried = Arc::clone(&self.known);
-        // The nodes of the liars may get other answers to these lies.
+        // The new messages may lead to other answers, so the honest behaviour of the Byzantine
+        // nodes is no longer fully known.
         self.honest = Some(Gap::HonestRuns);
     }
 
-    /// The lies that they have tried.
-    pub fn lying(&self) -> Lying {
-        // Even if the lies are the same, their list may no longer be complete.
-        let (repertoire, values) = match self.have_more() {
-            true => (&self.tried, Some(Gap::Answers)),
-            false => (&self.known, self.honest),
+    /// Summarises the Byzantine messages that were tried, for a report.
+    pub fn summary(&self) -> Lying {
+        // Even if the messages are the same, their list may no longer be complete.
+        let (repertoire, values) = if self.has_untried_lies() {
+            (&self.tried, Some(Gap::Answers))
+        } else {
+            (&self.known, self.honest)
         };
         let liars = self.universe.deployment.liars.clone();
-        let uses_other_places = self.have_other_places();
+        let uses_other_places = self.uses_other_places();
         Lying {
             liars,
             bodies: repertoire.bodies.clone(),
@@ -185,12 +203,13 @@ impl<'a> Liars<'a> {
     }
 }
 
-/// Messages that the liars of a deployment can send, with at most `bodies_max` bodies for each
-/// header: who sends them, where they go, and what they are. They are a sample for random runs.
+/// Returns a sample of the messages that the Byzantine nodes of `deployment` can send, for random
+/// runs. Each item is `(sender, receiver, message)`, and each header has at most `bodies_max`
+/// bodies.
 ///
 /// # Errors
 /// If the specification cannot run with the configuration.
-pub fn lies(
+pub fn sample_lies(
     deployment: &Deployment,
     system: &System,
     bodies_max: usize,
@@ -200,5 +219,5 @@ pub fn lies(
         let header = universe.schema.header(&msg).clone();
         (by, to, Msg { header, body: msg.body, authentic: msg.authentic })
     };
-    Ok(universe.repertoire(bodies_max)?.lies.into_iter().map(told).collect())
+    Ok(universe.build_repertoire(bodies_max)?.lies.into_iter().map(told).collect())
 }

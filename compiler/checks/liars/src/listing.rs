@@ -1,45 +1,48 @@
-//! Lists that know whether they are complete.
+//! Lists that record whether they are complete.
 //!
-//! A list that is made of an incomplete one is incomplete, too. The operations of [`Listing`] see
-//! to that, and it does not give its items away without its gap.
+//! A list that is derived from an incomplete list is incomplete too. The operations of [`Listing`]
+//! ensure this, and it never hands out its items without its `Gap`.
 
 use std::fmt;
 
-/// The reason for which liars have not tried every message.
+/// The reason why not every possible Byzantine message was tried.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Gap {
-    /// Honest processes answer lies with ever new values.
+    /// Honest processes keep answering Byzantine messages with new values.
     Answers,
     /// A message has more bodies than the limit allows.
     Bodies,
-    /// A body has a part of whose type there is no known value, or a signed part of no known type.
+    /// A body has a part with a type for which no value is known, or a signed part of unknown type.
     Type,
-    /// The search for the messages that a liar's node sends when it is honest has not ended.
+    /// The search for the messages that a Byzantine node sends when it is honest has not finished.
     HonestRuns,
 }
 
-/// The reason and its remedy, as a part of a sentence.
+/// Writes the reason and its remedy, as part of a sentence.
 impl fmt::Display for Gap {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Self::Answers => {
-                "honest processes answer with values that liars have not tried: `[verify.only]` \
-                 can bound them"
+                "honest nodes keep answering Byzantine messages with new values: bound the values \
+                 in `[verify.only]`"
             }
-            Self::Bodies => "liars could send more messages than they have tried: raise `--bodies`",
+            Self::Bodies => {
+                "the search tried only some of the messages that Byzantine nodes can send: raise \
+                 `--bodies`"
+            }
             Self::Type => {
-                "liars know no value for a part of some message body: put a value of that type \
-                 into `[[messages]]`, and keep `Signed` out of type parameters"
+                "the search has no value for some field of a Byzantine message: put a value of \
+                 that field's type into `[[messages]]`, and keep `Signed` out of type parameters"
             }
             Self::HonestRuns => {
-                "when the liars' nodes are honest, they may send values that liars have not \
-                 tried: `[verify.only]` can bound the values"
+                "the search did not even try all values that a Byzantine node sends if it follows \
+                 the protocol: bound the values in `[verify.only]`"
             }
         })
     }
 }
 
-/// Some items, and why there may be others.
+/// A list of items, with the reason why it may be incomplete.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[must_use]
 pub struct Listing<T> {
@@ -48,23 +51,24 @@ pub struct Listing<T> {
 }
 
 impl<T> Listing<T> {
-    /// A complete list.
-    pub fn all(items: impl IntoIterator<Item = T>) -> Self {
+    /// Creates a list that is known to be complete.
+    pub fn complete(items: impl IntoIterator<Item = T>) -> Self {
         Self { items: items.into_iter().collect(), gap: None }
     }
 
-    /// An incomplete list.
-    pub fn some(items: impl IntoIterator<Item = T>, gap: Gap) -> Self {
+    /// Creates a list that may lack items, for the reason `gap`.
+    pub fn incomplete(items: impl IntoIterator<Item = T>, gap: Gap) -> Self {
         Self { items: items.into_iter().collect(), gap: Some(gap) }
     }
 
-    /// The first `most` of all items that `enumerate` has. It gets the number at which it may stop.
-    pub(crate) fn first(most: usize, enumerate: impl FnOnce(usize) -> Vec<T>) -> Self {
+    /// Returns the first `most` items that `enumerate` produces, marked as incomplete if there are
+    /// more. `enumerate` receives the number of items after which it may stop.
+    pub(crate) fn enumerate_up_to(most: usize, enumerate: impl FnOnce(usize) -> Vec<T>) -> Self {
         // One item beyond the limit shows that the list is incomplete.
-        Self::all(enumerate(most.saturating_add(1))).limited(most)
+        Self::complete(enumerate(most.saturating_add(1))).truncated_to(most)
     }
 
-    /// Why there may be other items.
+    /// Returns the reason why the list may be incomplete, or `None` if it is complete.
     pub(crate) fn gap(&self) -> Option<Gap> {
         self.gap
     }
@@ -74,13 +78,13 @@ impl<T> Listing<T> {
         self.items.len()
     }
 
-    /// The items, and why there may be others.
-    pub(crate) fn parts(&self) -> (&[T], Option<Gap>) {
+    /// Returns the items, and the reason why they may be incomplete.
+    pub(crate) fn items_and_gap(&self) -> (&[T], Option<Gap>) {
         (&self.items, self.gap)
     }
 
-    /// The first `most` items.
-    pub(crate) fn limited(mut self, most: usize) -> Self {
+    /// Keeps only the first `most` items, and marks the list as incomplete if that removes any.
+    pub(crate) fn truncated_to(mut self, most: usize) -> Self {
         self.gap = self.gap.or((self.items.len() > most).then_some(Gap::Bodies));
         self.items.truncate(most);
         self
@@ -92,23 +96,25 @@ impl<T> Listing<T> {
         self.gap = self.gap.or(other.gap);
     }
 
-    /// The list that `derive` makes of the items.
+    /// Returns the list that `derive` builds from the items. It is incomplete if either list is.
     pub(crate) fn and_then<U>(self, derive: impl FnOnce(Vec<T>) -> Listing<U>) -> Listing<U> {
         let Listing { items, gap } = derive(self.items);
         Listing { items, gap: self.gap.or(gap) }
     }
 
-    /// The list of the results of a function for each item.
+    /// Applies `function` to each item, and keeps the gap.
     pub(crate) fn map<U>(self, function: impl FnMut(T) -> U) -> Listing<U> {
-        self.and_then(|items| Listing::all(items.into_iter().map(function)))
+        self.and_then(|items| Listing::complete(items.into_iter().map(function)))
     }
 }
 
-/// The items of each of several lists.
+/// Collects several lists into a list of their item vectors, which is incomplete if any of them is.
 impl<T> FromIterator<Listing<T>> for Listing<Vec<T>> {
     fn from_iter<I: IntoIterator<Item = Listing<T>>>(lists: I) -> Self {
-        let mut all = Self::all([]);
-        lists.into_iter().for_each(|list| all.append(list.and_then(|items| Self::all([items]))));
+        let mut all = Self::complete([]);
+        for list in lists {
+            all.append(list.and_then(|items| Self::complete([items])));
+        }
         all
     }
 }

@@ -1,4 +1,4 @@
-//! A summary of the lies that were tried, for reports.
+//! A summary of the Byzantine messages that were tried, for reports.
 
 use std::fmt::Write as _;
 
@@ -6,16 +6,16 @@ use evc_runtime::{Header, Loc};
 
 use crate::listing::Gap;
 
-/// The bodies that liars have tried for a header.
+/// How many bodies Byzantine nodes have tried for one header.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Tried {
     pub(crate) header: Header,
     pub(crate) count: usize,
-    /// Why other bodies can be made of the same values.
+    /// The reason why further bodies could be built from the same values, if any.
     pub(crate) gap: Option<Gap>,
 }
 
-/// A summary of the lies that were tried.
+/// A summary of the Byzantine messages that were tried.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lying {
     pub(crate) liars: Vec<Loc>,
@@ -27,19 +27,20 @@ pub struct Lying {
 }
 
 impl Lying {
-    /// Why liars could send more than they have tried; `None` if they have tried everything that
-    /// can be made of the values that occur.
+    /// Returns the reason why Byzantine nodes could send more than was tried. Returns `None` if
+    /// everything that can be built from the occurring values was tried.
     pub fn gap(&self) -> Option<Gap> {
         self.bodies.iter().filter_map(|tried| tried.gap).chain(self.values).min()
     }
 
-    /// Whether each place of a lie had the values that occur in any message. Otherwise it had those
-    /// that occur at the same place.
+    /// Returns whether each position in a Byzantine message took values from any position of any
+    /// message. Otherwise it took only the values that occur at the same position.
     pub fn uses_other_places(&self) -> bool {
         self.uses_other_places
     }
 
-    /// Describes it in a sentence.
+    /// Describes the tried messages in a sentence, such as "`b` may send any of 6 messages at any
+    /// time: 4 `vote`, 2 `ack`".
     pub fn words(&self) -> String {
         let liars: Vec<_> = self.liars.iter().map(|liar| format!("`{liar}`")).collect();
         let all: usize = self.bodies.iter().map(|tried| tried.count).sum();
@@ -47,7 +48,7 @@ impl Lying {
             format!("{} may send any of {all} messages at any time", liars.join(" and "));
         let named = self.bodies.iter().filter(|tried| tried.count > 0 || tried.gap.is_some());
         for (at, Tried { header, count, gap }) in named.enumerate() {
-            let cut = if gap.is_some() { " of more" } else { "" };
+            let cut = if gap.is_some() { " (not all)" } else { "" };
             let _ = write!(text, "{} {count}{cut} `{header}`", if at == 0 { ":" } else { "," });
         }
         text.extend(self.is_sample.then_some("; this is a sample, so no search can be complete"));

@@ -1,8 +1,9 @@
-//! A sample of the bodies of a message, for systems in which liars can make far too many.
+//! A sample of the bodies of a message, for systems in which Byzantine nodes can build far too
+//! many.
 //!
-//! Nearly all combinations of parts are refused, for example because their certificates do not fit.
-//! A body that has occurred is consistent, and the runs differ enough to give conflicting ones. So
-//! liars repeat such bodies, and sign those of others as their own.
+//! Nearly all combinations of parts are rejected, for example because their certificates do not
+//! fit. A body that has occurred is consistent, and the runs differ enough to yield conflicting
+//! bodies. So Byzantine nodes replay such bodies, and sign the bodies of others as their own.
 
 use std::collections::BTreeSet;
 
@@ -11,15 +12,17 @@ use evc_runtime::{Loc, Signed, Value};
 #[cfg(test)]
 mod tests;
 
-/// At most `most` bodies that `liars` make of those that have `occurred`, evenly spread.
-pub(crate) fn bodies(occurred: &BTreeSet<Value>, liars: &[Loc], most: usize) -> Vec<Value> {
+/// Returns at most `most` bodies, evenly spread over the bodies that have `occurred` and their
+/// copies signed by each of `liars`.
+pub(crate) fn sample_bodies(occurred: &BTreeSet<Value>, liars: &[Loc], most: usize) -> Vec<Value> {
     let own = occurred.iter().flat_map(|body| liars.iter().map(|liar| signed_by(body, *liar)));
     let all: BTreeSet<Value> = own.chain(occurred.iter().cloned()).collect();
     let gap = all.len().div_ceil(most.max(1)).max(1);
     all.into_iter().step_by(gap).take(most).collect()
 }
 
-/// A body in which a liar has replaced the outermost signatures, except those in collections.
+/// Returns `body` with its outermost signatures replaced by signatures of `liar`. Signatures inside
+/// collections stay unchanged.
 fn signed_by(body: &Value, liar: Loc) -> Value {
     if let Value::Signed(signed) = body {
         return Value::Signed(Signed::new(liar, signed.content().clone()));

@@ -1,4 +1,5 @@
-//! The signatures of honest locations in messages. Liars can pass them on, but cannot make them.
+//! The signatures of honest locations in messages. Byzantine nodes can pass them on, but cannot
+//! forge them.
 
 use evc_runtime::signed_types::{SignedTypes, TypeTag};
 use evc_runtime::{Header, Loc, Schema, Value};
@@ -12,7 +13,7 @@ pub struct Signature {
     pub ty: Option<TypeTag>,
 }
 
-/// A reader of the honest signatures in messages.
+/// Extracts the signatures of honest locations from messages.
 #[derive(Clone, Debug)]
 pub struct HonestSignatures {
     types: SignedTypes,
@@ -20,23 +21,26 @@ pub struct HonestSignatures {
 }
 
 impl HonestSignatures {
-    /// The reader for a system with these messages and liars.
+    /// Creates the extractor for a system with the messages of `schema` and the Byzantine locations
+    /// `liars`.
     pub fn new(schema: &impl Schema, liars: &[Loc]) -> Self {
         Self { types: SignedTypes::of(schema), liars: liars.to_vec() }
     }
 
-    /// The signatures that liars need to send a message. These are the outermost ones, because a
-    /// signed value comes with its content.
-    pub fn needed(&self, header: &Header, body: &Value) -> Vec<Signature> {
-        self.find(header, body, false)
+    /// Returns the honest signatures that a Byzantine node must know in order to send this message.
+    /// Only the outermost are needed, because a signed value comes with its content.
+    pub fn required_to_send(&self, header: &Header, body: &Value) -> Vec<Signature> {
+        self.collect_signatures(header, body, false)
     }
 
-    /// The signatures that liars learn from a message, at any depth.
-    pub fn learned(&self, header: &Header, body: &Value) -> Vec<Signature> {
-        self.find(header, body, true)
+    /// Returns the honest signatures, at any depth, that Byzantine nodes learn from this message.
+    pub fn learned_from(&self, header: &Header, body: &Value) -> Vec<Signature> {
+        self.collect_signatures(header, body, true)
     }
 
-    fn find(&self, header: &Header, body: &Value, is_deep: bool) -> Vec<Signature> {
+    /// Collects the honest signatures in `body`. It looks inside an honestly signed value only if
+    /// `is_deep`.
+    fn collect_signatures(&self, header: &Header, body: &Value, is_deep: bool) -> Vec<Signature> {
         let mut found = Vec::new();
         self.types.each(header, body, &mut |signed, ty| {
             let is_honest = !self.liars.contains(signed.signer());

@@ -1,4 +1,4 @@
-//! The messages that liars can send, in simulated runs and on clusters of test nodes.
+//! The messages that Byzantine nodes can send in simulated runs and on clusters of test nodes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,37 +11,38 @@ use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Effects, Fixed, Header, Loc, Process, Value};
 
-/// The number of bodies that liars try for each header.
+/// The maximum number of bodies that Byzantine nodes try for each header.
 const BODIES_MAX: usize = 500;
 
-/// The lies of a single run: messages made of the values that occur in runs without liars. A search
-/// makes its lies in the same way, with a limit of its own for the bodies.
+/// The Byzantine messages for a single run, built from the values that occur in honest runs. A
+/// search builds its messages in the same way, with its own limit on the bodies.
 #[derive(Debug)]
 pub struct Lies {
     signatures: HonestSignatures,
     all: Vec<Lie>,
-    /// The values that others have to sign before a liar can send them, with their numbers.
+    /// The values that honest nodes must sign before a Byzantine node can send them, with their
+    /// fact IDs.
     facts: BTreeMap<Signature, usize>,
 }
 
-/// A message that a liar can send.
+/// A message that a Byzantine node can send.
 #[derive(Debug)]
 pub struct Lie {
-    /// The liar.
+    /// The Byzantine sender.
     pub by: Loc,
-    /// Where it goes.
+    /// The receiver.
     pub to: Loc,
     /// The message.
     pub msg: Msg,
-    /// The facts that the liar needs.
+    /// The IDs of the honest signatures that the sender must know.
     needs: Vec<usize>,
 }
 
 impl Lies {
-    /// The lies of some liars of a deployment.
+    /// Builds the messages that the Byzantine nodes `tellers` of `deployment` can send.
     ///
     /// # Errors
-    /// If the runs without liars cannot be explored.
+    /// If the runs without Byzantine nodes cannot be explored.
     pub fn new(
         deployment: &Deployment,
         system: &System,
@@ -54,9 +55,10 @@ impl Lies {
             let next = facts.len();
             *facts.entry(value).or_insert(next)
         };
-        let all = crate::lies(deployment, system, BODIES_MAX)?.into_iter();
+        let all = crate::sample_lies(deployment, system, BODIES_MAX)?.into_iter();
         let all = all.filter(|(by, ..)| tellers.contains(by)).map(|(by, to, msg)| {
-            let needs = signatures.needed(&msg.header, &msg.body).into_iter().map(&mut number);
+            let needs =
+                signatures.required_to_send(&msg.header, &msg.body).into_iter().map(&mut number);
             Lie { by, to, needs: needs.collect(), msg }
         });
         let all = all.collect();
@@ -64,31 +66,31 @@ impl Lies {
     }
 }
 
-/// The signed values of others that liars have received.
+/// The honestly signed values that Byzantine nodes have received so far.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Knowledge {
     lies: Fixed<Lies>,
     /// The known facts.
     facts: BTreeSet<usize>,
-    /// The lies for which they suffice.
+    /// The indices of the Byzantine messages whose required facts are all known.
     open: Vec<usize>,
 }
 
 impl Knowledge {
-    /// Nothing has been heard.
+    /// Creates the knowledge of Byzantine nodes that have not seen any message yet.
     pub fn new(lies: &Fixed<Lies>) -> Self {
         let mut knowledge = Self { lies: lies.clone(), facts: BTreeSet::new(), open: Vec::new() };
-        knowledge.judge();
+        knowledge.update_enabled_lies();
         knowledge
     }
 
-    /// Adds what others have signed in a message.
-    pub fn learn(&mut self, header: &Header, body: &Value) {
+    /// Records the honest signatures in a message, which may enable further Byzantine messages.
+    pub fn learn_signatures(&mut self, header: &Header, body: &Value) {
         if self.lies.facts.is_empty() {
             return;
         }
         let known = self.facts.len();
-        for heard in self.lies.signatures.learned(header, body) {
+        for heard in self.lies.signatures.learned_from(header, body) {
             if let Some((stored, fact)) = self.lies.facts.get_key_value(&heard)
                 && self.facts.insert(*fact)
             {
@@ -96,51 +98,55 @@ impl Knowledge {
             }
         }
         if self.facts.len() > known {
-            self.judge();
+            self.update_enabled_lies();
         }
     }
 
-    fn judge(&mut self) {
+    /// Recomputes which Byzantine messages can be sent with the known facts.
+    fn update_enabled_lies(&mut self) {
         let is_open = |lie: &Lie| lie.needs.iter().all(|fact| self.facts.contains(fact));
         let all = self.lies.all.iter().enumerate();
         self.open = all.filter(|(_, lie)| is_open(lie)).map(|(at, _)| at).collect();
     }
 
-    /// Any lie that can be told now.
-    pub fn any(&self, rng: &mut Rng) -> Option<&Lie> {
+    /// Picks a random Byzantine message that can be sent now, if there is one.
+    pub fn random_enabled_lie(&self, rng: &mut Rng) -> Option<&Lie> {
         if self.open.is_empty() {
             return None;
         }
         let next = self.open.get(rng.below(self.open.len() as u64) as usize);
-        Some(self.lie(*next.expect("the number is less than their number")))
+        Some(self.lie_at(*next.expect("the number is less than their number")))
     }
 
-    /// All lies that can be told now, starting at a random one.
-    pub fn all(&self, rng: &mut Rng) -> impl Iterator<Item = &Lie> {
+    /// Returns all Byzantine messages that can be sent now, starting at a random one.
+    pub fn enabled_lies(&self, rng: &mut Rng) -> impl Iterator<Item = &Lie> {
         let first = rng.below(self.open.len().max(1) as u64) as usize;
         let (before, after) = self.open.split_at(first);
-        after.iter().chain(before).map(|at| self.lie(*at))
+        after.iter().chain(before).map(|at| self.lie_at(*at))
     }
 
-    fn lie(&self, at: usize) -> &Lie {
+    fn lie_at(&self, at: usize) -> &Lie {
         self.lies.all.get(at).expect("open lies are among all")
     }
 }
 
 /// Copies the signatures of `from`, a value that a real node has sent, to the equal value `to`. The
-/// signed values in lies share these signatures.
+/// signed values in Byzantine messages share these signatures.
 fn copy_proofs(from: &Value, to: &Value) {
     let mut proofs = Vec::new();
     each_signed(from, &mut |signed, _| proofs.push(signed.proof()));
     let mut proofs = proofs.into_iter();
     each_signed(to, &mut |signed, _| {
         let proof = proofs.next().expect("equal values have equal parts");
-        proof.into_iter().for_each(|proof| signed.prove(proof));
+        if let Some(proof) = proof {
+            signed.prove(proof);
+        }
     });
 }
 
-/// The messages that a process sends when it handles a message: nothing if it has halted or faults.
-pub fn answers<P: Process>(process: &mut P, msg: P::Msg) -> Vec<Send<P::Msg>> {
+/// Lets `process` handle `msg`, and returns the messages that it sends. The result is empty if the
+/// process has halted or fails at run time.
+pub fn step_and_collect_sends<P: Process>(process: &mut P, msg: P::Msg) -> Vec<Send<P::Msg>> {
     let mut fx = Effects::new();
     if process.halted() || process.step(msg, &mut fx).is_err() {
         return Vec::new();

@@ -1,9 +1,13 @@
-//! Finds the greatest set of candidates that is inductive (Flanagan and Leino 2001, "Houdini").
+//! Finds the largest inductive subset of the candidates (Flanagan and Leino 2001, "Houdini").
 //!
 //! A candidate stays if it meets initiation and consecution: it holds in the initial state, and all
 //! candidates before a step imply it after the step. It also stays if the earlier candidates imply
 //! it in the same state. The others are dropped, and this repeats until a fixed point. The
 //! remaining candidates hold in every run.
+
+pub(crate) mod method;
+pub(crate) mod obligation;
+pub(crate) mod stages;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -11,15 +15,15 @@ use std::mem::take;
 
 use evc_solver::Solver;
 
-use crate::candidates::{Candidate, Origin};
-use crate::method::{Attempt, Method, triggers};
-use crate::obligation::{Assumptions, Condition, Obligation};
-use crate::query::{Answer, GOAL, Query};
-use crate::stable;
-use crate::state::Transitions;
-use crate::symbols::AxiomGroup;
-use crate::term::Term;
+use crate::invariants::candidates::{Candidate, Origin};
+use crate::logic::query::{Answer, GOAL, Query};
+use crate::logic::symbols::AxiomGroup;
+use crate::logic::term::Term;
 use crate::theory::Theory;
+use crate::theory::stable;
+use crate::theory::state::Transitions;
+use method::{Attempt, Method, triggers};
+use obligation::{Assumptions, Condition, Obligation};
 
 /// The proof of a verification condition.
 #[derive(Clone)]
@@ -27,7 +31,7 @@ pub(crate) struct Discharged {
     pub(crate) attempt: &'static dyn Attempt,
     /// The premises in the unsat core.
     pub(crate) core: BTreeSet<usize>,
-    /// Whether the goal is in the unsat core. If it is, the proof does not count as vacuous.
+    /// Whether the goal is in the unsat core, in which case the proof is not considered vacuous.
     pub(crate) needs_goal: bool,
 }
 
@@ -39,12 +43,14 @@ pub(crate) struct Failure {
     pub(crate) premises: BTreeSet<usize>,
 }
 
-/// The influence of a user on the thorough passes of an induction.
+/// The callbacks and settings through which a user observes and controls the thorough passes of an
+/// induction.
 #[derive(Clone, Copy)]
 pub(crate) struct Supervision<'s> {
-    /// Receives each candidate that is about to be tried, also in a quick pass.
+    /// Called with each candidate just before it is tried, even in a quick pass.
     pub(crate) begins: &'s dyn Fn(&Candidate),
-    /// Receives each required candidate that was tried, with the condition that has failed.
+    /// Called with each required candidate after it was tried, and with the condition that failed,
+    /// if any.
     pub(crate) ends: &'s dyn Fn(&Candidate, Option<Condition>),
     /// Whether a required candidate is assumed without a proof.
     pub(crate) grants: &'s dyn Fn(&Candidate) -> bool,
@@ -69,13 +75,13 @@ pub(crate) struct Induction<'i, 'a> {
     pub(crate) invariants: BTreeSet<usize>,
     /// The verification conditions that were discharged, by their candidates.
     pub(crate) discharged: BTreeMap<(usize, Condition), Discharged>,
-    /// For each step, the proved facts that stable predicates stay true, each with the predicate's
-    /// atom in the post-state.
+    /// For each step, the proved facts that stable predicates stay true. Each fact is paired with
+    /// the predicate's atom in the post-state.
     pub(crate) monotonicity: BTreeMap<usize, Vec<(Term, Term)>>,
 }
 
 impl<'i, 'a> Induction<'i, 'a> {
-    /// An induction that knows no invariant.
+    /// Creates an induction with no invariants yet.
     pub(crate) fn new(
         theory: &'i mut Theory<'a>,
         transitions: &'i Transitions,
@@ -103,19 +109,20 @@ impl<'i, 'a> Induction<'i, 'a> {
         let premises = self.invariants.clone();
         for (step, after) in after.iter().enumerate().filter(|(_, after)| *after != before) {
             let condition = Condition::Consecution(step);
-            if !self.discharge(atom, condition, &premises, triggers::STABILITY)? {
+            if !self.try_discharge(atom, condition, &premises, triggers::STABILITY)? {
                 return Ok(Some(Failure { candidate: atom, condition, premises }));
             }
-            let fact = stable::monotonicity(&mut self.theory.context, variables, before, after);
+            let fact =
+                stable::monotonicity_fact(&mut self.theory.context, variables, before, after);
             self.monotonicity.entry(step).or_default().push((after.clone(), fact));
         }
         Ok(None)
     }
 
-    /// Adds the greatest inductive subset of `candidates` to the invariants. Returns why the others
-    /// were dropped, in the order in which they were dropped. Without `is_thorough`, this is a
-    /// quick pass: it makes only the attempts for guesses.
-    pub(crate) fn extend(
+    /// Adds the largest inductive subset of `candidates` to the invariants. Returns the failures of
+    /// the other candidates, in the order in which they were dropped. If `is_thorough` is false,
+    /// this is a quick pass that uses only the attempts meant for guesses.
+    pub(crate) fn add_inductive_subset(
         &mut self,
         candidates: &BTreeSet<usize>,
         method: &dyn Fn(&Candidate) -> &'static Method,
@@ -145,7 +152,7 @@ impl<'i, 'a> Induction<'i, 'a> {
                 let method =
                     if failures.iter().any(is_failed) { method.after_failure } else { None }
                         .unwrap_or(method);
-                let failed = self.failed_condition(candidate, &alive, method, is_thorough)?;
+                let failed = self.first_failed_condition(candidate, &alive, method, is_thorough)?;
                 if is_thorough {
                     (self.supervision.ends)(subject, failed);
                 }
@@ -166,7 +173,8 @@ impl<'i, 'a> Induction<'i, 'a> {
         }
     }
 
-    /// Returns the indices of some claims, and of those that their unsat cores lead to.
+    /// Returns the claim indices `claims` together with all claims that their proofs use, found by
+    /// following unsat cores transitively.
     pub(crate) fn claims_used_by(&self, mut claims: BTreeSet<usize>) -> BTreeSet<usize> {
         let claim_of = |candidate: usize| match self.candidates[candidate].origin {
             Origin::Claim(claim) | Origin::View(claim) | Origin::Stronger(claim) => Some(claim),
@@ -192,8 +200,9 @@ impl<'i, 'a> Induction<'i, 'a> {
         }
     }
 
-    /// The first verification condition of a candidate that cannot be discharged, if there is one.
-    fn failed_condition(
+    /// Tries to discharge all verification conditions of `candidate`, assuming the candidates
+    /// `alive`. Returns the first condition that fails, if any.
+    fn first_failed_condition(
         &mut self,
         candidate: usize,
         alive: &BTreeSet<usize>,
@@ -207,15 +216,16 @@ impl<'i, 'a> Induction<'i, 'a> {
         open.insert(0, Condition::Initiation);
         open.retain(|condition| !self.is_discharged(candidate, *condition, alive));
         // The formula of a refinement is `true`, so deriving it would prove nothing about steps.
-        let method = &match self.candidates[candidate].is_about_steps() {
-            true => Method {
+        let method = &if self.candidates[candidate].is_about_steps() {
+            Method {
                 view: &[],
                 consequence: &[],
                 second_consequence: &[],
                 last_resort: &[],
                 ..*method
-            },
-            false => *method,
+            }
+        } else {
+            *method
         };
         if open.is_empty() || self.is_discharged(candidate, Condition::Consequence, alive) {
             return Ok(None);
@@ -231,18 +241,18 @@ impl<'i, 'a> Induction<'i, 'a> {
         let is_recursive =
             is_thorough && !symbols.optional_axioms_in(AxiomGroup::Clauses, [before]).is_empty();
         let derivation = [derivation, if is_recursive { method.last_resort } else { &[] }].concat();
-        if self.discharge(candidate, Condition::Consequence, alive, &derivation)? {
+        if self.try_discharge(candidate, Condition::Consequence, alive, &derivation)? {
             return Ok(None);
         }
         let mut second_consequence = method.second_consequence;
         for condition in open {
-            if self.discharge(candidate, condition, alive, attempts)? {
+            if self.try_discharge(candidate, condition, alive, attempts)? {
                 continue;
             }
             if !is_thorough {
                 return Ok(Some(condition));
             }
-            if self.discharge(
+            if self.try_discharge(
                 candidate,
                 Condition::Consequence,
                 alive,
@@ -250,15 +260,21 @@ impl<'i, 'a> Induction<'i, 'a> {
             )? {
                 break;
             }
-            if !self.discharge(candidate, condition, alive, method.long_step)? {
-                let follows =
-                    self.discharge(candidate, Condition::Consequence, alive, method.last_resort)?;
+            if !self.try_discharge(candidate, condition, alive, method.long_step)? {
+                let follows = self.try_discharge(
+                    candidate,
+                    Condition::Consequence,
+                    alive,
+                    method.last_resort,
+                )?;
                 return Ok((!follows).then_some(condition));
             }
         }
         Ok(None)
     }
 
+    /// Returns whether `condition` of `candidate` already has a proof that uses only premises in
+    /// `alive`.
     fn is_discharged(
         &self,
         candidate: usize,
@@ -270,9 +286,9 @@ impl<'i, 'a> Induction<'i, 'a> {
             .is_some_and(|discharged| discharged.core.is_subset(alive))
     }
 
-    /// The query of an attempt that asserts the goal of a condition with the value `truth`: false
-    /// to prove the condition, and true to check for vacuity.
-    pub(crate) fn query(
+    /// Builds the query of `attempt` for `condition` of `candidate`. The query asserts that the
+    /// goal has the value `truth`: false to prove the condition, and true to check for vacuity.
+    pub(crate) fn build_query(
         &mut self,
         candidate: usize,
         condition: Condition,
@@ -294,8 +310,9 @@ impl<'i, 'a> Induction<'i, 'a> {
         })
     }
 
-    /// Tries to discharge a verification condition. Returns whether one of the attempts succeeds.
-    fn discharge(
+    /// Runs `attempts` in order to discharge a verification condition, and records the first proof.
+    /// Returns whether any attempt succeeded.
+    fn try_discharge(
         &mut self,
         candidate: usize,
         condition: Condition,
@@ -304,7 +321,7 @@ impl<'i, 'a> Induction<'i, 'a> {
     ) -> io::Result<bool> {
         let mut asked = Vec::new();
         for attempt in attempts {
-            let query = self.query(candidate, condition, alive, *attempt, false);
+            let query = self.build_query(candidate, condition, alive, *attempt, false);
             let premises = query.premises.iter().filter(|(number, _)| *number != GOAL);
             let asking =
                 (premises.cloned().collect::<Vec<_>>(), query.facts.len(), attempt.effort());
@@ -312,7 +329,7 @@ impl<'i, 'a> Induction<'i, 'a> {
                 continue;
             }
             asked.push(asking);
-            match query.ask(self.solver, &self.theory.context.symbols, attempt.effort())? {
+            match query.solve(self.solver, &self.theory.context.symbols, attempt.effort())? {
                 Answer::Unsat(mut core) => {
                     let needs_goal = core.remove(&GOAL);
                     self.discharged.insert(

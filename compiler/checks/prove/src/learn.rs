@@ -1,10 +1,10 @@
 //! Learns the lemmas of a proof, so that the user need not write them.
 //!
-//! There are two methods. `guesses` picks from the short clauses that hold in random runs, and
-//! knows integers, majorities and the functions of a text. If a claim remains, `counterexamples`
-//! derives lemmas from the steps that fail, and so finds some clauses with more variables. The
-//! result is the text of a proof. Nothing here is trusted: [`prove`](crate::prove) checks that
-//! text like a written one.
+//! There are two methods. `guesses` selects from the short clauses that hold in random runs; it
+//! supports integers, majorities and the functions of a specification. If a claim remains unproved,
+//! `counterexamples` derives lemmas from the steps that fail, and so finds some clauses with more
+//! variables. The result is the source text of a proof. Nothing here is trusted:
+//! [`prove`](crate::prove) checks that text like any other proof.
 
 mod counterexamples;
 mod guesses;
@@ -14,24 +14,24 @@ use evc_solver::{Program, ProveError, Solver, Task};
 use evc_spec::Analysis;
 
 use crate::claim::{Predicate, Source};
-use crate::problem::{Conjecture, Problem};
+use crate::theory::problem::{Conjecture, Problem};
 
-/// The factor by which [`complete`] does less work.
+/// The factor by which [`complete`] reduces the work limit.
 const SHORTER: u64 = 4;
 
 /// Lemmas that [`prove`](crate::prove) has proved.
 pub struct Lemmas {
-    /// Their text, as a proof file.
+    /// The source text of the lemmas, as a proof file.
     pub text: String,
-    /// The names of the claims that follow from them. If there is none, the lemmas only show that
-    /// some steps preserve a claim.
+    /// The names of the claims that follow from the lemmas. If the list is empty, the lemmas only
+    /// show that some steps preserve a claim.
     pub claims: Vec<String>,
 }
 
 /// Searches for a proof of the `selected` claims, or of all guarantees if none is selected.
 /// `analyse` analyses the specification with the text of a proof.
 ///
-/// There are no lemmas if none helps a claim, or if the solver is not z3. The search is limited in
+/// Returns `None` if no lemma helps a claim, or if the solver is not z3. The search is limited in
 /// the solver's own units of work, so the result does not depend on the speed of the machine.
 ///
 /// # Errors
@@ -49,9 +49,10 @@ pub fn learn(
     Ok(lemmas)
 }
 
-/// Like [`learn`], but a short search for the lemmas that a proof lacks. `analyse` analyses the
-/// specification with that proof and a further text, and `proved` names the claims that hold
-/// already. There is no text for a proof with stable predicates, which the search does not know.
+/// Runs a shorter version of [`learn`] to find the lemmas that an existing proof lacks, and returns
+/// their source text. `analyse` analyses the specification with that proof and some additional
+/// text, and `proved` names the claims that already hold. Returns `None` for a proof with stable
+/// predicates, which the search does not support.
 ///
 /// # Errors
 /// As [`learn`].
@@ -69,23 +70,25 @@ pub fn complete(
 /// A search for lemmas.
 struct LearningTask<'l> {
     selected: &'l [String],
-    /// The names of the claims that it may assume.
+    /// The names of the claims that the search may assume.
     proved: &'l [String],
     analyse: Analyse<'l>,
-    /// The factor by which it does less than the maximum work.
+    /// The factor by which the search reduces its work limit.
     saving: u64,
 }
 
 impl LearningTask<'_> {
-    /// Returns the lemmas of the method that proves more claims.
+    /// Learns lemmas from guesses and, if a claim remains unproved, from counterexamples. Returns
+    /// the lemmas of the method that proves more claims.
     fn find_lemmas(&self, solver: &mut Solver) -> Result<Option<Lemmas>, ProveError> {
         if solver.program() != Program::Z3 {
             return Ok(None);
         }
         let plain = (self.analyse)("");
-        let problem = Problem::new(&task(&plain, &[])?).map_err(ProveError::NotLowered)?;
+        let problem =
+            Problem::new(&task_with_proof(&plain, &[])?).map_err(ProveError::NotLowered)?;
         let is_defined = |it: &Predicate| matches!(it.source, Source::Definition(_));
-        let claims = claims(&problem.conjectures, self.selected)?;
+        let claims = claims_to_prove(&problem.conjectures, self.selected)?;
         if claims.is_empty() || problem.translation.predicates.iter().any(is_defined) {
             return Ok(None);
         }
@@ -99,18 +102,26 @@ impl LearningTask<'_> {
     }
 }
 
-/// The task for a specification with a proof.
-fn task<'t>(analysis: &'t Analysis, selected: &'t [String]) -> Result<Task<'t>, ProveError> {
+/// Builds the prover's task for an analysed specification whose last included file is a proof.
+/// Fails if the analysis has errors.
+fn task_with_proof<'t>(
+    analysis: &'t Analysis,
+    selected: &'t [String],
+) -> Result<Task<'t>, ProveError> {
     let Analysis { hir, sources, file, included, diagnostics, .. } = analysis;
-    if !analysis.is_sound() {
+    if !analysis.has_no_errors() {
         return Err(ProveError::NotLowered(diagnostics.clone()));
     }
     let proof = included.last().expect("the proof is the last of the included files");
     Ok(Task { hir, sources, file: *file, proof: Some(*proof), selected })
 }
 
-/// The names of the claims to be proved.
-fn claims(conjectures: &[Conjecture], selected: &[String]) -> Result<Vec<String>, ProveError> {
+/// Returns the names of the claims to prove: those in `selected`, or all non-local claims if it is
+/// empty. Refinements and untranslatable claims are left out, and an unknown name is an error.
+fn claims_to_prove(
+    conjectures: &[Conjecture],
+    selected: &[String],
+) -> Result<Vec<String>, ProveError> {
     let known: Vec<String> = conjectures.iter().map(|conjecture| conjecture.name.clone()).collect();
     if let Some(name) = selected.iter().find(|name| !known.contains(name)) {
         return Err(ProveError::UnknownClaim { name: name.clone(), known });

@@ -39,23 +39,24 @@
 //! | visibility | the lemmas that a claim may assume, if one proof file includes others |
 //! | view | the events that an event variable ranges over: past, in flight, or current |
 //!
-//! Reading order:
+//! The folders are layers, and each uses only earlier ones. Read them in this order:
 //!
-//! 1. `problem`, `claim` and `accessors` translate the text, with `base_classes` and `visibility`.
-//!    `claim::ranking` has the rule for liveness, which needs `delivery` and `faults`.
-//! 2. `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and axioms.
-//!    `substitution`, `triggers`, `stable` and `postcondition` give formulas the form that a solver
-//!    needs.
-//! 3. `evaluation` and `execution` run the IR on symbolic values, which gives `effects`.
-//! 4. `theory` builds each `state` and step, with `instances` and `reaction` for spawned machines,
+//! 1. `claim` translates the text, with `base_classes` and `visibility`. `claim::ranking` has the
+//!    rule for liveness, which needs `delivery` and `faults`.
+//! 2. In `logic`, `term`, `symbols`, `context`, `value` and `counting` provide terms, sorts and
+//!    axioms. `substitution`, `triggers` and `postcondition` give formulas the form that a solver
+//!    needs for a `query`.
+//! 3. In `symbolic`, `evaluation` and `execution` run the IR on symbolic values, which gives
+//!    `effects`. `instances` stands for spawned machines.
+//! 4. `theory` builds each `state` and step of a `problem`, with `reaction` for spawned machines,
 //!    `clients` for external locations, and `refinement` for ghost state. `encoding` turns a claim
-//!    into a term about a state.
-//! 5. `contracts` proves facts about functions. `candidates`, `access_paths` and `links` propose
-//!    invariants.
-//! 6. `induction` keeps an inductive subset, in `stages`. A `method` turns each `obligation` into
-//!    a `query`.
-//! 7. `vacuity` tries to prove `false`, and `proof` makes the verdicts, with `counterexample`,
-//!    `parameters` and `model`. With a [`Control`], it tries only a part of the proof.
+//!    into a term about a state, with `accessors` and `stable`.
+//! 5. In `invariants`, `contracts` proves facts about functions. `candidates`, `access_paths` and
+//!    `links` propose invariants.
+//! 6. `induction` keeps an inductive subset, in `stages`. A `method` turns each `obligation` into a
+//!    query.
+//! 7. `proof` makes the verdicts, with `counterexample`, `parameters` and `model`, and `vacuity`
+//!    tries to prove `false`. With a [`Control`], it tries only a part of the proof.
 
 #![expect(
     clippy::indexing_slicing,
@@ -63,54 +64,22 @@
               a proof"
 )]
 
-mod access_paths;
-mod accessors;
-mod base_classes;
-mod candidates;
 mod claim;
-mod clients;
-mod context;
-mod contracts;
-mod counterexample;
-mod counting;
-mod delivery;
-mod effects;
-mod encoding;
-mod evaluation;
-mod execution;
-mod faults;
 mod induction;
-mod instances;
+mod invariants;
 mod learn;
-mod links;
-mod method;
-mod model;
-mod obligation;
-mod parameters;
-mod postcondition;
-mod problem;
+mod logic;
 mod proof;
-mod query;
-mod reaction;
-mod refinement;
 mod same;
 #[cfg(test)]
 mod simulated;
-mod stable;
-mod stages;
-mod state;
-mod substitution;
-mod symbols;
-mod term;
+mod symbolic;
 #[cfg(test)]
 mod tests;
 mod theory;
-mod triggers;
-mod vacuity;
-mod value;
-mod visibility;
 
-// The signatures of `evc-api` were released with these paths.
+// The released signatures of `evc-api` name these types through this crate, so they are re-exported
+// here.
 pub use evc_solver::{
     Assumption, Cache, Change, Control, Counterexample, FAIR_DELIVERY, Findings, Judgement,
     NO_FAULTS, OTHER_LEMMAS, Program, Progress, ProveError, Refusal, Row, Solver, Task, Verdict,

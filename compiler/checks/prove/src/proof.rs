@@ -1,4 +1,9 @@
-//! Takes the claims of a specification to their verdicts.
+//! Runs the proof of a specification's claims, and produces their verdicts.
+
+mod counterexample;
+mod model;
+mod parameters;
+mod vacuity;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -12,20 +17,20 @@ use evc_solver::{
     Verdict,
 };
 
-use crate::candidates::{Candidate, CandidateGenerator, Origin};
 use crate::claim::{Claim, Formula, Intrinsic, Predicate, Relation};
-use crate::contracts;
-use crate::counterexample::{Named, Nodes};
-use crate::encoding::{FormulaEncoder, LoweredClaims, View};
+use crate::induction::obligation::{Assumptions, Condition};
+use crate::induction::stages::search_for_invariants;
 use crate::induction::{Failure, Induction, Supervision};
-use crate::obligation::{Assumptions, Condition};
-use crate::problem::{Conjecture, Problem, declared, name};
-use crate::query::Effort;
-use crate::stages::search;
-use crate::state::{GlobalState, Step, Transitions};
-use crate::term::{Term, Variable};
+use crate::invariants::candidates::{Candidate, CandidateGenerator, Origin};
+use crate::invariants::contracts;
+use crate::logic::query::Effort;
+use crate::logic::term::{Term, Variable};
 use crate::theory::Theory;
-use crate::vacuity::{ClaimGroup, Vacuity};
+use crate::theory::encoding::{FormulaEncoder, LoweredClaims, View};
+use crate::theory::problem::{Conjecture, Problem, declared_assumption, proposition_name};
+use crate::theory::state::{GlobalState, Step, Transitions};
+use counterexample::{Named, Nodes};
+use vacuity::{ClaimGroup, Vacuity};
 
 /// Tries to prove the selected claims of a specification, each with the help of the others.
 ///
@@ -39,8 +44,8 @@ pub fn prove(
     prove_and_list_used(task, solver, control).map(|(findings, _)| findings)
 }
 
-/// Like [`prove`], but also returns the names of the claims and lemmas that the proofs of the
-/// selected claims have used.
+/// Runs [`prove`], and also returns the names of the claims and lemmas that the proofs of the
+/// selected claims used.
 pub(crate) fn prove_and_list_used(
     task: &Task<'_>,
     solver: &mut Solver,
@@ -60,21 +65,24 @@ pub(crate) fn prove_and_list_used(
         task.selected.is_empty() || task.selected.contains(&conjecture.name)
     };
 
-    let lowered = problem.lowered();
-    let theory = &mut problem.theory();
-    let (transitions, conditions) = &problem.transitions(theory);
-    check_states(&problem, transitions)?;
-    let assumptions = &assumptions(theory, lowered, transitions, &problem.negated_assumptions);
+    let lowered = problem.lowered_claims();
+    let theory = &mut problem.new_theory();
+    let (transitions, conditions) = &problem.encode_transitions(theory);
+    check_value_at_uses(&problem, transitions)?;
+    let assumptions =
+        &encode_assumptions(theory, lowered, transitions, &problem.negated_assumptions);
     let mut generator = CandidateGenerator { theory, lowered, transitions, made: Vec::new() };
-    generator.stable_atoms();
-    generator.states();
-    generator.locations();
-    generator.spawns();
-    generator.receipts();
+    generator.add_stable_atoms();
+    generator.add_state_guesses();
+    generator.add_location_guesses();
+    generator.add_spawn_guesses();
+    generator.add_receipt_guesses();
     for (index, conjecture) in conjectures.iter().enumerate() {
         let Ok(claim) = &conjecture.claim else { continue };
         if conjecture.is_refinement() {
-            conditions.iter().for_each(|action| generator.refinement(index, action));
+            for action in conditions {
+                generator.add_refinement_action(index, action);
+            }
             continue;
         }
         // A lemma has all assumptions of the specification, but a claim that needs the lemma may
@@ -82,19 +90,21 @@ pub(crate) fn prove_and_list_used(
         let has_fewer = |other: &Conjecture| {
             is_selected(other)
                 && other.claim.is_ok()
-                && !conjecture.assumed(hir).is_subset(&other.assumed(hir))
+                && !conjecture.assumption_indices(hir).is_subset(&other.assumption_indices(hir))
         };
         if conjecture.is_lemma && conjectures.iter().any(has_fewer) {
-            generator.unconditional(index, claim);
+            generator.add_unconditional_claim(index, claim);
         }
         if is_selected(conjecture) {
-            claim.conclusions.iter().for_each(|predicate| generator.paths(*predicate));
+            for predicate in &claim.conclusions {
+                generator.add_access_path_guesses(*predicate);
+            }
         }
-        generator.claim(index, claim);
+        generator.add_claim(index, claim);
     }
-    generator.never_sent();
+    generator.add_never_sent_guesses();
     if conjectures.iter().any(|conjecture| conjecture.is_ranked() && conjecture.claim.is_ok()) {
-        generator.links();
+        generator.add_link_guesses();
     }
     for candidate in &mut generator.made {
         if let Origin::Claim(conjecture) | Origin::View(conjecture) | Origin::Stronger(conjecture) =
@@ -105,7 +115,7 @@ pub(crate) fn prove_and_list_used(
     }
     let candidates = &generator.made;
     progress("proving contracts");
-    let mut contracts = judged_contracts(&problem, theory, transitions, solver)?;
+    let mut contracts = prove_contracts(&problem, theory, transitions, solver)?;
     let mut induction = Induction::new(theory, transitions, assumptions, candidates, solver);
     let show = |candidate: &Candidate| match candidate.origin {
         Origin::Claim(conjecture) | Origin::View(conjecture) | Origin::Stronger(conjecture) => {
@@ -120,7 +130,13 @@ pub(crate) fn prove_and_list_used(
     };
     let ends = |candidate: &Candidate, failed| {
         if let Origin::Claim(conjecture) = candidate.origin {
-            tell(control, &problem, transitions, &conjectures[conjecture], failed);
+            report_conjecture_result(
+                control,
+                &problem,
+                transitions,
+                &conjectures[conjecture],
+                failed,
+            );
         }
     };
     let grants = |candidate: &Candidate| match candidate.origin {
@@ -132,7 +148,7 @@ pub(crate) fn prove_and_list_used(
     let stops_at_failure = control.stops_at_failure;
     let supervision = Supervision { begins: &show, ends: &ends, grants: &grants, stops_at_failure };
     induction.supervision = &supervision;
-    let search = search(&mut induction, &problem, &is_selected, control.is_alone)?;
+    let search = search_for_invariants(&mut induction, &problem, &is_selected, control.is_alone)?;
     let selected = (0..conjectures.len()).filter(|index| is_selected(&conjectures[*index]));
     let used = induction.claims_used_by(selected.collect()).into_iter();
     let used = used.map(|index| conjectures[index].name.clone()).collect();
@@ -142,7 +158,7 @@ pub(crate) fn prove_and_list_used(
         let is_used = conjecture.is_lemma && search.has_used_lemmas && !control.is_alone;
         if is_selected(conjecture) || is_used {
             let verdict = match &conjecture.claim {
-                Ok(claim) => verdict(
+                Ok(claim) => judge_conjecture(
                     &mut induction,
                     &problem,
                     index,
@@ -178,17 +194,20 @@ pub(crate) fn prove_and_list_used(
         Findings { judgements, ..Findings::default() }
     } else {
         progress("looking for contradictions");
-        with_vacuity_checked(&mut induction, &problem, judgements)?
+        findings_after_vacuity_check(&mut induction, &problem, judgements)?
     };
     for failure in search.unstable.iter().rev() {
-        findings.judgements.insert(0, unstable(&mut induction, &problem, failure)?);
+        findings
+            .judgements
+            .insert(0, unstable_predicate_judgement(&mut induction, &problem, failure)?);
     }
     findings.judgements.splice(..0, contracts);
     Ok((findings, used))
 }
 
-/// Passes on the result of one attempt at a conjecture: the condition that has failed, if any has.
-fn tell(
+/// Reports to `control` whether `conjecture` holds, or at which step it fails. `failed` is the
+/// condition that failed, if any.
+fn report_conjecture_result(
     control: &Control<'_>,
     problem: &Problem,
     transitions: &Transitions,
@@ -208,18 +227,30 @@ fn tell(
     (control.progress)(Progress::Fails { subject, place });
 }
 
-/// Establishes the contracts that the evaluation has proposed, and judges those of the proof.
-fn judged_contracts(
+/// Tries to prove the contracts that symbolic evaluation proposed, and then those in the proof
+/// file. Returns the judgements on the latter, except for private contracts that were proved.
+fn prove_contracts(
     problem: &Problem,
     theory: &mut Theory<'_>,
     transitions: &Transitions,
     solver: &mut Solver,
 ) -> io::Result<Vec<Judgement>> {
-    let state =
-        |written| contracts::stated(written, theory, problem.lowered(), &transitions.before);
+    let state = |written| {
+        contracts::encode_written_contract(
+            written,
+            theory,
+            problem.lowered_claims(),
+            &transitions.before,
+        )
+    };
     let stated: Vec<_> = problem.contracts.iter().map(state).collect();
     for proposed in std::mem::take(&mut theory.context.contracts) {
-        contracts::establish(proposed, &mut theory.context, solver, &[Effort::RELEVANCY_QUICK])?;
+        contracts::establish_contract(
+            proposed,
+            &mut theory.context,
+            solver,
+            &[Effort::RELEVANCY_QUICK],
+        )?;
     }
     let mut judgements = Vec::new();
     for (written, stated) in problem.contracts.iter().zip(stated) {
@@ -229,7 +260,12 @@ fn judged_contracts(
                 let mut verdict = Verdict::NotEnsured(function);
                 for contract in ways {
                     let efforts = [Effort::RELEVANCY_QUICK, Effort::RELEVANCY_LONG];
-                    if contracts::establish(contract, &mut theory.context, solver, &efforts)? {
+                    if contracts::establish_contract(
+                        contract,
+                        &mut theory.context,
+                        solver,
+                        &efforts,
+                    )? {
                         verdict = Verdict::Proved;
                         break;
                     }
@@ -244,8 +280,9 @@ fn judged_contracts(
     Ok(judgements)
 }
 
-/// The judgement on a predicate that the proof calls stable, but a step may make false.
-fn unstable(
+/// Returns the judgement, with a counterexample, for a predicate that the proof declares stable but
+/// that a step may make false.
+fn unstable_predicate_judgement(
     induction: &mut Induction<'_, '_>,
     problem: &Problem,
     failure: &Failure,
@@ -259,14 +296,15 @@ fn unstable(
         term: variable.name.clone(),
     };
     let names: Vec<Named> = params.iter().zip(&atom.variables).map(named).collect();
-    let counterexample = induction.counterexample(failure, &problem.translation, &names, None)?;
+    let counterexample =
+        induction.build_counterexample(failure, &problem.translation, &names, None)?;
     let verdict = Verdict::NotProved(counterexample.into());
     Ok(Judgement::auxiliary(format!("{name} is stable"), verdict))
 }
 
-/// Checks the inductive claims for vacuity, and adds their assumptions. The keys of `judgements`
-/// are the indices of the conjectures.
-fn with_vacuity_checked(
+/// Checks the proved claims for vacuity, and returns the findings with their assumptions added. The
+/// keys of `judgements` are the indices of the conjectures.
+fn findings_after_vacuity_check(
     induction: &mut Induction<'_, '_>,
     problem: &Problem,
     mut judgements: BTreeMap<usize, Judgement>,
@@ -276,20 +314,21 @@ fn with_vacuity_checked(
     let is_proved = |index: &usize| matches!(judgements[index].verdict, Verdict::Proved);
     let proved: BTreeSet<usize> = judgements.keys().copied().filter(is_proved).collect();
     let mut groups = BTreeMap::from([(BTreeSet::new(), Vec::new())]);
-    proved
-        .iter()
-        .for_each(|index| groups.entry(conjectures[*index].assumed(hir)).or_default().push(*index));
+    for index in &proved {
+        groups.entry(conjectures[*index].assumption_indices(hir)).or_default().push(*index)
+    }
 
     let mut findings = Findings { assumed: problem.assumed.clone(), ..Findings::default() };
-    let handled = &handled(induction, problem);
-    // The group without assumptions of its own is the first.
+    let handled = &handled_conditions(induction, problem);
+    // The group that has no assumptions of its own comes first.
     for (own, members) in &groups {
         let claim = members.first().and_then(|index| conjectures[*index].claim.as_ref().ok());
         let negated_assumptions =
             claim.map_or(Formula::Any(Vec::new()), |claim| claim.negated_assumptions.clone());
         let has = |candidate: &Candidate| match candidate.origin {
             Origin::Claim(conjecture) | Origin::View(conjecture) => {
-                proved.contains(&conjecture) && conjectures[conjecture].assumed(hir).is_subset(own)
+                proved.contains(&conjecture)
+                    && conjectures[conjecture].assumption_indices(hir).is_subset(own)
             }
             Origin::Stronger(_) => true,
             _ => false,
@@ -297,9 +336,9 @@ fn with_vacuity_checked(
         let negated_assumptions =
             Formula::Any(vec![problem.negated_assumptions.clone(), negated_assumptions]);
         let mut restricted = Induction {
-            assumptions: &assumptions(
+            assumptions: &encode_assumptions(
                 induction.theory,
-                problem.lowered(),
+                problem.lowered_claims(),
                 induction.transitions,
                 &negated_assumptions,
             ),
@@ -312,7 +351,7 @@ fn with_vacuity_checked(
         };
         let has_assumptions = !own.is_empty() || !problem.assumed.is_empty();
         let (verdict, mut impossible) =
-            match restricted.vacuity(&ClaimGroup { has_assumptions, handled, has: &has })? {
+            match restricted.check_vacuity(&ClaimGroup { has_assumptions, handled, has: &has })? {
                 Vacuity::Contradictory => (Verdict::Vacuous, Vec::new()),
                 Vacuity::NoStep(impossible) => (Verdict::NoStep, impossible),
                 Vacuity::NotFound(impossible) => (Verdict::Proved, impossible),
@@ -321,7 +360,7 @@ fn with_vacuity_checked(
             findings.impossible.clone_from(&impossible);
         }
         impossible.retain(|name| !findings.impossible.contains(name));
-        let names = own.iter().map(|index| name(hir, &hir.assumptions[*index]));
+        let names = own.iter().map(|index| proposition_name(hir, &hir.assumptions[*index]));
         let names: Vec<String> = names.chain(declared_names(&problem.assumed)).collect();
         for index in members {
             let judgement = judgements.get_mut(index).expect("a member has a judgement");
@@ -332,13 +371,15 @@ fn with_vacuity_checked(
         }
     }
     let own: BTreeSet<usize> = groups.into_keys().flatten().collect();
-    findings.assumed.extend(own.iter().map(|index| declared(hir, &hir.assumptions[*index])));
-    // All rankings of a specification assume the same.
+    findings
+        .assumed
+        .extend(own.iter().map(|index| declared_assumption(hir, &hir.assumptions[*index])));
+    // All rankings of a specification have the same assumptions.
     if let Some(ranked) = proved.iter().map(|index| &conjectures[*index]).find(|it| it.is_ranked())
     {
         findings.assumed.extend(ranked.assumed_by_ranking.iter().cloned());
     }
-    findings.assumed.extend(problem.implicit(induction.theory));
+    findings.assumed.extend(problem.implicit_assumptions(induction.theory));
     let is_refined = |index: &usize| conjectures[*index].is_refinement();
     findings.assumed.extend(proved.iter().any(is_refined).then_some(Assumption::OneProcess));
     judgements.retain(|index, own| {
@@ -348,7 +389,7 @@ fn with_vacuity_checked(
     Ok(findings)
 }
 
-/// The names of those among some assumptions that a verdict lists.
+/// Returns the names of the `Declared` assumptions among `assumptions`, which a verdict lists.
 fn declared_names(assumptions: &[Assumption]) -> impl Iterator<Item = String> {
     assumptions.iter().filter_map(|assumption| match assumption {
         Assumption::Declared { name, .. } => Some(name.clone()),
@@ -356,18 +397,22 @@ fn declared_names(assumptions: &[Assumption]) -> impl Iterator<Item = String> {
     })
 }
 
-/// For each step, the condition that the main class handles its message at its location. It is true
-/// for a message that the main class ignores.
-fn handled(induction: &mut Induction<'_, '_>, problem: &Problem) -> Vec<Term> {
+/// Returns, for each step, the condition that the main class handles the step's message at the
+/// step's location. The condition is `true` for a message that the main class ignores.
+fn handled_conditions(induction: &mut Induction<'_, '_>, problem: &Problem) -> Vec<Term> {
     let Induction { theory, transitions, .. } = induction;
     let condition = |step: &Step| {
         let hosts = problem.hosts.as_ref()?;
         let formula = hosts.formulas.get(&evc_hir::MessageId(step.message?.0))?;
-        let location = theory.context.variable("host", &Ty::Loc);
-        let is_host =
-            FormulaEncoder::new(theory, problem.lowered(), &transitions.before, &BTreeMap::new())
-                .open(&[(hosts.location, location.clone())], formula);
-        Some(is_host.with(&[location], from_ref(&step.loc)))
+        let location = theory.context.fresh_variable("host", &Ty::Loc);
+        let is_host = FormulaEncoder::new(
+            theory,
+            problem.lowered_claims(),
+            &transitions.before,
+            &BTreeMap::new(),
+        )
+        .encode_open_formula(&[(hosts.location, location.clone())], formula);
+        Some(is_host.with_values(&[location], from_ref(&step.loc)))
     };
     transitions
         .steps
@@ -378,7 +423,10 @@ fn handled(induction: &mut Induction<'_, '_>, problem: &Problem) -> Vec<Term> {
 }
 
 /// Checks that `value-at` is only applied to states.
-pub(crate) fn check_states(problem: &Problem, transitions: &Transitions) -> Result<(), ProveError> {
+pub(crate) fn check_value_at_uses(
+    problem: &Problem,
+    transitions: &Transitions,
+) -> Result<(), ProveError> {
     let states: Vec<&GlobalState> = [&transitions.start, &transitions.before]
         .into_iter()
         .chain(transitions.steps.iter().map(|step| &step.after))
@@ -398,8 +446,8 @@ pub(crate) fn check_states(problem: &Problem, transitions: &Transitions) -> Resu
     if found.is_empty() { Ok(()) } else { Err(ProveError::NotLowered(found)) }
 }
 
-/// The assumptions in each state, encoded from their negation.
-pub(crate) fn assumptions(
+/// Encodes the assumptions in each state, given their negation `negated_assumptions`.
+pub(crate) fn encode_assumptions(
     theory: &mut Theory<'_>,
     lowered: LoweredClaims<'_>,
     transitions: &Transitions,
@@ -407,8 +455,8 @@ pub(crate) fn assumptions(
 ) -> Assumptions {
     let mut at = |state| {
         let term = FormulaEncoder::new(theory, lowered, state, &BTreeMap::new())
-            .formula(negated_assumptions);
-        Term::new(theory.context.define("assumed", &[], &Ty::Bool, &term.not()))
+            .encode_formula(negated_assumptions);
+        Term::new(theory.context.define_function("assumed", &[], &Ty::Bool, &term.not()))
     };
     Assumptions {
         start: at(&transitions.start),
@@ -417,8 +465,9 @@ pub(crate) fn assumptions(
     }
 }
 
-/// The verdict on the conjecture with this index, before the vacuity check.
-fn verdict(
+/// Returns the verdict on the conjecture with this `index`, before the vacuity check. If the
+/// conjecture itself failed, builds a counterexample and reports the failure to `control`.
+fn judge_conjecture(
     induction: &mut Induction<'_, '_>,
     problem: &Problem,
     index: usize,
@@ -462,25 +511,36 @@ fn verdict(
     let mut views = failures.iter().filter(|failure| origin(failure) == Origin::View(index));
     let failure = views.find(is_cause).unwrap_or(&failures[at]);
     let candidate = &candidates[failure.candidate];
-    let names = names(induction.theory, problem.lowered(), claim, candidate, sources);
+    let names = named_claim_variables(
+        induction.theory,
+        problem.lowered_claims(),
+        claim,
+        candidate,
+        sources,
+    );
     let nodes = claim.nodes.as_ref().map(|(id, formula)| {
-        let node = induction.theory.context.variable("node", &Ty::Loc);
+        let node = induction.theory.context.fresh_variable("node", &Ty::Loc);
         let before = &induction.transitions.before;
-        let is_node =
-            FormulaEncoder::new(induction.theory, problem.lowered(), before, &BTreeMap::new())
-                .open(&[(*id, node.clone())], formula);
+        let is_node = FormulaEncoder::new(
+            induction.theory,
+            problem.lowered_claims(),
+            before,
+            &BTreeMap::new(),
+        )
+        .encode_open_formula(&[(*id, node.clone())], formula);
         Nodes { node, is_node }
     });
     let translation = &problem.translation;
     let mut counterexample =
-        induction.counterexample(failure, translation, &names, nodes.as_ref())?;
-    // The links may keep the solver from finding any model. A step that breaks one is still a help.
+        induction.build_counterexample(failure, translation, &names, nodes.as_ref())?;
+    // The link guesses may prevent the solver from finding any model. A counterexample that
+    // violates a link still helps the user, so retry without them.
     let is_link = |number: &usize| matches!(candidates[*number].origin, Origin::Link(_));
     if counterexample.change.is_none() && failure.premises.iter().any(is_link) {
         let premises = failure.premises.iter().copied().filter(|it| !is_link(it)).collect();
         let unlinked = Failure { premises, ..*failure };
         counterexample =
-            induction.counterexample(&unlinked, translation, &names, nodes.as_ref())?;
+            induction.build_counterexample(&unlinked, translation, &names, nodes.as_ref())?;
     }
     let (query, _) = induction.failed_query(failure);
     let symbols = &induction.theory.context.symbols;
@@ -488,21 +548,22 @@ fn verdict(
         name: &conjectures[index].name,
         is_rigid: candidate.after.iter().all(|after| *after == candidate.before),
         is_ranked: conjectures[index].is_ranked(),
-        is_vague: symbols.has_vague(query.facts.iter().chain(query.goal())),
-        query: &query.script(symbols),
+        is_vague: symbols.depends_on_vague_symbol(query.facts.iter().chain(query.goal_premise())),
+        query: &query.smt_script(symbols),
     });
     Ok(Verdict::NotProved(counterexample.into()))
 }
 
-/// The variables of a claim as the text calls them.
-fn names(
+/// Returns the variables of `claim`, with their names in the specification and their terms in
+/// `candidate`. An event variable is represented by its location.
+fn named_claim_variables(
     theory: &mut Theory<'_>,
     lowered: LoweredClaims<'_>,
     claim: &Claim,
     candidate: &Candidate,
     sources: &SourceMap,
 ) -> Vec<Named> {
-    let ids = lowered.variables(theory, &claim.variables, &candidate.views);
+    let ids = lowered.fresh_smt_variables(theory, &claim.variables, &candidate.views);
     let named = ids.iter().zip(&candidate.variables).map(|((id, _), variable)| {
         let name = match lowered.translation.patterns.get(id) {
             Some(pattern) => sources.quote(*pattern),
@@ -512,7 +573,7 @@ fn names(
             return Named { name, ty: variable.ty.clone(), term: variable.name.clone() };
         }
         let name = if name.is_empty() { name } else { format!("location {name}") };
-        Named { name, ty: Ty::Loc, term: theory.location(&variable.name) }
+        Named { name, ty: Ty::Loc, term: theory.event_location(&variable.name) }
     });
     named.collect()
 }

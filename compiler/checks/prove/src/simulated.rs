@@ -1,8 +1,8 @@
 //! Tests the theory against the interpreter, on the steps of random runs.
 //!
 //! The theory has to allow the next state and the messages of each step. The tests also count the
-//! steps for which the solver cannot exclude other messages: the theory only bounds the size of a
-//! set, knows few folds, and is not told the state of spawned machines.
+//! steps for which the solver cannot exclude other messages. That happens because the theory only
+//! bounds the size of a set, supports few folds, and is not given the state of spawned machines.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -21,14 +21,14 @@ use expect_test::expect;
 
 use self::literals::Literals;
 use crate::Solver;
-use crate::context::Interpretation;
-use crate::contracts::establish;
-use crate::query::Effort;
-use crate::state::Transitions;
-use crate::symbols::{AxiomGroup, Declared};
-use crate::term::Term;
+use crate::invariants::contracts::establish_contract;
+use crate::logic::context::Interpretation;
+use crate::logic::query::Effort;
+use crate::logic::symbols::{AxiomGroup, Declared};
+use crate::logic::term::Term;
 use crate::tests::kit::{root, solver};
 use crate::theory::Theory;
+use crate::theory::state::Transitions;
 
 mod literals;
 
@@ -46,8 +46,9 @@ struct Receipt {
     sent: Vec<(Loc, Message)>,
 }
 
-/// A specification with a configuration in its folder.
-fn deployment(path: &str, config: &str) -> Deployment {
+/// Loads the specification `path.evml` with the configuration `config.toml` from the same
+/// directory.
+fn load_deployment(path: &str, config: &str) -> Deployment {
     let file = root().join(format!("{path}.evml"));
     let config = file.with_file_name(format!("{config}.toml")).display().to_string();
     let analysis = evc_driver::analyse(&Disk, &file.display().to_string()).expect("it is there");
@@ -58,9 +59,13 @@ fn deployment(path: &str, config: &str) -> Deployment {
     Deployment::prepare(analysis, configuration, sources, found).deployment.expect("they match")
 }
 
-/// Some steps of random runs, without duplicates. A message in flight may stay there, and so
-/// arrives twice.
-fn simulate(deployment: &Deployment, system: &System, count: usize) -> BTreeSet<Receipt> {
+/// Runs the interpreter for `count` random steps, and returns the distinct steps. A delivered
+/// message may also stay in flight, and so arrive twice.
+fn simulate_random_steps(
+    deployment: &Deployment,
+    system: &System,
+    count: usize,
+) -> BTreeSet<Receipt> {
     let program = deployment.program(system).expect("the parameters fit");
     let boot = Message { index: None, body: Value::Unit, authentic: false };
     let mut inputs = deployment.inputs(&program.schema()).expect("the messages fit");
@@ -114,17 +119,19 @@ fn simulate(deployment: &Deployment, system: &System, count: usize) -> BTreeSet<
     receipts
 }
 
-/// The formulas about a step.
+/// The formulas that describe one step of the interpreter in the theory.
 struct Comparison {
-    /// Its process, state and message.
+    /// The formula that fixes the step's process, state and message.
     cause: Term,
-    /// Its action was enabled, and it has this next state and at least these messages.
+    /// The formula that the step's action was enabled, and that the step has the observed next
+    /// state and sends at least the observed messages.
     effect: Term,
-    /// It sends exactly these messages.
+    /// The formula that the step sends exactly the observed messages.
     exactly: Term,
 }
 
-fn comparison(
+/// Encodes the interpreter's step `receipt` as formulas about the matching step of the theory.
+fn encode_receipt(
     theory: &mut Theory<'_>,
     transitions: &Transitions,
     literals: &mut Literals,
@@ -139,60 +146,64 @@ fn comparison(
     let own = &step.loc;
 
     let mut cause = vec![
-        own.equals(&literals.location(context, *loc)),
+        own.equals(&literals.location_term(context, *loc)),
         transitions.before.has_begun(own).equals(&Term::new(!is_first)),
         step.event.clone(),
     ];
     let mut effect = Vec::new();
     if let Some((id, body)) = id.zip(step.body.as_ref()) {
-        cause.push(body.equals(&literals.term(context, &system[id].ty, &message.body)));
+        cause.push(body.equals(&literals.value_term(context, &system[id].ty, &message.body)));
         effect.extend((system[id].direction == Direction::Action).then(|| step.guard.clone()));
     }
     for (index, variable) in machine.vars.iter().enumerate() {
         let [before, after] =
-            [before, after].map(|own| literals.term(context, &variable.ty, &own[index]));
-        cause.push(transitions.before.variable(index, own).equals(&before));
-        effect.push(step.after.variable(index, own).equals(&after));
+            [before, after].map(|own| literals.value_term(context, &variable.ty, &own[index]));
+        cause.push(transitions.before.variable_at(index, own).equals(&before));
+        effect.push(step.after.variable_at(index, own).equals(&after));
     }
     let mut exactly = Vec::new();
     for (declared, id) in system.messages.iter().zip(0..) {
-        let any =
-            [context.variable("to", &evc_ir::Ty::Loc), context.variable("body", &declared.ty)];
+        let any = [
+            context.fresh_variable("to", &evc_ir::Ty::Loc),
+            context.fresh_variable("body", &declared.ty),
+        ];
         let [any_to, any_body] = any.each_ref().map(|own| &own.name);
-        let mut ways = vec![transitions.before.sent(MessageId(id), any_to, any_body)];
+        let mut ways = vec![transitions.before.was_sent(MessageId(id), any_to, any_body)];
         for (to, message) in sent.iter().filter(|(_, own)| own.index == Some(id)) {
-            let to = literals.location(context, *to);
-            let body = literals.term(context, &declared.ty, &message.body);
-            effect.push(transitions.before.sent(MessageId(id), &to, &body).not());
-            effect.push(step.after.sent(MessageId(id), &to, &body));
+            let to = literals.location_term(context, *to);
+            let body = literals.value_term(context, &declared.ty, &message.body);
+            effect.push(transitions.before.was_sent(MessageId(id), &to, &body).not());
+            effect.push(step.after.was_sent(MessageId(id), &to, &body));
             ways.push(any_to.equals(&to).and(&any_body.equals(&body)));
         }
-        let is_sent = step.after.sent(MessageId(id), any_to, any_body);
+        let is_sent = step.after.was_sent(MessageId(id), any_to, any_body);
         exactly.push(Term::forall(&any, &is_sent.equals(&Term::any(ways))));
     }
     Comparison { cause: Term::all(cause), effect: Term::all(effect), exactly: Term::all(exactly) }
 }
 
-/// Checks that the theory allows some steps of a specification. Returns a line with the number of
-/// distinct steps, and the number of steps whose messages the theory does not determine.
-fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> String {
-    let deployment = deployment(path, config);
+/// Checks that the theory allows `count` random steps of a specification. Returns a line with the
+/// number of distinct steps, and the number of steps whose messages the theory does not determine.
+fn compare_with_interpreter(path: &str, config: &str, count: usize, solver: &mut Solver) -> String {
+    let deployment = load_deployment(path, config);
     let system = &evc_spec::lower(&deployment.analysis).expect("it can be lowered");
-    let receipts = simulate(&deployment, system, count);
+    let receipts = simulate_random_steps(&deployment, system, count);
     let theory = &mut Theory::new(system, system.messages.len());
     let hir = &deployment.analysis.hir;
     let params = hir.params.iter().zip((0..).map(ParamId));
     let deciders = params.filter(|(it, _)| matches!(hir.types.view(it.ty), View::Con(Con::Deq, _)));
     theory.context.interpretations =
         Rc::new(deciders.map(|(_, id)| (id, Interpretation::Decider)).collect());
-    let transitions = &theory.transitions();
+    let transitions = &theory.build_transitions();
     let mut literals = Literals::default();
-    let comparisons: Vec<Comparison> =
-        receipts.iter().map(|own| comparison(theory, transitions, &mut literals, own)).collect();
-    let background = literals.background(&mut theory.context, &deployment.values);
+    let comparisons: Vec<Comparison> = receipts
+        .iter()
+        .map(|own| encode_receipt(theory, transitions, &mut literals, own))
+        .collect();
+    let background = literals.background_facts(&mut theory.context, &deployment.values);
 
     for contract in std::mem::take(&mut theory.context.contracts) {
-        establish(contract, &mut theory.context, solver, &[Effort::RELEVANCY_QUICK])
+        establish_contract(contract, &mut theory.context, solver, &[Effort::RELEVANCY_QUICK])
             .expect("the solver answers");
     }
 
@@ -204,7 +215,7 @@ fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> Strin
     let declarations = theory
         .context
         .symbols
-        .commands(terms.into_iter().chain([&background]), &mut Declared::default());
+        .declaration_commands(terms.into_iter().chain([&background]), &mut Declared::default());
     let options = "(set-option :smt.auto_config false) (set-option :smt.mbqi false)";
     let text = format!("(reset) {options}\n{declarations}(assert {background})\n");
     solver.exchange(&text).and_then(|reply| reply.nothing()).expect("the solver reads the theory");
@@ -230,7 +241,12 @@ fn two_phase_commit_sends_what_the_theory_says() {
     expect![[r#"
         tests/specs/two_phase_commit: 613 different steps, 26 not determined
     "#]]
-    .assert_eq(&compare("tests/specs/two_phase_commit", "two_phase_commit", 10_000, solver));
+    .assert_eq(&compare_with_interpreter(
+        "tests/specs/two_phase_commit",
+        "two_phase_commit",
+        10_000,
+        solver,
+    ));
 }
 
 #[test]
@@ -240,7 +256,12 @@ fn byzantine_paxos_has_only_steps_of_the_theory() {
     expect![[r#"
         examples/byzantine-paxos/byzantine: 796 different steps, 558 not determined
     "#]]
-    .assert_eq(&compare("examples/byzantine-paxos/byzantine", "byzantine", 1000, solver));
+    .assert_eq(&compare_with_interpreter(
+        "examples/byzantine-paxos/byzantine",
+        "byzantine",
+        1000,
+        solver,
+    ));
 }
 
 #[test]
@@ -276,7 +297,9 @@ fn the_other_specifications_with_proofs_have_only_steps_of_the_theory() {
         tests/specs/ricart_agrawala: 253 different steps, 0 not determined
         tests/specs/token_ring: 115 different steps, 0 not determined
     "#]]
-    .assert_eq(&paths.map(|(path, config)| compare(path, config, 1000, solver)).concat());
+    .assert_eq(
+        &paths.map(|(path, config)| compare_with_interpreter(path, config, 1000, solver)).concat(),
+    );
 }
 
 #[test]
@@ -293,5 +316,9 @@ fn the_protocols_that_run_have_only_steps_of_the_theory() {
         examples/paxos/paxos: 632 different steps, 371 not determined
         examples/aneris/aneris: 1526 different steps, 1147 not determined
     "#]]
-    .assert_eq(&paths.map(|(path, config)| compare(path, config, 10_000, solver)).concat());
+    .assert_eq(
+        &paths
+            .map(|(path, config)| compare_with_interpreter(path, config, 10_000, solver))
+            .concat(),
+    );
 }

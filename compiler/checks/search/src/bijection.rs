@@ -1,11 +1,11 @@
-//! Partial bijections between numbers.
+//! Partial bijections between IDs.
 
 use std::collections::BTreeSet;
 use std::marker::PhantomData;
 
 use crate::ids::{Id, LabelId};
 
-/// Marks a number without a partner.
+/// Marks an ID that has no partner.
 const NONE: u32 = u32::MAX;
 
 /// A one-to-one relation between ids of one type.
@@ -17,31 +17,33 @@ pub(crate) struct Bijection<I> {
 }
 
 impl<I: Id> Bijection<I> {
-    /// No pairs.
+    /// Creates an empty bijection.
     pub(crate) fn new() -> Self {
         Self { there: Vec::new(), back: Vec::new(), ids: PhantomData }
     }
 
     /// Adds a pair. Returns false if either element already has another partner.
-    pub(crate) fn join(&mut self, one: I, other: I) -> bool {
+    pub(crate) fn insert_pair(&mut self, one: I, other: I) -> bool {
         let one = one.number();
         let other = other.number();
-        put(&mut self.there, one, other) && put(&mut self.back, other, one)
+        try_set_partner(&mut self.there, one, other) && try_set_partner(&mut self.back, other, one)
     }
 
-    /// The partner of an id, if it has one.
+    /// Returns the ID that `one` is mapped to, if any.
     pub(crate) fn get(&self, one: I) -> Option<I> {
         let other = self.there.get(one.number() as usize).filter(|other| **other != NONE);
         other.map(|other| I::new(*other))
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         ((self.there.capacity() + self.back.capacity()) * size_of::<u32>()) as u64
     }
 }
 
-fn put(all: &mut Vec<u32>, at: u32, number: u32) -> bool {
+/// Stores `number` at index `at`, growing `all` if necessary. Returns false, and stores nothing, if
+/// the slot already holds a different number.
+fn try_set_partner(all: &mut Vec<u32>, at: u32, number: u32) -> bool {
     let at = at as usize;
     if all.len() <= at {
         all.resize(at + 1, NONE);
@@ -53,5 +55,5 @@ fn put(all: &mut Vec<u32>, at: u32, number: u32) -> bool {
     is_free
 }
 
-/// Pairs of the labels of a step and the labels of its image.
+/// Pairs the labels of each step with the labels of the step that a symmetry maps it to.
 pub type LabelImages = BTreeSet<(Vec<LabelId>, Vec<LabelId>)>;

@@ -1,7 +1,7 @@
 //! A bound on the states of a system.
 //!
-//! A state outside the bound is *cut*. A search visits and checks it, but gives it no successors.
-//! A run that comes to a cut state has not ended, so it violates no liveness property.
+//! A state outside the bound is *cut*. A search visits and checks it, but does not expand it. A run
+//! that reaches a cut state has not ended, so it violates no liveness property.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,30 +10,31 @@ use evc_runtime::Process;
 
 use crate::observer::StateJudge;
 
-/// Creates a judge whose legitimate states are those inside a bound.
+/// Creates a `StateJudge` that accepts exactly the states inside a bound.
 pub type NewJudge<P> = dyn Fn() -> Box<dyn StateJudge<P>> + Send + Sync;
 
-/// The states whose successors a search visits.
+/// A state constraint: a search expands only the states inside the bound.
 #[derive(Clone)]
 pub struct Bound<P: Process> {
     /// Creates the judge for one search.
     pub judge: Arc<NewJudge<P>>,
-    /// The count that each search raises.
+    /// The counter in which each search records how many states were outside the bound.
     pub cut_states: CutStates,
 }
 
-/// The greatest number of states that one search has cut. Its clones share that number.
+/// The maximum number of states that any one search found outside the bound. Clones share the
+/// counter.
 #[derive(Clone, Default)]
 pub struct CutStates(Arc<AtomicU64>);
 
 impl CutStates {
-    /// Returns the number.
+    /// Returns the maximum number of cut states that any search has recorded.
     pub fn count(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
 
-    /// Records that a search has cut so many states.
-    pub fn raise(&self, count: u64) {
+    /// Records that a search has cut `count` states, if that exceeds the maximum so far.
+    pub fn record_count(&self, count: u64) {
         self.0.fetch_max(count, Ordering::Relaxed);
     }
 }

@@ -7,16 +7,18 @@ use evc_runtime::Loc;
 pub enum DeliveryConstraint {
     /// At any time.
     Free,
-    /// At any time, but it has been delivered before, and need not be delivered again.
+    /// The message has been delivered before. It may be delivered again at any time, but need not
+    /// be.
     Again,
-    /// After all messages that this node sent to the same node before, except lost ones.
+    /// The message is on a FIFO link from this sender. It is delivered after all earlier messages
+    /// on the link, except lost ones.
     Link(Loc),
     /// At any time after this many milliseconds.
     Later(u64),
-    /// At any time, or never: it is a request of a [client](crate::Client). If the client's
-    /// requests are limited, the field is the client's number, and each request has one copy in
-    /// flight for every request that the client may still send. Otherwise the request stays in
-    /// flight.
+    /// The message is a request of a [client](crate::Client), and is delivered at any time or
+    /// never. If the client's requests are limited, the field is the client's index, and each
+    /// request has one copy in flight for every request that the client may still send. Otherwise
+    /// the request stays in flight.
     Request(Option<u32>),
 }
 
@@ -31,8 +33,8 @@ impl DeliveryConstraint {
         matches!(self, Self::Request(_))
     }
 
-    /// The constraint after `ms` milliseconds have passed.
-    pub(crate) fn after(self, ms: u64) -> Self {
+    /// Returns the constraint that remains once `ms` milliseconds have passed.
+    pub(crate) fn after_elapsed(self, ms: u64) -> Self {
         match self {
             Self::Later(left) if left > ms => Self::Later(left - ms),
             Self::Later(_) => Self::Free,
@@ -44,40 +46,45 @@ impl DeliveryConstraint {
 /// A message in flight: it was sent, and can still be delivered.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Flight<M> {
-    /// The node it goes to.
+    /// The destination node.
     pub to: Loc,
     /// The message.
     pub msg: M,
-    /// Whether the node sent it to itself, so that it cannot be lost or duplicated. Never set if
-    /// the network does neither, because then it makes no difference.
+    /// Whether the node sent the message to itself, so that it cannot be lost or duplicated. The
+    /// flag is never set if the network neither loses nor duplicates, because it then makes no
+    /// difference.
     pub local: bool,
     /// Its delivery constraint. Never `Link` or `Later` with unordered links and untimed delays.
     pub turn: DeliveryConstraint,
-    /// Whether it is on a link that may be cut, so that its loss does not count.
+    /// Whether the message is on a link that may be cut. Losing such a message does not count
+    /// against the budget of losses.
     pub lossy: bool,
-    /// The [colours](crate::System::take_coloured) of the step that sent it; 0 in other searches.
+    /// The [colours](crate::System::take_coloured) of the step that sent the message, or 0 in a
+    /// search without colours.
     pub colours: u64,
 }
 
 impl<M> Flight<M> {
-    /// A message without colours, on a link that is not cut.
+    /// Creates a message in flight that has no colours and is not on a lossy link.
     pub fn new(to: Loc, msg: M, local: bool, turn: DeliveryConstraint) -> Self {
         Self { to, msg, local, turn, lossy: false, colours: 0 }
     }
 
-    /// Whether the network can lose it.
+    /// Returns whether the network can lose this message.
     pub(crate) fn can_be_lost(&self) -> bool {
         !self.local && !self.turn.is_request()
     }
 
-    /// Its constraint after a node has crashed, which cuts the links between that node and others.
+    /// Returns the delivery constraint of this message after `node` has crashed. The crash cuts the
+    /// FIFO links between `node` and other nodes, so messages on them lose their order.
     pub(crate) fn turn_after_crash(&self, node: Loc) -> DeliveryConstraint {
-        let is_cut = self.link().is_some_and(|(to, from)| (from == node) != (to == node));
+        let is_cut = self.fifo_link().is_some_and(|(to, from)| (from == node) != (to == node));
         if is_cut { DeliveryConstraint::Free } else { self.turn }
     }
 
-    /// The FIFO link of the message, as its receiver and its sender.
-    pub(crate) fn link(&self) -> Option<(Loc, Loc)> {
+    /// Returns the FIFO link that the message is on as `(receiver, sender)`, or `None` if it is on
+    /// none.
+    pub(crate) fn fifo_link(&self) -> Option<(Loc, Loc)> {
         match self.turn {
             DeliveryConstraint::Link(from) => Some((self.to, from)),
             _ => None,

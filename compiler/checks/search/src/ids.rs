@@ -8,13 +8,13 @@ mod tests;
 
 /// A typed index.
 pub(crate) trait Id: Copy + Ord {
-    /// The id with that number.
+    /// Wraps a raw number as an ID.
     fn new(number: u32) -> Self;
 
-    /// Its number.
+    /// Returns the raw number of the ID.
     fn number(self) -> u32;
 
-    /// Its number, as an index.
+    /// Returns the ID as a `usize` index.
     fn index(self) -> usize {
         self.number() as usize
     }
@@ -43,8 +43,8 @@ ids! {
     pub(crate) NodeId;
     /// Identifies a distinct process of a `TransitionCache`.
     pub(crate) ProcessId;
-    /// Identifies a distinct message of a `TransitionCache`.
-    /// Boot messages come first, in the order of their nodes, then initial messages, then lies.
+    /// Identifies a distinct message of a `TransitionCache`. Boot messages come first, in the order
+    /// of their nodes, then initial messages, then Byzantine messages.
     pub(crate) MessageId;
     /// Identifies the outcome of a process step.
     pub(crate) OutcomeId;
@@ -69,36 +69,36 @@ ids! {
 }
 
 impl LabelId {
-    /// The label with that number.
+    /// Wraps a raw number as a label ID.
     pub const fn new(number: u32) -> Self {
         Self(number)
     }
 
-    /// Its number.
+    /// Returns the raw number of the label.
     pub const fn number(self) -> u32 {
         self.0
     }
 
-    /// Its number, as an index.
+    /// Returns the label ID as a `usize` index.
     pub const fn index(self) -> usize {
         self.0 as usize
     }
 }
 
 impl MessageId {
-    /// The boot message of a node.
+    /// Returns the ID of the boot message of `node`.
     pub(crate) fn boot(node: NodeId) -> Self {
         Self(node.0)
     }
 }
 
 impl ComponentId {
-    /// No component. It is greater than all components.
+    /// A sentinel for "no component". It compares greater than all real components.
     pub(crate) const NONE: Self = Self(u32::MAX);
 }
 
 impl SpanId {
-    /// No time: something can happen now.
+    /// The zero duration: something can happen now.
     pub(crate) const NOW: Self = Self(0);
 
     /// Nothing happens until a message arrives.
@@ -106,7 +106,7 @@ impl SpanId {
 }
 
 impl NodeId {
-    /// The column of its components.
+    /// Returns the column that holds this node's component in a state's row.
     pub(crate) fn column(self) -> ColumnId {
         ColumnId(self.0)
     }
@@ -156,8 +156,9 @@ impl<I: Id, T> IdVec<I, T> {
         self.all.get(id.index())
     }
 
-    /// The value of an id. If the vector ends before it, defaults are appended.
-    pub(crate) fn or_default(&mut self, id: I) -> &mut T
+    /// Returns the value of `id` for writing. If the vector is too short, it is first extended with
+    /// default values.
+    pub(crate) fn get_or_default(&mut self, id: I) -> &mut T
     where
         T: Default,
     {
@@ -165,8 +166,8 @@ impl<I: Id, T> IdVec<I, T> {
         &mut self[id]
     }
 
-    /// The first id whose value passes a test.
-    pub(crate) fn find(&self, is_it: impl FnMut(&T) -> bool) -> Option<I> {
+    /// Returns the first ID whose value satisfies `is_it`.
+    pub(crate) fn find_id(&self, is_it: impl FnMut(&T) -> bool) -> Option<I> {
         self.all.iter().position(is_it).map(|at| I::new(at as u32))
     }
 
@@ -175,7 +176,7 @@ impl<I: Id, T> IdVec<I, T> {
         self.all.clear();
     }
 
-    /// The number of values for which there is memory.
+    /// Returns how many values fit without reallocation.
     pub(crate) fn capacity(&self) -> usize {
         self.all.capacity()
     }
@@ -207,43 +208,44 @@ impl<I: Id, T> IndexMut<I> for IdVec<I, T> {
     }
 }
 
-/// The component in a column of a state's row.
+/// Returns the ID of the component that the state `row` has in `column`.
 pub(crate) fn component_at(row: &[u32], column: ColumnId) -> ComponentId {
     ComponentId(row[column.index()])
 }
 
-/// The messages of a component. They follow its `NodeState`.
-pub(crate) fn messages(component: &[u32]) -> impl Iterator<Item = MessageId> {
+/// Returns the messages stored in `component`, which are all its words after the leading
+/// `NodeState`.
+pub(crate) fn component_messages(component: &[u32]) -> impl Iterator<Item = MessageId> {
     component[1..].iter().copied().map(MessageId)
 }
 
-/// A node as it is in a state: its process, and whether it has still to boot.
+/// The state of one node, packed into a word: its process, and whether it has yet to boot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct NodeState(u32);
 
 impl NodeState {
-    /// A node with that process.
+    /// Packs `process` with the flag `boots`, which is true if the node has yet to boot.
     pub(crate) fn new(process: ProcessId, boots: bool) -> Self {
         Self(process.0 << 1 | u32::from(boots))
     }
 
-    /// The node of a component, which is the component's first number.
-    pub(crate) fn of(component: &[u32]) -> Self {
+    /// Reads the node state from the first word of `component`.
+    pub(crate) fn from_component(component: &[u32]) -> Self {
         Self(component[0])
     }
 
-    /// Its number in a component: twice that of its process, plus 1 if it has not booted.
+    /// Returns the packed word: twice the process ID, plus 1 if the node has not booted.
     pub(crate) fn number(self) -> u32 {
         self.0
     }
 
-    /// Its process.
+    /// Returns the ID of the node's process.
     pub(crate) fn process(self) -> ProcessId {
         ProcessId(self.0 >> 1)
     }
 
-    /// Whether it has still to handle its boot message.
-    pub(crate) fn boots(self) -> bool {
+    /// Returns whether the node has yet to handle its boot message.
+    pub(crate) fn awaits_boot(self) -> bool {
         self.0 & 1 == 1
     }
 }

@@ -6,8 +6,8 @@
 //! one of three: verified; violated, with a shortest sequence of choices that leads to the
 //! violation; or incomplete, with what was covered.
 //!
-//! The processes are those that nodes run ([`evc_runtime::Process`]), interpreted or generated. The
-//! crate does not depend on the language in any other way.
+//! The checker explores the same processes that deployed nodes run ([`evc_runtime::Process`]),
+//! whether interpreted or generated. The crate does not depend on the language in any other way.
 //!
 //! # What is explored
 //!
@@ -15,11 +15,11 @@
 //!   sends to itself: a delay is only a lower bound on the delivery time.
 //! - Every node handles its boot message first, but nodes boot in any order and at any time.
 //!   Messages sent to a node before it boots wait in flight.
-//! - The network loses and duplicates as many messages as its [budgets](Network) allow, but none
-//!   that a node sends to itself, because those do not pass through it.
-//! - A step that faults consumes its message, changes no process and sends nothing.
+//! - The network loses and duplicates as many messages as its [budgets](Network) allow. Messages
+//!   that a node sends to itself are exempt, because they do not pass through the network.
+//! - A step that fails at run time consumes its message, changes no process and sends nothing.
 //! - Actions happen at any time, except that [deadlines](Deadlines) are never late.
-//! - [Liars](Lies) send whatever they can make, at any time.
+//! - [Byzantine nodes](Lies) send any message that they can construct, at any time.
 //!
 //! # What verdicts depend on
 //!
@@ -56,13 +56,13 @@
 //!
 //! # Techniques
 //!
-//! The folders are layers, each of which uses only those before it: the model at the top, `space`,
-//! `reduce`, `search` and `liveness`.
+//! The directories are layers, and each layer uses only the earlier ones. The order is: the model
+//! at the top level, `space`, `reduce`, `search` and `liveness`.
 //!
 //! - `space/collapse`, `space/component`: states as rows of numbered components (collapse
 //!   compression, as in SPIN).
-//! - `space/steps`: each local transition is computed once. `space/actions` computes the actions of
-//!   a process without messages on all threads instead, since these rarely recur.
+//! - `space/steps`: each local transition is computed once. The actions of a process without
+//!   messages rarely recur, so `space/actions` computes them on all threads instead.
 //! - `search/visited`, `search/shard`, `search/batches`: the visited set, in parts that threads
 //!   fill without locks. `search/workers` finds successors, and `search/partition` groups them by
 //!   these parts.
@@ -77,18 +77,20 @@
 //!   Smolka, 1983).
 //! - `reduce/symmetry`: one state of each orbit, with automorphisms that follow from local
 //!   transitions (E. Clarke et al., 1996).
-//! - `reduce/saturation`: a state with more messages in flight stands for one with fewer (A.
+//! - `reduce/saturation`: a state with more messages in flight subsumes a state with fewer (A.
 //!   Finkel, Ph. Schnoebelen, 2001).
-//! - `reduce/transactions`: the internal steps of a node count as one with its next visible step
-//!   (R. Lipton, 1975).
+//! - `reduce/transactions`: the internal steps of a node are merged with its next visible step (R.
+//!   Lipton, 1975).
 //! - `space/steps/idle`: a message that its receiver ignores is dropped, and the search tests that
 //!   later states ignore it too.
-//! - `reduce/late`: decides when a search uses the last three, and when it gives one up.
-//! - `lies`: a lie is a message that arrives without having been sent (D. Dolev, A. Yao, 1983).
+//! - `search/late`: decides when a search enables the last three reductions, and when it abandons
+//!   one of them.
+//! - `lies`: a Byzantine message is modelled as a message that arrives without having been sent (D.
+//!   Dolev, A. Yao, 1983).
 //! - `search/strategies`: depth first, random walks and swarms (G. Holzmann, R. Joshi, A. Groce,
 //!   2011).
-//! - `search/witness`, `search/minimize`: shortest counterexamples, and delta debugging for others
-//!   (A. Zeller, R. Hildebrandt, 2002).
+//! - `search/witness`, `search/minimize`: reconstruct shortest counterexamples, and shrink other
+//!   counterexamples by delta debugging (A. Zeller, R. Hildebrandt, 2002).
 //! - `liveness`: fair strongly connected components in which a property stays unfulfilled (O.
 //!   Lichtenstein, A. Pnueli, 1985; R. Tarjan, 1972).
 
@@ -139,7 +141,6 @@ pub use observer::{
 pub use property::{Faults, Invariant, Predicate};
 pub use reduce::ample::Ample;
 pub use reduce::bisimulation::Bisimulation;
-pub use reduce::late::{LateBudget, LateReductions, LateRules};
 pub use reduce::precedence::always_preceded;
 pub use reduce::reachability::{GivenUp, LocalReachability};
 pub use reduce::saturation::obstacle_to_saturation;
@@ -148,12 +149,13 @@ pub use reduce::symmetry::{Obstacle, Symmetry};
 pub use report::{
     Counterexample, Coverage, Limit, Progress, Report, Unrepeatable, Verdict, Violation,
 };
-pub use search::breadth_first::refinement::refine;
-pub use search::breadth_first::{Options, Orders, Reduction, explore, watch};
-pub use search::minimize::shorten;
+pub use search::breadth_first::refinement::check_refinement;
+pub use search::breadth_first::{Options, Orders, Reduction, explore, explore_with_observer};
+pub use search::late::{LateBudget, LateReductions, LateRules};
+pub use search::minimize::shorten_run;
 pub use search::single_process::{NoAutomaton, explore_process};
 pub use search::spill::{Disk, File};
-pub use search::strategies::{Strategy, explore_with};
+pub use search::strategies::{Strategy, explore_with_strategy};
 pub use state::State;
 pub use system::{Choice, Colouring, Mention, System, Taken};
 pub use timing::Deadlines;

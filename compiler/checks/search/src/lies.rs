@@ -1,13 +1,15 @@
 //! Byzantine participants.
 //!
-//! A *liar* is a location of the protocol that need not follow it. It can send any message that it
-//! can make, to any node, at any time and any number of times. So a lie is a choice of the
-//! environment: an honest node handles a message that is not in flight. Liars need no state, and
-//! withholding a message is the same as never choosing a lie.
+//! A Byzantine node (a *liar*) is a location that need not follow the protocol. It can send any
+//! message that it can construct, to any node, at any time and any number of times. So a Byzantine
+//! message (a *lie*) is a choice of the environment: an honest node handles a message that is not
+//! in flight. Byzantine nodes need no state, and withholding a message is the same as never
+//! choosing it.
 //!
-//! Liars cannot forge the signatures of honest processes. A *fact* is something that an honest
-//! process has signed. Once a process sends it to any node, all liars know it, and may pass it on.
-//! So a state contains the facts that liars know, and a lie may need some of them.
+//! Byzantine nodes cannot forge the signatures of honest processes. A *fact* is something that an
+//! honest process has signed. Once a process sends a fact to any node, all Byzantine nodes know it
+//! and may pass it on. So a state contains the facts that Byzantine nodes know, and a Byzantine
+//! message may require some of these facts.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -15,11 +17,11 @@ use std::sync::Arc;
 
 use evc_runtime::Loc;
 
-/// A message that a liar sends.
+/// A message that a Byzantine node sends.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Lie<M> {
-    /// The liar that sends it. All liars know the same, so another one could send it too, unless it
-    /// is signed.
+    /// The Byzantine sender. All Byzantine nodes share their knowledge, so any of them could send
+    /// the message, unless it is signed.
     pub by: Loc,
     /// The honest node that handles it.
     pub to: Loc,
@@ -30,56 +32,62 @@ pub struct Lie<M> {
 /// A number that identifies something that an honest process has signed.
 pub type Fact = u32;
 
-/// The facts in a message that a process sends.
+/// A function that extracts the signed facts from a message that a process sends.
 pub type Learning<M> = dyn Fn(&M) -> Vec<Fact> + Send + Sync;
 
-/// A permutation of locations. Those without an entry are fixed.
+/// A permutation of locations. Locations without an entry map to themselves.
 pub type Permutation = BTreeMap<Loc, Loc>;
 
-/// The effect of permutations on lies and facts. Only programs of version 0.1.1 name this trait.
+/// Applies permutations of locations to Byzantine messages and facts. Only programs of version
+/// 0.1.1 use this trait.
 pub trait Renaming<M>: Send + Sync {
-    /// The image of a message, in a form that equivalent messages share.
+    /// Applies `permutation` to `msg`, and returns the result in a normal form that equivalent
+    /// messages share.
     fn message(&self, msg: &M, permutation: &Permutation) -> M;
 
-    /// The image of each fact; `None` if some fact has none.
+    /// Maps each fact to its image under `permutation`. Returns `None` if some fact has no image.
     fn facts(&self, permutation: &Permutation) -> Option<BTreeMap<Fact, Fact>>;
 }
 
-/// The messages that liars can send.
+/// The messages that Byzantine nodes can send.
 #[derive(Clone)]
 pub struct Lies<M> {
     all: Vec<(Lie<M>, BTreeSet<Fact>)>,
     learns: Arc<Learning<M>>,
     need_facts: bool,
-    /// A map from each message that has the same effect on a node as a lie to the message of that
-    /// lie.
+    /// Maps a node and a message to the Byzantine message that has the same effect on that node.
     alike: Arc<BTreeMap<(Loc, M), M>>,
-    /// The lies by destination and message, if they replace messages in flight.
+    /// The messages, with their destinations, that are not kept in flight because Byzantine nodes
+    /// can send them.
     replacing: BTreeSet<(Loc, M)>,
 }
 
 impl<M> Lies<M> {
-    /// These lies, each with the facts that it needs. `learns` returns the facts in a message.
+    /// Creates the set from `all`, which pairs each Byzantine message with the facts that it
+    /// requires. `learns` extracts the facts from a message.
     pub fn new(all: Vec<(Lie<M>, BTreeSet<Fact>)>, learns: Arc<Learning<M>>) -> Self {
         let need_facts = all.iter().any(|(_, needs)| !needs.is_empty());
         let replacing = BTreeSet::new();
         Self { all, learns, need_facts, alike: Arc::default(), replacing }
     }
 
-    /// The same lies. A search with liars has no symmetry, so it needs no renaming.
+    /// Returns `self` unchanged. A search with Byzantine nodes uses no symmetry, so it needs no
+    /// renaming.
     #[must_use]
     pub fn renamed_by(self, _renaming: impl Renaming<M> + 'static) -> Self {
         self
     }
 
-    /// The same lies, which also stand for other messages. `alike` maps a node and such a message
-    /// to the message of a lie that has the same effect on the node, whatever the node's state is.
+    /// Lets the Byzantine messages also represent other, equivalent messages. `alike` maps a node
+    /// and such a message to a Byzantine message that has the same effect on the node in every
+    /// state.
     #[must_use]
     pub fn standing_for(self, alike: BTreeMap<(Loc, M), M>) -> Self {
         Self { alike: alike.into(), ..self }
     }
 
-    /// Whether a lie stands for a message to its node.
+    /// Returns whether the Byzantine message equals `msg`, or represents it because both have the
+    /// same effect on the receiver.
     pub fn stands_for(&self, Lie { to, msg: told, .. }: &Lie<M>, msg: &M) -> bool
     where
         M: Clone + Ord,
@@ -87,7 +95,7 @@ impl<M> Lies<M> {
         told == msg || self.alike.get(&(*to, msg.clone())) == Some(told)
     }
 
-    /// Some of the lies, by index.
+    /// Returns the subset of the Byzantine messages at `indices`.
     #[must_use]
     pub fn only(&self, indices: impl IntoIterator<Item = usize>) -> Self
     where
@@ -97,26 +105,27 @@ impl<M> Lies<M> {
         Self { alike: self.alike.clone(), ..Self::new(all, self.learns.clone()) }
     }
 
-    /// No liars.
+    /// Returns the empty set, for a system without Byzantine nodes.
     pub fn none() -> Self {
         Self::new(Vec::new(), Arc::new(|_| Vec::new()))
     }
 
-    /// The lies, each with the facts that it needs.
+    /// Returns each Byzantine message with the facts that it requires.
     pub fn all(&self) -> &[(Lie<M>, BTreeSet<Fact>)] {
         &self.all
     }
 
-    /// Whether some lies need facts, so that states contain the facts that liars know.
+    /// Returns whether some Byzantine message requires facts. If so, states must record the facts
+    /// that Byzantine nodes know.
     pub(crate) fn need_facts(&self) -> bool {
         self.need_facts
     }
 
-    /// The same lies, which replace messages in flight: liars can send each message of an honest
-    /// process too, at any time and any number of times. So such messages need not be in flight,
-    /// unless they are expected to arrive.
+    /// Lets the Byzantine messages replace equal or equivalent messages in flight. Byzantine nodes
+    /// can replay each message of an honest process at any time and any number of times. So such a
+    /// message need not be kept in flight, unless it is expected to arrive.
     #[must_use]
-    pub(crate) fn replacing(self) -> Self
+    pub(crate) fn replacing_flights(self) -> Self
     where
         M: Clone + Ord,
     {
@@ -125,17 +134,17 @@ impl<M> Lies<M> {
         Self { replacing, ..self }
     }
 
-    /// Whether liars can send this message once a process has sent it, so that it need not be in
-    /// flight.
-    pub(crate) fn replace(&self, to: Loc, msg: &M) -> bool
+    /// Returns whether Byzantine nodes can replay `msg` to `to` once a process has sent it, so that
+    /// it need not be kept in flight.
+    pub(crate) fn replaces_flight(&self, to: Loc, msg: &M) -> bool
     where
         M: Clone + Ord,
     {
         !self.replacing.is_empty() && self.replacing.contains(&(to, msg.clone()))
     }
 
-    /// The facts that liars learn from a message.
-    pub(crate) fn learned(&self, msg: &M) -> Vec<Fact> {
+    /// Returns the signed facts that Byzantine nodes learn from `msg`.
+    pub(crate) fn facts_learned_from(&self, msg: &M) -> Vec<Fact> {
         (self.learns)(msg)
     }
 }

@@ -12,19 +12,21 @@ use crate::flight::{DeliveryConstraint, Flight};
 pub enum Links {
     /// Any order.
     Unordered,
-    /// The order in which they were sent, each once. Messages sent with a delay are not ordered. A
-    /// crash cuts the links of its node, and the messages then on them lose their order.
+    /// Messages are delivered once each, in the order in which they were sent. Messages sent with a
+    /// delay are not ordered. A crash cuts the links of its node, and the messages on these links
+    /// lose their order.
     Fifo,
 }
 
 /// The meaning of the delay of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delays {
-    /// A lower bound on the delivery time. As the other messages may take any time, the message can
-    /// be delivered at any time.
+    /// The delay is a lower bound on the delivery time. Since other messages may take arbitrarily
+    /// long, the message can be delivered at any point.
     Any,
-    /// The time after which the message departs. Time passes only while no message is on its way
-    /// and all nodes have booted: delays are assumed to be longer than any number of deliveries.
+    /// The delay is the time after which the message departs. Time passes only while no message is
+    /// on its way and all nodes have booted: delays are assumed to be longer than any number of
+    /// deliveries.
     Timed,
 }
 
@@ -42,32 +44,34 @@ pub struct Network {
     pub delays: Delays,
     /// The maximum number of lost messages.
     pub drop: u32,
-    /// The maximum number of additional deliveries; several can be of the same message. Messages on
-    /// FIFO links are never duplicated. If the number is [`ANY`](Self::ANY), a delivery does not
-    /// remove its message: messages stay in flight for ever, and equal ones count once, apart
-    /// from those that are [`due`](Self::due).
+    /// The maximum number of additional deliveries, of which several can repeat the same message.
+    /// Messages on FIFO links are never duplicated. With [`ANY`](Self::ANY), a delivery does not
+    /// remove its message: messages stay in flight for ever, and equal messages count once, apart
+    /// from the copies that are [`due`](Self::due).
     pub duplicate: u32,
-    /// The maximum number of crashes with a restart, of all nodes together. A crash cuts the links
+    /// The maximum number of crashes with a restart, summed over all nodes. A crash cuts the links
     /// of its node. Permanent crashes need no budget: they have the same effect as messages that
     /// are never delivered.
     pub crash: u32,
     /// The state with which a node restarts. If that state is fresh, the messages that the node
-    /// sent to itself are lost; otherwise only ordered links notice the crash.
+    /// sent to itself are lost. Otherwise the crash affects only FIFO links.
     pub recovery: Recovery,
     /// The maximum number of equal messages in flight to a node; further ones are not sent. Without
     /// this limit, a node that repeats a message until it is answered has infinitely many states.
     pub copies: u32,
-    /// The maximum number of equal messages that have to arrive, if they are expected to and stay
-    /// in flight after their delivery. Further ones may arrive, so a lower number allows more runs.
+    /// The maximum number of equal messages that must arrive. It applies if messages are expected
+    /// to arrive and stay in flight after delivery. Further copies may arrive but need not, so a
+    /// lower number allows more runs.
     pub due: u32,
-    /// The maximum number of [lies](crate::Lies) in a run. Some processes have infinitely many
-    /// states if liars can send them any number of messages.
+    /// The maximum number of [Byzantine messages](crate::Lies) in a run. Some processes have
+    /// infinitely many states if they can receive any number of such messages.
     pub lies: u32,
-    /// Whether it matters which messages are in flight, because they are expected to arrive.
-    /// Otherwise a message that liars could send is not kept in flight: a lie takes its place.
+    /// Whether messages are expected to arrive, so that it matters which messages are in flight. If
+    /// not, a message that Byzantine nodes could replay is not kept in flight, because the replay
+    /// takes its place.
     pub expects: bool,
-    /// By how many percent the clock of a node may be slower than that of another, if
-    /// [deadlines](crate::Deadlines) count on that.
+    /// The maximum percentage by which one node's clock may be slower than another's, if
+    /// [deadlines](crate::Deadlines) rely on such a bound.
     pub drift: Option<u32>,
 }
 
@@ -91,8 +95,9 @@ impl Network {
         drift: None,
     };
 
-    /// A network with fewer states on which the same steps can happen, if there are liars. With any
-    /// number of lies, they can replay the messages of other nodes, in any order.
+    /// Returns a network that allows the same steps with fewer states, for a system with Byzantine
+    /// nodes. If their messages are unlimited, they can replay the messages of other nodes in any
+    /// order, so links can be unordered and duplicating.
     #[must_use]
     pub fn with_liars(self) -> Self {
         match self.lies {
@@ -109,35 +114,40 @@ impl Network {
     /// Whether a message stays in flight after it is delivered, because the network may duplicate
     /// it any number of times.
     pub fn keeps<M>(self, flight: &Flight<M>) -> bool {
-        self.keeps_such(flight.local, flight.turn)
+        self.keeps_after_delivery(flight.local, flight.turn)
     }
 
-    /// Whether messages of that kind stay in flight after they are delivered.
-    pub(crate) fn keeps_such(self, is_local: bool, turn: DeliveryConstraint) -> bool {
+    /// Returns whether a message with the constraint `turn` stays in flight after it is delivered.
+    /// `is_local` says whether a node sent it to itself.
+    pub(crate) fn keeps_after_delivery(self, is_local: bool, turn: DeliveryConstraint) -> bool {
         let is_free = matches!(turn, DeliveryConstraint::Free | DeliveryConstraint::Again);
         self.duplicate == Self::ANY && !is_local && is_free
             || turn == DeliveryConstraint::Request(None)
     }
 
-    /// The delivery constraint of a message that stays in flight, after its first delivery.
+    /// Returns the constraint that replaces `turn` after the first delivery of a message that stays
+    /// in flight.
     pub(crate) fn turn_after_delivery(self, turn: DeliveryConstraint) -> DeliveryConstraint {
         if self.expects && !turn.is_request() { DeliveryConstraint::Again } else { turn }
     }
 
-    /// The maximum number of equal messages of that kind in flight.
-    pub(crate) fn copies_of(self, is_local: bool, turn: DeliveryConstraint) -> u32 {
+    /// Returns how many equal messages with the constraint `turn` can be in flight at once.
+    /// `is_local` says whether a node sent them to itself.
+    pub(crate) fn max_copies(self, is_local: bool, turn: DeliveryConstraint) -> u32 {
         match turn {
-            DeliveryConstraint::Free if self.expects && self.keeps_such(is_local, turn) => {
+            DeliveryConstraint::Free
+                if self.expects && self.keeps_after_delivery(is_local, turn) =>
+            {
                 self.due.min(self.copies)
             }
-            _ if self.keeps_such(is_local, turn) => 1,
+            _ if self.keeps_after_delivery(is_local, turn) => 1,
             DeliveryConstraint::Request(_) => u32::MAX,
             _ => self.copies,
         }
     }
 
-    /// The delivery constraint of a message that a node sends with the delay `delay_ms`.
-    pub(crate) fn turn(self, from: Loc, delay_ms: u64) -> DeliveryConstraint {
+    /// Returns the delivery constraint of a message that `from` sends with the delay `delay_ms`.
+    pub(crate) fn delivery_constraint(self, from: Loc, delay_ms: u64) -> DeliveryConstraint {
         match self.delays {
             Delays::Timed if delay_ms > 0 => DeliveryConstraint::Later(delay_ms),
             _ if self.links == Links::Fifo && delay_ms == 0 => DeliveryConstraint::Link(from),
@@ -150,30 +160,33 @@ impl Network {
         self.crash > 0 && self.recovery == Recovery::Fresh
     }
 
-    /// Whether equal messages can repeat without piling up.
+    /// Returns whether a message can be sent again and again without its copies accumulating in
+    /// flight.
     pub fn repeats(self) -> bool {
         self.copies != u32::MAX || self.duplicate == Self::ANY
     }
 
-    /// Whether the steps of a node can be postponed: nothing that happens elsewhere prevents them.
-    pub(crate) fn postpones(self) -> bool {
+    /// Returns whether the steps of a node can be postponed, because nothing that happens elsewhere
+    /// can prevent them.
+    pub(crate) fn can_postpone_steps(self) -> bool {
         self.crash == 0 && self.exchanges()
     }
 
     /// Whether any two steps of a run commute if neither causes the other.
     pub fn exchanges(self) -> bool {
         let is_free = self.links == Links::Unordered && self.duplicate == Self::ANY;
-        // With a limit on copies, a message in flight suppresses an equal one. So it matters when
-        // the former arrives, unless it stays in flight.
+        // With a limit on copies, a message in flight suppresses an equal new message. So it
+        // matters when the first message arrives, unless it stays in flight.
         let is_counted = self.copies < u32::MAX && !is_free;
-        // A crash frees the messages that other nodes have put on its links until then.
+        // A crash removes the order of the messages that other nodes have put on the node's links
+        // until then.
         let cuts_links = self.crash > 0 && self.links == Links::Fifo;
         // Time orders deadlines and timers of different nodes.
         self.delays == Delays::Any && self.drift.is_none() && !is_counted && !cuts_links
     }
 
-    /// Whether the network loses or duplicates messages, or nodes crash. Only then do messages to
-    /// self differ from others.
+    /// Returns whether the network loses or duplicates messages, or nodes crash. Only then do the
+    /// messages that a node sends to itself differ from other messages.
     pub fn is_harmful(self) -> bool {
         self.drop > 0 || self.duplicate > 0 || self.crash > 0
     }
@@ -184,25 +197,25 @@ impl Network {
 pub struct Failures {
     /// The nodes that may crash; `None` for all.
     pub crashing: Option<BTreeSet<Loc>>,
-    /// The nodes that restart with the state that they had, whatever the network's `recovery` says
-    /// for other nodes.
+    /// The nodes that keep their state across a restart, regardless of the network's `recovery`
+    /// setting.
     pub kept: BTreeSet<Loc>,
     /// The links that may be cut and repaired at any time, in both directions: any of their
     /// messages may be lost.
     pub cuts: BTreeSet<[Loc; 2]>,
 }
 
-/// The nodes that may stop for good, so that messages to them need not arrive.
+/// The nodes that may stop permanently, so that messages to them need not arrive.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stops {
     /// The maximum number of nodes that stop.
     pub count: u32,
-    /// The nodes that may be among them; `None` for all.
+    /// The nodes that may stop, or `None` if any node may.
     pub nodes: Option<BTreeSet<Loc>>,
 }
 
 impl Stops {
-    /// Any nodes, up to a number.
+    /// Allows up to `count` arbitrary nodes to stop.
     pub fn any(count: u32) -> Self {
         Self { count, nodes: None }
     }
@@ -221,13 +234,13 @@ impl Stops {
 /// A client outside the system. Its requests may arrive at any time, and none has to.
 #[derive(Clone, Debug)]
 pub struct Client<M> {
-    /// The requests among which it chooses, each with the node that it goes to.
+    /// The requests that the client can send, each with its destination node.
     pub requests: Vec<(Loc, M)>,
     /// The maximum number of its requests that arrive; `None` for any number.
     pub times: Option<u32>,
 }
 
-/// A system to be checked. Messages to locations that are not nodes are no part of its states.
+/// A system to be checked. Its states do not include messages to locations that are not nodes.
 #[derive(Clone)]
 pub struct Model<P: Process> {
     /// The nodes. A node without a process, because the specification puts none there, behaves like
@@ -251,8 +264,8 @@ pub enum ModelError {
     /// An initial message goes to a location that is not a node.
     #[error("an initial message goes to `{0}`, which is not a node")]
     NoSuchNode(Loc),
-    /// Timed delays are combined with crashes: nodes crash at any time, but time only advances to
-    /// the ends of delays.
+    /// Timed delays are combined with crashes. Nodes can crash at any time, but time only jumps
+    /// from the end of one delay to the next.
     #[error(
         "timed delays cannot be combined with crashes: nodes crash at any time, but timed \
          delays do not cover every time"
@@ -265,10 +278,10 @@ pub enum ModelError {
          while no message is on its way, and then some message always is"
     )]
     TimedCopies,
-    /// Timed delays are combined with liars: these lie at any time, but time only advances to the
-    /// ends of delays.
+    /// Timed delays are combined with Byzantine nodes. They can send at any time, but time only
+    /// jumps from the end of one delay to the next.
     #[error(
-        "timed delays cannot be combined with liars: they lie at any time, but timed \
+        "timed delays cannot be combined with Byzantine nodes: these send at any time, but timed \
          delays do not cover every time"
     )]
     TimedLies,

@@ -8,11 +8,12 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 /// For up to this number of actions, comparing all of them is faster than sorting.
 const FEW: usize = 32;
 
-/// The actions that a process at a location offers now, each once, in the order of the offers.
+/// Returns the actions that `process` at `loc` currently offers, without duplicates and in the
+/// order in which it offers them.
 ///
 /// # Errors
-/// If the process faults while it computes them.
-pub(crate) fn offers<P: Process>(process: &P, loc: Loc) -> Result<Vec<P::Msg>, Fault> {
+/// If the process fails at run time while it computes its actions.
+pub(crate) fn offered_actions<P: Process>(process: &P, loc: Loc) -> Result<Vec<P::Msg>, Fault> {
     let mut fx = Effects::new();
     if process.halted() {
         return Ok(Vec::new());
@@ -38,11 +39,14 @@ pub(crate) fn offers<P: Process>(process: &P, loc: Loc) -> Result<Vec<P::Msg>, F
     Ok(offered.map(action).collect())
 }
 
-/// The least and the greatest pace of each action that a process offers with a pace above 0.
+/// Returns the minimum and maximum delay, in milliseconds, with which `process` offers each action.
+/// Offers without a delay are ignored.
 ///
 /// # Panics
-/// If [`offers`] faults.
-pub(crate) fn paces<P: Process>(process: &P) -> BTreeMap<P::Msg, RangeInclusive<u64>> {
+/// If [`offered_actions`] fails.
+pub(crate) fn action_delay_ranges<P: Process>(
+    process: &P,
+) -> BTreeMap<P::Msg, RangeInclusive<u64>> {
     let mut fx = Effects::new();
     process.offer(&mut fx).expect("the process has offered these actions before");
     let mut paces = BTreeMap::new();

@@ -22,11 +22,11 @@ impl<P: Process> Invariant<P> {
     }
 }
 
-/// How steps that fault are judged.
+/// How a search treats steps that fail at run time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Faults {
-    /// They are steps like others, and are counted.
+    /// Failing steps are counted, and are otherwise ordinary steps.
     Allowed,
-    /// The first fault is a violation.
+    /// The first run-time error is a violation.
     Violations,
 }

@@ -2,7 +2,6 @@
 
 pub(crate) mod ample;
 pub(crate) mod bisimulation;
-pub(crate) mod late;
 mod partition_refinement;
 pub(crate) mod precedence;
 pub(crate) mod reachability;

@@ -35,8 +35,8 @@ pub enum Verdict<M> {
 pub struct Counterexample<M> {
     /// The violation.
     pub violation: Violation,
-    /// The choices that lead to it from the initial state. [`System::take`](crate::System::take)
-    /// replays them one by one.
+    /// The choices that lead from the initial state to the violation.
+    /// [`System::take_choice`](crate::System::take_choice) replays them one by one.
     pub choices: Vec<Choice<M>>,
     /// Whether no shorter sequence leads to any violation.
     pub is_shortest: bool,
@@ -47,10 +47,10 @@ pub struct Counterexample<M> {
 pub enum Violation {
     /// The invariant with that name does not hold in the last state.
     Invariant(String),
-    /// The [judge](crate::Observer::state_judge) refuses the last state, which is the last one that
-    /// it has refused.
+    /// The [judge](crate::Observer::state_judge) rejects the last state of the run. That is also
+    /// the state that the judge rejected most recently.
     Illegitimate,
-    /// The process step of the last choice faults.
+    /// The process step of the last choice fails at run time.
     Fault(Fault),
     /// The step of the last choice has a label that is a bad transition of the observer's monitor.
     BadTransition(BadTransition),
@@ -78,8 +78,8 @@ pub enum Limit {
     Stopped,
     /// The observer asked to stop.
     Observer,
-    /// A reduction has proved unsound for this system, or a further one has become worthwhile. The
-    /// reduction is corrected, and the caller has to search again.
+    /// A reduction has proved unsound for this system, or another reduction has become worthwhile.
+    /// The reductions are adjusted, and the caller must search again.
     Misled,
     /// The search has left out orders of steps that it needs for its result. The caller has to
     /// search again with all orders.
@@ -89,7 +89,7 @@ pub enum Limit {
     /// Every state was visited, but in some run infinitely many steps take no time while messages
     /// wait for time to pass (a Zeno run).
     Standstill,
-    /// This many consecutive steps of a random search found nothing new.
+    /// A random search found no new state in this many consecutive steps.
     Vain(u64),
     /// A search that stores no states has made this many runs.
     Runs(u64),
@@ -103,7 +103,7 @@ pub struct Coverage {
     pub states: u64,
     /// Choices taken, in all states together.
     pub transitions: u64,
-    /// Choices taken whose step faulted.
+    /// The number of choices taken whose step failed at run time.
     pub faults: u64,
     /// States visited in which the environment has no choice left.
     pub quiescent: u64,
@@ -129,13 +129,14 @@ pub struct Progress {
     pub waiting: u64,
     /// The estimated memory in use, in bytes.
     pub memory_bytes: u64,
-    /// The [work](crate::Observer::work) of the observer, with that for lies, for long queues of
-    /// messages and for the images of symmetry.
+    /// The [work](crate::Observer::work_done) of the observer, plus the work for Byzantine
+    /// messages, long message queues and symmetry images.
     pub observer_work: u64,
 }
 
 impl Progress {
-    /// The work so far, as a number of states. Unlike time, it is the same on each machine.
+    /// Returns the work so far, as an equivalent number of states. Unlike time, it is the same on
+    /// every machine.
     pub fn work(&self) -> u64 {
         self.states + self.observer_work
     }
@@ -151,16 +152,16 @@ impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::States(max) => write!(f, "there are more than {max} states"),
-            Self::Depth(1) => f.write_str("some states are more than 1 step away"),
-            Self::Depth(max) => write!(f, "some states are more than {max} steps away"),
+            Self::Depth(1) => f.write_str("some states are more than 1 step from the start"),
+            Self::Depth(max) => write!(f, "some states are more than {max} steps from the start"),
             Self::Memory(max) => write!(f, "the search needs more than {max} bytes of memory"),
             Self::Disk(why) => write!(f, "the visited states cannot be written to disk: {why}"),
             Self::Time(1) => f.write_str("the search needs more than a second"),
             Self::Time(max) => write!(f, "the search needs more than {max} seconds"),
             Self::Endless => f.write_str("liveness properties were only checked on runs that end"),
             Self::Standstill => f.write_str(
-                "nodes can exchange messages without a delay forever, and runs in which a delay \
-                 ends after that are not explored",
+                "the search fires timers only when no message is in flight, and here nodes can \
+                 exchange messages forever",
             ),
             Self::Vain(steps) => write!(f, "the last {steps} steps found no new state"),
             Self::Runs(1) => f.write_str("one run does not cover all states"),

@@ -1,7 +1,6 @@
 //! The state space as numbers: interned components of states, and the transitions between them.
 //!
-//! Each step of a process is computed once, by any engine; after that a search only handles
-//! numbers.
+//! Each step of a process is computed once, by any engine. After that, a search handles only IDs.
 
 pub(crate) mod actions;
 pub(crate) mod addition;
@@ -18,6 +17,7 @@ pub(crate) mod interned;
 pub(crate) mod interner;
 pub(crate) mod kind;
 pub(crate) mod legitimacy;
+mod minimisation;
 pub(crate) mod packed;
 pub(crate) mod pattern;
 pub(crate) mod state_table;

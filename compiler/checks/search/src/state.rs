@@ -12,30 +12,32 @@ use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{IdVec, NodeId};
 use crate::lies::Fact;
 use crate::model::Network;
-use crate::offers::offers;
+use crate::offers::offered_actions;
 use crate::timing::Timing;
 
-/// The messages in flight with their counts: first those without a link, sorted, then those of each
-/// FIFO link in the order in which they were sent.
+/// The messages in flight, with their counts. Messages without a link come first, sorted. The
+/// messages of each FIFO link follow, in the order in which they were sent.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct InFlight<M>(Vec<(Arc<Flight<M>>, u64)>);
 
 impl<M: Ord> InFlight<M> {
-    /// No messages.
+    /// Creates an empty set of messages in flight.
     pub(crate) fn new() -> Self {
         Self(Vec::new())
     }
 
-    /// The distinct messages that wait neither for another one on their link, nor for a time.
+    /// Returns the distinct messages that wait neither for an earlier message on their link nor for
+    /// time to pass.
     pub(crate) fn deliverable(&self) -> impl Iterator<Item = &Flight<M>> {
-        let is_behind =
-            |one: &Flight<M>, next: &Flight<M>| one.link().is_some() && one.link() == next.link();
+        let is_behind = |one: &Flight<M>, next: &Flight<M>| {
+            one.fifo_link().is_some() && one.fifo_link() == next.fifo_link()
+        };
         let queues = self.0.chunk_by(move |(one, _), (next, _)| is_behind(one, next));
         let heads = queues.map(|queue| &*queue[0].0);
         heads.filter(|flight| !matches!(flight.turn, DeliveryConstraint::Later(_)))
     }
 
-    /// Adds a message, unless the network has as many copies of it as it allows.
+    /// Adds `flight`, unless as many copies are in flight as `network` allows.
     pub(crate) fn send(&mut self, flight: Flight<M>, network: Network) {
         // A message that stays in flight is stored once for each set of colours.
         let stays = network.keeps(&flight);
@@ -45,20 +47,21 @@ impl<M: Ord> InFlight<M> {
                 && (!stays || other.colours == flight.colours)
         };
         if !flight.turn.is_request() {
-            // Once sent again, it has to be delivered again.
+            // A delivered message that is sent again must be delivered again, so its optional copy
+            // is removed.
             self.0.retain(|(other, _)| other.turn != DeliveryConstraint::Again || !is_same(other));
         }
         let alike = self.0.iter().filter(|(other, _)| is_same(other) && other.turn == flight.turn);
         let count: u64 = alike.map(|(_, count)| count).sum();
-        if count == 0 || count < network.copies_of(flight.local, flight.turn).into() {
+        if count == 0 || count < network.max_copies(flight.local, flight.turn).into() {
             self.add(flight);
         }
     }
 
-    /// Adds a message.
+    /// Adds `flight` at its position in the order, regardless of any limit on copies.
     pub(crate) fn add(&mut self, flight: Flight<M>) {
-        let link = flight.link();
-        let index = self.0.partition_point(|(other, _)| match (other.link(), link) {
+        let link = flight.fifo_link();
+        let index = self.0.partition_point(|(other, _)| match (other.fifo_link(), link) {
             (None, None) => **other < flight,
             (other, link) => other <= link,
         });
@@ -83,7 +86,7 @@ impl<M: Ord> InFlight<M> {
     }
 
     /// Removes one copy of each request of a client.
-    pub(crate) fn spend(&mut self, client: u32) {
+    pub(crate) fn spend_request(&mut self, client: u32) {
         self.0.retain_mut(|(flight, count)| {
             *count -= u64::from(flight.turn == DeliveryConstraint::Request(Some(client)));
             *count > 0
@@ -97,9 +100,9 @@ impl<M: Ord> InFlight<M> {
 }
 
 impl<M: Ord + Clone> InFlight<M> {
-    /// Delivers a copy of a message that stays in flight. The last copy
-    /// gets another delivery constraint.
-    pub(crate) fn stay(&mut self, flight: &Flight<M>, turn: DeliveryConstraint) {
+    /// Records the delivery of `flight`, a message that stays in flight. If `turn` differs from its
+    /// constraint, one copy is consumed, and the last copy remains with the constraint `turn`.
+    pub(crate) fn deliver_and_keep(&mut self, flight: &Flight<M>, turn: DeliveryConstraint) {
         if flight.turn != turn {
             self.remove(flight);
             if self.0.iter().all(|(other, _)| **other != *flight) {
@@ -109,17 +112,17 @@ impl<M: Ord + Clone> InFlight<M> {
     }
 
     /// If no message can be delivered, lets time pass until one can.
-    pub(crate) fn wait(&mut self, network: Network) {
+    pub(crate) fn advance_time(&mut self, network: Network) {
         let left = self.0.iter().map(|(flight, _)| match flight.turn {
             DeliveryConstraint::Later(ms) => ms,
             _ => 0,
         });
         let Some(passed) = left.min().filter(|ms| *ms > 0) else { return };
-        self.constrain(network, |flight| flight.turn.after(passed));
+        self.update_constraints(network, |flight| flight.turn.after_elapsed(passed));
     }
 
-    /// Changes the delivery constraints of messages.
-    pub(crate) fn constrain(
+    /// Replaces the delivery constraint of each message by the result of `turn`.
+    pub(crate) fn update_constraints(
         &mut self,
         network: Network,
         turn: impl Fn(&Flight<M>) -> DeliveryConstraint,
@@ -128,7 +131,9 @@ impl<M: Ord + Clone> InFlight<M> {
             self.0.extract_if(.., |(other, _)| turn(other) != other.turn).collect::<Vec<_>>()
         {
             let turn = turn(&flight);
-            (0..count).for_each(|_| self.send(Flight { turn, ..Flight::clone(&flight) }, network));
+            for _ in 0..count {
+                self.send(Flight { turn, ..Flight::clone(&flight) }, network);
+            }
         }
     }
 }
@@ -138,19 +143,22 @@ impl<M: Ord + Clone> InFlight<M> {
 pub(crate) struct Node<P> {
     pub(crate) loc: Loc,
     pub(crate) process: Option<Arc<P>>,
-    /// Whether it has still to handle its boot message.
+    /// Whether the node has yet to handle its boot message.
     pub(crate) boots: bool,
 }
 
 impl<P: Process> Node<P> {
-    /// Whether it can handle messages, now or after it has booted.
+    /// Returns whether the node has a process that has not halted, so that it can handle messages
+    /// once it has booted.
     pub(crate) fn listens(&self) -> bool {
         self.process.as_ref().is_some_and(|process| !process.halted())
     }
 
     /// The actions that its process offers.
-    pub(crate) fn offers(&self) -> Result<Vec<P::Msg>, Fault> {
-        self.process.as_ref().map_or(Ok(Vec::new()), |process| offers(&**process, self.loc))
+    pub(crate) fn offered_actions(&self) -> Result<Vec<P::Msg>, Fault> {
+        self.process
+            .as_ref()
+            .map_or(Ok(Vec::new()), |process| offered_actions(&**process, self.loc))
     }
 }
 
@@ -165,7 +173,7 @@ impl<P> Clone for Node<P> {
 pub struct State<P: Process> {
     pub(crate) nodes: IdVec<NodeId, Node<P>>,
     pub(crate) in_flight: InFlight<P::Msg>,
-    /// The facts that liars know.
+    /// The facts that Byzantine nodes know.
     pub(crate) facts: Arc<BTreeSet<Fact>>,
     pub(crate) timing: Arc<Timing<P::Msg>>,
     pub(crate) lost: u32,
@@ -190,14 +198,15 @@ impl<P: Process> State<P> {
         self.nodes.iter().any(|node| node.loc == loc && !node.boots && node.listens())
     }
 
-    /// Whether the node at a location has still to handle its boot message.
-    pub fn boots(&self, loc: Loc) -> bool {
+    /// Returns whether the node at `loc` has yet to handle its boot message.
+    pub fn awaits_boot(&self, loc: Loc) -> bool {
         self.nodes.iter().any(|node| node.loc == loc && node.boots)
     }
 
-    /// The distinct messages in flight, each with its count: first those without a link, sorted,
-    /// then those of each FIFO link in the order in which they were sent. Messages to nodes without
-    /// a process, or whose process has halted, are not kept, because they have no effect.
+    /// Returns the distinct messages in flight, each with its count. Messages without a link come
+    /// first, sorted, followed by the messages of each FIFO link in the order in which they were
+    /// sent. Messages to nodes without a process, or whose process has halted, are not kept,
+    /// because they have no effect.
     pub fn in_flight(&self) -> impl Iterator<Item = (&Flight<P::Msg>, u64)> {
         self.in_flight.0.iter().map(|(flight, count)| (&**flight, *count))
     }
@@ -205,15 +214,20 @@ impl<P: Process> State<P> {
     /// Renames the colours of the messages in flight. Different sets of colours may become equal.
     pub fn recolour(&mut self, network: Network, renamed: impl Fn(u64) -> u64) {
         let all = std::mem::replace(&mut self.in_flight, InFlight::new()).0;
-        // A message that has to be delivered replaces an equal one that need not be delivered.
+        // A message that must be delivered replaces an equal message that need not be, so the
+        // optional ones are added first.
         let (again, due): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|(flight, _)| flight.turn == DeliveryConstraint::Again);
         for (flight, count) in again.into_iter().chain(due) {
             let flight = Flight { colours: renamed(flight.colours), ..Flight::clone(&flight) };
             if network.keeps(&flight) {
-                (0..count).for_each(|_| self.in_flight.send(flight.clone(), network))
+                for _ in 0..count {
+                    self.in_flight.send(flight.clone(), network);
+                }
             } else {
-                (0..count).for_each(|_| self.in_flight.add(flight.clone()))
+                for _ in 0..count {
+                    self.in_flight.add(flight.clone());
+                }
             }
         }
     }

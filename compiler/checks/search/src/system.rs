@@ -26,8 +26,8 @@ pub enum Choice<M> {
     Deliver(Flight<M>),
     /// The process at the location takes this action, which it offers.
     Act(Loc, M),
-    /// The process at the location determines the actions that it offers, which faults. This
-    /// changes nothing.
+    /// The process at the location fails at run time while it computes the actions that it offers.
+    /// The state does not change.
     Offer(Loc),
     /// A message is delivered, and a copy stays in flight.
     Duplicate(Flight<M>),
@@ -35,12 +35,12 @@ pub enum Choice<M> {
     Lose(Flight<M>),
     /// A node crashes and restarts.
     Crash(Loc),
-    /// A liar sends a message, which is handled at once.
+    /// A Byzantine node sends a message, which the receiver handles at once.
     Lie(Lie<M>),
 }
 
 impl<M> Choice<M> {
-    /// The node at which it happens, or to which the message goes.
+    /// Returns the node at which the choice happens, or to which its message goes.
     pub fn loc(&self) -> Loc {
         match self {
             Self::Boot(loc) | Self::Act(loc, _) | Self::Offer(loc) | Self::Crash(loc) => *loc,
@@ -61,7 +61,7 @@ impl<M> Choice<M> {
 }
 
 impl<M: Clone + Ord> Choice<M> {
-    /// The trigger of its step.
+    /// Returns what triggers this choice's step, as far as `deadlines` are concerned.
     fn trigger(&self, deadlines: &Deadlines<M>) -> Trigger<M> {
         match self {
             Self::Boot(_) => Trigger::Boot,
@@ -73,21 +73,23 @@ impl<M: Clone + Ord> Choice<M> {
 /// The result of a choice.
 #[derive(Clone)]
 pub struct Taken<P: Process> {
-    /// The state after it.
+    /// The state after the choice.
     pub state: State<P>,
     /// The messages that the process sent, in order.
     pub sends: Vec<Send<P::Msg>>,
-    /// The fault of the process step, if it faulted.
+    /// The run-time error, if the process step failed.
     pub fault: Option<Fault>,
 }
 
-/// Sees a step of a process, and returns the colours of the messages that it sends.
+/// A callback that observes a step of a process, and returns the colours of the messages that the
+/// step sends.
 pub type Colouring<'a, M> = dyn FnMut(Loc, &M, &mut Vec<Send<M>>) -> u64 + 'a;
 
-/// A location that a message has as a value.
+/// A location that occurs as a value in a message.
 #[derive(Clone, Copy, Debug)]
 pub struct Mention {
-    /// A number for its place in the message. The elements of a collection share their number.
+    /// Identifies the position of the value in the message. The elements of a collection share one
+    /// position.
     pub place: u64,
     /// The location.
     pub loc: Loc,
@@ -98,8 +100,8 @@ pub struct Mention {
 pub struct System<P: Process> {
     initial: State<P>,
     pub(crate) boot: Option<P::Msg>,
-    /// The test whether the next boot of a process is a restart with its state; `None` if nodes do
-    /// not boot again after such a restart.
+    /// Tests whether the next boot of a process is a restart that keeps its state. `None` if nodes
+    /// do not boot again after such a restart.
     is_reboot: Option<fn(&P) -> bool>,
     pub(crate) network: Network,
     failures: Arc<Failures>,
@@ -159,19 +161,21 @@ impl<P: Process> System<P> {
             vacant: Arc::default(),
         };
         for (to, msg) in initial {
-            system.post(Flight::new(to, msg, false, DeliveryConstraint::Free))?;
+            system.add_initial_message(Flight::new(to, msg, false, DeliveryConstraint::Free))?;
         }
         Ok(system)
     }
 
-    /// Changes the initial process of each node.
-    pub fn prepare(&mut self, prepare: impl Fn(Loc, &mut P)) {
+    /// Applies `prepare` to the initial process of each node.
+    pub fn update_initial_processes(&mut self, prepare: impl Fn(Loc, &mut P)) {
         for Node { loc, process, .. } in self.initial.nodes.iter_mut() {
-            process.iter_mut().for_each(|process| prepare(*loc, Arc::make_mut(process)));
+            for process in process.iter_mut() {
+                prepare(*loc, Arc::make_mut(process));
+            }
         }
     }
 
-    /// The same system, in which these nodes and links fail.
+    /// Returns the system with the node and link failures in `failures`.
     #[must_use]
     pub fn with_failures(mut self, mut failures: Failures) -> Self {
         // Otherwise a lost message is the same as one that is never delivered.
@@ -182,31 +186,35 @@ impl<P: Process> System<P> {
         self
     }
 
-    /// The same system, in which a node that restarts with its state first handles `boot`. That is
-    /// also the boot message, if the model has one. `is_reboot` tells the two apart by the process.
+    /// Returns the system in which a node that restarts with its state first handles `boot`. That
+    /// message is also the boot message, if the model has one. `is_reboot` distinguishes the two
+    /// cases by the process.
     #[must_use]
     pub fn with_reboots(self, boot: P::Msg, is_reboot: fn(&P) -> bool) -> Self {
         Self { boot: Some(boot), is_reboot: Some(is_reboot), ..self }
     }
 
-    /// The same system, in which some actions are deadlines if its network has a drift.
+    /// Returns the system in which some actions are `deadlines`. They take effect only if the
+    /// network bounds the clock drift.
     #[must_use]
     pub fn with_deadlines(self, deadlines: Deadlines<P::Msg>) -> Self {
         Self { deadlines: self.network.drift.map(|_| deadlines), ..self }
     }
 
-    /// The timing after a tick, if the tick may happen.
+    /// Returns the state of the deadlines and timers after `tick`, or `None` if `timing` forbids
+    /// the tick.
     pub(crate) fn timing_after(
         &self,
         timing: &Timing<P::Msg>,
         tick: &Tick<P::Msg>,
     ) -> Option<Timing<P::Msg>> {
-        timing.after(tick, self.network.drift.expect("a system with deadlines has a drift"))
+        timing.after_tick(tick, self.network.drift.expect("a system with deadlines has a drift"))
     }
 
-    /// The tick of a choice, if it concerns deadlines. The process of its node was `before`, and is
-    /// `after` unless its step has faulted.
-    pub(crate) fn tick(
+    /// Returns the tick of `choice`, which describes its effect on deadlines and timers, or `None`
+    /// if it does not concern them. `before` and `after` are the node's process before and after
+    /// the step, and `after` is `None` if the step failed.
+    pub(crate) fn tick_of_choice(
         &self,
         choice: &Choice<P::Msg>,
         before: &P,
@@ -215,43 +223,49 @@ impl<P: Process> System<P> {
         let deadlines = self.deadlines.as_ref()?;
         match choice {
             Choice::Crash(loc) if self.recovery(*loc) == Recovery::Fresh => {
-                Some(deadlines.restart(*loc, self.initial.process(*loc)?))
+                Some(deadlines.tick_for_restart(*loc, self.initial.process(*loc)?))
             }
             Choice::Crash(loc) => {
                 // Without a boot, the restart can be the first step, before any deadline is listed.
-                let may_be_first = self.reboots(*loc) && !self.initial.boots(*loc);
+                let may_be_first = self.can_reboot(*loc) && !self.initial.awaits_boot(*loc);
                 let after = may_be_first.then_some(before);
-                Some(deadlines.step(*loc, Trigger::Recovery, before, after))
+                Some(deadlines.tick_for_step(*loc, Trigger::Recovery, before, after))
             }
             Choice::Boot(loc) if self.is_reboot.is_some_and(|is_reboot| is_reboot(before)) => {
-                Some(deadlines.step(*loc, Trigger::Recovery, before, after))
+                Some(deadlines.tick_for_step(*loc, Trigger::Recovery, before, after))
             }
-            _ if choice.is_step() => {
-                Some(deadlines.step(choice.loc(), choice.trigger(deadlines), before, after))
-            }
+            _ if choice.is_step() => Some(deadlines.tick_for_step(
+                choice.loc(),
+                choice.trigger(deadlines),
+                before,
+                after,
+            )),
             _ => None,
         }
     }
 
-    /// The same system with further initial messages, each of which departs after a time in
-    /// milliseconds if delays are timed.
+    /// Returns the system with the additional initial messages `late`. If delays are timed, each
+    /// message departs after its delay in milliseconds.
     ///
     /// # Errors
     /// If a message goes to a location that is not a node.
-    pub fn with_late(mut self, late: Vec<(Loc, P::Msg, u64)>) -> Result<Self, ModelError> {
+    pub fn with_delayed_messages(
+        mut self,
+        late: Vec<(Loc, P::Msg, u64)>,
+    ) -> Result<Self, ModelError> {
         for (to, msg, delay_ms) in late {
             let turn = match self.network.delays {
                 Delays::Timed if delay_ms > 0 => DeliveryConstraint::Later(delay_ms),
                 Delays::Timed | Delays::Any => DeliveryConstraint::Free,
             };
-            self.post(Flight::new(to, msg, false, turn))?;
+            self.add_initial_message(Flight::new(to, msg, false, turn))?;
         }
         let mut initial = self.initial.clone();
         self.let_time_pass(&mut initial);
         Ok(Self { initial, ..self })
     }
 
-    /// The same system, with clients.
+    /// Returns the system with the requests of `clients` in flight.
     ///
     /// # Errors
     /// If a request goes to a location that is not a node, or delays are timed.
@@ -263,41 +277,42 @@ impl<P: Process> System<P> {
             let turn = DeliveryConstraint::Request(times.map(|_| number));
             for (to, msg) in BTreeSet::from_iter(requests) {
                 for _ in 0..times.unwrap_or(1) {
-                    self.post(Flight::new(to, msg.clone(), false, turn))?;
+                    self.add_initial_message(Flight::new(to, msg.clone(), false, turn))?;
                 }
             }
         }
         Ok(self)
     }
 
-    /// The same system, whose messages have these locations as values. Symmetry reduction renames
-    /// the locations to find the image of a message.
+    /// Returns the system that uses `mentions` to find the locations in a message. Symmetry
+    /// reduction renames these locations to find the image of a message.
     #[must_use]
     pub fn with_mentions(self, mentions: fn(&P::Msg) -> Vec<Mention>) -> Self {
         Self { mentions, ..self }
     }
 
-    /// The same system, whose states in a search also know some undelivered messages. Such a search
-    /// must have no reductions, because none of them keeps these messages.
+    /// Returns the system in which the states of a search also record the undelivered messages that
+    /// `tracking` selects. Such a search must use no reductions, because none of them preserves
+    /// these messages.
     #[must_use]
     pub fn with_tracking(self, tracking: Tracking<P::Msg>) -> Self {
         Self { tracking: Some(tracking), ..self }
     }
 
-    /// The same system, whose searches give the states outside a bound no successors. Of the
-    /// reductions, such a search may only have a quotient that keeps the observations of the bound.
+    /// Returns the system in which searches do not expand the states outside `bound`. The only
+    /// reduction that such a search may use is a quotient that preserves what the bound observes.
     #[must_use]
     pub fn with_bound(self, bound: Bound<P>) -> Self {
         Self { bound: Some(bound), ..self }
     }
 
-    /// Whether its states know some undelivered messages.
+    /// Returns whether the states of a search record undelivered messages.
     pub fn tracks_messages(&self) -> bool {
         self.tracking.is_some()
     }
 
-    /// The same system, in which the processes of these nodes exist only for the observer. A
-    /// breadth-first search postpones their boots where that changes no verdict.
+    /// Returns the system in which the processes of the `vacant` nodes exist only for the observer.
+    /// A breadth-first search postpones their boots where that changes no verdict.
     #[must_use]
     pub fn with_vacant(self, vacant: BTreeSet<Loc>) -> Self {
         Self { vacant: vacant.into(), ..self }
@@ -308,8 +323,9 @@ impl<P: Process> System<P> {
         self.vacant.contains(&node)
     }
 
-    /// Puts a message in flight in the initial state, unless its node never handles any.
-    fn post(&mut self, flight: Flight<P::Msg>) -> Result<(), ModelError> {
+    /// Puts `flight` in flight in the initial state, unless its receiver never handles messages.
+    /// Fails if the receiver is not a node.
+    fn add_initial_message(&mut self, flight: Flight<P::Msg>) -> Result<(), ModelError> {
         let node = self.initial.nodes.iter().find(|node| node.loc == flight.to);
         if !node.ok_or(ModelError::NoSuchNode(flight.to))?.listens() {
             return Ok(());
@@ -322,10 +338,11 @@ impl<P: Process> System<P> {
         Ok(())
     }
 
-    /// The same system, with liars. They know the facts in the initial messages.
+    /// Returns the system in which Byzantine nodes can send `lies`. They know the facts in the
+    /// initial messages from the start.
     ///
     /// # Errors
-    /// If a lie goes to a location that is not a node, or delays are timed.
+    /// If a Byzantine message goes to a location that is not a node, or delays are timed.
     pub fn with_lies(mut self, lies: Lies<P::Msg>) -> Result<Self, ModelError> {
         let is_node = |loc: Loc| self.initial.nodes.iter().any(|node| node.loc == loc);
         if let Some((lie, _)) = lies.all().iter().find(|(lie, _)| !is_node(lie.to)) {
@@ -334,25 +351,26 @@ impl<P: Process> System<P> {
         if self.network.delays == Delays::Timed && !lies.all().is_empty() {
             return Err(ModelError::TimedLies);
         }
-        // If lies are counted, the messages of honest processes must not count as lies.
+        // If Byzantine messages are limited, they must not replace the messages of honest
+        // processes, which would then count against the limit.
         let is_free = self.network.lies == Network::ANY && !self.network.expects;
-        self.lies = Arc::new(if is_free { lies.replacing() } else { lies });
+        self.lies = Arc::new(if is_free { lies.replacing_flights() } else { lies });
         if self.lies.need_facts() {
             let initial = self.initial.in_flight();
-            let facts = initial.flat_map(|(flight, _)| self.lies.learned(&flight.msg));
+            let facts = initial.flat_map(|(flight, _)| self.lies.facts_learned_from(&flight.msg));
             self.initial.facts = Arc::new(facts.collect());
         }
         let Self { initial, lies, .. } = &mut self;
-        initial.in_flight.retain(|flight| !lies.replace(flight.to, &flight.msg));
+        initial.in_flight.retain(|flight| !lies.replaces_flight(flight.to, &flight.msg));
         Ok(self)
     }
 
-    /// Whether there are lies.
+    /// Returns whether the system has any Byzantine messages.
     pub(crate) fn has_lies(&self) -> bool {
         !self.lies.all().is_empty()
     }
 
-    /// The messages that liars can send.
+    /// Returns the messages that Byzantine nodes can send.
     pub fn lies(&self) -> &Lies<P::Msg> {
         &self.lies
     }
@@ -372,8 +390,9 @@ impl<P: Process> System<P> {
                 || !kept.contains(&node))
     }
 
-    /// Whether a node may restart with its state, and then handles the boot message.
-    pub(crate) fn reboots(&self, node: Loc) -> bool {
+    /// Returns whether `node` can restart with its state kept, and then handles the boot message
+    /// again.
+    pub(crate) fn can_reboot(&self, node: Loc) -> bool {
         self.is_reboot.is_some()
             && self.network.crash > 0
             && self.may_crash(node)
@@ -395,23 +414,24 @@ impl<P: Process> System<P> {
         &self.initial
     }
 
-    /// The choices in a state, always in the same order: boots, deliveries in the order of the
-    /// messages in flight, actions in the order of the nodes, duplications, losses, crashes, then
-    /// lies.
+    /// Returns the choices in `state`, always in the same order: boots, deliveries in the order of
+    /// the messages in flight, actions in the order of the nodes, duplications, losses, crashes,
+    /// then Byzantine messages.
     pub fn choices(&self, state: &State<P>) -> Vec<Choice<P::Msg>> {
         let mut choices = self.untimed_choices(state);
         choices.extend(self.possible_lies(state).cloned().map(Choice::Lie));
-        choices.retain(|choice| self.is_in_time(state, choice));
+        choices.retain(|choice| self.is_allowed_by_deadlines(state, choice));
         choices
     }
 
-    /// The result of a choice; `None` if it is not possible in the state.
-    pub fn take(&self, state: &State<P>, choice: &Choice<P::Msg>) -> Option<Taken<P>> {
+    /// Applies `choice` to `state` and returns the result, or `None` if the choice is not possible
+    /// there.
+    pub fn take_choice(&self, state: &State<P>, choice: &Choice<P::Msg>) -> Option<Taken<P>> {
         let is_offered = match choice {
             Choice::Lie(lie) => self.possible_lies(state).any(|other| other == lie),
             _ => self.untimed_choices(state).contains(choice),
         };
-        if !is_offered || !self.is_in_time(state, choice) {
+        if !is_offered || !self.is_allowed_by_deadlines(state, choice) {
             return None;
         }
         let mut sends = Vec::new();
@@ -419,49 +439,51 @@ impl<P: Process> System<P> {
             sends.clone_from(sent);
             0
         };
-        let (state, fault) = self.apply(state, choice, &mut see);
+        let (state, fault) = self.apply_choice(state, choice, &mut see);
         Some(Taken { state, sends, fault })
     }
 
-    /// The state after one of its [`System::choices`].
+    /// Returns the state after `choice`, which must be one of the [`System::choices`] in `state`.
     ///
-    /// If a process takes a step that does not fault, `see` gets its location, the message that it
-    /// handles and those that it sends. It may remove messages, and returns the *colours* of the
-    /// remaining messages: a set of bits, by which a search can tell which earlier events are
-    /// causes of the receipt of a message.
+    /// If a process takes a step that does not fail, `see` receives its location, the message that
+    /// it handles and the messages that it sends. `see` may remove messages, and returns the
+    /// *colours* of the remaining ones. Colours are a set of bits by which a search can track which
+    /// earlier events caused the receipt of a message.
     pub fn take_coloured(
         &self,
         state: &State<P>,
         choice: &Choice<P::Msg>,
         see: &mut Colouring<'_, P::Msg>,
     ) -> State<P> {
-        self.apply(state, choice, see).0
+        self.apply_choice(state, choice, see).0
     }
 
-    /// The steps that a deadline holds back in a state. Fairness counts them as enabled.
-    pub fn held_back(&self, state: &State<P>) -> Vec<Choice<P::Msg>> {
+    /// Returns the steps that are blocked in `state` only because of a deadline. Fairness counts
+    /// them as enabled.
+    pub fn held_back_choices(&self, state: &State<P>) -> Vec<Choice<P::Msg>> {
         let lies = || self.possible_lies(state).cloned().map(Choice::Lie);
         let all = self
             .deadlines
             .iter()
             .flat_map(|_| self.untimed_choices(state).into_iter().chain(lies()));
-        all.filter(|choice| !self.is_in_time(state, choice)).collect()
+        all.filter(|choice| !self.is_allowed_by_deadlines(state, choice)).collect()
     }
 
     /// Whether the deadlines allow a choice.
-    fn is_in_time(&self, state: &State<P>, choice: &Choice<P::Msg>) -> bool {
+    fn is_allowed_by_deadlines(&self, state: &State<P>, choice: &Choice<P::Msg>) -> bool {
         let Some(deadlines) = &self.deadlines else { return true };
-        !choice.is_step() || state.timing.allows(choice.loc(), &choice.trigger(deadlines))
+        !choice.is_step() || state.timing.allows_trigger(choice.loc(), &choice.trigger(deadlines))
     }
 
-    /// The choices in a state if there were no deadlines, without the lies, which can be many.
+    /// Returns the choices in `state`, ignoring deadlines. Byzantine messages, which can be
+    /// numerous, are left out.
     fn untimed_choices(&self, state: &State<P>) -> Vec<Choice<P::Msg>> {
         let boots = state.nodes.iter().filter(|node| node.boots);
         let mut choices: Vec<_> = boots.map(|node| Choice::Boot(node.loc)).collect();
         let arriving = || state.in_flight.deliverable().filter(|flight| state.is_ready(flight.to));
         choices.extend(arriving().cloned().map(Choice::Deliver));
         for node in state.nodes.iter().filter(|node| !node.boots) {
-            match node.offers() {
+            match node.offered_actions() {
                 Ok(all) => choices.extend(all.into_iter().map(|it| Choice::Act(node.loc, it))),
                 Err(_) => choices.push(Choice::Offer(node.loc)),
             }
@@ -481,16 +503,16 @@ impl<P: Process> System<P> {
         choices
     }
 
-    /// The lies that liars could tell in a state if there were no deadlines.
+    /// Returns the messages that Byzantine nodes could send in `state`, ignoring deadlines.
     fn possible_lies(&self, state: &State<P>) -> impl Iterator<Item = &Lie<P::Msg>> {
         let lies = if state.lied < self.network.lies { self.lies.all() } else { &[] };
         let known = lies.iter().filter(|(_, needs)| needs.is_subset(&state.facts));
         known.map(|(lie, _)| lie).filter(|lie| state.is_ready(lie.to))
     }
 
-    /// The result of one of the state's [`System::choices`]. `see` is called as by
-    /// [`System::take_coloured`].
-    fn apply(
+    /// Applies `choice`, one of the [`System::choices`] in `state`, and returns the next state with
+    /// the step's run-time error, if any. `see` is called as in [`System::take_coloured`].
+    fn apply_choice(
         &self,
         state: &State<P>,
         choice: &Choice<P::Msg>,
@@ -498,28 +520,31 @@ impl<P: Process> System<P> {
     ) -> (State<P>, Option<Fault>) {
         let mut next = state.clone();
         let loc = choice.loc();
-        let node = state.nodes.find(|node| node.loc == loc).expect("choices are made at nodes");
+        let node = state.nodes.find_id(|node| node.loc == loc).expect("choices are made at nodes");
         let fault = match choice {
             Choice::Boot(_) => {
                 next.nodes[node].boots = false;
                 let boot = self.boot.clone().expect("nodes boot only if there is a boot message");
-                self.deliver(&mut next, loc, boot, see)
+                self.handle_message(&mut next, loc, boot, see)
             }
             Choice::Deliver(flight) => {
                 match flight.turn {
                     turn if self.network.keeps(flight) => {
-                        next.in_flight.stay(flight, self.network.turn_after_delivery(turn));
+                        next.in_flight
+                            .deliver_and_keep(flight, self.network.turn_after_delivery(turn));
                     }
-                    DeliveryConstraint::Request(Some(client)) => next.in_flight.spend(client),
+                    DeliveryConstraint::Request(Some(client)) => {
+                        next.in_flight.spend_request(client)
+                    }
                     _ => next.in_flight.remove(flight),
                 }
-                self.deliver(&mut next, loc, flight.msg.clone(), see)
+                self.handle_message(&mut next, loc, flight.msg.clone(), see)
             }
-            Choice::Act(_, action) => self.deliver(&mut next, loc, action.clone(), see),
-            Choice::Offer(_) => state.nodes[node].offers().err(),
+            Choice::Act(_, action) => self.handle_message(&mut next, loc, action.clone(), see),
+            Choice::Offer(_) => state.nodes[node].offered_actions().err(),
             Choice::Duplicate(flight) => {
                 next.duplicated += 1;
-                self.deliver(&mut next, loc, flight.msg.clone(), see)
+                self.handle_message(&mut next, loc, flight.msg.clone(), see)
             }
             Choice::Lose(flight) => {
                 next.in_flight.remove(flight);
@@ -530,22 +555,24 @@ impl<P: Process> System<P> {
                 if self.recovery(loc) == Recovery::Fresh {
                     next.in_flight.retain(|flight| flight.to != loc || !flight.local);
                     next.nodes[node] = self.initial.nodes[node].clone();
-                } else if self.reboots(loc) {
+                } else if self.can_reboot(loc) {
                     next.nodes[node].boots = next.nodes[node].listens();
                 }
-                next.in_flight.constrain(self.network, |flight| flight.turn_after_crash(loc));
+                next.in_flight
+                    .update_constraints(self.network, |flight| flight.turn_after_crash(loc));
                 next.crashed += 1;
                 None
             }
             Choice::Lie(lie) => {
                 next.lied += u32::from(self.network.lies != Network::ANY);
-                self.deliver(&mut next, loc, lie.msg.clone(), see)
+                self.handle_message(&mut next, loc, lie.msg.clone(), see)
             }
         };
         if self.deadlines.is_some() {
-            let after = next.process(loc).filter(|_| fault.is_none());
+            let after = if fault.is_none() { next.process(loc) } else { None };
             let before = state.process(loc);
-            if let Some(tick) = before.and_then(|before| self.tick(choice, before, after)) {
+            if let Some(tick) = before.and_then(|before| self.tick_of_choice(choice, before, after))
+            {
                 let timing = self.timing_after(&state.timing, &tick);
                 next.timing = timing.expect("the choice is possible").into();
             }
@@ -557,14 +584,16 @@ impl<P: Process> System<P> {
     /// Lets time pass in a state, if delays are timed and nothing else can happen.
     fn let_time_pass(&self, state: &mut State<P>) {
         // Like a delivery, an action that can be taken happens before time passes.
-        let acts = |node: &Node<P>| node.offers().is_ok_and(|actions| !actions.is_empty());
+        let acts = |node: &Node<P>| node.offered_actions().is_ok_and(|actions| !actions.is_empty());
         let is_timed = self.network.delays == Delays::Timed;
         if is_timed && !state.nodes.iter().any(|node| node.boots || acts(node)) {
-            state.in_flight.wait(self.network);
+            state.in_flight.advance_time(self.network);
         }
     }
 
-    fn deliver(
+    /// Lets the process at `loc` handle `msg`, and puts the messages that it sends in flight. If
+    /// the step fails, returns the run-time error and leaves `state` unchanged.
+    fn handle_message(
         &self,
         state: &mut State<P>,
         loc: Loc,
@@ -574,7 +603,8 @@ impl<P: Process> System<P> {
         let node = state.nodes.iter_mut().find(|node| node.loc == loc);
         let process = node.and_then(|node| node.process.as_mut());
         let shared = process.expect("messages are in flight only to nodes with a process");
-        // Step a copy, so that a fault leaves the state unchanged, whatever the process has done.
+        // Step a copy, so that a run-time error leaves the state unchanged, whatever the process
+        // has done.
         let mut process = P::clone(shared);
         let mut fx = Effects::new();
         if let Err(fault) = process.step(msg.clone(), &mut fx) {
@@ -588,29 +618,33 @@ impl<P: Process> System<P> {
         let mut sends = fx.drain().collect();
         let colours = see(loc, &msg, &mut sends);
         for send in sends {
-            self.route(state, loc, send, colours);
+            self.route_message(state, loc, send, colours);
         }
         None
     }
 
-    /// A message of a node as it is in flight.
-    pub(crate) fn flight(&self, from: Loc, send: Send<P::Msg>) -> Flight<P::Msg> {
+    /// Converts a message that `from` sends into a message in flight, with its delivery constraint
+    /// and link properties.
+    pub(crate) fn flight_from_send(&self, from: Loc, send: Send<P::Msg>) -> Flight<P::Msg> {
         let local = send.to == from && self.network.is_harmful();
-        let turn = self.network.turn(from, send.delay_ms);
+        let turn = self.network.delivery_constraint(from, send.delay_ms);
         Flight { lossy: self.may_cut(from, send.to), ..Flight::new(send.to, send.msg, local, turn) }
     }
 
-    fn route(&self, state: &mut State<P>, from: Loc, send: Send<P::Msg>, colours: u64) {
+    /// Puts a message that `from` sends in flight, and records the facts that it reveals. The
+    /// message is discarded if Byzantine nodes can replay it, or if its receiver will never handle
+    /// it.
+    fn route_message(&self, state: &mut State<P>, from: Loc, send: Send<P::Msg>, colours: u64) {
         let Send { to, msg, delay_ms } = send;
         if self.lies.need_facts() {
-            Arc::make_mut(&mut state.facts).extend(self.lies.learned(&msg));
+            Arc::make_mut(&mut state.facts).extend(self.lies.facts_learned_from(&msg));
         }
-        if self.lies.replace(to, &msg) {
+        if self.lies.replaces_flight(to, &msg) {
             return;
         }
         let node = state.nodes.iter().find(|node| node.loc == to);
         if node.is_some_and(|node| node.listens() || self.network.forgets()) {
-            let flight = self.flight(from, Send { to, msg, delay_ms });
+            let flight = self.flight_from_send(from, Send { to, msg, delay_ms });
             state.in_flight.send(Flight { colours, ..flight }, self.network);
         }
     }

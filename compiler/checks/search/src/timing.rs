@@ -1,4 +1,4 @@
-//! Deadlines and timers, without times.
+//! The order of deadlines and timers, modelled without clock values.
 //!
 //! A timer is never early, and a deadline is never late: once it is due, its node handles nothing
 //! else. So if a timer [outlasts] a deadline that was running when the timer began, that deadline
@@ -10,7 +10,8 @@
 //! When a node restarts with its state, the deadlines that it had are due, and so are those that it
 //! has after its event `restarted`.
 //!
-//! A deadline that faults is over, as in the simulator: it begins again with the next event.
+//! A deadline whose step fails at run time is over, as in the simulator. It starts again with the
+//! next event.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -23,7 +24,8 @@ use evc_runtime::{Effects, Loc, Process, Send};
 pub struct Deadlines<M> {
     /// Says whether an action is a deadline.
     pub is_deadline: Arc<dyn Fn(&M) -> bool + std::marker::Send + Sync>,
-    /// The action by which a node turns to another version. It may precede deadlines that are due.
+    /// The action by which a node switches to another version. It may precede deadlines that are
+    /// due.
     pub takeover: Option<M>,
 }
 
@@ -33,12 +35,13 @@ type Placed<M> = (Loc, M);
 /// The part of a state that says which deadlines precede which timers.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Timing<M> {
-    /// The deadlines that nodes offer, with their paces. A node may start at any time, so its
+    /// The deadlines that nodes offer, with their delays. A node may start at any time, so its
     /// deadlines are listed from its first step on.
     running: BTreeMap<Placed<M>, u64>,
-    /// Those of them that are due.
+    /// The running deadlines that are due.
     due: BTreeSet<Placed<M>>,
-    /// The pairs of a timer and a deadline that it outlasts, unless that is due already.
+    /// The `(timer, deadline)` pairs in which the timer outlasts the deadline. Deadlines that are
+    /// already due are left out.
     outlasted: BTreeSet<(Placed<M>, Placed<M>)>,
 }
 
@@ -47,7 +50,8 @@ pub(crate) struct Timing<M> {
 pub(crate) struct Tick<M> {
     loc: Loc,
     trigger: Trigger<M>,
-    /// The offers afterwards; `None` if the timing keeps those that it has, as after a fault.
+    /// The node's deadlines and timers after the step. `None` if they stay as they were, as after a
+    /// run-time error.
     offers: Option<Paced<M>>,
 }
 
@@ -57,26 +61,27 @@ pub(crate) enum Trigger<M> {
     Message,
     Action(M),
     Takeover,
-    /// A boot. That of a node with its state precedes the deadlines that are due.
+    /// A node boots. The boot of a node that has kept its state precedes the deadlines that are
+    /// due.
     Boot,
     /// The node has crashed, and begins with its initial state.
     Restart,
-    /// The node has crashed, and goes on with the state that it had. Or it handles `restarted`.
+    /// The node has crashed and continues with the state that it had, or it handles `restarted`.
     Recovery,
 }
 
 /// The deadlines and timers that a process offers.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Paced<M> {
-    /// The deadlines, with their paces.
+    /// The deadlines, each with its delay.
     deadlines: BTreeMap<M, u64>,
-    /// The other actions, with their least paces.
+    /// The other actions, each with its minimum delay.
     timers: BTreeMap<M, u64>,
     /// The timers whose wait has just begun.
     begun: BTreeSet<M>,
 }
 
-/// All that the timing knows about an offered action, apart from its identity.
+/// The properties of an offered action that matter for timing: its kind and its delay.
 #[derive(PartialEq, Eq)]
 pub(crate) struct Urgency {
     is_deadline: bool,
@@ -92,7 +97,7 @@ impl<M> Paced<M> {
 }
 
 impl<M: Clone + Ord> Deadlines<M> {
-    /// The urgency of an action among the offers of a process.
+    /// Returns the kind and the delay of `action`, which must be one of a process's `offers`.
     pub(crate) fn urgency(&self, action: &M, offers: &Paced<M>) -> Urgency {
         let is_deadline = (self.is_deadline)(action);
         let paces = if is_deadline { &offers.deadlines } else { &offers.timers };
@@ -100,7 +105,8 @@ impl<M: Clone + Ord> Deadlines<M> {
         Urgency { is_deadline, is_takeover, pace: paces[action] }
     }
 
-    /// The trigger of a step that takes an action, or else handles a message.
+    /// Returns the trigger of a step that takes `action`, or that handles a message if `action` is
+    /// `None`.
     pub(crate) fn trigger(&self, action: Option<&M>) -> Trigger<M> {
         match action {
             None => Trigger::Message,
@@ -109,8 +115,9 @@ impl<M: Clone + Ord> Deadlines<M> {
         }
     }
 
-    /// The tick of a step of the process `before`. `after` is `None` if the step has faulted.
-    pub(crate) fn step<P: Process<Msg = M>>(
+    /// Returns the tick for a step of the node at `loc` from the process `before` to `after`.
+    /// `after` is `None` if the step failed at run time.
+    pub(crate) fn tick_for_step<P: Process<Msg = M>>(
         &self,
         loc: Loc,
         trigger: Trigger<M>,
@@ -119,24 +126,26 @@ impl<M: Clone + Ord> Deadlines<M> {
     ) -> Tick<M> {
         let action = if let Trigger::Action(action) = &trigger { Some(action) } else { None };
         let offers = after.map(|after| {
-            let known = self.paced(before).timers;
-            let mut offers = self.paced(after);
+            let known = self.timed_offers(before).timers;
+            let mut offers = self.timed_offers(after);
             offers.begun.retain(|timer| Some(timer) == action || !known.contains_key(timer));
             offers
         });
         Tick { loc, trigger, offers }
     }
 
-    /// The tick of a node that begins again with a process.
-    pub(crate) fn restart<P: Process<Msg = M>>(&self, loc: Loc, initial: &P) -> Tick<M> {
-        let offers = Paced { deadlines: BTreeMap::new(), ..self.paced(initial) };
+    /// Returns the tick for the node at `loc` restarting with the process `initial`.
+    pub(crate) fn tick_for_restart<P: Process<Msg = M>>(&self, loc: Loc, initial: &P) -> Tick<M> {
+        let offers = Paced { deadlines: BTreeMap::new(), ..self.timed_offers(initial) };
         Tick { loc, trigger: Trigger::Restart, offers: Some(offers) }
     }
 
-    /// The offers of a process, as if all timers had just begun.
-    pub(crate) fn paced<P: Process<Msg = M>>(&self, process: &P) -> Paced<M> {
+    /// Returns the deadlines and timers that `process` offers, with all timers marked as just
+    /// begun.
+    pub(crate) fn timed_offers<P: Process<Msg = M>>(&self, process: &P) -> Paced<M> {
         let mut fx = Effects::new();
-        // A node takes no action if its offers fault. The search reports that fault.
+        // A node takes no action if computing its offers fails. The search reports that error
+        // elsewhere.
         if process.halted() || process.offer(&mut fx).is_err() {
             fx.clear();
         }
@@ -158,8 +167,12 @@ impl<M: Clone + Ord> Timing<M> {
         Self { running: BTreeMap::new(), due: BTreeSet::new(), outlasted: BTreeSet::new() }
     }
 
-    /// The same timing with the image of each action, if all have one.
-    pub(crate) fn mapped(&self, image: impl Fn(&Placed<M>) -> Option<Placed<M>>) -> Option<Self> {
+    /// Returns this timing with `image` applied to each action, or `None` if some action has no
+    /// image.
+    pub(crate) fn map_actions(
+        &self,
+        image: impl Fn(&Placed<M>) -> Option<Placed<M>>,
+    ) -> Option<Self> {
         let Self { running, due, outlasted } = self;
         let running = running.iter().map(|(deadline, pace)| Some((image(deadline)?, *pace)));
         let outlasted = outlasted.iter().map(|(timer, deadline)| image(timer).zip(image(deadline)));
@@ -171,7 +184,7 @@ impl<M: Clone + Ord> Timing<M> {
     }
 
     /// Whether the deadlines allow a step or a restart at a node.
-    pub(crate) fn allows(&self, loc: Loc, trigger: &Trigger<M>) -> bool {
+    pub(crate) fn allows_trigger(&self, loc: Loc, trigger: &Trigger<M>) -> bool {
         let has_none_due = || self.due.iter().all(|(at, _)| *at != loc);
         match trigger {
             Trigger::Takeover | Trigger::Boot | Trigger::Restart | Trigger::Recovery => true,
@@ -184,11 +197,11 @@ impl<M: Clone + Ord> Timing<M> {
         }
     }
 
-    /// The timing after a tick, if the tick may happen. One clock is at most `drift` percent slower
-    /// than another.
-    pub(crate) fn after(&self, tick: &Tick<M>, drift: u32) -> Option<Self> {
+    /// Returns the timing after `tick`, or `None` if the deadlines forbid the tick. One clock is at
+    /// most `drift` percent slower than another.
+    pub(crate) fn after_tick(&self, tick: &Tick<M>, drift: u32) -> Option<Self> {
         let Tick { loc, trigger, .. } = tick;
-        if !self.allows(*loc, trigger) {
+        if !self.allows_trigger(*loc, trigger) {
             return None;
         }
         let mut next = self.with_offers(tick, drift);
@@ -200,7 +213,8 @@ impl<M: Clone + Ord> Timing<M> {
         Some(next)
     }
 
-    /// The timing without the action that a tick takes, and with the offers after it.
+    /// Returns the timing in which the action that the tick takes is removed, and the node's
+    /// deadlines and timers are updated to its new offers.
     fn with_offers(&self, Tick { loc, trigger, offers }: &Tick<M>, drift: u32) -> Self {
         let mut next = self.clone();
         let Self { running, due, outlasted } = &mut next;
@@ -215,7 +229,7 @@ impl<M: Clone + Ord> Timing<M> {
 
         due.extend(outlasted.iter().filter(|(it, _)| is_taken(it)).map(|(_, it)| it.clone()));
 
-        // An action that is offered again after it has happened is a new one.
+        // An action that is offered again after it has happened counts as a new action.
         running.retain(|it, _| !is_taken(it) && (it.0 != *loc || deadlines.contains_key(&it.1)));
         due.retain(|deadline| running.contains_key(deadline));
         outlasted.retain(|((at, timer), deadline)| {
@@ -229,7 +243,7 @@ impl<M: Clone + Ord> Timing<M> {
         for timer in begun {
             outlasted.extend(running.keys().map(|it| ((*loc, timer.clone()), it.clone())));
         }
-        // The pace of a timer can change while it runs, if it has several `enable`s.
+        // The delay of a timer can change while it runs, if it has several `enable`s.
         outlasted.retain(|((at, timer), deadline)| {
             let is_longer = at != loc || outlasts(timers[timer], running[deadline], drift);
             is_longer && !due.contains(deadline)

@@ -1,8 +1,9 @@
 //! Walks: single runs of a system, which change one state in place.
 //!
 //! A [`State`](crate::State) is sorted and shared, so that searches can compare and store it. A
-//! walk does neither. It keeps pending work in the order in which it arose, with its sender and
-//! with a tag of the caller, as a scheduler needs them. It has the choices of [`System::choices`].
+//! walk needs neither. It keeps pending work in the order in which it arose, with its sender and a
+//! tag for the caller, as a scheduler needs them. It offers the same choices as
+//! [`System::choices`].
 
 use std::collections::BTreeSet;
 
@@ -12,44 +13,45 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::lies::Fact;
 use crate::model::{Delays, Network};
-use crate::offers::{offers, paces};
+use crate::offers::{action_delay_ranges, offered_actions};
 use crate::system::{Choice, System};
 use crate::timing::Timing;
 
 /// A step that a node can take now, or once its delivery constraint allows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Work<M> {
-    /// It handles its boot message.
+    /// The node handles its boot message.
     Boot,
-    /// It handles a message in flight.
+    /// The node handles a message in flight.
     Message(Flight<M>),
-    /// It takes an action that it offers.
+    /// The node takes an action that it offers.
     Action(M),
-    /// It determines its actions, which faults.
+    /// The node fails at run time while it computes its actions.
     Offer(Fault),
 }
 
 /// Pending work, with a tag of the type `T`.
 #[derive(Clone)]
 pub struct Pending<M, T> {
-    /// The index of its node.
+    /// The index of the node that does the work.
     pub to: usize,
-    /// The index of the node that has caused it; `None` for a message from outside.
+    /// The index of the node that caused the work, or `None` for a message from outside.
     pub from: Option<usize>,
     /// The work.
     pub work: Work<M>,
-    /// The delay with which a message was sent, or the pace of an action, in milliseconds.
+    /// The delay with which the message was sent, or after which the action is taken, in
+    /// milliseconds.
     pub delay_ms: u64,
-    /// How much longer an action with a range may wait.
+    /// For an action with a range of delays, how much longer than `delay_ms` it may wait.
     pub spread_ms: u64,
-    /// The data of the caller. New work has the default.
+    /// Data that the caller attaches. New work starts with the default value.
     pub tag: T,
-    /// Whether it waits for time to pass, or for an earlier message on its link.
+    /// Whether the work waits for time to pass, or for an earlier message on its link.
     waits: bool,
 }
 
 impl<M, T> Pending<M, T> {
-    /// The message or the action.
+    /// Returns the message or action of this work, or `None` for a boot or a failed offer.
     pub fn msg(&self) -> Option<&M> {
         match &self.work {
             Work::Message(Flight { msg, .. }) | Work::Action(msg) => Some(msg),
@@ -57,7 +59,7 @@ impl<M, T> Pending<M, T> {
         }
     }
 
-    /// The message in flight, if it is one.
+    /// Returns the message in flight, if this work is a delivery.
     pub fn flight(&self) -> Option<&Flight<M>> {
         let Work::Message(flight) = &self.work else { return None };
         Some(flight)
@@ -72,15 +74,16 @@ impl<M, T> Pending<M, T> {
         if let Work::Action(action) = &self.work { Some(action) } else { None }
     }
 
-    fn link(&self) -> Option<(Loc, Loc)> {
-        self.flight()?.link()
+    /// Returns the FIFO link as `(receiver, sender)`, if this work is a message on such a link.
+    fn fifo_link(&self) -> Option<(Loc, Loc)> {
+        self.flight()?.fifo_link()
     }
 }
 
 /// A choice relative to the state of a walk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Transition {
-    /// The pending work with that index is done.
+    /// The pending work with this index is carried out.
     Take(usize),
     /// The message with that index is delivered, and a copy stays in flight.
     Duplicate(usize),
@@ -88,27 +91,28 @@ pub enum Transition {
     Lose(usize),
     /// The node with that index crashes and restarts.
     Crash(usize),
-    /// A liar tells the lie with that index.
+    /// A Byzantine node sends the message with this index in the system's `Lies`.
     Lie(usize),
 }
 
-/// A callback for each step. It gets the index of the node, and may remove some of the messages
-/// that it sends.
+/// A callback for each step. It receives the index of the node, and may remove some of the messages
+/// that the node sends.
 pub type StepHook<'a, M> = dyn FnMut(usize, &mut Vec<Send<M>>) + 'a;
 
 #[derive(Clone, PartialEq, Eq)]
 struct Node<P> {
     loc: Loc,
     process: Option<P>,
-    /// Whether it has a process that has not halted.
+    /// Whether the node has a process that has not halted.
     listens: bool,
-    /// Whether it has still to handle its boot message.
+    /// Whether the node has yet to handle its boot message.
     boots: bool,
-    /// Whether some pending work is an action of it, or the fault of its offers.
+    /// Whether the pending work includes an action of this node, or the run-time error from
+    /// computing its actions.
     has_offers: bool,
 }
 
-/// A run of a system, at its last state.
+/// A single run of a system, of which only the current state is stored.
 #[derive(Clone)]
 pub struct Walk<'s, P: Process, T> {
     system: &'s System<P>,
@@ -128,7 +132,7 @@ pub struct Walk<'s, P: Process, T> {
 }
 
 impl<'s, P: Process, T: Default> Walk<'s, P, T> {
-    /// The walk without steps.
+    /// Starts a walk in the initial state of `system`.
     ///
     /// # Panics
     /// If the network duplicates any number of messages: a walk makes each duplicate by a choice.
@@ -149,17 +153,18 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             fx: Effects::new(),
             sends: Vec::new(),
         };
-        walk.nodes = (0..initial.nodes.iter().count()).map(|node| walk.installed(node)).collect();
-        (0..walk.nodes.len()).for_each(|node| walk.begin(node));
+        walk.nodes =
+            (0..initial.nodes.iter().count()).map(|node| walk.initial_node(node)).collect();
+        (0..walk.nodes.len()).for_each(|node| walk.add_first_work(node));
         for (flight, count) in initial.in_flight() {
-            let to = walk.node(flight.to).expect("initial messages go to nodes");
+            let to = walk.node_index(flight.to).expect("initial messages go to nodes");
             if let DeliveryConstraint::Request(Some(client)) = flight.turn {
                 let clients = walk.requests_left.len().max(client as usize + 1);
                 walk.requests_left.resize(clients, 0);
                 walk.requests_left[client as usize] = count;
             }
             for _ in 0..if flight.turn.is_request() { 1 } else { count } {
-                walk.push(to, None, Work::Message(flight.clone()), 0);
+                walk.push_work(to, None, Work::Message(flight.clone()), 0);
             }
         }
         walk
@@ -181,7 +186,7 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
     }
 
     /// The index of the node at a location.
-    pub fn node(&self, loc: Loc) -> Option<usize> {
+    pub fn node_index(&self, loc: Loc) -> Option<usize> {
         self.nodes.iter().position(|node| node.loc == loc)
     }
 
@@ -190,13 +195,14 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         &self.pending
     }
 
-    /// The tag of the pending work with an index.
-    pub fn tag(&mut self, index: usize) -> &mut T {
+    /// Returns the caller's tag of the pending work at `index`, for writing.
+    pub fn tag_mut(&mut self, index: usize) -> &mut T {
         &mut self.pending[index].tag
     }
 
-    /// Whether another walk has the same processes, and the same work in the same order.
-    pub fn is_like(&self, other: &Self) -> bool {
+    /// Returns whether `other` has the same processes and timing, and the same pending work in the
+    /// same order.
+    pub fn has_same_state(&self, other: &Self) -> bool {
         let is_same = |(own, other): (&Pending<_, T>, &Pending<_, T>)| {
             own.to == other.to && own.work == other.work
         };
@@ -206,21 +212,23 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             && self.timing == other.timing
     }
 
-    /// Whether some pending work can be done now.
+    /// Returns whether the work `pending` can be carried out now.
     #[inline]
     pub fn is_ready(&self, pending: &Pending<P::Msg, T>) -> bool {
         let node = &self.nodes[pending.to];
         !pending.waits
             && node.listens
             && node.boots == matches!(pending.work, Work::Boot)
-            && (node.boots || self.is_in_time(node.loc, pending.action()))
+            && (node.boots || self.is_allowed_by_deadlines(node.loc, pending.action()))
     }
 
-    /// Whether the deadlines let a node take an action, or else handle a message.
+    /// Returns whether the deadlines let the node at `loc` take `action`, or handle a message if
+    /// `action` is `None`.
     #[inline]
-    fn is_in_time(&self, loc: Loc, action: Option<&P::Msg>) -> bool {
+    fn is_allowed_by_deadlines(&self, loc: Loc, action: Option<&P::Msg>) -> bool {
         let deadlines = self.system.deadlines.as_ref();
-        deadlines.is_none_or(|deadlines| self.timing.allows(loc, &deadlines.trigger(action)))
+        deadlines
+            .is_none_or(|deadlines| self.timing.allows_trigger(loc, &deadlines.trigger(action)))
     }
 
     /// Whether a transition is possible now.
@@ -245,18 +253,18 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             }
             Transition::Lie(index) => {
                 let (lie, needs) = &self.system.lies.all()[index];
-                let node = &self.nodes[self.node(lie.to).expect("lies go to nodes")];
+                let node = &self.nodes[self.node_index(lie.to).expect("lies go to nodes")];
                 self.lied < network.lies
                     && node.listens
                     && !node.boots
                     && needs.is_subset(&self.facts)
-                    && self.is_in_time(node.loc, None)
+                    && self.is_allowed_by_deadlines(node.loc, None)
             }
         }
     }
 
-    /// The choice of the system that a transition stands for.
-    pub fn choice(&self, transition: Transition) -> Choice<P::Msg> {
+    /// Converts `transition` into the corresponding choice of the system.
+    pub fn choice_for(&self, transition: Transition) -> Choice<P::Msg> {
         let flight = |index: usize| {
             self.pending[index].flight().expect("only messages are lost or duplicated").clone()
         };
@@ -277,9 +285,10 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         }
     }
 
-    /// The transition for a choice of the system, if that is possible now.
-    pub fn transition(&self, choice: &Choice<P::Msg>) -> Option<Transition> {
-        let node = self.node(choice.loc())?;
+    /// Converts `choice` into a transition of this walk, or returns `None` if the choice is not
+    /// possible now.
+    pub fn transition_for(&self, choice: &Choice<P::Msg>) -> Option<Transition> {
+        let node = self.node_index(choice.loc())?;
         let is_meant = |pending: &Pending<P::Msg, T>| match (choice, &pending.work) {
             _ if pending.to != node => false,
             (Choice::Boot(_), Work::Boot) | (Choice::Offer(_), Work::Offer(_)) => true,
@@ -305,81 +314,95 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         self.allows(transition).then_some(transition)
     }
 
-    /// Takes a transition that is [possible](Self::allows). `see` gets each step that does not
-    /// fault.
+    /// Takes `transition`, which must be [possible](Self::allows). `see` is called for each process
+    /// step that does not fail.
     ///
     /// # Errors
-    /// If the step of the process faults. It has consumed its message, and the walk can go on.
-    pub fn make(
+    /// If the process step fails at run time. The step has then consumed its message, and the walk
+    /// can continue.
+    pub fn take_transition(
         &mut self,
         transition: Transition,
         see: &mut StepHook<'_, P::Msg>,
     ) -> Result<(), Fault> {
         if self.system.deadlines.is_none() {
-            return self.make_untimed(transition, see);
+            return self.take_untimed_transition(transition, see);
         }
-        let choice = self.choice(transition);
-        let node = self.node(choice.loc()).expect("choices are made at nodes");
+        let choice = self.choice_for(transition);
+        let node = self.node_index(choice.loc()).expect("choices are made at nodes");
         let before = self.nodes[node].process.clone();
-        let done = self.make_untimed(transition, see);
-        let after = self.process(node).filter(|_| done.is_ok());
-        if let Some(tick) = before.and_then(|before| self.system.tick(&choice, &before, after)) {
+        let done = self.take_untimed_transition(transition, see);
+        let after = if done.is_ok() { self.process(node) } else { None };
+        if let Some(tick) =
+            before.and_then(|before| self.system.tick_of_choice(&choice, &before, after))
+        {
             let timing = self.system.timing_after(&self.timing, &tick);
             self.timing = timing.expect("the transition is possible");
         }
         done
     }
 
-    /// Takes a transition, apart from its effect on the timing.
-    fn make_untimed(
+    /// Takes `transition` without updating the deadlines and timers.
+    fn take_untimed_transition(
         &mut self,
         transition: Transition,
         see: &mut StepHook<'_, P::Msg>,
     ) -> Result<(), Fault> {
         let done = match transition {
-            Transition::Take(index) => self.take(index, see),
+            Transition::Take(index) => self.do_pending_work(index, see),
             Transition::Duplicate(index) => {
                 self.duplicated += 1;
                 let msg = self.pending[index].msg().expect("only messages are duplicated");
-                self.deliver(self.pending[index].to, msg.clone(), see)
+                self.handle_message(self.pending[index].to, msg.clone(), see)
             }
             Transition::Lose(index) => {
-                let is_lossy = self.remove(index).flight().is_some_and(|flight| flight.lossy);
+                let is_lossy =
+                    self.remove_pending(index).flight().is_some_and(|flight| flight.lossy);
                 self.lost += u32::from(!is_lossy);
                 Ok(())
             }
             Transition::Crash(node) => {
-                self.crash(node);
+                self.crash_node(node);
                 Ok(())
             }
             Transition::Lie(index) => {
                 let lie = &self.system.lies.all()[index].0;
                 self.lied += u32::from(self.system.network.lies != Network::ANY);
-                self.deliver(self.node(lie.to).expect("lies go to nodes"), lie.msg.clone(), see)
+                self.handle_message(
+                    self.node_index(lie.to).expect("lies go to nodes"),
+                    lie.msg.clone(),
+                    see,
+                )
             }
         };
         self.let_time_pass();
         done
     }
 
-    /// Removes a message that the walk will never deliver. In the system, it stays in flight, and
-    /// other messages may wait for it.
-    pub fn forget(&mut self, index: usize) {
-        self.remove(index);
+    /// Removes the pending message at `index`, which the walk will never deliver. In the system,
+    /// the message stays in flight, and other messages may wait for it.
+    pub fn forget_message(&mut self, index: usize) {
+        self.remove_pending(index);
     }
 
-    fn take(&mut self, index: usize, see: &mut StepHook<'_, P::Msg>) -> Result<(), Fault> {
+    /// Carries out the pending work at `index`. The work is removed, except for a failed offer, and
+    /// for a request that the client may send again.
+    fn do_pending_work(
+        &mut self,
+        index: usize,
+        see: &mut StepHook<'_, P::Msg>,
+    ) -> Result<(), Fault> {
         let node = self.pending[index].to;
         let msg = match &self.pending[index].work {
             Work::Offer(fault) => return Err(fault.clone()),
             Work::Message(Flight { msg, turn: DeliveryConstraint::Request(client), .. }) => {
                 let msg = msg.clone();
                 if let Some(client) = *client {
-                    self.spend(client);
+                    self.spend_request(client);
                 }
                 msg
             }
-            _ => match self.remove(index).work {
+            _ => match self.remove_pending(index).work {
                 Work::Message(Flight { msg, .. }) | Work::Action(msg) => msg,
                 Work::Boot | Work::Offer(_) => {
                     self.nodes[node].boots = false;
@@ -387,11 +410,12 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
                 }
             },
         };
-        self.deliver(node, msg, see)
+        self.handle_message(node, msg, see)
     }
 
-    /// Counts a request of a client with a limit.
-    fn spend(&mut self, client: u32) {
+    /// Counts one request of `client`, and removes the client's pending requests once its limit is
+    /// used up.
+    fn spend_request(&mut self, client: u32) {
         self.requests_left[client as usize] -= 1;
         if self.requests_left[client as usize] == 0 {
             let turn = DeliveryConstraint::Request(Some(client));
@@ -399,7 +423,9 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         }
     }
 
-    fn deliver(
+    /// Lets the process of `node` handle `msg`, puts the messages that it sends in flight, and
+    /// updates the actions that it offers.
+    fn handle_message(
         &mut self,
         node: usize,
         msg: P::Msg,
@@ -416,61 +442,72 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             let mut sends = std::mem::take(&mut self.sends);
             sends.extend(self.fx.drain());
             see(node, &mut sends);
-            sends.drain(..).for_each(|send| self.route(node, send));
+            sends.drain(..).for_each(|send| self.route_message(node, send));
             self.sends = sends;
         }
         self.renew_offers(node);
         done
     }
 
-    fn route(&mut self, from: usize, Send { to, msg, delay_ms }: Send<P::Msg>) {
+    /// Adds a message that the node `from` sends to the pending work, and records the facts that it
+    /// reveals. The message is discarded if its receiver will never handle it, if Byzantine nodes
+    /// can replay it, or if there are too many copies.
+    fn route_message(&mut self, from: usize, Send { to, msg, delay_ms }: Send<P::Msg>) {
         let System { network, lies, .. } = self.system;
         if lies.need_facts() {
-            self.facts.extend(lies.learned(&msg));
+            self.facts.extend(lies.facts_learned_from(&msg));
         }
         let is_heard = |node: &usize| self.nodes[*node].listens || network.forgets();
-        let Some(node) = self.node(to).filter(is_heard) else { return };
-        let flight = self.system.flight(self.nodes[from].loc, Send { to, msg, delay_ms });
-        if !lies.replace(to, &flight.msg) && self.has_room(&flight) {
-            self.push(node, Some(from), Work::Message(flight), delay_ms);
+        let Some(node) = self.node_index(to).filter(is_heard) else { return };
+        let flight = self.system.flight_from_send(self.nodes[from].loc, Send { to, msg, delay_ms });
+        if !lies.replaces_flight(to, &flight.msg) && self.can_add_copy(&flight) {
+            self.push_work(node, Some(from), Work::Message(flight), delay_ms);
         }
     }
 
-    /// Whether the network has fewer copies of a message than it allows.
-    fn has_room(&self, flight: &Flight<P::Msg>) -> bool {
+    /// Returns whether fewer copies of `flight` are pending than the network allows.
+    fn can_add_copy(&self, flight: &Flight<P::Msg>) -> bool {
         let copies = self.system.network.copies;
         let equal = || self.pending.iter().filter(|pending| pending.flight() == Some(flight));
         copies == u32::MAX || equal().count() < copies as usize
     }
 
-    fn push(&mut self, to: usize, from: Option<usize>, work: Work<P::Msg>, delay_ms: u64) {
+    /// Appends `work` for the node `to`. The work waits if it is a delayed message, or if an
+    /// earlier message is on its FIFO link.
+    fn push_work(&mut self, to: usize, from: Option<usize>, work: Work<P::Msg>, delay_ms: u64) {
         let tag = T::default();
         let mut pending = Pending { to, from, work, delay_ms, spread_ms: 0, tag, waits: false };
         pending.waits = match pending.flight().map(|flight| flight.turn) {
             Some(DeliveryConstraint::Later(_)) => true,
             Some(DeliveryConstraint::Link(_)) => {
-                self.pending.iter().any(|other| other.link() == pending.link())
+                self.pending.iter().any(|other| other.fifo_link() == pending.fifo_link())
             }
             _ => false,
         };
         self.pending.push(pending);
     }
 
-    /// Removes pending work. The next message on its link takes its place.
-    fn remove(&mut self, index: usize) -> Pending<P::Msg, T> {
+    /// Removes and returns the pending work at `index`. If it was first on a FIFO link, the next
+    /// message on that link stops waiting.
+    fn remove_pending(&mut self, index: usize) -> Pending<P::Msg, T> {
         let removed = self.pending.remove(index);
-        if let Some(link) = removed.link().filter(|_| !removed.waits) {
-            let next = self.pending.iter_mut().find(|other| other.link() == Some(link));
-            next.into_iter().for_each(|next| next.waits = false);
+        if !removed.waits
+            && let Some(link) = removed.fifo_link()
+        {
+            let next = self.pending.iter_mut().find(|other| other.fifo_link() == Some(link));
+            if let Some(next) = next {
+                next.waits = false;
+            }
         }
         removed
     }
 
-    /// Replaces the actions of a node by those that it offers now. An action that it still offers
-    /// keeps its place and its tag.
+    /// Replaces the pending actions of `node` by the actions that it offers now. An action that is
+    /// still offered keeps its position and its tag.
     fn renew_offers(&mut self, node: usize) {
         let Node { loc, process, has_offers, .. } = &self.nodes[node];
-        let offered = process.as_ref().map_or(Ok(Vec::new()), |process| offers(process, *loc));
+        let offered =
+            process.as_ref().map_or(Ok(Vec::new()), |process| offered_actions(process, *loc));
         let mut new: Vec<Work<P::Msg>> = match offered {
             Ok(actions) => actions.into_iter().map(Work::Action).collect(),
             Err(fault) => vec![Work::Offer(fault)],
@@ -488,10 +525,10 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             });
         }
         let has_actions = matches!(new.first(), Some(Work::Action(_)));
-        let process = self.nodes[node].process.as_ref().filter(|_| has_actions);
-        let paces = process.map(paces).unwrap_or_default();
+        let process = if has_actions { self.nodes[node].process.as_ref() } else { None };
+        let paces = process.map(action_delay_ranges).unwrap_or_default();
         for work in new {
-            self.push(node, Some(node), work, 0);
+            self.push_work(node, Some(node), work, 0);
             let pending = self.pending.last_mut().expect("it has just been added");
             if let Some(pace) = pending.msg().and_then(|action| paces.get(action)) {
                 pending.delay_ms = *pace.start();
@@ -500,35 +537,39 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
         }
     }
 
-    /// A node as it is in the initial state.
-    fn installed(&self, node: usize) -> Node<P> {
+    /// Returns a copy of `node` as it is in the initial state.
+    fn initial_node(&self, node: usize) -> Node<P> {
         let node = self.system.initial().nodes.iter().nth(node).expect("it is a node");
         let process = node.process.as_deref().cloned();
         let listens = node.listens();
         Node { loc: node.loc, process, listens, boots: node.boots, has_offers: false }
     }
 
-    /// Adds the first work of a node that was just installed.
-    fn begin(&mut self, node: usize) {
+    /// Adds the first work of a `node` that starts or restarts: its boot, or else the actions that
+    /// it offers.
+    fn add_first_work(&mut self, node: usize) {
         if self.nodes[node].boots {
-            self.push(node, Some(node), Work::Boot, 0)
+            self.push_work(node, Some(node), Work::Boot, 0)
         } else {
             self.renew_offers(node)
         }
     }
 
-    fn crash(&mut self, node: usize) {
+    /// Crashes and restarts `node`. It either loses its state and its messages to itself, or keeps
+    /// them, and its FIFO links to other nodes are cut.
+    fn crash_node(&mut self, node: usize) {
         let loc = self.nodes[node].loc;
         self.crashed += 1;
         if self.system.recovery(loc) == Recovery::Fresh {
             self.pending.retain(|it| it.to != node || it.flight().is_some_and(|it| !it.local));
-            self.nodes[node] = self.installed(node);
-            self.begin(node);
-        } else if self.system.reboots(loc) && self.nodes[node].listens && !self.nodes[node].boots {
+            self.nodes[node] = self.initial_node(node);
+            self.add_first_work(node);
+        } else if self.system.can_reboot(loc) && self.nodes[node].listens && !self.nodes[node].boots
+        {
             self.nodes[node].boots = true;
-            self.begin(node);
+            self.add_first_work(node);
         }
-        self.constrain(|flight| flight.turn_after_crash(loc));
+        self.update_constraints(|flight| flight.turn_after_crash(loc));
     }
 
     /// Lets time pass, if delays are timed and nothing else can happen.
@@ -542,18 +583,19 @@ impl<'s, P: Process, T: Default> Walk<'s, P, T> {
             Work::Offer(_) => None,
         });
         if let Some(passed) = left.min().filter(|ms| *ms > 0) {
-            self.constrain(|flight| flight.turn.after(passed));
+            self.update_constraints(|flight| flight.turn.after_elapsed(passed));
         }
     }
 
-    /// Changes the delivery constraints of messages, to others than links.
-    fn constrain(&mut self, turn: impl Fn(&Flight<P::Msg>) -> DeliveryConstraint) {
+    /// Replaces the delivery constraint of each pending message by the result of `turn`, which must
+    /// not put a message on a FIFO link.
+    fn update_constraints(&mut self, turn: impl Fn(&Flight<P::Msg>) -> DeliveryConstraint) {
         let changes = |it: &mut Pending<_, _>| it.flight().is_some_and(|it| turn(it) != it.turn);
         for mut pending in self.pending.extract_if(.., changes).collect::<Vec<_>>() {
             let Work::Message(flight) = &mut pending.work else { unreachable!("it is a message") };
             flight.turn = turn(flight);
             pending.waits = matches!(flight.turn, DeliveryConstraint::Later(_));
-            if self.has_room(flight) {
+            if self.can_add_copy(flight) {
                 self.pending.push(pending);
             }
         }

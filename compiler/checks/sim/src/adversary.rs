@@ -1,51 +1,53 @@
-//! Nodes that lie, in simulated runs.
+//! Byzantine nodes in simulated runs.
 //!
-//! A *liar* sends any message that it can make, if the message affects the receiving node. A *twin*
-//! runs its process twice, with one name and one key. Each copy gets some of the node's messages,
-//! so the copies may contradict each other. The other nodes cannot distinguish twins from liars,
-//! and neither does a trace: it contains the messages that twins and liars sent.
+//! A *liar* sends any message that it can construct, if the message affects the receiving node. A
+//! *twin* runs its process twice, with one name and one key. Each copy receives some of the node's
+//! messages, so the copies may contradict each other. Neither the other nodes nor a trace can
+//! distinguish twins from liars: a trace contains only the messages that they sent.
 
 use std::sync::Arc;
 
 use evc_deployment::Deployment;
 use evc_ir::System;
-use evc_liars::simulated::{Knowledge, Lie, Lies, answers};
+use evc_liars::simulated::{Knowledge, Lie, Lies, step_and_collect_sends};
 use evc_runtime::rng::Rng;
 use evc_runtime::sim::{Step, World};
 use evc_runtime::value::Msg;
 use evc_runtime::{Effects, Fixed, Loc, Process, Schema};
 
 use crate::error::Outcome;
-use crate::liars::twins;
+use crate::liars::twin_nodes;
 use crate::settings::Settings;
 
-/// How many lies are tried to find one that affects its receiver, while the other nodes go on.
+/// The number of random Byzantine messages that are tried to find one that affects its receiver,
+/// while the other nodes can still take steps.
 const TRIES: usize = 20;
 
-/// The behaviour of liars and twins in every run.
+/// The behaviour of the Byzantine nodes, which is the same in every run.
 #[derive(Debug)]
 pub struct Scheme {
-    /// The twins.
+    /// The Byzantine nodes that run two copies of their process.
     pub twins: Vec<Loc>,
-    /// The messages that the other liars can send.
+    /// The messages that the other Byzantine nodes can send.
     lies: Fixed<Lies>,
-    /// The greatest number of lies in a run.
+    /// The maximum number of arbitrary Byzantine messages in a run.
     lies_max: u64,
     /// Whether nodes boot.
     boots: bool,
-    /// The first messages to twins.
+    /// The initial messages that are addressed to twins.
     first: Vec<(Loc, Msg)>,
 }
 
 impl Scheme {
-    /// The behaviour of the liars of a deployment with that lowered specification.
+    /// Prepares the behaviour of the Byzantine nodes of `deployment`, whose lowered specification
+    /// is `system`.
     pub fn new(
         settings: &Settings,
         deployment: &Deployment,
         system: &System,
     ) -> Outcome<Arc<Self>> {
         let honest = deployment.without_liars();
-        let twins = twins(settings, &honest)?;
+        let twins = twin_nodes(settings, &honest)?;
         let tellers = deployment.liars.iter().copied().filter(|liar| !twins.contains(liar));
         let lies = Lies::new(deployment, system, &tellers.collect::<Vec<_>>())?;
         let schema = deployment.program(system)?.schema();
@@ -71,15 +73,15 @@ impl Scheme {
 struct Twin<P: Process> {
     at: Loc,
     process: P,
-    /// The messages that it has not handled.
+    /// The messages that this copy has received but not yet handled.
     inbox: Vec<P::Msg>,
 }
 
-/// The liars and twins of a run.
+/// The state of the Byzantine nodes during a run.
 pub struct Adversary<P: Process> {
     scheme: Arc<Scheme>,
     rng: Rng,
-    /// The number of lies so far.
+    /// The number of arbitrary Byzantine messages sent so far.
     told: u64,
     knowledge: Knowledge,
     twins: Vec<Twin<P>>,
@@ -88,7 +90,8 @@ pub struct Adversary<P: Process> {
 }
 
 impl<P: Process> Adversary<P> {
-    /// The liars and twins at the beginning of a run. `twins` are the processes of the latter.
+    /// Creates the Byzantine nodes at the start of a run. `twins` has the processes of the nodes
+    /// that run twice.
     pub fn new(
         scheme: &Arc<Scheme>,
         seed: u64,
@@ -102,7 +105,7 @@ impl<P: Process> Adversary<P> {
         });
         let mut adversary = Self {
             scheme: Arc::clone(scheme),
-            // Otherwise liars would draw the same numbers as the network.
+            // Otherwise the Byzantine nodes would use the same random numbers as the network.
             rng: Rng::new(!seed),
             told: 0,
             knowledge: Knowledge::new(&scheme.lies),
@@ -110,26 +113,31 @@ impl<P: Process> Adversary<P> {
             outbox: Vec::new(),
         };
         for (to, msg) in &scheme.first {
-            adversary.receive(*to, msg, schema);
+            adversary.deliver_to_twins(*to, msg, schema);
         }
         adversary
     }
 
-    /// The next step of the world, which may be a lie.
+    /// Takes the next step of `world`, which may be the delivery of a Byzantine message. Returns
+    /// `None` if the run has ended.
     pub fn step<S: Schema<Msg = P::Msg>>(&mut self, world: &mut World<P, S>) -> Option<Step> {
         let is_turn = !world.boots() && !world.has_due_deadline() && self.rng.below(2) == 0;
-        let lie = if is_turn { self.lie(world) } else { None };
+        let lie = if is_turn { self.send_byzantine_message(world) } else { None };
         let step = lie.or_else(|| world.step());
-        // The run only ends when no lie changes any process.
-        let step = step.or_else(|| self.lie(world)).or_else(|| self.last_lie(world))?;
+        // The run ends only when no Byzantine message changes any process.
+        let step = step
+            .or_else(|| self.send_byzantine_message(world))
+            .or_else(|| self.send_state_changing_message(world))?;
         if let Step::Event(record) = &step {
             // Clients sign, too.
-            self.knowledge.learn(&record.header, &record.value);
-            record.sends.iter().for_each(|send| self.knowledge.learn(&send.header, &send.value));
+            self.knowledge.learn_signatures(&record.header, &record.value);
+            for send in &record.sends {
+                self.knowledge.learn_signatures(&send.header, &send.value);
+            }
             for send in record.sends.iter().filter(|send| send.external) {
                 let header = send.header.clone();
                 let body = send.value.clone();
-                self.receive(
+                self.deliver_to_twins(
                     send.to,
                     &Msg { header, body, authentic: send.signed },
                     world.schema(),
@@ -139,8 +147,8 @@ impl<P: Process> Adversary<P> {
         Some(step)
     }
 
-    /// Gives a message to one copy of a node, or to both.
-    fn receive(&mut self, to: Loc, msg: &Msg, schema: &impl Schema<Msg = P::Msg>) {
+    /// Puts `msg` in the inbox of one or both copies of the twin `to`, chosen at random.
+    fn deliver_to_twins(&mut self, to: Loc, msg: &Msg, schema: &impl Schema<Msg = P::Msg>) {
         let share = self.rng.below(3);
         let copies = self.twins.iter_mut().filter(|twin| twin.at == to).enumerate();
         for (_, twin) in copies.filter(|(copy, _)| share != *copy as u64) {
@@ -150,10 +158,14 @@ impl<P: Process> Adversary<P> {
         }
     }
 
-    /// Sends something, if there is anything that affects its receiver.
-    fn lie<S: Schema<Msg = P::Msg>>(&mut self, world: &mut World<P, S>) -> Option<Step> {
+    /// Delivers a message from a twin, or else a random Byzantine message that affects its
+    /// receiver. Returns `None` if it finds neither.
+    fn send_byzantine_message<S: Schema<Msg = P::Msg>>(
+        &mut self,
+        world: &mut World<P, S>,
+    ) -> Option<Step> {
         self.run_twins();
-        // A message to a client or another liar is no event of a node.
+        // A message to a client or to another Byzantine node causes no event at a node.
         let nodes = world.nodes();
         self.outbox.retain(|(_, to, _)| nodes.iter().any(|(node, _)| node == to));
         if !self.outbox.is_empty() {
@@ -164,25 +176,30 @@ impl<P: Process> Adversary<P> {
         if self.told == self.scheme.lies_max {
             return None;
         }
-        let lies = std::iter::repeat_with(|| self.knowledge.any(&mut self.rng)).take(TRIES);
+        let lies =
+            std::iter::repeat_with(|| self.knowledge.random_enabled_lie(&mut self.rng)).take(TRIES);
         let lies = lies.map_while(|lie| lie);
-        let (by, to, msg) = first(world, lies, |effect| effect != Effect::Nothing)?;
+        let (by, to, msg) = find_lie_with_effect(world, lies, |effect| effect != Effect::Nothing)?;
         self.told += 1;
         world.lie(by, to, msg).ok()
     }
 
-    /// Tries all lies, and tells one that changes its receiver. Others could be repeated forever.
-    fn last_lie<S: Schema<Msg = P::Msg>>(&mut self, world: &mut World<P, S>) -> Option<Step> {
+    /// Tries all Byzantine messages, and delivers one that changes the state of its receiver. A
+    /// message that changes nothing could be repeated forever.
+    fn send_state_changing_message<S: Schema<Msg = P::Msg>>(
+        &mut self,
+        world: &mut World<P, S>,
+    ) -> Option<Step> {
         if self.told == self.scheme.lies_max {
             return None;
         }
-        let lies = self.knowledge.all(&mut self.rng);
-        let (by, to, msg) = first(world, lies, |effect| effect == Effect::Change)?;
+        let lies = self.knowledge.enabled_lies(&mut self.rng);
+        let (by, to, msg) = find_lie_with_effect(world, lies, |effect| effect == Effect::Change)?;
         self.told += 1;
         world.lie(by, to, msg).ok()
     }
 
-    /// Lets twins handle what they have received.
+    /// Lets each copy of a twin handle the next message in its inbox.
     fn run_twins(&mut self) {
         for twin in &mut self.twins {
             if twin.inbox.is_empty() {
@@ -190,19 +207,20 @@ impl<P: Process> Adversary<P> {
             }
             // The boot message comes first.
             let msg = twin.inbox.remove(0);
-            for send in answers(&mut twin.process, msg) {
-                match send.to == twin.at {
-                    true => twin.inbox.push(send.msg),
-                    false => self.outbox.push((twin.at, send.to, send.msg)),
+            for send in step_and_collect_sends(&mut twin.process, msg) {
+                if send.to == twin.at {
+                    twin.inbox.push(send.msg)
+                } else {
+                    self.outbox.push((twin.at, send.to, send.msg))
                 }
             }
         }
     }
 }
 
-/// The first lie whose effect on its receiver satisfies `is_wanted`: the liar, the receiver and the
-/// message.
-fn first<'l, P: Process, S: Schema<Msg = P::Msg>>(
+/// Returns the first of `lies` whose effect on its receiver satisfies `is_wanted`, as its sender,
+/// receiver and message.
+fn find_lie_with_effect<'l, P: Process, S: Schema<Msg = P::Msg>>(
     world: &World<P, S>,
     mut lies: impl Iterator<Item = &'l Lie>,
     is_wanted: impl Fn(Effect) -> bool,
@@ -211,7 +229,7 @@ fn first<'l, P: Process, S: Schema<Msg = P::Msg>>(
         let message = world.schema().message(&msg.header, &msg.body);
         let message = message.expect("lies are messages of the specification");
         let message = world.schema().mark(message, msg.authentic);
-        is_wanted(effect(world, *to, &message)).then_some((*by, *to, message))
+        is_wanted(effect_on_receiver(world, *to, &message)).then_some((*by, *to, message))
     })
 }
 
@@ -219,13 +237,14 @@ fn first<'l, P: Process, S: Schema<Msg = P::Msg>>(
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Effect {
     Nothing,
-    /// The receiver only answers.
+    /// The receiver sends messages, but keeps its state.
     Answer,
-    /// The receiver changes its state, or faults.
+    /// The receiver changes its state, or fails at run time.
     Change,
 }
 
-fn effect<P: Process, S: Schema<Msg = P::Msg>>(
+/// Returns what `msg` would do to the node `to`, by stepping a copy of its process.
+fn effect_on_receiver<P: Process, S: Schema<Msg = P::Msg>>(
     world: &World<P, S>,
     to: Loc,
     msg: &P::Msg,

@@ -1,4 +1,4 @@
-//! An attacker that keeps a claim open by the order in which messages arrive.
+//! An adversarial scheduler that orders the deliveries so that a liveness claim stays unfulfilled.
 //!
 //! A deterministic protocol that decides although one process may stop has a run that never decides
 //! (Fischer, Lynch and Paterson 1985). The attacker follows the constructive proofs of Völzer
@@ -32,7 +32,7 @@ mod report;
 mod series;
 pub(crate) mod state;
 
+pub use crate::simulation::Delivery;
 pub use obligation::Outcome;
 pub use report::{Defeat, End, Report, Settling, Success};
 pub use series::{Attacked, NoAttack, Series};
-pub use state::Delivery;

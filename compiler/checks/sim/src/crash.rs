@@ -5,12 +5,12 @@ use evc_runtime::Loc;
 use evc_runtime::sim::{Crash, Recovery, When, World};
 use evc_runtime::{Process, Schema};
 
-use crate::error::{Outcome, invalid};
+use crate::error::{Outcome, invalid_input_error};
 
-/// Parses a crash.
+/// Parses a crash of the form `NODE@STEP`, `NODE@STEP+MS` or `NODE@STEP+MS:kept`.
 pub fn parse(text: &str, deployment: &Deployment) -> Outcome<Crash> {
     let form = || {
-        invalid(format!(
+        invalid_input_error(format!(
             "a crash is `NODE@STEP`, as in `n1@12`, or `NODE@STEP+MS` if the node recovers, as in \
              `n1@12+100` or `n1@12+100:kept`, not `{text}`"
         ))
@@ -31,17 +31,17 @@ pub fn parse(text: &str, deployment: &Deployment) -> Outcome<Crash> {
     Ok(Crash { loc: node_named(node, deployment)?, when, recovery })
 }
 
-/// The node with the given name.
+/// Returns the node called `name`. Fails if the location is unknown or external.
 pub fn node_named(name: &str, deployment: &Deployment) -> Outcome<Loc> {
     let loc = deployment.named(name)?;
     if deployment.config.external().any(|external| external == loc) {
-        return Err(invalid(format!("`{name}` is external: only nodes crash")));
+        return Err(invalid_input_error(format!("`{name}` is external: only nodes crash")));
     }
     Ok(loc)
 }
 
-/// Notes about crashes that did not take place, one per line.
-pub fn in_vain<P: Process, S: Schema<Msg = P::Msg>>(world: &World<P, S>) -> String {
+/// Returns a note for each scheduled crash that did not take place, one per line.
+pub fn notes_on_missed_crashes<P: Process, S: Schema<Msg = P::Msg>>(world: &World<P, S>) -> String {
     let at = |crash: &Crash| match crash.when {
         When::Step(step) => format!("`{}` does not crash at step {step}", crash.loc),
         When::Time(ms) => format!("`{}` does not crash at {ms} ms", crash.loc),

@@ -1,6 +1,7 @@
-//! Runs a simulation with one of the engines: the interpreter, generated Rust, or the definition.
+//! Runs a simulation with one of the engines: the interpreter, generated Rust, or the reference
+//! interpreter.
 
-use evc_deployment::{installed, machines};
+use evc_deployment::{install_interpreted, install_processes};
 use evc_hir::{Hir, MessageId};
 use evc_interp::Message;
 use evc_ir::System;
@@ -14,21 +15,21 @@ use crate::simulation::{Run, Simulation};
 
 // These functions are not generic, so the scheduler is compiled with the settings of this crate.
 impl Simulation<'_> {
-    /// Runs interpreted processes.
-    pub fn interpreted(&self, system: &System) -> Outcome<Run> {
+    /// Runs the simulation with the IR interpreter.
+    pub fn run_interpreted(&self, system: &System) -> Outcome<Run> {
         let program = self.deployment.program(system)?;
-        self.run(program.schema(), machines(&program, self.places())?)
+        self.run(program.schema(), install_interpreted(&program, self.process_locations())?)
     }
 
-    /// Runs the processes of a generated program.
-    pub fn generated(&self, program: &Remote) -> Outcome<Run> {
-        let schema = program.schema().with_ranges(self.actions(Hir::has_range)?);
-        let schema = schema.with_deadlines(self.actions(Hir::is_deadline)?);
-        self.run(schema, installed(self.places(), |loc| program.at(loc))?)
+    /// Runs the simulation with the processes of a generated program.
+    pub fn run_generated(&self, program: &Remote) -> Outcome<Run> {
+        let schema = program.schema().with_ranges(self.action_headers_where(Hir::has_delay_range)?);
+        let schema = schema.with_deadlines(self.action_headers_where(Hir::is_deadline)?);
+        self.run(schema, install_processes(self.process_locations(), |loc| program.at(loc))?)
     }
 
-    /// The headers of the actions that pass a test.
-    fn actions(&self, is_meant: fn(&Hir, MessageId) -> bool) -> Outcome<Vec<Header>> {
+    /// Returns the headers of the actions that satisfy `is_meant`.
+    fn action_headers_where(&self, is_meant: fn(&Hir, MessageId) -> bool) -> Outcome<Vec<Header>> {
         let analysis = &self.deployment.analysis;
         let ids = analysis.hir.enables.iter().map(|enable| enable.action);
         let ids: Vec<_> = ids.filter(|id| is_meant(&analysis.hir, *id)).collect();
@@ -39,20 +40,21 @@ impl Simulation<'_> {
         Ok(ids.into_iter().map(|id| reference.header(id).clone()).collect())
     }
 
-    /// Runs the definition of the language.
-    pub fn defined(&self) -> Outcome<Run> {
+    /// Runs the simulation with the reference interpreter.
+    pub fn run_reference(&self) -> Outcome<Run> {
         let analysis = &self.deployment.analysis;
         let reference = Reference::new(&analysis.hir, &analysis.sources, &self.deployment.values)?;
         let at = |loc| ReferenceProcess::<Message>::at(&reference, loc);
-        self.run(reference.schema(), installed(self.places(), at)?)
+        self.run(reference.schema(), install_processes(self.process_locations(), at)?)
     }
 
-    /// Runs the interpreter and the definition. Fails at the first event on which they disagree.
-    pub fn compared(&self, system: &System) -> Outcome<Run> {
-        let run = self.interpreted(system)?;
-        let reference = self.defined()?;
-        let ours = comparable(&run.trace);
-        let theirs = comparable(&reference.trace);
+    /// Runs the simulation with both the IR interpreter and the reference interpreter. Fails at the
+    /// first event on which they disagree.
+    pub fn run_and_compare_engines(&self, system: &System) -> Outcome<Run> {
+        let run = self.run_interpreted(system)?;
+        let reference = self.run_reference()?;
+        let ours = comparable_trace_text(&run.trace);
+        let theirs = comparable_trace_text(&reference.trace);
         let Some(line) = ours.lines().zip(theirs.lines()).position(|(a, b)| a != b) else {
             return Ok(run);
         };
@@ -66,9 +68,9 @@ impl Simulation<'_> {
     }
 }
 
-/// The part of a trace on which engines must agree. If several parts of an event fault, the
-/// language does not define which fault is reported.
-fn comparable(trace: &Trace) -> String {
+/// Returns `trace` as JSON Lines without the details of run-time errors. Engines need not agree on
+/// these: if several parts of an event fail, the language does not define which error is reported.
+fn comparable_trace_text(trace: &Trace) -> String {
     let hidden = Fault::new(FaultKind::IllTyped, Site::UNKNOWN);
     let record = |record: &Record| Record {
         fault: record.fault.as_ref().map(|_| hidden.clone()),

@@ -1,4 +1,4 @@
-//! Combines the settings and a network file to the environment of a run.
+//! Combines the settings and a network file into the environment of a run.
 
 use evc_deployment::Deployment;
 use evc_runtime::sim::{Delay, Effect, Network, Schedule};
@@ -13,14 +13,16 @@ const DELAY: Delay = Delay::Uniform(1, 20);
 
 /// Checks that the schedule keeps the order of links, if the deployment relies on that order.
 pub fn check_schedule(settings: &Settings, deployment: &Deployment) -> Outcome {
-    match deployment.environment.is_ordered && settings.schedule == Schedule::Random {
-        true => Err(SimError::Reordering),
-        false => Ok(()),
+    if deployment.environment.is_ordered && settings.schedule == Schedule::Random {
+        Err(SimError::Reordering)
+    } else {
+        Ok(())
     }
 }
 
-/// The environment of a run. The settings are added to the contents of a network file.
-pub fn environment(
+/// Builds the environment of a run by adding the delays, failures and crashes of `settings` to
+/// those of the network `file`.
+pub fn build_environment(
     settings: &Settings,
     deployment: &Deployment,
     file: Option<Environment>,

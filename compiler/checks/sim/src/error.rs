@@ -16,16 +16,16 @@ pub enum SimError {
     /// The specification cannot run with its configuration.
     #[error(transparent)]
     Deployment(#[from] DeploymentError),
-    /// The definition of the language cannot run the specification.
+    /// The reference interpreter cannot run the specification.
     #[error(transparent)]
     Reference(#[from] Unusable),
-    /// A name is not that of a claim.
+    /// No claim has the given name.
     #[error(transparent)]
     NoClaim(#[from] NoClaim),
-    /// A message of a trace is not one of the specification.
+    /// A trace contains a message that the specification does not declare.
     #[error(transparent)]
     Posted(#[from] ConfigError),
-    /// A setting or a trace has this mistake.
+    /// A setting or a trace is invalid. Holds the error message.
     #[error("{0}")]
     Invalid(String),
     /// A trace cannot be read.
@@ -39,29 +39,29 @@ pub enum SimError {
     /// A run deviates from its trace.
     #[error(transparent)]
     Diverged(#[from] Box<Divergence>),
-    /// The interpreter and the definition differ in a line of the trace.
+    /// The IR interpreter and the reference interpreter differ in a line of the trace.
     #[error("the engines disagree\n  interp     {interpreted}\n  reference  {defined}")]
     Disagreement {
-        /// The line of the interpreter.
+        /// The line from the IR interpreter.
         interpreted: String,
-        /// The line of the definition.
+        /// The line from the reference interpreter.
         defined: String,
     },
-    /// The run of an attacker is not possible without the observations of the claim.
+    /// The attacker's run cannot be replayed on processes that lack the claim's observations.
     #[error("cannot repeat step {step} of the attack: {reason}")]
     Unrepeatable {
         /// The number of the step.
         step: u64,
-        /// Why the simulator refuses the step.
+        /// Why the simulator rejects the step.
         reason: String,
     },
-    /// The settings have a number of liars in the place of their names.
-    #[error("a single run needs the names of its liars, not their number")]
+    /// The settings give the number of Byzantine nodes instead of their names.
+    #[error("a single run needs the names of its Byzantine nodes, not their number")]
     UnnamedLiars,
     /// The schedule would reorder links that keep their order.
     #[error("`--schedule random` does not keep the order of links")]
     Reordering,
-    /// The network of an attack has this effect.
+    /// The network has an effect that attacks do not support. Holds its description.
     #[error("the attacker only delays messages within bounds, but the network {0}")]
     Unattackable(&'static str),
     /// The temporary file of a long trace cannot be written.
@@ -69,7 +69,7 @@ pub enum SimError {
     Spool(io::Error),
 }
 
-/// The error for a mistake in a setting or a trace.
-pub(crate) fn invalid(mistake: impl ToString) -> SimError {
+/// Returns the error for an invalid setting or trace, with `mistake` as its message.
+pub(crate) fn invalid_input_error(mistake: impl ToString) -> SimError {
     SimError::Invalid(mistake.to_string())
 }

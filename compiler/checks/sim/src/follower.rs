@@ -1,4 +1,5 @@
-//! Takes those steps of some advice that are possible in a simulated run.
+//! Follows an earlier trace, the *advice*, in a simulated run: takes the steps that are still
+//! possible, and skips the others.
 
 use std::collections::BTreeSet;
 
@@ -11,20 +12,20 @@ use evc_runtime::{Header, Loc, Process, Schema};
 
 use crate::error::Outcome;
 
-/// The progress of a run along some advice.
+/// The progress of a run along an earlier trace that it follows as advice.
 pub(crate) struct Follower<'a> {
     advice: &'a Advice,
     deployment: &'a Deployment,
     pub(crate) followed: Followed,
-    /// The headers of the boots and restarts that the advice has steps for.
+    /// The headers of the boot and restart messages for which the advice has its own steps.
     advised_beginnings: BTreeSet<&'a Header>,
     signatures: HonestSignatures,
-    /// The honest signatures that liars can have seen, if there are liars.
+    /// The honest signatures that Byzantine nodes can have seen, if there are such nodes.
     known: BTreeSet<Signature>,
 }
 
 impl<'a> Follower<'a> {
-    /// The follower of a world before its first step.
+    /// Creates a follower of `advice` for `world`, which has taken no step yet.
     pub(crate) fn new<P: Process, S: Schema<Msg = P::Msg>>(
         advice: &'a Advice,
         deployment: &'a Deployment,
@@ -35,13 +36,13 @@ impl<'a> Follower<'a> {
         let mut known = BTreeSet::new();
         if !deployment.liars.is_empty() {
             for (_, msg) in deployment.without_liars().inputs(schema)? {
-                known.extend(signatures.learned(schema.header(&msg), &schema.body(&msg)));
+                known.extend(signatures.learned_from(schema.header(&msg), &schema.body(&msg)));
             }
         }
         let mut advised_beginnings = BTreeSet::new();
         for step in &advice.steps {
             if let StepKind::Deliver(RecordedMessage { content: Some(content), .. }) = &step.kind
-                && content.begins_node()
+                && content.is_boot_or_restart()
             {
                 advised_beginnings.insert(&content.header);
             }
@@ -50,17 +51,18 @@ impl<'a> Follower<'a> {
         Ok(Self { advice, deployment, followed, advised_beginnings, signatures, known })
     }
 
-    /// Takes the next step that is possible; `None` if the advice has no such step left.
+    /// Takes the next step of the advice that is possible in `world`, skipping impossible steps.
+    /// Returns `None` if no such step is left.
     pub(crate) fn step<P: Process, S: Schema<Msg = P::Msg>>(
         &mut self,
         world: &mut World<P, S>,
     ) -> Option<Step> {
         loop {
             let advised = self.advice.steps.get(self.followed.next_step())?;
-            let mut step = self.begin_node(&advised.kind, advised.time_ms, world);
+            let mut step = self.deliver_unadvised_boot(&advised.kind, advised.time_ms, world);
             if step.is_none() {
-                step = self.take(&advised.kind, advised.time_ms, world);
-                self.followed.count(step.is_some());
+                step = self.try_advised_step(&advised.kind, advised.time_ms, world);
+                self.followed.record_step(step.is_some());
             }
             if let Some(step) = step {
                 self.learn_signatures(&step);
@@ -69,9 +71,9 @@ impl<'a> Follower<'a> {
         }
     }
 
-    /// Lets the node of an event first handle its boot or restart, if only the new text has such a
-    /// message. No real node handles anything before it.
-    fn begin_node<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Before the advised step `kind`, delivers a pending boot or restart message to its node, if
+    /// only the new specification has that message. A real node handles nothing before it.
+    fn deliver_unadvised_boot<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         kind: &StepKind,
         time_ms: u64,
@@ -96,8 +98,8 @@ impl<'a> Follower<'a> {
         pending.iter().find_map(|it| world.choose_at(Choice::Deliver(it.message), time_ms).ok())
     }
 
-    /// Takes a step of the advice, if it is possible.
-    fn take<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Takes the advised step `kind` at `time_ms`, if it is possible in `world`.
+    fn try_advised_step<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         kind: &StepKind,
         time_ms: u64,
@@ -107,38 +109,43 @@ impl<'a> Follower<'a> {
             StepKind::Deliver(message) => {
                 let pending = world.pending();
                 let overtakes = |it: &Pending| pending.iter().any(|other| it.is_behind(other));
-                let mut found = candidates(message, &pending);
+                let mut found = matching_pending_messages(message, &pending);
                 found.retain(|it| !(self.deployment.environment.is_ordered && overtakes(it)));
                 found.iter().map(|it| Choice::Deliver(it.message)).collect()
             }
             StepKind::Lose(message) => {
                 let pending = world.pending();
-                candidates(message, &pending).iter().map(|it| Choice::Lose(it.message)).collect()
+                matching_pending_messages(message, &pending)
+                    .iter()
+                    .map(|it| Choice::Lose(it.message))
+                    .collect()
             }
             StepKind::Duplicate(message) => {
                 let pending = world.pending();
-                let found = candidates(message, &pending);
+                let found = matching_pending_messages(message, &pending);
                 found.iter().map(|it| Choice::Duplicate(it.message)).collect()
             }
-            StepKind::Act { at, place, content } => equal_actions(*at, *place, content, world),
-            StepKind::Lie(by, lie) => return self.tell(*by, lie, time_ms, world),
+            StepKind::Act { at, place, content } => {
+                matching_offered_actions(*at, *place, content, world)
+            }
+            StepKind::Lie(by, lie) => return self.try_byzantine_message(*by, lie, time_ms, world),
             StepKind::Crash(node) => vec![Choice::Crash(*node)],
             StepKind::Recover(node, recovery) => vec![Choice::Recover(*node, *recovery)],
         };
         choices.into_iter().find_map(|choice| world.choose_at(choice, time_ms).ok())
     }
 
-    /// Tells a lie, unless it is no message, or needs a signature that no honest location has made
-    /// in this run.
-    fn tell<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Delivers the Byzantine message `lie` from `by`. Returns `None` if it is not a valid message,
+    /// or needs a signature that no honest location has made in this run.
+    fn try_byzantine_message<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         by: Loc,
         lie: &Posted,
         time_ms: u64,
         world: &mut World<P, S>,
     ) -> Option<Step> {
-        let msg = advice::message(lie, &self.deployment.config, world.schema())?;
-        let needed = self.signatures.needed(&lie.header, &world.schema().body(&msg));
+        let msg = advice::message_from_posted(lie, &self.deployment.config, world.schema())?;
+        let needed = self.signatures.required_to_send(&lie.header, &world.schema().body(&msg));
         // A value of no known type has no tag, so nodes accept it as any type.
         let is_known = |Signature { value, ty }: &Signature| {
             let mut same = self.known.iter().filter(|known| known.value == *value);
@@ -150,37 +157,42 @@ impl<'a> Follower<'a> {
         Some(world.lie_at(by, lie.to, msg, time_ms).expect("the message goes to a node"))
     }
 
-    /// Lets the liars see the messages of a step.
+    /// Adds the honest signatures in the messages of `step` to those that the Byzantine nodes know.
     fn learn_signatures(&mut self, step: &Step) {
         let Step::Event(record) = step else { return };
         if self.deployment.liars.is_empty() {
             return;
         }
-        self.known.extend(self.signatures.learned(&record.header, &record.value));
+        self.known.extend(self.signatures.learned_from(&record.header, &record.value));
         for send in &record.sends {
-            self.known.extend(self.signatures.learned(&send.header, &send.value));
+            self.known.extend(self.signatures.learned_from(&send.header, &send.value));
         }
     }
 }
 
-/// The messages in flight that can stand for one of a trace, the best first. Among those with an
-/// equal body, the recorded number decides, so that an unchanged text repeats the run exactly.
-fn candidates<'p>(recorded: &RecordedMessage, pending: &'p [Pending]) -> Vec<&'p Pending> {
-    let sender = |it: &Pending| it.from.filter(|_| it.cause.is_some());
+/// Returns the `pending` messages that can replace the `recorded` message of a trace, the best
+/// first. Among messages with an equal body, the recorded ID wins, so that an unchanged
+/// specification repeats the run exactly.
+fn matching_pending_messages<'p>(
+    recorded: &RecordedMessage,
+    pending: &'p [Pending],
+) -> Vec<&'p Pending> {
+    let sender = |it: &Pending| if it.cause.is_some() { it.from } else { None };
     let on_way = pending.iter().filter(|it| it.to == recorded.to && sender(it) == recorded.from);
     let Some(content) = &recorded.content else {
         return on_way.filter(|it| it.message == recorded.number).collect();
     };
     let (mut equal, others): (Vec<&Pending>, Vec<&Pending>) = on_way
         .filter(|it| it.header == content.header)
-        .partition(|it| content.is_equal(&it.value, it.signed));
+        .partition(|it| content.matches_body_and_signing(&it.value, it.signed));
     equal.sort_by_key(|it| it.message != recorded.number);
     equal.extend(others);
     equal
 }
 
-/// The offered actions of a node that have some content. The one at the recorded place comes first.
-fn equal_actions<P: Process, S: Schema<Msg = P::Msg>>(
+/// Returns the actions offered at the node `at` that have the given `content`. The action at the
+/// recorded index `place` comes first.
+fn matching_offered_actions<P: Process, S: Schema<Msg = P::Msg>>(
     at: Loc,
     place: usize,
     content: &Content,

@@ -1,4 +1,5 @@
-//! Draws one run from what the environment of a configuration allows: its requests and failures.
+//! Generates the random requests and failures of one run, within what the environment of the
+//! configuration allows.
 //!
 //! Runs differ in length by orders of magnitude, and their length is not known in advance. So each
 //! seed first chooses a scale, and then the moments within it.
@@ -18,52 +19,53 @@ const SPANS_MS: [u64; 5] = [10, 50, 250, 1_000, 5_000];
 /// The mean numbers of steps between two failures.
 const GAPS: [u64; 5] = [3, 8, 20, 60, 200];
 
-/// The maximum number of requests of a client without a limit.
+/// The maximum number of requests of a client for which the configuration sets no limit.
 pub const REQUESTS_MAX: u32 = 10;
 
 /// The random choices of the environment in one run.
 pub struct Injector {
-    /// The failures that may still happen.
+    /// The remaining budgets of failures.
     left: Environment,
     rng: Rng,
-    /// The span of time of this run.
+    /// The span of time within which requests arrive and links are cut in this run.
     span_ms: u64,
     /// The mean number of steps between two failures in this run.
     gap: u64,
-    /// The numbers of the requests of clients. A duplicate would count towards a client's limit, so
-    /// requests are not duplicated.
+    /// The message IDs of the clients' requests. A duplicate would count towards a client's limit,
+    /// so requests are not duplicated.
     pub requests: Range<u64>,
-    /// The recovery that follows a crash.
+    /// The recovery that has to follow the crash just injected.
     recovery: Option<Choice>,
 }
 
 impl Injector {
-    /// The choices for a seed.
+    /// Creates the injector for `seed`, and picks the time span and the failure rate of the run.
     pub fn new(environment: &Environment, seed: u64) -> Self {
         // Independent of the random numbers of the run itself.
         let mut rng = Rng::new(seed ^ 0x696e_6a65_6374_6f72);
-        let span_ms = any(&SPANS_MS, &mut rng).expect("there are spans");
-        let gap = any(&GAPS, &mut rng).expect("there are gaps");
+        let span_ms = pick_random(&SPANS_MS, &mut rng).expect("there are spans");
+        let gap = pick_random(&GAPS, &mut rng).expect("there are gaps");
         Self { left: environment.clone(), rng, span_ms, gap, requests: 0..0, recovery: None }
     }
 
-    /// A time within an interval.
-    pub fn time_ms(&mut self, at: &Interval) -> u64 {
+    /// Picks a random time within the interval `at`.
+    pub fn pick_time_ms(&mut self, at: &Interval) -> u64 {
         if at.start() == at.end() { *at.start() } else { self.rng.within(*at.start(), *at.end()) }
     }
 
-    /// The requests that a client sends, each with its time.
-    pub fn requests<R: Clone>(&mut self, client: &Client<R>) -> Vec<(u64, R)> {
+    /// Picks at random the requests that `client` sends, each with its time.
+    pub fn pick_requests<R: Clone>(&mut self, client: &Client<R>) -> Vec<(u64, R)> {
         let most = u64::from(client.times.unwrap_or(REQUESTS_MAX));
-        // Runs with more requests show more.
+        // The maximum of two random counts favours runs with more requests, which reveal more.
         let count = self.rng.within(0, most).max(self.rng.within(0, most));
         let at = client.at.clone().unwrap_or(0..=self.span_ms);
-        let request = |_| Some((self.time_ms(&at), any(&client.requests, &mut self.rng)?));
+        let request =
+            |_| Some((self.pick_time_ms(&at), pick_random(&client.requests, &mut self.rng)?));
         (0..count).filter_map(request).collect()
     }
 
-    /// Adds the order of links, and the times at which they are cut, to a network.
-    pub fn network(&mut self, mut network: Network) -> Network {
+    /// Adds to `network` the ordering of links, and random periods during which links are cut.
+    pub fn configure_network(&mut self, mut network: Network) -> Network {
         if self.left.is_ordered {
             network = network.with(Effect::InOrder);
         }
@@ -81,8 +83,12 @@ impl Injector {
         network
     }
 
-    /// Counts the failures of the steps so far, which others have chosen, against the budgets.
-    pub fn deduct(&mut self, Summary { lost, duplicated, crashed, recovered, .. }: Summary) {
+    /// Deducts the failures that the run has had so far, which this injector did not choose, from
+    /// the budgets.
+    pub fn deduct_past_failures(
+        &mut self,
+        Summary { lost, duplicated, crashed, recovered, .. }: Summary,
+    ) {
         let deduct = |left: &mut u32, spent: u64| {
             *left = left.saturating_sub(u32::try_from(spent).unwrap_or(u32::MAX));
         };
@@ -97,16 +103,19 @@ impl Injector {
         self.recovery.is_some()
     }
 
-    /// Lets a failure happen, if the seed chooses one at this step.
-    pub fn step<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Injects a pending recovery or, at random, a failure into `world`. Returns `None` if it
+    /// injects nothing at this step.
+    pub fn inject_failure<P: Process, S: Schema<Msg = P::Msg>>(
         &mut self,
         world: &mut World<P, S>,
     ) -> Option<Step> {
-        let choice = self.recovery.take().or_else(|| self.failure(world))?;
+        let choice = self.recovery.take().or_else(|| self.pick_failure(world))?;
         Some(world.choose(choice).expect("only possible failures are chosen"))
     }
 
-    fn failure<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Decides at random whether a failure happens now. If so, picks a possible failure and deducts
+    /// it from its budget.
+    fn pick_failure<P: Process, S: Schema<Msg = P::Msg>>(
         &mut self,
         world: &World<P, S>,
     ) -> Option<Choice> {
@@ -134,8 +143,8 @@ impl Injector {
         ];
         let possible =
             kinds.iter().zip(budgets).filter(|(kind, left)| *left > 0 && !kind.is_empty());
-        let kind = any(&possible.map(|(kind, _)| kind).collect::<Vec<_>>(), &mut self.rng)?;
-        let (budget, choice) = match any(kind, &mut self.rng)? {
+        let kind = pick_random(&possible.map(|(kind, _)| kind).collect::<Vec<_>>(), &mut self.rng)?;
+        let (budget, choice) = match pick_random(kind, &mut self.rng)? {
             Failure::Loss(message) => (&mut self.left.drop, Choice::Lose(message)),
             Failure::Duplication(message) => (&mut self.left.dup, Choice::Duplicate(message)),
             Failure::Stop(node) => (&mut self.left.stops.count, Choice::Crash(node)),
@@ -149,7 +158,7 @@ impl Injector {
     }
 }
 
-/// A failure of a message with its number, or of a node.
+/// A failure that affects a message, given by its ID, or a node.
 #[derive(Clone, Copy)]
 enum Failure {
     Loss(u64),
@@ -158,7 +167,7 @@ enum Failure {
     Crash(Loc),
 }
 
-/// A random element, if there is one.
-fn any<T: Clone>(all: &[T], rng: &mut Rng) -> Option<T> {
+/// Returns a random element of `all`, or `None` if it is empty.
+fn pick_random<T: Clone>(all: &[T], rng: &mut Rng) -> Option<T> {
     all.get(rng.below(all.len() as u64) as usize).cloned()
 }

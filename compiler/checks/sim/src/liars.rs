@@ -1,4 +1,4 @@
-//! The nodes that lie in a run.
+//! Determines the Byzantine nodes of a run.
 
 use std::collections::BTreeSet;
 
@@ -10,24 +10,26 @@ use crate::crash::node_named;
 use crate::error::{Outcome, SimError};
 use crate::settings::Settings;
 
-/// The nodes that lie or run twice.
-pub fn liars(settings: &Settings, deployment: &Deployment) -> Outcome<Vec<Loc>> {
-    let mut liars = BTreeSet::from_iter(twins(settings, deployment)?);
+/// Returns the Byzantine nodes that `settings` name: those that send arbitrary messages, and the
+/// twins.
+pub fn byzantine_nodes(settings: &Settings, deployment: &Deployment) -> Outcome<Vec<Loc>> {
+    let mut liars = BTreeSet::from_iter(twin_nodes(settings, deployment)?);
     if let Some(text) = &settings.byzantine {
-        liars.extend(named_liars(text, deployment)?);
+        liars.extend(parse_byzantine_nodes(text, deployment)?);
     }
     Ok(liars.into_iter().collect())
 }
 
-/// The liars that a text names, as in `n3,n4`.
-pub fn named_liars(text: &str, deployment: &Deployment) -> Outcome<Vec<Loc>> {
+/// Returns the Byzantine nodes that `text` names, as in `n3,n4`. Fails if `text` is only a number
+/// of nodes.
+pub fn parse_byzantine_nodes(text: &str, deployment: &Deployment) -> Outcome<Vec<Loc>> {
     match Byzantine::from(text) {
         Byzantine::Any(_) => Err(SimError::UnnamedLiars),
         named => Ok(deployment.liars_of(&named)?.into_iter().flatten().collect()),
     }
 }
 
-/// The nodes that run twice.
-pub(crate) fn twins(settings: &Settings, deployment: &Deployment) -> Outcome<Vec<Loc>> {
+/// Returns the nodes that `settings` name as twins, which run two copies of their process.
+pub(crate) fn twin_nodes(settings: &Settings, deployment: &Deployment) -> Outcome<Vec<Loc>> {
     settings.twins.iter().map(|name| node_named(name, deployment)).collect()
 }

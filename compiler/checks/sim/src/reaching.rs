@@ -8,15 +8,16 @@ use crate::error::Outcome;
 use crate::simulation::Run;
 use crate::verdicts::Claims;
 
-/// The counts of the runs of one thread.
+/// Counts the conditions and the handlers that the runs of one thread reach.
 pub(crate) struct Reaching {
-    /// The claims that no run reaches a condition, if there are conditions.
+    /// For each condition, the claim that no run reaches it; `None` if there are no conditions.
     conditions: Option<Claims>,
     counter: Counter,
 }
 
 impl Reaching {
-    /// Counts all handlers. It also counts the conditions, unless `skips_conditions` is true.
+    /// Creates a counter for all handlers of `deployment`, and for its conditions unless
+    /// `skips_conditions` is true.
     pub(crate) fn new(deployment: &Deployment, skips_conditions: bool) -> Outcome<Self> {
         let reference: Reference = deployment.reference()?;
         let all: Vec<Claim> = if skips_conditions { Vec::new() } else { reference.conditions() };
@@ -26,7 +27,8 @@ impl Reaching {
         Ok(Self { conditions: conditions.transpose()?, counter })
     }
 
-    pub(crate) fn count(&mut self, run: &Run) -> Outcome {
+    /// Counts the handlers and the conditions that `run` has reached.
+    pub(crate) fn count_run(&mut self, run: &Run) -> Outcome {
         let verdicts = self.conditions.as_ref().map(|claims| claims.verdicts(run)).transpose()?;
         let is_reached = |verdict: &Verdict| match verdict {
             Verdict::Violated(_) => Some(true),
@@ -35,7 +37,7 @@ impl Reaching {
         };
         let conditions: Vec<_> = verdicts.iter().flatten().map(is_reached).collect();
         let handled = run.trace.records().iter().filter(|record| !record.halted);
-        self.counter.count(handled.map(|record| (record.loc, &record.header)), &conditions);
+        self.counter.count_run(handled.map(|record| (record.loc, &record.header)), &conditions);
         Ok(())
     }
 

@@ -1,4 +1,4 @@
-//! The record of a run while it is made, in memory that does not grow with its length.
+//! Records a run as it happens, in memory that does not grow with its length.
 //!
 //! The lines of a long run go to a temporary file, because the first line of a trace depends on all
 //! others. Unless claims or a chart file need all steps, only an *excerpt* stays in memory: the
@@ -19,8 +19,8 @@ use crate::error::{Outcome, SimError};
 /// The default limit for the events of a chart on a terminal.
 pub const PRINTED_EVENTS_MAX: u64 = 200;
 
-/// The least number of steps between two clearances, at which steps may leave memory. A shorter run
-/// needs no temporary file.
+/// The minimum number of steps between two clearances, which may drop steps from memory. A shorter
+/// run needs no temporary file.
 const CLEARED_STEPS: usize = 1 << 13;
 
 /// The number of bytes that are written together.
@@ -45,9 +45,9 @@ pub struct Recording {
     needs: Needs,
     disk: Option<Arc<dyn Disk>>,
     steps: Vec<Step>,
-    /// The number of `steps` that the last clearance has left.
+    /// The number of `steps` that remained after the last clearance.
     cleared: usize,
-    /// The lines of all steps up to the last clearance.
+    /// The temporary file with the trace lines of all steps up to the last clearance.
     spool: Option<Box<dyn File>>,
 }
 
@@ -55,12 +55,14 @@ pub struct Recording {
 pub struct Spool(Mutex<Box<dyn File>>);
 
 impl Recording {
-    /// A recording without steps.
+    /// Creates an empty recording that keeps what `needs` requires. `disk` provides the temporary
+    /// file.
     pub fn new(needs: Needs, disk: Option<Arc<dyn Disk>>) -> Self {
         Self { needs, disk, steps: Vec::new(), cleared: 0, spool: None }
     }
 
-    /// Adds the step that a world has just taken.
+    /// Records the `step` that `world` has just taken. From time to time, writes the steps to the
+    /// temporary file and drops unneeded steps from memory.
     pub fn push<P: Process, S: Schema<Msg = P::Msg>>(
         &mut self,
         step: Step,
@@ -73,11 +75,11 @@ impl Recording {
         if self.needs.text && self.spool.is_none() {
             match self.disk.as_ref().map(|disk| disk.create()) {
                 Some(Ok(file)) => self.spool = Some(file),
-                // No step is dropped yet, so memory can take the place of the file.
+                // No step has been dropped yet, so the run can stay in memory instead of in a file.
                 Some(Err(_)) | None => self.needs = Needs::STEPS,
             }
         }
-        self.spool().map_err(SimError::Spool)?;
+        self.write_to_spool().map_err(SimError::Spool)?;
         if self.needs.events != Needs::STEPS.events {
             let in_flight = world.pending().into_iter().filter_map(|message| message.cause);
             self.keep_excerpt(world.summary().events, in_flight.collect());
@@ -86,12 +88,13 @@ impl Recording {
         Ok(())
     }
 
-    /// The steps in memory, and the lines of all steps if there is a file.
+    /// Ends the recording. Returns a trace of the steps in memory, and the temporary file with all
+    /// steps if there is one.
     pub fn finish<P: Process, S: Schema<Msg = P::Msg>>(
         mut self,
         world: &World<P, S>,
     ) -> Outcome<(Trace, Option<Spool>)> {
-        self.spool().map_err(SimError::Spool)?;
+        self.write_to_spool().map_err(SimError::Spool)?;
         let mut records = Vec::new();
         let mut incidents = Vec::new();
         for step in self.steps {
@@ -104,8 +107,9 @@ impl Recording {
         Ok((trace, self.spool.map(|file| Spool(Mutex::new(file)))))
     }
 
-    /// Appends the lines of the steps since the last clearance to the file, if there is one.
-    fn spool(&mut self) -> io::Result<()> {
+    /// Appends the trace lines of the steps since the last clearance to the temporary file, if
+    /// there is one.
+    fn write_to_spool(&mut self) -> io::Result<()> {
         let Some(file) = &mut self.spool else { return Ok(()) };
         let mut text = String::new();
         for step in self.steps.iter().skip(self.cleared) {
@@ -122,8 +126,8 @@ impl Recording {
         file.write_all(text.as_bytes())
     }
 
-    /// Drops the steps on which no output depends, however the run goes on. `sends` are the causes
-    /// of the messages in flight.
+    /// Drops the steps on which no output can depend, however the run continues. `sends` are the
+    /// causes of the messages in flight.
     fn keep_excerpt(&mut self, events: u64, mut sends: BTreeSet<Cause>) {
         // The row for an omitted part names its first and its last event.
         let first = self.needs.events.start().saturating_sub(1);
@@ -163,8 +167,9 @@ impl Recording {
 }
 
 impl Spool {
-    /// Writes the whole text of the trace, given its excerpt.
-    pub fn copy(&self, excerpt: &Trace, out: &mut dyn Write) -> io::Result<()> {
+    /// Writes the whole trace to `out`: the preamble of `excerpt`, all steps from the temporary
+    /// file, and the summary.
+    pub fn write_full_trace(&self, excerpt: &Trace, out: &mut dyn Write) -> io::Result<()> {
         out.write_all(excerpt.preamble().as_bytes())?;
         let mut file = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         file.rewind()?;

@@ -1,4 +1,4 @@
-//! Reads traces for replaying: those of the simulator, and those that real nodes have written.
+//! Reads traces for replaying, both from the simulator and from real nodes.
 
 use std::io::{self, BufRead};
 use std::ops::ControlFlow;
@@ -8,7 +8,7 @@ use evc_runtime::trace::live::{Deployment, is_start, join};
 use evc_runtime::trace::{Entry, Head, Line, Parser, Posted, TraceError, Written};
 use evc_runtime::{Loc, Schema};
 
-use crate::error::{Outcome, SimError, invalid};
+use crate::error::{Outcome, SimError, invalid_input_error};
 
 /// A function that opens a file at its beginning.
 pub type Opener = Box<dyn Fn() -> io::Result<Box<dyn BufRead>> + Send + Sync>;
@@ -16,7 +16,7 @@ pub type Opener = Box<dyn Fn() -> io::Result<Box<dyn BufRead>> + Send + Sync>;
 /// A trace to replay.
 pub struct Recorded {
     source: Source,
-    /// Its first line.
+    /// The first line of the trace.
     pub head: Head,
     /// The messages that were posted besides those of the configuration.
     pub posted: Vec<Posted>,
@@ -28,19 +28,20 @@ pub struct Recorded {
 enum Source {
     /// A file that is read line by line for each replay.
     File { name: String, open: Opener },
-    /// A text in memory, with the names of its files, and whether real nodes have written them.
+    /// A trace in memory, with the names of its files, and whether real nodes have written them.
     Text { name: String, text: String, is_live: bool },
 }
 
 impl Recorded {
-    /// A trace of the simulator that is read line by line for each replay.
+    /// Opens a simulator trace that is read line by line for each replay, instead of being held in
+    /// memory.
     pub fn streamed(name: String, open: Opener) -> Outcome<Self> {
         Self::new(Source::File { name, open }, String::new())
     }
 
-    /// A trace in memory. A run of real nodes has one text for each program, with the name of its
-    /// file.
-    pub fn of_texts(mut texts: Vec<(String, String)>, config: &Config) -> Outcome<Self> {
+    /// Builds a trace in memory from `texts`, which are pairs of a file name and its contents. A
+    /// run of real nodes has one file for each program, and these are joined.
+    pub fn from_texts(mut texts: Vec<(String, String)>, config: &Config) -> Outcome<Self> {
         if let [(name, only)] = &mut texts[..]
             && !only.trim_start().lines().next().is_some_and(is_start)
         {
@@ -54,7 +55,7 @@ impl Recorded {
             boot: config.boot,
             initial: config.messages.iter().map(|message| message.to).collect(),
         };
-        let joined = join(&named, &deployment).map_err(invalid)?;
+        let joined = join(&named, &deployment).map_err(invalid_input_error)?;
         let notes = match joined.left_out {
             0 => String::new(),
             count => format!(
@@ -68,7 +69,7 @@ impl Recorded {
 
     fn new(source: Source, notes: String) -> Outcome<Self> {
         let mut posted = Vec::new();
-        let head = source.parse(|entry| {
+        let head = source.parse_entries(|entry| {
             let Entry::Posted(message) = entry else { return Ok(ControlFlow::Break(())) };
             posted.push(message);
             Ok(ControlFlow::Continue(()))
@@ -76,20 +77,20 @@ impl Recorded {
         Ok(Self { source, head, posted, notes })
     }
 
-    /// The name of its file, or the names of its files.
+    /// Returns the name of the trace's file, or the names of its files.
     pub fn name(&self) -> &str {
         self.source.name()
     }
 
-    /// Whether real nodes have written it. They may have been stopped at any time.
+    /// Returns whether real nodes have written the trace. They may have been stopped at any time.
     pub fn is_live(&self) -> bool {
         matches!(self.source, Source::Text { is_live: true, .. })
     }
 
-    /// Calls a function with each step, and returns the line with the totals.
-    pub fn each_step(&self, mut visit: impl FnMut(&Line<'_>) -> Outcome) -> Outcome<String> {
+    /// Calls `visit` with each step of the trace, and returns its summary line.
+    pub fn for_each_step(&self, mut visit: impl FnMut(&Line<'_>) -> Outcome) -> Outcome<String> {
         let mut summary = String::new();
-        self.source.parse(|entry| {
+        self.source.parse_entries(|entry| {
             match entry {
                 Entry::Posted(_) => {}
                 Entry::Step(line) => visit(&line)?,
@@ -100,20 +101,25 @@ impl Recorded {
         Ok(summary)
     }
 
-    /// All steps of a trace in memory.
+    /// Parses and returns all steps of a trace that is held in memory.
     ///
     /// # Panics
     /// If the trace is streamed.
-    pub fn whole(&self) -> Outcome<Written<'_>> {
+    pub fn parse_all_steps(&self) -> Outcome<Written<'_>> {
         let Source::Text { text, .. } = &self.source else { panic!("the trace is in memory") };
-        let written = Written::read(text).map_err(|error| self.source.invalid(&error))?;
+        let written =
+            Written::read(text).map_err(|error| self.source.invalid_trace_error(&error))?;
         Ok(Written { is_cut: written.is_cut || self.is_live(), ..written })
     }
 }
 
 impl Source {
-    /// Parses the lines until `visit` breaks, and returns the head.
-    fn parse(&self, mut visit: impl FnMut(Entry<'_>) -> Outcome<ControlFlow<()>>) -> Outcome<Head> {
+    /// Parses the lines of the trace and passes each entry to `visit`, until it breaks. Returns the
+    /// first line of the trace.
+    fn parse_entries(
+        &self,
+        mut visit: impl FnMut(Entry<'_>) -> Outcome<ControlFlow<()>>,
+    ) -> Outcome<Head> {
         let unreadable = |reason| SimError::Unreadable { name: self.name().to_owned(), reason };
         let reader: Box<dyn BufRead> = match self {
             Self::File { open, .. } => open().map_err(|error| unreadable(error.to_string()))?,
@@ -122,13 +128,14 @@ impl Source {
         let mut parser = Parser::default();
         for (index, line) in reader.lines().enumerate() {
             let line = line.map_err(|error| unreadable(format!("line {}: {error}", index + 1)))?;
-            if let Some(entry) = parser.parse(&line).map_err(|error| self.invalid(&error))?
+            if let Some(entry) =
+                parser.parse(&line).map_err(|error| self.invalid_trace_error(&error))?
                 && visit(entry)?.is_break()
             {
                 return Ok(parser.head().expect("entries follow the head").clone());
             }
         }
-        parser.finish().map_err(|error| self.invalid(&error))
+        parser.finish().map_err(|error| self.invalid_trace_error(&error))
     }
 
     fn name(&self) -> &str {
@@ -136,13 +143,14 @@ impl Source {
         name
     }
 
-    fn invalid(&self, error: &TraceError) -> SimError {
-        invalid(format!("`{}`: {error}", self.name()))
+    fn invalid_trace_error(&self, error: &TraceError) -> SimError {
+        invalid_input_error(format!("`{}`: {error}", self.name()))
     }
 }
 
-/// The messages of a trace that are not initial messages of the configuration.
-pub fn posted<S: Schema>(
+/// Converts `posted`, the messages of a trace that are not initial messages of the configuration,
+/// to typed messages with their destinations.
+pub fn typed_posted_messages<S: Schema>(
     posted: &[Posted],
     config: &Config,
     schema: &S,

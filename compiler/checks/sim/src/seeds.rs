@@ -7,12 +7,12 @@ use std::thread;
 use evc_runtime::stack;
 use evc_search::Disk;
 
-/// What the machine offers to a simulation.
+/// The machine resources that a simulation may use.
 #[derive(Clone)]
 pub struct Resources<'a> {
     /// The number of threads for many runs. With one, no thread is started.
     pub threads: usize,
-    /// Where the lines of a long trace go. Without a disk, they stay in memory.
+    /// The disk for the lines of a long trace. Without a disk, they stay in memory.
     pub disk: Option<Arc<dyn Disk>>,
     /// Receives the number of runs that have been started, and the number of all runs.
     pub progress: &'a (dyn Fn(u64, u64) + Sync),
@@ -22,14 +22,15 @@ pub struct Resources<'a> {
 pub(crate) struct Seeds<'a> {
     first: u64,
     runs: u64,
-    /// The number of seeds that have been asked for.
+    /// The number of seeds that threads have requested so far.
     taken: AtomicU64,
     resources: &'a Resources<'a>,
 }
 
 impl Seeds<'_> {
-    /// The seed of the next run; `None` if all have been started.
-    pub fn take(&self) -> Option<u64> {
+    /// Takes the seed of the next run and reports progress. Returns `None` if all runs have been
+    /// started.
+    pub fn take_next_seed(&self) -> Option<u64> {
         let number = self.taken.fetch_add(1, Ordering::Relaxed);
         (number < self.runs).then(|| {
             (self.resources.progress)(number + 1, self.runs);
@@ -43,8 +44,9 @@ impl Seeds<'_> {
     }
 }
 
-/// Calls `work` on each thread. Each call takes seeds until all `runs` consecutive seeds are taken.
-pub(crate) fn share<E: Send>(
+/// Calls `work` on each thread. The calls share `runs` consecutive seeds, starting at `first`.
+/// After an error, no further runs start.
+pub(crate) fn run_seeds_in_parallel<E: Send>(
     first: u64,
     runs: u64,
     resources: &Resources<'_>,

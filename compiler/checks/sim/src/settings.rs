@@ -22,11 +22,11 @@ pub struct Settings {
     pub dup_rate: Probability,
     /// Crashes, as in `n1@12`, `n1@12+100` or `n1@12+100:kept`.
     pub crash_at: Vec<String>,
-    /// The nodes that lie, as in `n3,n4`.
+    /// The Byzantine nodes, as in `n3,n4`.
     pub byzantine: Option<String>,
-    /// The nodes that run twice.
+    /// The Byzantine nodes that run two copies of their process.
     pub twins: Vec<String>,
-    /// The maximum number of lies.
+    /// The maximum number of arbitrary messages that Byzantine nodes send.
     pub lies: u64,
 }
 
@@ -34,7 +34,7 @@ impl Settings {
     /// The default limit for the steps, because some runs are infinite.
     pub const STEPS: u64 = 100_000;
 
-    /// The default limit for the lies.
+    /// The default limit for the arbitrary messages of Byzantine nodes.
     pub const LIES: u64 = 50;
 }
 

@@ -5,14 +5,13 @@ use std::sync::Arc;
 
 use evc_deployment::advice::{self, Advice, Followed};
 use evc_deployment::history::Journal;
-use evc_deployment::{Deployment, posted};
+use evc_deployment::{Deployment, posted_from_message};
 use evc_runtime::sim::{Network, Options, Schedule, Step, World};
 use evc_runtime::trace::{Choice, Happening, Posted, Trace, Written};
 use evc_runtime::{Header, Loc, Process, Schema};
 
 use crate::adversary::{Adversary, Scheme};
-use crate::attack::state::Delivery;
-use crate::error::{Outcome, SimError, invalid};
+use crate::error::{Outcome, SimError, invalid_input_error};
 use crate::follower::Follower;
 use crate::injection::Injector;
 use crate::network::Environment;
@@ -21,6 +20,15 @@ use crate::replay::Recorded;
 use crate::seeds::Resources;
 use crate::settings::Settings;
 use crate::{crash, replay};
+
+/// The delivery of one message, in a form that the simulator can replay.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Delivery {
+    /// The ID of the message.
+    pub message: u64,
+    /// The time of the delivery. Without a clock, each step takes a millisecond.
+    pub time_ms: u64,
+}
 
 /// All inputs of a run except the engine.
 #[derive(Clone)]
@@ -33,7 +41,7 @@ pub struct Simulation<'a> {
     pub deployment: &'a Deployment,
     /// The network and the crashes.
     pub environment: &'a Environment,
-    /// The behaviour of liars, if there are any.
+    /// The behaviour of the Byzantine nodes, if there are any.
     pub scheme: Option<Arc<Scheme>>,
     /// The trace to replay, if there is one.
     pub script: Option<&'a Recorded>,
@@ -51,9 +59,9 @@ pub struct Simulation<'a> {
 
 /// A finished run.
 pub struct Run {
-    /// The trace of the run, or the excerpt that [`Simulation::needs`] asks for.
+    /// The trace of the run, or only the excerpt that [`Simulation::needs`] specifies.
     pub trace: Trace,
-    /// The lines of all steps, if the run is long and its text is needed.
+    /// The temporary file with all steps, if the run is long and the text of its trace is needed.
     spool: Option<Spool>,
     /// The network, for the partitions in charts.
     pub network: Network,
@@ -63,12 +71,12 @@ pub struct Run {
     pub notes: String,
     /// Whether the default limit of steps has ended the run.
     pub is_at_default_limit: bool,
-    /// The steps of its advice that it has taken, if it has had advice.
+    /// The steps of the advice that the run has taken, if it followed advice.
     pub followed: Option<Followed>,
 }
 
 impl Run {
-    /// A run that another program has made, on an unknown network.
+    /// Wraps the `trace` of a run that another program has made, on an unknown network.
     pub fn recorded(trace: Trace, journal: Option<Journal>) -> Self {
         Self {
             trace,
@@ -84,13 +92,13 @@ impl Run {
     /// Writes the trace as JSON Lines.
     pub fn write_trace(&self, out: &mut dyn Write) -> io::Result<()> {
         match &self.spool {
-            Some(spool) => spool.copy(&self.trace, out),
+            Some(spool) => spool.write_full_trace(&self.trace, out),
             None => out.write_all(self.trace.to_json_lines().as_bytes()),
         }
     }
 }
 
-/// A world before its first step, with what its seed has chosen.
+/// A world before its first step, with the network and the requests that its seed has chosen.
 pub struct Start<P: Process, S: Schema<Msg = P::Msg>> {
     /// The processes, with the first messages in flight.
     pub world: World<P, S>,
@@ -102,13 +110,14 @@ pub struct Start<P: Process, S: Schema<Msg = P::Msg>> {
 }
 
 impl Simulation<'_> {
-    /// Where processes run: at the nodes, and at twins.
-    pub fn places(&self) -> impl Iterator<Item = Loc> {
+    /// Returns the locations at which processes run: the honest nodes and the twins.
+    pub fn process_locations(&self) -> impl Iterator<Item = Loc> {
         let twins = self.scheme.iter().flat_map(|scheme| scheme.twins.iter().copied());
         self.deployment.config.internal().chain(twins)
     }
 
-    /// Runs the given processes.
+    /// Simulates a run of the processes `nodes`: replays the script or the attacker's deliveries if
+    /// there are any, and otherwise follows the schedule.
     pub(crate) fn run<P: Process>(
         &self,
         schema: impl Schema<Msg = P::Msg> + Clone,
@@ -120,16 +129,17 @@ impl Simulation<'_> {
             let twins = twins.into_iter().filter_map(|(loc, node)| Some((loc, node?)));
             Adversary::new(scheme, self.seed, &schema, twins)
         });
-        let start = self.start(schema, nodes)?;
+        let start = self.initial_world(schema, nodes)?;
         match (self.script, self.deliveries) {
             (Some(script), _) => self.replay(start.world, script),
-            (None, Some(deliveries)) => self.deliver(start, deliveries),
-            (None, None) => self.finish(start, adversary),
+            (None, Some(deliveries)) => self.replay_deliveries(start, deliveries),
+            (None, None) => self.run_to_completion(start, adversary),
         }
     }
 
-    /// The world before the first step.
-    pub fn start<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+    /// Builds the world before the first step, with the initial messages and the clients' requests
+    /// in flight.
+    pub fn initial_world<P: Process, S: Schema<Msg = P::Msg> + Clone>(
         &self,
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
@@ -137,34 +147,39 @@ impl Simulation<'_> {
         let Self { deployment, script, .. } = self;
         let config = &deployment.config;
         let mut injector = Injector::new(&deployment.environment, self.seed);
-        let times = deployment.arrivals().into_iter().map(|at| injector.time_ms(&at));
+        let times = deployment.arrivals().into_iter().map(|at| injector.pick_time_ms(&at));
         let messages: Vec<_> = times.zip(deployment.messages(&schema)?).collect();
         let requests: Vec<_> = match script {
             Some(script) => {
-                let recorded = replay::posted(&script.posted, config, &schema)?;
+                let recorded = replay::typed_posted_messages(&script.posted, config, &schema)?;
                 recorded.into_iter().map(|request| (0, request)).collect()
             }
             None if let Some(advice) = self.advice => {
-                // The step of a request that is no message any more is skipped.
-                let typed = |it: &Posted| Some((0, (it.to, advice::message(it, config, &schema)?)));
+                // A request that is no longer a valid message is dropped, so its step is skipped.
+                let typed = |it: &Posted| {
+                    Some((0, (it.to, advice::message_from_posted(it, config, &schema)?)))
+                };
                 advice.posted.iter().filter_map(typed).collect()
             }
             None => deployment
                 .clients(&schema)?
                 .iter()
-                .flat_map(|client| injector.requests(client))
+                .flat_map(|client| injector.pick_requests(client))
                 .collect(),
         };
         let posted = match script {
             Some(script) => script.posted.clone(),
-            None => requests.iter().map(|(_, (to, msg))| posted(&schema, *to, msg)).collect(),
+            None => requests
+                .iter()
+                .map(|(_, (to, msg))| posted_from_message(&schema, *to, msg))
+                .collect(),
         };
-        let network = injector.network(self.environment.network.clone());
+        let network = injector.configure_network(self.environment.network.clone());
         let options = Options {
             seed: self.seed,
             schedule: self.settings.schedule,
             network: network.clone(),
-            crashes: self.environment.crashes(self.seed),
+            crashes: self.environment.pick_crashes(self.seed),
             boot: config.boot,
         };
         let drift = self.deployment.environment.drift;
@@ -173,7 +188,7 @@ impl Simulation<'_> {
         injector.requests = first..first + requests.len() as u64;
         for (time_ms, (to, msg)) in messages.into_iter().chain(requests) {
             if !world.post_after(time_ms, to, msg) {
-                return Err(invalid(format!(
+                return Err(invalid_input_error(format!(
                     "an initial message goes to `{to}`, which is not a node"
                 )));
             }
@@ -181,8 +196,9 @@ impl Simulation<'_> {
         Ok(Start { world, network, posted, injector })
     }
 
-    /// The run whose steps the caller has chosen: they lead from `start` to the world `ended`.
-    pub fn played<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Builds the run whose steps the caller has chosen: `trace` leads from the given start to the
+    /// world `ended`.
+    pub fn run_from_chosen_steps<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         Start { world, network, .. }: Start<P, S>,
         ended: &World<P, S>,
@@ -190,8 +206,9 @@ impl Simulation<'_> {
     ) -> Outcome<Run> {
         let trace = trace.with_liars(self.deployment.liars.clone());
         let text = trace.to_json_lines();
-        let journal = self.retell(world, &Written::read(&text).map_err(invalid)?)?;
-        let notes = crash::in_vain(ended);
+        let journal =
+            self.journal_by_replay(world, &Written::read(&text).map_err(invalid_input_error)?)?;
+        let notes = crash::notes_on_missed_crashes(ended);
         Ok(Run {
             trace,
             spool: None,
@@ -210,16 +227,18 @@ impl Simulation<'_> {
         script: &Recorded,
     ) -> Outcome<Run> {
         let mut recording = Recording::new(self.needs.clone(), self.resources.disk.clone());
-        let mut recorder = self.recorder(&world);
-        let summary = script.each_step(|line| {
+        let mut recorder = self.new_recorder(&world);
+        let summary = script.for_each_step(|line| {
             let step = world.follow(line)?;
-            recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+            if let Some(recorder) = &mut recorder {
+                recorder.record_step(&step, &world);
+            }
             recording.push(step, &world)
         })?;
         world.confirm(&summary)?;
         let (trace, spool) = recording.finish(&world)?;
         let trace = trace.with_liars(script.head.liars.clone()).with_posted(script.posted.clone());
-        let is_cut = script.head.is_cut || script.is_live() && self.has_to_go_on(&world);
+        let is_cut = script.head.is_cut || script.is_live() && self.is_incomplete(&world);
         Ok(Run {
             trace: trace.with_cut(is_cut),
             spool,
@@ -231,47 +250,52 @@ impl Simulation<'_> {
         })
     }
 
-    /// Takes the steps of an attacker.
-    fn deliver<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Builds the run in which the attacker's `deliveries` are performed in order.
+    fn replay_deliveries<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         Start { mut world, posted, .. }: Start<P, S>,
         deliveries: &[Delivery],
     ) -> Outcome<Run> {
         let mut records = Vec::new();
-        let mut recorder = self.recorder(&world);
+        let mut recorder = self.new_recorder(&world);
         for delivery in deliveries {
             let step = world.choose_at(Choice::Deliver(delivery.message), delivery.time_ms);
             let step = step.map_err(|refusal| SimError::Unrepeatable {
                 step: world.steps(),
                 reason: refusal.to_string(),
             })?;
-            recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+            if let Some(recorder) = &mut recorder {
+                recorder.record_step(&step, &world);
+            }
             let Step::Event(record) = step else { panic!("a delivery is an event") };
             records.push(*record);
         }
-        let is_cut = self.has_to_go_on(&world);
+        let is_cut = self.is_incomplete(&world);
         let trace = Trace::new(records, world.summary()).with_posted(posted).with_cut(is_cut);
         Ok(Run::recorded(trace, recorder.map(|recorder| recorder.journal)))
     }
 
-    /// Steps a world until nothing is left to do, or a limit is reached. Advice comes first.
-    fn finish<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Steps the world until nothing is left to do or a limit is reached. If there is advice, its
+    /// steps are taken first.
+    fn run_to_completion<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         Start { mut world, network, posted, mut injector }: Start<P, S>,
         mut adversary: Option<Adversary<P>>,
     ) -> Outcome<Run> {
         let mut recording = Recording::new(self.needs.clone(), self.resources.disk.clone());
-        let mut recorder = self.recorder(&world);
+        let mut recorder = self.new_recorder(&world);
         let mut followed = None;
         if let Some(advice) = self.advice {
             let mut follower = Follower::new(advice, self.deployment, &world)?;
             while world.steps() < self.settings.steps
                 && let Some(step) = follower.step(&mut world)
             {
-                recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+                if let Some(recorder) = &mut recorder {
+                    recorder.record_step(&step, &world);
+                }
                 recording.push(step, &world)?;
             }
-            injector.deduct(world.summary());
+            injector.deduct_past_failures(world.summary());
             followed = Some(follower.followed);
         }
         let is_late = |world: &mut World<P, S>| {
@@ -280,19 +304,22 @@ impl Simulation<'_> {
         };
         while world.steps() < self.settings.steps
             && (injector.is_restarting() || !is_late(&mut world))
-            && let Some(step) = injector.step(&mut world).or_else(|| match &mut adversary {
+            && let Some(step) = injector.inject_failure(&mut world).or_else(|| match &mut adversary
+            {
                 Some(adversary) => adversary.step(&mut world),
                 None => world.step(),
             })
         {
-            recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+            if let Some(recorder) = &mut recorder {
+                recorder.record_step(&step, &world);
+            }
             recording.push(step, &world)?;
         }
         let (trace, spool) = recording.finish(&world)?;
-        let is_cut = injector.is_restarting() || self.has_to_go_on(&world);
+        let is_cut = injector.is_restarting() || self.is_incomplete(&world);
         let liars = self.deployment.liars.clone();
         let trace = trace.with_liars(liars).with_posted(posted).with_cut(is_cut);
-        let mut notes = crash::in_vain(&world);
+        let mut notes = crash::notes_on_missed_crashes(&world);
         let steps = world.steps();
         let is_at_default_limit =
             steps == Settings::STEPS && self.settings.steps == Settings::STEPS;
@@ -303,8 +330,9 @@ impl Simulation<'_> {
         Ok(Run { trace, spool, network, journal, notes, is_at_default_limit, followed })
     }
 
-    /// Whether a run is not complete: a message is in flight, or a fair action can happen.
-    pub fn has_to_go_on<P: Process, S: Schema<Msg = P::Msg>>(&self, world: &World<P, S>) -> bool {
+    /// Returns whether the run in `world` is incomplete: a message is in flight, or a fair action
+    /// is enabled.
+    pub fn is_incomplete<P: Process, S: Schema<Msg = P::Msg>>(&self, world: &World<P, S>) -> bool {
         let offered = world.offered();
         let can_happen = |header: Header| offered.iter().any(|offer| offer.header == header);
         let declared = self.deployment.analysis.hir.messages.iter();
@@ -315,22 +343,24 @@ impl Simulation<'_> {
                     .any(|(message, it)| message.is_fair() && can_happen(it))
     }
 
-    /// The journal of a recorded run, if states are to be recorded.
-    fn retell<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Replays `script` in `world` and returns the journal of its times and states, or `None` if
+    /// states are not recorded.
+    fn journal_by_replay<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         mut world: World<P, S>,
         script: &Written<'_>,
     ) -> Outcome<Option<Journal>> {
-        let Some(mut recorder) = self.recorder(&world) else { return Ok(None) };
+        let Some(mut recorder) = self.new_recorder(&world) else { return Ok(None) };
         for line in &script.lines {
             let step = world.follow(line)?;
-            recorder.enter(&step, &world);
+            recorder.record_step(&step, &world);
         }
         Ok(Some(recorder.journal))
     }
 
-    /// The recorder for a world, if states are to be recorded.
-    fn recorder<P: Process, S: Schema<Msg = P::Msg>>(
+    /// Returns a recorder for the times and states of `world`, or `None` if states are not
+    /// recorded.
+    fn new_recorder<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
         world: &World<P, S>,
     ) -> Option<Recorder> {
@@ -349,8 +379,12 @@ struct Recorder {
 }
 
 impl Recorder {
-    /// Records a step of the world.
-    fn enter<P: Process, S: Schema<Msg = P::Msg>>(&mut self, step: &Step, world: &World<P, S>) {
+    /// Records in the journal the state of the node that `step` has affected.
+    fn record_step<P: Process, S: Schema<Msg = P::Msg>>(
+        &mut self,
+        step: &Step,
+        world: &World<P, S>,
+    ) {
         let state = |loc| world.process(loc).map(Process::state).unwrap_or_default();
         match step {
             Step::Event(record) => {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Mutex;
 
-use evc_deployment::machines;
+use evc_deployment::install_interpreted;
 use evc_deployment::reached::Reached;
 use evc_ir::System;
 use evc_reference::Verdict;
@@ -16,7 +16,7 @@ use crate::seeds::{self, Seeds};
 use crate::simulation::{Run, Simulation};
 use crate::verdicts::Claims;
 
-/// A run that violates a claim. The shorter of two is the smaller one.
+/// A run that violates a claim. Counterexamples are ordered by length, the shortest first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
 pub struct Counterexample {
     /// The number of its events.
@@ -28,29 +28,29 @@ pub struct Counterexample {
 }
 
 impl Counterexample {
-    /// The shorter of two counterexamples, if there are any.
+    /// Returns the shorter of two optional counterexamples.
     pub fn shorter(one: Option<Self>, other: Option<Self>) -> Option<Self> {
         one.into_iter().chain(other).min()
     }
 }
 
-/// The verdicts on a claim: how many runs gave each of them.
+/// The number of runs that gave each verdict on one claim.
 #[derive(Clone, Copy, Default, Deserialize, Serialize)]
 struct Count {
     held: u64,
     violated: u64,
     vacuous: u64,
     not_evaluated: u64,
-    /// Whether it has held in some run only for the values that occur in that run.
+    /// Whether, in some run, the claim was checked only for the values that occur in that run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     is_sampled: bool,
 }
 
-/// A claim that some runs have not evaluated.
+/// A claim that could not be evaluated in some runs.
 pub struct Unevaluated<'a> {
     /// The name of the claim.
     pub name: &'a str,
-    /// The reason in one of these runs, unless all of them have only ended too early.
+    /// The reason from one of these runs, or `None` if they all merely ended too early.
     pub refusal: Option<&'a str>,
 }
 
@@ -59,29 +59,31 @@ pub struct Unevaluated<'a> {
 pub struct Survey {
     runs: u64,
     events: u64,
-    /// The number of runs with faults.
+    /// The number of runs with run-time errors.
     faulty: u64,
     /// The number of runs that a limit of steps or time has ended.
     cut: u64,
     /// The number of runs that the default limit of steps has ended.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub at_default_limit: u64,
-    /// Whether the specification has claims that the user has chosen not to judge.
+    /// Whether the specification has claims that the user has chosen not to check.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub skips_claims: bool,
     /// Whether the default limit has bounded the requests of a client.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub limits_requests: bool,
     names: Vec<String>,
-    /// For each claim, the words that name its assumptions. Parts of older versions lack them.
+    /// For each claim, the suffix of its verdict that names its assumptions. Partial results from
+    /// older versions lack this field.
     #[serde(default)]
     assumptions: Vec<String>,
     counts: Vec<Count>,
-    /// The reason for each refused claim, by the index of the claim. The line of a part has only
-    /// the counts.
+    /// For each claim that could not be evaluated, the reason, by the index of the claim. A
+    /// serialised partial result has only the counts.
     #[serde(skip)]
     refusals: BTreeMap<usize, String>,
-    /// The conditions and the handlers that the runs have reached. Older parts lack them.
+    /// The conditions and the handlers that the runs have reached. Partial results from older
+    /// versions lack this field.
     #[serde(default, skip_serializing_if = "Reached::is_empty")]
     pub reached: Reached,
     /// The shortest run with a violation.
@@ -93,12 +95,14 @@ fn is_zero(count: &u64) -> bool {
 }
 
 /// Returns the name in the title of a claim: `invariant safe` gives `safe`.
-fn name_in(title: &str) -> &str {
+fn claim_name_from_title(title: &str) -> &str {
     title.split_once(' ').map_or(title, |(_, name)| name)
 }
 
 impl Survey {
-    fn add(&mut self, seed: u64, run: &Run, verdicts: &[Verdict]) {
+    /// Adds `run` and its `verdicts` to the totals, and keeps the run if it is the shortest
+    /// violation so far.
+    fn add_run(&mut self, seed: u64, run: &Run, verdicts: &[Verdict]) {
         let summary = run.trace.summary();
         self.cut += u64::from(run.trace.is_cut());
         self.at_default_limit += u64::from(run.is_at_default_limit);
@@ -131,7 +135,8 @@ impl Survey {
         }
     }
 
-    /// Keeps the least reason for each claim, so that the order of the runs does not matter.
+    /// Records why claim `index` was not evaluated. Keeps the alphabetically first reason, so that
+    /// the order of the runs does not matter.
     fn add_refusal(&mut self, index: usize, reason: String) {
         if self.refusals.get(&index).is_none_or(|known| reason < *known) {
             self.refusals.insert(index, reason);
@@ -155,7 +160,7 @@ impl Survey {
             reached,
             worst,
         } = other;
-        self.reached.join(reached);
+        self.reached.merge(reached);
         for (index, reason) in refusals {
             self.add_refusal(index, reason);
         }
@@ -166,7 +171,7 @@ impl Survey {
         self.events += events;
         self.faulty += faulty;
         self.cut += cut;
-        // A part without runs has no names.
+        // A partial result without runs has no claim names.
         if self.names.is_empty() {
             self.counts = vec![Count::default(); names.len()];
             self.names = names;
@@ -182,27 +187,28 @@ impl Survey {
         self.worst = Counterexample::shorter(self.worst.take(), worst);
     }
 
-    /// Whether the runs have judged any claim.
+    /// Returns whether the runs have checked any claim.
     pub fn has_claims(&self) -> bool {
         !self.names.is_empty()
     }
 
-    /// Whether each claim has a verdict in each run.
+    /// Returns whether every claim was evaluated in every run.
     pub fn is_evaluated(&self) -> bool {
         self.counts.iter().all(|count| count.not_evaluated == 0)
     }
 
-    /// Whether some run has not evaluated a claim, for another reason than that it may go on.
+    /// Returns whether some claim was not evaluated in some run, for a reason other than that the
+    /// run was incomplete.
     pub fn has_refusal(&self) -> bool {
         !self.refusals.is_empty()
     }
 
     /// Lists the claims that some runs have not evaluated.
-    pub fn unevaluated(&self) -> Vec<Unevaluated<'_>> {
+    pub fn unevaluated_claims(&self) -> Vec<Unevaluated<'_>> {
         let mut found = Vec::new();
         for (index, (title, count)) in self.names.iter().zip(&self.counts).enumerate() {
             if count.not_evaluated > 0 {
-                let name = name_in(title);
+                let name = claim_name_from_title(title);
                 let refusal = self.refusals.get(&index).map(String::as_str);
                 found.push(Unevaluated { name, refusal });
             }
@@ -210,37 +216,39 @@ impl Survey {
         found
     }
 
-    /// Lists the claims that no run violates, but that have held only for the values that occur.
-    pub fn sampled(&self) -> Vec<&str> {
+    /// Lists the claims that no run violates, but that were checked only for the values that occur
+    /// in a run.
+    pub fn sampled_claims(&self) -> Vec<&str> {
         let all = self.names.iter().zip(&self.counts);
         let sampled = all.filter(|(_, count)| count.is_sampled && count.violated == 0);
-        sampled.map(|(title, _)| name_in(title)).collect()
+        sampled.map(|(title, _)| claim_name_from_title(title)).collect()
     }
 
-    /// Notes on the claims that were vacuous in every run, one per line.
+    /// Returns a note for each claim that was vacuous in every run, one per line.
     pub fn notes(&self) -> String {
         let all = self.names.iter().zip(&self.counts);
         let note = |(name, _)| {
             format!(
-                "{name} applies to no event of any run. If it should, messages may come too early: \
-                 give them a time in the configuration, such as `at = \"0..1000\"`\n"
+                "{name} applies to no event of any run. If that is unexpected, the initial \
+                 messages may arrive too early: delay them in the configuration, as in `at = \
+                 \"0..1000\"`\n"
             )
         };
         all.filter(|(_, count)| count.vacuous == self.runs).map(note).collect()
     }
 
-    /// The results as text: one line for the runs, those for what they have reached, and one for
-    /// each claim.
+    /// Formats the results: one line with the totals, the lines on what the runs have reached, and
+    /// one line for each claim.
     pub fn text(&self) -> String {
         let mut text = format!("{} runs, {} events", self.runs, self.events);
         if self.faulty > 0 {
-            text.push_str(&format!(", {} runs with faults", self.faulty));
+            text.push_str(&format!(", {} runs with run-time errors", self.faulty));
         }
         if self.cut > 0 {
-            text.push_str(&format!(", {} ended by a limit", self.cut));
+            text.push_str(&format!(", {} runs ended by a limit", self.cut));
         }
         text.push('\n');
-        text.push_str(&self.reached.text());
+        text.push_str(&self.reached.to_text());
         for (at, (name, count)) in self.names.iter().zip(&self.counts).enumerate() {
             let all = [
                 (count.violated, "violated"),
@@ -249,8 +257,12 @@ impl Survey {
                 (count.not_evaluated, "not evaluated"),
             ];
             let said = all.iter().filter(|(count, _)| *count > 0);
-            let said: Vec<_> = said.map(|(count, what)| format!("{what} in {count}")).collect();
-            let assuming = self.assumptions.get(at).filter(|_| count.held > 0);
+            let said: Vec<_> = said
+                .map(|(count, what)| {
+                    format!("{what} in {}", evc_base::count_with_noun(*count, "run"))
+                })
+                .collect();
+            let assuming = if count.held > 0 { self.assumptions.get(at) } else { None };
             let assuming = assuming.map_or("", String::as_str);
             text.push_str(&format!("{name}: {}{assuming}\n", said.join(", ")));
         }
@@ -263,8 +275,8 @@ impl Survey {
     }
 }
 
-/// Simulates runs on all threads, and judges the claims that `claims` returns on each. The runs
-/// have the seed of the simulation plus each number of `offsets`. It counts the runs that reach
+/// Simulates one run for each of `offsets`, which is added to the simulation's seed, using all
+/// threads. Checks the claims that `claims` returns on each run. Also counts the runs that reach
 /// each handler, and each condition unless `skips_conditions` is true.
 pub fn survey(
     simulation: &Simulation<'_>,
@@ -281,24 +293,24 @@ pub fn survey(
         // Each thread has its own evaluator and program, whose caches would make the others wait.
         let claims = claims()?;
         let program = simulation.deployment.program(system)?;
-        let nodes = machines(&program, simulation.places())?;
+        let nodes = install_interpreted(&program, simulation.process_locations())?;
         let mut reaching = Reaching::new(simulation.deployment, skips_conditions)?;
-        while let Some(seed) = seeds.take() {
+        while let Some(seed) = seeds.take_next_seed() {
             let simulation = Simulation { seed, ..simulation.clone() };
             let run = simulation.run(program.schema(), nodes.clone())?;
             let verdicts = claims.as_ref().map(|claims| claims.verdicts(&run)).transpose()?;
-            reaching.count(&run)?;
+            reaching.count_run(&run)?;
             let mut survey = survey.lock().expect(UNPOISONED);
-            survey.add(seed, &run, &verdicts.unwrap_or_default());
+            survey.add_run(seed, &run, &verdicts.unwrap_or_default());
             if survey.names.is_empty() {
-                survey.names = claims.iter().flat_map(Claims::names).collect();
+                survey.names = claims.iter().flat_map(Claims::titles).collect();
                 survey.assumptions = claims.iter().flat_map(Claims::assumptions).collect();
             }
         }
-        survey.lock().expect(UNPOISONED).reached.join(reaching.into_reached());
+        survey.lock().expect(UNPOISONED).reached.merge(reaching.into_reached());
         Ok(())
     };
     let first = simulation.seed.wrapping_add(offsets.start);
-    seeds::share(first, offsets.end - offsets.start, &simulation.resources, &work)?;
+    seeds::run_seeds_in_parallel(first, offsets.end - offsets.start, &simulation.resources, &work)?;
     Ok(survey.into_inner().expect(UNPOISONED))
 }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use evc_base::joined;
+use evc_base::join_with_and;
 use evc_deployment::Deployment;
 use evc_reference::judge::Obstacle;
 use evc_reference::partial::PartialOrder;
@@ -11,7 +11,7 @@ use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc};
 
-use crate::error::{Outcome, invalid};
+use crate::error::{Outcome, invalid_input_error};
 use crate::simulation;
 
 /// The claims to check: those of the specification, and the named propositions.
@@ -31,32 +31,32 @@ pub struct Verdicts {
 }
 
 impl Claims {
-    /// The claims of a deployment and the named propositions, or `only` the latter; `None` if there
-    /// are none.
-    pub fn of(deployment: &Deployment, named: &[String], only: bool) -> Outcome<Option<Self>> {
+    /// Selects the claims of `deployment` and the propositions in `named`, or just the latter if
+    /// `only` is true. Returns `None` if there is nothing to check.
+    pub fn select(deployment: &Deployment, named: &[String], only: bool) -> Outcome<Option<Self>> {
         if named.is_empty() && (only || !Self::exist_in(deployment)) {
             return Ok(None);
         }
         let reference = deployment.reference()?;
-        let mut claims = claims(&reference, named)?;
+        let mut claims = claims_including_named(&reference, named)?;
         if only {
             claims.retain(|claim| named.contains(&reference.name(*claim)));
         }
         Self::new(deployment, reference, claims).map(Some)
     }
 
-    /// Some claims of a deployment.
+    /// Prepares the given `claims` of `deployment` for checking.
     pub(crate) fn new(
         deployment: &Deployment,
         reference: Reference,
         claims: Vec<Claim>,
     ) -> Outcome<Self> {
         let nodes = deployment.config.internal().collect();
-        let first_messages = deployment.first_messages(&reference)?;
+        let first_messages = deployment.reference_messages(&reference)?;
         Ok(Self { reference, claims, nodes, first_messages })
     }
 
-    /// Whether the specification of a deployment claims anything.
+    /// Returns whether the specification of `deployment` has any claim, guarantee or refinement.
     pub fn exist_in(deployment: &Deployment) -> bool {
         let hir = &deployment.analysis.hir;
         hir.properties.iter().any(|property| property.is_claim())
@@ -64,48 +64,51 @@ impl Claims {
             || !hir.refinements.is_empty()
     }
 
-    /// Checks the claims on a run.
-    pub fn judge(self, run: &simulation::Run) -> Outcome<Verdicts> {
+    /// Checks the claims on `run`, and returns them together with their verdicts.
+    pub fn judge_run(self, run: &simulation::Run) -> Outcome<Verdicts> {
         let verdicts = self.verdicts(run)?;
         Ok(Verdicts { claims: self, verdicts })
     }
 
-    /// The verdict on each claim.
+    /// Checks the claims on `run`, and returns the verdict on each.
     pub fn verdicts(&self, run: &simulation::Run) -> Outcome<Vec<Verdict>> {
-        Ok(self.reference.judge(&self.events(run)?, &self.claims))
+        Ok(self.reference.judge(&self.to_reference_run(run)?, &self.claims))
     }
 
-    /// Checks the claims on a run of whose order only a part is known.
-    pub fn judge_in(
+    /// Checks the claims on `run`, whose events are only known to be in the partial order `order`.
+    pub fn judge_partially_ordered(
         self,
         run: &simulation::Run,
         order: Arc<dyn PartialOrder>,
     ) -> Outcome<Verdicts> {
-        let events = self.events(run)?.partially_ordered(order);
+        let events = self.to_reference_run(run)?.partially_ordered(order);
         let verdicts = self.reference.judge(&events, &self.claims);
         Ok(Verdicts { claims: self, verdicts })
     }
 
-    /// Leaves all claims unevaluated, for one reason.
-    pub fn refuse(self, obstacle: Obstacle) -> Verdicts {
+    /// Marks all claims as not evaluated, with `obstacle` as the reason.
+    pub fn leave_unevaluated(self, obstacle: Obstacle) -> Verdicts {
         Verdicts {
             verdicts: vec![Verdict::NotEvaluated(obstacle); self.claims.len()],
             claims: self,
         }
     }
 
-    fn events(&self, run: &simulation::Run) -> Outcome<Run> {
-        let events = Run::of(&run.trace).map_err(invalid)?.among(self.nodes.iter().copied());
-        Ok(events.beginning_with(self.first_messages.clone()).with_cut(run.trace.is_cut()))
+    /// Converts the trace of `run` to the form that the reference interpreter judges.
+    fn to_reference_run(&self, run: &simulation::Run) -> Outcome<Run> {
+        let events =
+            Run::of(&run.trace).map_err(invalid_input_error)?.among(self.nodes.iter().copied());
+        Ok(events.with_initial_messages(self.first_messages.clone()).with_cut(run.trace.is_cut()))
     }
 
-    /// The words that name the assumptions of each claim, as [`assuming`] returns them.
+    /// Returns, for each claim, the text that names its assumptions, as [`assumptions_suffix`]
+    /// formats it.
     pub fn assumptions(&self) -> Vec<String> {
-        self.claims.iter().map(|claim| assuming(&self.reference, *claim)).collect()
+        self.claims.iter().map(|claim| assumptions_suffix(&self.reference, *claim)).collect()
     }
 
-    /// The keyword and the name of each claim.
-    pub fn names(&self) -> Vec<String> {
+    /// Returns the keyword and the name of each claim, as in `invariant safe`.
+    pub fn titles(&self) -> Vec<String> {
         let name = |claim: &Claim| {
             format!("{} {}", self.reference.kind(*claim), self.reference.name(*claim))
         };
@@ -113,8 +116,9 @@ impl Claims {
     }
 }
 
-/// The claims of a specification, and the named propositions.
-pub fn claims(reference: &Reference, named: &[String]) -> Outcome<Vec<Claim>> {
+/// Returns the claims of the specification, followed by the propositions in `named` that are not
+/// among them.
+pub fn claims_including_named(reference: &Reference, named: &[String]) -> Outcome<Vec<Claim>> {
     let mut claims = reference.claims();
     for name in named {
         let claim = reference.claim(name)?;
@@ -125,14 +129,15 @@ pub fn claims(reference: &Reference, named: &[String]) -> Outcome<Vec<Claim>> {
     Ok(claims)
 }
 
-/// The words after a verdict that name the assumptions of its claim; empty if there are none.
-pub fn assuming(reference: &Reference, claim: Claim) -> String {
+/// Returns the suffix of a verdict that names the assumptions of `claim`, such as
+/// ``, assuming `a` ``. It is empty if there are none.
+pub fn assumptions_suffix(reference: &Reference, claim: Claim) -> String {
     let names: Vec<_> = reference.assumed(claim).iter().map(|name| format!("`{name}`")).collect();
-    if names.is_empty() { String::new() } else { format!(", assuming {}", joined(&names)) }
+    if names.is_empty() { String::new() } else { format!(", assuming {}", join_with_and(&names)) }
 }
 
 impl Verdicts {
-    /// The evaluator for the claims, which has their names.
+    /// Returns the reference interpreter that evaluated the claims, which also has their names.
     pub fn reference(&self) -> &Reference {
         &self.claims.reference
     }
@@ -142,8 +147,9 @@ impl Verdicts {
         self.claims.claims.iter().copied().zip(&self.verdicts)
     }
 
-    /// Takes back the violation of each global invariant that depends on events which a log may
-    /// omit. Such an event may have changed a state before the other nodes got there.
+    /// Changes a violation to "not evaluated" for each global invariant that observes a message in
+    /// `omitted`. An event that the log omits may have changed a state before the other nodes
+    /// reached theirs.
     pub fn doubt_states(&mut self, omitted: &BTreeSet<Header>) {
         let Claims { reference, claims, .. } = &self.claims;
         for (claim, verdict) in claims.iter().zip(&mut self.verdicts) {
@@ -153,8 +159,8 @@ impl Verdicts {
                     reference.observed_headers(*claim).intersection(omitted).next()
             {
                 *verdict = Verdict::NotEvaluated(Obstacle::Refined(format!(
-                    "it is false for the events that are known, but the log may omit a \
-                     `{header}`, which changes what it reads: log that event"
+                    "it is false for the known events, but an unlogged `{header}` event could \
+                     change the state that it reads: log these events"
                 )));
             }
         }

@@ -1,19 +1,21 @@
-//! The assumptions that a verdict lists. Those that are the same for all proofs, such as that no
-//! node lies, are only in the manual.
+//! The assumptions that a verdict lists. Assumptions that all proofs share, such as the absence of
+//! Byzantine nodes, appear only in the manual.
 
 use std::fmt;
 
 use evc_hir::Expr;
 
-/// The name of the [`Assumption::Declared`] that each ranking declares. No name in a text has a
-/// space. evml cannot state this assumption, so its proposition is `true`.
+/// The name of the [`Assumption::Declared`] that each ranking adds. It cannot clash with a name in
+/// a specification, because those contain no spaces. evml cannot express this assumption, so its
+/// proposition is `true`.
 pub const FAIR_DELIVERY: &str = "fair delivery";
 
-/// The name of the [`Assumption::Declared`] that a ranking also declares if the specification has
-/// an operation that may fault. Its proposition is `true`, too.
+/// The name of the [`Assumption::Declared`] that a ranking also adds if the specification has an
+/// operation that may fail at run time. Its proposition is also `true`.
 pub const NO_FAULTS: &str = "no faults";
 
-/// A statement on which a proof rests. `evc-api` has released this type, so it gets no new variant.
+/// A statement that a proof relies on. This type is part of the released interface of `evc-api`, so
+/// no variant may be added.
 #[derive(Clone, Debug)]
 pub enum Assumption {
     /// The constraint of a parameter holds.
@@ -26,25 +28,26 @@ pub enum Assumption {
     /// The proposition of an `assume` holds in each state, or a run has [`FAIR_DELIVERY`] or
     /// [`NO_FAULTS`].
     Declared {
-        /// Its name.
+        /// The name of the assumption.
         name: String,
         /// The proposition.
         proposition: Expr,
     },
     /// The parameter with this name decides equality.
     Decider(String),
-    /// The message with this name, which an included text declares as an input, comes only from
+    /// The message with this name, which an included file declares as an input, comes only from
     /// processes.
     Internal(String),
     /// No internal message goes to an external location.
     InternalToNodes,
     /// No parameter lists a location twice.
     DistinctLocations,
-    /// No parameter lists any other value twice.
+    /// No parameter lists a value other than a location twice.
     DistinctValues,
-    /// There is one node, even if others would run no process. Only refinements assume it.
+    /// The system has exactly one node, counting also nodes that would run no process. Only
+    /// refinements assume this.
     OneProcess,
-    /// The automaton does what the classes define.
+    /// The compiled automaton behaves as the classes define.
     CompiledAsDefined,
 }
 

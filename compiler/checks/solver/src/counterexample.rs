@@ -9,9 +9,10 @@ use evc_base::Span;
 pub struct Counterexample {
     /// The name of the message of the step; `None` if the claim fails at the start.
     pub message: Option<String>,
-    /// The values in the step, unless the solver has given up.
+    /// The values in the step; `None` if the solver gave up.
     pub change: Option<Change>,
-    /// The expressions in the step or the claim whose values the theory does not know.
+    /// The spans of the expressions in the step or the claim that the theory replaces with unknown
+    /// values.
     pub unknown: BTreeSet<Span>,
 }
 
@@ -26,18 +27,18 @@ pub struct Change {
     pub before: Vec<Row>,
     /// The state variables that the step changes.
     pub after: Vec<Row>,
-    /// The messages that were sent before the step, each with its destination: as few as
-    /// the failure needs, and at most three of a kind. Those that have arrived end in
+    /// The messages that were sent before the step, each with its destination. The list has as few
+    /// as the failure needs, and at most three of each kind. A message that has arrived ends in
     /// `, and received`.
     pub earlier: Vec<String>,
     /// The messages that the step sends, each with its destination. A broadcast is listed once.
     pub sends: Vec<String>,
     /// The other parameters that name a location, the variables of the claim, and the values that
-    /// the step or the claim reads of the remaining parameters, such as `home 3`.
+    /// the step or the claim reads from the remaining parameters, such as `home 3`.
     pub variables: Vec<Row>,
 }
 
-/// A name with its values: one for each process, or a single one.
+/// A row of a counterexample: a name with one value for each process, or with a single value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
     /// The name.

@@ -5,18 +5,20 @@ use std::io::{self, ErrorKind};
 use crate::process::{Program, Solver};
 use crate::reply::Satisfiability;
 
-/// A solver that keeps some assertions for all queries. It instantiates a quantifier only where its
-/// trigger matches, and splits cases in the order in which they become relevant.
+/// A solver session that keeps some assertions for all its queries. By default the solver
+/// instantiates a quantifier only where its trigger matches, and splits cases in the order in which
+/// they become relevant.
 pub struct Dialogue<'s> {
     solver: &'s mut Solver,
-    /// The commands before all queries.
+    /// The commands that are sent once, before the first query.
     context: String,
-    /// Whether the solver has read them.
+    /// Whether the solver has already received `context`.
     has_begun: bool,
 }
 
 impl<'s> Dialogue<'s> {
-    /// Begins with some commands of SMT-LIB. `seed` is that of the solver's random choices.
+    /// Creates a dialogue whose queries all share the SMT-LIB `commands`. `seed` seeds the solver's
+    /// random choices.
     pub fn new(solver: &'s mut Solver, seed: u32, commands: &str) -> Self {
         let options = match solver.program() {
             Program::Z3 => format!(
@@ -44,17 +46,17 @@ impl<'s> Dialogue<'s> {
         Self { solver, context: format!("(reset)\n{options}{commands}"), has_begun: false }
     }
 
-    /// The solver, for its cache.
+    /// Returns the underlying solver, for access to its cache.
     pub fn solver(&self) -> &Solver {
         self.solver
     }
 
-    /// Whether the solver shows, with so many units of work, that further commands make the
-    /// assertions contradictory. A crash counts as giving up.
+    /// Returns whether the solver shows, within `work` units, that the shared assertions together
+    /// with `commands` are unsatisfiable. A crash counts as giving up.
     ///
     /// # Errors
     /// If the solver refuses a command, or does not answer in time.
-    pub fn refutes(&mut self, commands: &str, work: u64) -> io::Result<bool> {
+    pub fn proves_unsat(&mut self, commands: &str, work: u64) -> io::Result<bool> {
         let work = work.min(self.solver.work_max);
         let context = if self.has_begun { "" } else { &self.context };
         let check = match self.solver.program() {

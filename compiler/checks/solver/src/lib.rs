@@ -1,6 +1,6 @@
-//! The base of both provers: the process of an SMT solver, and the task and the verdicts of a
-//! proof. It has no terms and no theory, so that a mistake in those of one prover is not also in
-//! the other. Only [`Solver`] does I/O.
+//! The common base of both provers: the SMT solver process, and the task and the verdicts of a
+//! proof. It contains no terms and no theory, so that a bug in those parts of one prover does not
+//! also affect the other. Only [`Solver`] does I/O.
 
 mod assumption;
 mod control;

@@ -18,10 +18,11 @@ const END: &str = "end of answers";
 /// does not count all its work, so it may run forever.
 const REPLY_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The extra timeout for each unit of work that a query allows. z3 needs about a thirtieth of it.
+/// The extra timeout for each unit of work that a query allows. z3 needs about a thirtieth of this
+/// time.
 const TIMEOUT_PER_WORK: Duration = Duration::from_micros(10);
 
-/// The programs that can be the solver.
+/// The supported SMT solvers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Program {
     /// `z3`.
@@ -34,7 +35,7 @@ impl Program {
     /// All programs, the preferred one first.
     pub const ALL: [Self; 2] = [Self::Z3, Self::Cvc5];
 
-    /// Its name on the PATH.
+    /// Returns the name of the solver's executable on the PATH.
     pub fn name(self) -> &'static str {
         match self {
             Self::Z3 => "z3",
@@ -42,27 +43,29 @@ impl Program {
         }
     }
 
-    /// The path of the solver beside the running program, where pip installs it, or else its bare
-    /// name.
-    fn path(self) -> PathBuf {
+    /// Returns the path of the solver next to the running program, where pip installs it, or else
+    /// the solver's bare name.
+    fn executable_path(self) -> PathBuf {
         let file = format!("{}{}", self.name(), std::env::consts::EXE_SUFFIX);
         let beside = std::env::current_exe().ok().map(|own| own.with_file_name(file));
         beside.filter(|path| path.is_file()).unwrap_or_else(|| self.name().into())
     }
 
-    /// The path, the size and the time of the file that runs; `None` if it cannot be found.
-    fn build(self) -> Option<String> {
-        let own = self.path().with_extension(std::env::consts::EXE_EXTENSION);
+    /// Returns a string that identifies the installed build of the solver: the path, size and
+    /// modification time of its executable. Returns `None` if the file cannot be found.
+    fn build_fingerprint(self) -> Option<String> {
+        let own = self.executable_path().with_extension(std::env::consts::EXE_EXTENSION);
         let folders = std::env::var_os("PATH").unwrap_or_default();
-        // An absolute path replaces the folder.
+        // If `own` is absolute, `join` ignores the directory.
         let mut paths = std::env::split_paths(&folders).map(|folder| folder.join(&own));
         let path = paths.find(|path| path.is_file())?;
         let file = path.metadata().ok()?;
         Some(format!("{} {} {:?}\n", path.display(), file.len(), file.modified().ok()?))
     }
 
-    /// The options with which it reads commands of SMT-LIB from its standard input.
-    fn options(self) -> &'static [&'static str] {
+    /// Returns the command-line options that make the solver read SMT-LIB commands from its
+    /// standard input.
+    fn command_line_options(self) -> &'static [&'static str] {
         match self {
             Self::Z3 => &["-in"],
             Self::Cvc5 => &["--lang=smt2", "--incremental"],
@@ -70,34 +73,34 @@ impl Program {
     }
 }
 
-/// The answers that solvers have given, perhaps in an earlier program. A query is a whole script,
-/// so a change of any of its premises gives another one.
+/// A cache of solver answers, possibly from an earlier run of the program. The key is a query's
+/// whole script, so changing any premise gives a different key.
 pub trait Cache: Send + Sync + RefUnwindSafe {
-    /// The answer that was put there for the concatenation of some texts.
+    /// Returns the answer that is stored for the concatenation of the strings in `query`.
     fn get(&self, query: &[&str]) -> Option<String>;
 
-    /// Keeps an answer, which is one line.
+    /// Stores `answer`, a single line, for the concatenation of the strings in `query`.
     fn put(&self, query: &[&str], answer: &str);
 }
 
-/// A running solver. An error of the kind [`ErrorKind::TimedOut`] means that it was ended because
-/// it did not reply in time.
+/// A running solver process. An error of the kind [`ErrorKind::TimedOut`] means that the process
+/// was killed because it did not reply in time.
 pub struct Solver {
     program: Program,
     child: Child,
     commands: Sender<String>,
     replies: Receiver<io::Result<Reply>>,
     deadline: Option<Instant>,
-    /// The seed of its random choices. A proof should not depend on it.
+    /// The seed for the solver's random choices. A proof should not depend on it.
     pub seed: u32,
-    /// The limit of the work for any query, besides the query's own limit.
+    /// The work limit for all queries, which applies in addition to each query's own limit.
     pub work_max: u64,
-    /// The earlier answers, with the text that identifies the build of the solver.
+    /// The cache of earlier answers, with the string that identifies the build of the solver.
     cache: Option<(Arc<dyn Cache>, String)>,
 }
 
 impl Solver {
-    /// Starts a program that is beside the running one, or on the PATH.
+    /// Starts the solver `program`, which must be next to the running executable or on the PATH.
     ///
     /// # Errors
     /// If it is not there, or does not answer.
@@ -105,13 +108,14 @@ impl Solver {
         Self::start_until(program, None)
     }
 
-    /// Like [`Self::start`]. With a deadline, a reply may take any time up to it.
+    /// Starts `program` like [`Self::start`]. If there is a `deadline`, a reply may take any time
+    /// until then.
     ///
     /// # Errors
     /// As [`Self::start`].
     pub fn start_until(program: Program, deadline: Option<Instant>) -> io::Result<Self> {
-        let mut command = Command::new(program.path());
-        command.args(program.options()).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut command = Command::new(program.executable_path());
+        command.args(program.command_line_options()).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn()?;
         let input = child.stdin.take().expect("standard input is a pipe");
         let output = child.stdout.take().expect("standard output is a pipe");
@@ -127,7 +131,8 @@ impl Solver {
             work_max: u64::MAX,
             cache: None,
         };
-        // Each pipe has its thread: the solver may print while it reads, or stop doing either.
+        // Each pipe has its own thread, because the solver may print while it reads, or stop doing
+        // either.
         thread::Builder::new().spawn(move || write_commands(&to_write, input))?;
         thread::Builder::new().spawn(move || read_replies(output, &read))?;
         solver.exchange("")?.nothing()?;
@@ -160,7 +165,7 @@ impl Solver {
         Err(io::Error::new(ErrorKind::NotFound, reason))
     }
 
-    /// Replaces a solver that has ended by a new one.
+    /// Replaces a solver process that has ended with a new one that has the same settings.
     ///
     /// # Errors
     /// If the program does not start.
@@ -173,31 +178,35 @@ impl Solver {
         Ok(())
     }
 
-    /// Answers queries from a cache where it can, and adds the other answers to it. Those of
-    /// another build of the solver do not count, because it may give up on other queries.
+    /// Makes the solver answer queries from `cache` where possible, and add its other answers to
+    /// it. Answers from another build of the solver are ignored, because that build may give up on
+    /// different queries.
     pub fn remember(&mut self, cache: Arc<dyn Cache>) {
-        self.cache = self.program.build().map(|build| (cache, build));
+        self.cache = self.program.build_fingerprint().map(|build| (cache, build));
     }
 
-    /// The answer in the cache to the concatenation of two texts.
+    /// Returns the cached answer to the query that consists of `context` followed by `commands`, if
+    /// there is one.
     pub fn recall(&self, [context, commands]: [&str; 2]) -> Option<String> {
         let (cache, build) = self.cache.as_ref()?;
         cache.get(&[build, context, commands])
     }
 
-    /// Adds an answer to the cache, if there is one.
+    /// Stores `answer` for the query that consists of `context` followed by `commands`, if there is
+    /// a cache.
     pub fn keep(&self, [context, commands]: [&str; 2], answer: &str) {
         if let Some((cache, build)) = &self.cache {
             cache.put(&[build, context, commands], answer);
         }
     }
 
-    /// The program that runs.
+    /// Returns which solver is running.
     pub fn program(&self) -> Program {
         self.program
     }
 
-    /// Sends commands that take little work, and returns all that the solver prints for them.
+    /// Sends `commands`, which must take little work, and returns everything that the solver prints
+    /// for them.
     ///
     /// # Errors
     /// If the solver has ended, or does not answer in time.
@@ -205,7 +214,7 @@ impl Solver {
         self.solve(commands, 0)
     }
 
-    /// Like [`Self::exchange`], for commands that may take `work` units.
+    /// Sends `commands` like [`Self::exchange`], but allows the time for `work` units of work.
     ///
     /// # Errors
     /// If the solver has ended, or does not answer in time.
@@ -215,37 +224,36 @@ impl Solver {
             Some(deadline) => deadline.saturating_duration_since(Instant::now()),
             None => REPLY_TIMEOUT + TIMEOUT_PER_WORK * u32::try_from(work).unwrap_or(u32::MAX),
         };
-        let reply = match timeout.is_zero() {
-            true => Err(RecvTimeoutError::Timeout),
-            false => {
-                // If the solver has ended, the thread that reads says so.
-                let _ = self.commands.send(format!("{commands}(echo \"{END}\")\n"));
-                self.replies.recv_timeout(timeout)
-            }
+        let reply = if timeout.is_zero() {
+            Err(RecvTimeoutError::Timeout)
+        } else {
+            // If the solver has ended, the reader thread reports that.
+            let _ = self.commands.send(format!("{commands}(echo \"{END}\")\n"));
+            self.replies.recv_timeout(timeout)
         };
         match reply {
             Ok(reply) => reply,
-            Err(RecvTimeoutError::Disconnected) => Err(ended("")),
+            Err(RecvTimeoutError::Disconnected) => Err(solver_ended_error("")),
             Err(RecvTimeoutError::Timeout) => {
-                self.end();
+                self.kill_process();
                 let reason = format!("the solver has not answered in {} s", timeout.as_secs());
                 Err(io::Error::new(ErrorKind::TimedOut, reason))
             }
         }
     }
 
-    fn end(&mut self) {
+    fn kill_process(&mut self) {
         // If it has already ended, there is nothing to clean up.
         let _ = self.child.kill().and_then(|()| self.child.wait());
     }
 }
 
-/// Passes commands to a solver until there are no more, or it has closed its input.
+/// Forwards `commands` to the solver's standard input until the channel or the pipe is closed.
 fn write_commands(commands: &Receiver<String>, mut input: ChildStdin) {
     while commands.recv().is_ok_and(|text| input.write_all(text.as_bytes()).is_ok()) {}
 }
 
-/// Passes on the replies of a solver, up to the first error.
+/// Forwards the solver's replies from `output` to `replies`, up to and including the first error.
 fn read_replies(output: ChildStdout, replies: &Sender<io::Result<Reply>>) {
     let mut output = BufReader::new(output);
     loop {
@@ -267,16 +275,16 @@ fn read_reply(output: &mut impl BufRead) -> io::Result<Reply> {
         text += &line;
         text.push('\n');
     }
-    Err(ended(&text))
+    Err(solver_ended_error(&text))
 }
 
-fn ended(last_output: &str) -> io::Error {
+fn solver_ended_error(last_output: &str) -> io::Error {
     let reason = format!("it has ended {}", last_output.trim());
     io::Error::new(ErrorKind::UnexpectedEof, reason.trim_end())
 }
 
 impl Drop for Solver {
     fn drop(&mut self) {
-        self.end();
+        self.kill_process();
     }
 }

@@ -1,4 +1,5 @@
-//! The replies of a solver. Each has one form, and any other text is an error.
+//! Parses the replies of a solver. Each command has one expected form of reply, and any other text
+//! is an error.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -22,7 +23,7 @@ pub enum SExpr {
 }
 
 impl SExpr {
-    /// The elements of a list. An atom has none.
+    /// Returns the elements of a list. An atom has none.
     pub fn parts(&self) -> &[Self] {
         match self {
             Self::Atom(_) => &[],
@@ -30,7 +31,8 @@ impl SExpr {
         }
     }
 
-    /// Its symbol and the arguments. The symbol is empty if the function is no symbol.
+    /// Splits the expression into its head symbol and its arguments; an atom has no arguments. The
+    /// symbol is empty if the head is itself a list. Returns `None` for the empty list.
     pub fn application(&self) -> Option<(&str, &[Self])> {
         match self {
             Self::Atom(symbol) => Some((symbol, &[])),
@@ -53,11 +55,11 @@ pub enum Satisfiability {
     Unknown,
 }
 
-/// All that a solver has printed for some commands.
+/// Everything that a solver printed in response to some commands.
 pub struct Reply(pub String);
 
 impl Reply {
-    /// Reads the reply to commands that have none.
+    /// Checks that the reply is empty, as it is for commands that print nothing.
     ///
     /// # Errors
     /// If the reply has another form.
@@ -78,8 +80,8 @@ impl Reply {
         }
     }
 
-    /// Reads the reply to `get-unsat-core`. Each name must be `prefix` followed by a number that
-    /// `is_asked` accepts.
+    /// Parses the reply to `get-unsat-core`, and returns the numbers in its names. Each name must
+    /// be `prefix` followed by a number that `is_asked` accepts.
     ///
     /// # Errors
     /// If the reply has another form.
@@ -94,11 +96,11 @@ impl Reply {
             }
             SExpr::List(_) => None,
         };
-        let numbers = self.list().and_then(|names| names.iter().map(number).collect());
+        let numbers = self.parse_single_list().and_then(|names| names.iter().map(number).collect());
         numbers.ok_or_else(|| self.unexpected("a list of premises"))
     }
 
-    /// Reads the reply to `get-value` for a number of terms.
+    /// Parses the reply to `get-value` for `count` terms, and returns their values.
     ///
     /// # Errors
     /// If the reply has another form.
@@ -107,7 +109,7 @@ impl Reply {
             [_, value] => Some(value.clone()),
             _ => None,
         };
-        let pairs = self.list().filter(|pairs| pairs.len() == count);
+        let pairs = self.parse_single_list().filter(|pairs| pairs.len() == count);
         let values = pairs.and_then(|pairs| pairs.iter().map(value).collect());
         values.ok_or_else(|| self.unexpected("a value for each term"))
     }
@@ -117,25 +119,25 @@ impl Reply {
     /// # Errors
     /// If the reply has another form.
     pub fn work(&self) -> io::Result<u64> {
-        let work = match self.list().as_deref() {
+        let work = match self.parse_single_list().as_deref() {
             Some([SExpr::Atom(key), SExpr::Atom(work)]) if key == ":rlimit" => work.parse().ok(),
             _ => None,
         };
         work.ok_or_else(|| self.unexpected("the count of its work"))
     }
 
-    /// Whether it is one error and nothing else.
+    /// Returns whether the reply consists of a single `(error …)` and nothing else.
     pub fn is_error(&self) -> bool {
-        matches!(self.list().as_deref(), Some([SExpr::Atom(head), _]) if head == "error")
+        matches!(self.parse_single_list().as_deref(), Some([SExpr::Atom(head), _]) if head == "error")
     }
 
-    /// The first line and the rest, for two commands.
+    /// Splits the reply to two commands into its first line and the rest.
     pub fn split(&self) -> [Self; 2] {
         let (first, rest) = self.0.split_once('\n').unwrap_or((&self.0, ""));
         [first, rest].map(|text| Self(text.to_owned()))
     }
 
-    /// The error for a reply of another form.
+    /// Returns the error for a reply that does not have the `expected` form.
     pub fn unexpected(&self, expected: &str) -> io::Error {
         let text = self.0.split_whitespace().collect::<Vec<_>>().join(" ");
         let found = match text.char_indices().nth(QUOTED_MAX) {
@@ -146,14 +148,14 @@ impl Reply {
         io::Error::other(format!("expected {expected}, found {found}"))
     }
 
-    /// Its parts, if it is exactly one list.
-    fn list(&self) -> Option<Vec<SExpr>> {
+    /// Parses the reply as exactly one list, and returns its elements.
+    fn parse_single_list(&self) -> Option<Vec<SExpr>> {
         let mut open = vec![Vec::new()];
         let mut rest = self.0.trim_start();
         while let Some(first) = rest.chars().next() {
             let length = match first {
                 '(' | ')' => 1,
-                '"' => string_length(rest)?,
+                '"' => string_literal_length(rest)?,
                 '|' => rest[1..].find('|')? + 2,
                 _ => {
                     let ends = |next: char| next.is_whitespace() || "()\"|".contains(next);
@@ -179,8 +181,9 @@ impl Reply {
     }
 }
 
-/// The length of the string with which a text begins. Two quotes inside it stand for one.
-fn string_length(text: &str) -> Option<usize> {
+/// Returns the length of the string literal at the start of `text`, including its quotes. Inside
+/// the literal, two quotes represent one.
+fn string_literal_length(text: &str) -> Option<usize> {
     let mut length = 0;
     while let Some(rest) = text[length..].strip_prefix('"') {
         length += rest.find('"')? + 2;

@@ -8,11 +8,11 @@ use evc_hir::Hir;
 pub struct Task<'t> {
     /// The specification, with its proof.
     pub hir: &'t Hir,
-    /// Their texts.
+    /// The source files of the specification and its proof.
     pub sources: &'t SourceMap,
-    /// The text of the specification.
+    /// The source file of the specification.
     pub file: FileId,
-    /// The text of the proof, if there is one.
+    /// The source file of the proof, if there is one.
     pub proof: Option<FileId>,
     /// The names of the claims to be proved; all of them if it is empty.
     pub selected: &'t [String],

@@ -22,45 +22,46 @@ pub struct Refusal {
 /// The result for one claim.
 #[derive(Clone, Debug)]
 pub enum Verdict {
-    /// It holds in every run.
+    /// The claim holds in every run.
     Proved,
-    /// Its induction fails.
+    /// The induction for the claim fails.
     NotProved(Box<Counterexample>),
-    /// Its induction fails, perhaps only because the lemma with this name failed earlier.
+    /// The induction for the claim fails, perhaps only because the lemma with this name failed
+    /// earlier.
     Dependent(String),
-    /// It is a contract that does not follow from the body of the function with this name; `None`
-    /// for a fold.
+    /// The claim is a contract that does not follow from the body of the function with this name;
+    /// `None` for a fold.
     NotEnsured(Option<String>),
-    /// Its assumptions contradict each other.
+    /// The assumptions of the claim contradict each other.
     Vacuous,
-    /// It holds only because no message can be received.
+    /// The claim holds only because no message can be received.
     NoStep,
-    /// The prover cannot translate it.
+    /// The prover cannot translate the claim.
     NotEvaluated(Refusal),
 }
 
 /// A claim with its verdict.
 #[derive(Clone, Debug)]
 pub struct Judgement {
-    /// The keyword of its declaration.
+    /// The keyword of the claim's declaration.
     pub kind: &'static str,
-    /// Its name.
+    /// The name of the claim.
     pub name: String,
-    /// Whether it belongs to the proof, not to the specification.
+    /// Whether the claim belongs to the proof rather than to the specification.
     pub is_lemma: bool,
-    /// Whether a search can check it: it uses none of the functions that only proof files have,
-    /// such as `was-sent`.
+    /// Whether a state-space search can check the claim, because it uses none of the functions that
+    /// only proof files have, such as `was-sent`.
     pub is_about_runs: bool,
     /// The verdict.
     pub verdict: Verdict,
-    /// The name of each `assume` on which it rests, if it is proved or vacuous.
+    /// The name of each `assume` that the claim relies on, if it is proved or vacuous.
     pub assumed: Vec<String>,
-    /// The messages and actions that only its own assumptions exclude.
+    /// The messages and actions that only the claim's own assumptions rule out.
     pub impossible: Vec<String>,
 }
 
 impl Judgement {
-    /// The judgement on a contract, or on the stability of a predicate.
+    /// Creates the judgement on a contract, or on the stability of a predicate.
     pub fn auxiliary(name: String, verdict: Verdict) -> Self {
         Self {
             kind: "guarantee",
@@ -86,7 +87,7 @@ pub struct Findings {
 }
 
 impl Findings {
-    /// The assumptions of the judgement with an index.
+    /// Returns the assumptions that the judgement with this `index` relies on.
     ///
     /// # Panics
     /// If there is no such judgement.
@@ -101,14 +102,14 @@ impl Findings {
     }
 }
 
-/// Why there are no verdicts.
+/// An error that prevents the prover from reaching any verdict.
 #[derive(Debug)]
 pub enum ProveError {
     /// The specification or its proof cannot be lowered.
     NotLowered(Vec<Diagnostic>),
     /// A selected claim does not exist.
     UnknownClaim {
-        /// Its name.
+        /// The name that was selected.
         name: String,
         /// The names of all claims.
         known: Vec<String>,

@@ -25,7 +25,7 @@ pub enum VerifyError {
     Other(String),
 }
 
-/// Settings whose runs no search covers together.
+/// Combinations of settings that no search supports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Conflict {
     /// Timed delays, and nodes that crash or stop.
@@ -40,10 +40,10 @@ pub enum Conflict {
          delays do not cover every time"
     )]
     TimedActions,
-    /// Timed delays and liars.
+    /// Timed delays and Byzantine nodes.
     #[error(
-        "`--delays timed` cannot be combined with `--byzantine`: liars lie at any time, but timed \
-         delays do not cover every time"
+        "`--delays timed` cannot be combined with `--byzantine`: Byzantine nodes send at any time, \
+         but timed delays do not cover every time"
     )]
     TimedLiars,
     /// Timed delays and an upgrade.
@@ -58,16 +58,16 @@ pub enum Conflict {
          are due"
     )]
     ForgottenDeadlines,
-    /// An upgrade in which a deadline is gone, or an action becomes one.
+    /// An upgrade that removes the deadline of an action, or adds a deadline to an existing action.
     #[error(
-        "`--from` needs each action with `within` of one version to have `within` in the other, \
-         unless the action is new"
+        "with `--from`, an action must have `within` in both versions or in neither, unless the \
+         action is new"
     )]
     ChangedDeadline,
     /// Mixed runs and generated Rust.
     #[error("mixed runs use the interpreter: leave out `--engine native`")]
     MixedNative,
-    /// Liars and an upgrade.
+    /// Byzantine nodes and an upgrade.
     #[error("`byzantine` in the configuration cannot be combined with `--from`")]
     UpgradeWithLiars,
 }
@@ -76,6 +76,6 @@ pub enum Conflict {
 pub type Outcome<T = ()> = Result<T, VerifyError>;
 
 /// Turns another error into [`VerifyError::Other`].
-pub(crate) fn input(error: impl Display) -> VerifyError {
+pub(crate) fn other_error(error: impl Display) -> VerifyError {
     VerifyError::Other(error.to_string())
 }

@@ -1,10 +1,11 @@
-//! Mixed runs: long random runs for mistakes that are too deep for an exhaustive search.
+//! Mixed runs: long random runs with injected failures, for bugs that are too deep for an
+//! exhaustive search.
 //!
-//! A deep mistake needs a few unlikely delays, and otherwise a system that makes progress. Uniform
-//! choices rarely have such delays, and many disturbances at once prevent progress. No kind of
-//! disturbance finds all mistakes either. So each run draws a `policy` with few of them, as in
-//! swarm testing (A. Groce et al., 2012). Runs store no states, so they show violations, but never
-//! that a claim holds.
+//! A deep bug needs a few unlikely delays in a system that otherwise makes progress. Uniform
+//! choices rarely produce such delays, and many disturbances at once prevent progress. No single
+//! kind of disturbance finds all bugs either. So each run picks a random `policy` with only a few
+//! disturbances, as in swarm testing (A. Groce et al., 2012). Runs store no states, so they can
+//! show a violation, but never that a claim holds.
 //!
 //! | module | has |
 //! |---|---|
@@ -19,7 +20,7 @@
 //! | `guide` | the possible steps of a trace, which all runs resume if there is one |
 //! | `worker` | the processes with monitors for their claims, and the runs of one thread |
 //! | `instrumented` | the claims, and the specification with the observations of their monitors |
-//! | `triage` | a run with an alarm, shortened and then confirmed or refuted by the definition |
+//! | `triage` | a run with an alarm, shortened and then judged by the reference interpreter |
 //! | `refutation` | a run in which a lemma is false, shortened |
 //! | `reaching` | the numbers of runs that reach each condition and each handler |
 //! | `block` | some runs on one thread, which share the caches of their monitors |
@@ -27,9 +28,9 @@
 //! | `portfolio` | the share of mixed runs in an exhaustive search |
 //! | `growth` | runs with one disturbance that never changes, to find the parts that grow |
 //!
-//! A run depends on the scope, the claims and its seed, and a resumed one also on the corpus. A
-//! block begins with new caches and the corpus of its generation, so memory stays bounded, and no
-//! result depends on the number of threads.
+//! A run depends on the scope, the claims and its seed. A resumed run also depends on the corpus.
+//! Each block starts with new caches and the corpus of its generation, so memory stays bounded, and
+//! no result depends on the number of threads.
 
 mod adversary;
 mod block;
@@ -40,7 +41,6 @@ mod features;
 pub(crate) mod growth;
 mod guide;
 mod instrumented;
-pub(crate) mod lemmas;
 mod monitors;
 mod policy;
 mod portfolio;
@@ -54,4 +54,4 @@ mod triage;
 mod worker;
 
 pub(crate) use portfolio::Portfolio;
-pub(crate) use series::without_search;
+pub(crate) use series::check_with_mixed_runs_only;

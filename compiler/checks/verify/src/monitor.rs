@@ -1,9 +1,9 @@
 //! Judges claims by the observations of a search.
 //!
-//! Each distinct step that makes a difference to a claim gets a label. `evc_claims` computes the
-//! residual after the step: the formula that the rest of a run has to satisfy to violate the claim.
-//! Each residual from which a violation can follow is a mark of the search, and each violation is a
-//! bad transition. Global `invariants` need no marks: they test each state.
+//! Each distinct step that is relevant to a claim gets a label. `evc_claims` computes the residual
+//! after the step: the formula that the rest of a run has to satisfy to violate the claim. Each
+//! residual from which a violation can follow is a mark of the search, and each violation is a bad
+//! transition. Global `invariants` need no marks, because they test each state.
 
 use evc_claims::{Observed, Refused, StatePredicate};
 use evc_interp::Message;
@@ -13,14 +13,14 @@ use evc_search::{
     BadTransition, LabelId, LabelImages, Monitor, Network, Observer, StateJudge, Stops, Visibility,
 };
 
-use crate::budget::STATES_FOR_RESIDUAL;
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
+use crate::scope::budget::STATES_FOR_RESIDUAL;
 use crate::system::observations::Observations;
-use crate::system::observed_fault::{first_fault, has_report};
+use crate::system::observed_fault::{first_fault, has_fault_report};
 use crate::system::occurring::Occurring;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
-use crate::system::valuation::numbered_from;
+use crate::system::valuation::number_invariants;
 pub(crate) use claim::{Application, MonitoredClaim};
 use invariants::{Invariants, MonitoredInvariant};
 pub(crate) use residuals::Goal;
@@ -42,8 +42,8 @@ pub(crate) struct ClaimMonitor {
     /// The claims that a search for bad transitions leaves out, because only complete runs violate
     /// them.
     pub(crate) postponed: Vec<Claim>,
-    /// For each label, the index of its claim; `None` for the label of observed faults, and of
-    /// changes of a valuation.
+    /// For each label, the index of its claim. It is `None` for the label that is shared by
+    /// run-time errors in observed classes and changes of a valuation.
     labels: Vec<Option<usize>>,
     rules: Monitor,
     /// The marks that complete runs must not have, each with the index of its claim.
@@ -53,15 +53,16 @@ pub(crate) struct ClaimMonitor {
     /// Whether there are violations that the current search cannot detect, because it has no marks
     /// for them.
     pub(crate) lacks_marks: bool,
-    /// When it is worthwhile to start again because of such violations.
+    /// Decides when to restart the search because of violations that it has no marks for.
     restart_schedule: RestartSchedule,
     /// Whether no step can be a violation on any network, so that a search may end as soon as no
-    /// claim is vacuous.
+    /// claim can be vacuous.
     pub(crate) is_proved: bool,
 }
 
 impl ClaimMonitor {
-    /// A monitor for some claims, and the processes that make the observations, on a network.
+    /// Creates a monitor for `claims`, and the system on `network` whose processes make the
+    /// observations that it needs.
     pub(crate) fn new(
         task: &Task<'_>,
         claims: &[Claim],
@@ -74,7 +75,8 @@ impl ClaimMonitor {
         let mut invariants = Vec::new();
         for claim in claims {
             if task.reference.is_global_invariant(*claim) {
-                let predicate = StatePredicate::new(&task.reference, *claim, task.messages()?);
+                let predicate =
+                    StatePredicate::new(&task.reference, *claim, task.input_messages()?);
                 match task.global_invariant(*claim) {
                     Ok(invariant) => {
                         invariants.push(MonitoredInvariant {
@@ -96,26 +98,31 @@ impl ClaimMonitor {
         let observe = |claims: &[MonitoredClaim], invariants: &[MonitoredInvariant]| {
             let observed = claims.iter().flat_map(|claim| &claim.observed).chain(&task.compared);
             let observed = observed.chain(invariants.iter().flat_map(|it| &it.invariant.observed));
-            task.observe(&observed.cloned().collect::<Vec<_>>(), network)
+            task.system_observing(&observed.cloned().collect::<Vec<_>>(), network)
         };
         let mut observable = match observe(&open, &invariants)? {
             Ok(observable) => observable,
             Err(_) => {
-                for (claim, observed) in classes(&open, &invariants) {
-                    refused.extend(task.observe(observed, network)?.err().map(|why| (claim, why)));
+                for (claim, observed) in observed_classes(&open, &invariants) {
+                    refused.extend(
+                        task.system_observing(observed, network)?.err().map(|why| (claim, why)),
+                    );
                 }
                 let is_open = |claim| refused.iter().all(|(other, _)| *other != claim);
                 open.retain(|it| is_open(it.claim));
                 invariants.retain(|it| is_open(it.invariant.claim));
                 observe(&open, &invariants)?
-                    .map_err(|_| input("the properties cannot be checked in one search"))?
+                    .map_err(|_| other_error("the properties cannot be checked in one search"))?
             }
         };
         let invariants = Invariants::new(invariants, observable.observations.schema.clone());
         let Observations { declared, classes, .. } = observable.observations;
         let first_number = declared + classes - invariants.class_count();
-        let numbered = numbered_from(first_number, invariants.all.iter().map(|it| &it.invariant));
-        observable.system.prepare(|loc, process| process.observe(&numbered, loc));
+        let numbered =
+            number_invariants(first_number, invariants.all.iter().map(|it| &it.invariant));
+        observable.system.update_initial_processes(|loc, process| {
+            process.track_invariant_values(&numbered, loc)
+        });
         task.track_undelivered(&mut observable, numbered.iter().map(|(it, _)| it.claim))?;
         let mut count = 0;
         for claim in &mut open {
@@ -139,29 +146,29 @@ impl ClaimMonitor {
         Ok((monitor, observable))
     }
 
-    /// A monitor for the analysis of single processes, which computes at most `work` steps between
-    /// residuals for each claim.
+    /// Returns a copy of this monitor for the local analysis, which computes at most `work`
+    /// transitions between residuals for each claim.
     ///
     /// # Panics
     /// If `self` has observed a step. The analysis would take that step as known, and miss it.
-    pub(crate) fn for_proof(&self, work: u64) -> Self {
+    pub(crate) fn for_local_analysis(&self, work: u64) -> Self {
         assert!(self.observations.heard.is_empty(), "an analysis needs a new monitor");
         Self {
-            claims: self.claims.iter().map(|claim| claim.for_proof(work)).collect(),
+            claims: self.claims.iter().map(|claim| claim.for_local_analysis(work)).collect(),
             ..self.clone()
         }
     }
 
-    /// The claims that read a class with an observed fault, each with that fault; `None` if there
-    /// was no such fault.
-    pub(crate) fn faulting(
+    /// If an observed class has failed at run time, returns the claims that read such a class, each
+    /// with the error. Returns `None` otherwise.
+    pub(crate) fn claims_with_faults(
         &self,
         task: &Task<'_>,
         network: Network,
     ) -> Outcome<Option<Vec<(Claim, Refused)>>> {
         let Some(found) = &self.observations.fault else { return Ok(None) };
         let fault_alone = |observed: &[Observed]| -> Outcome<Option<Refused>> {
-            let alone = task.observe(observed, network)?.map_err(input)?;
+            let alone = task.system_observing(observed, network)?.map_err(other_error)?;
             let process = alone.system.initial().process(found.history.loc);
             let process = process.and_then(|process| process.machine().cloned());
             Ok(first_fault(process, &found.history).map(Refused::new))
@@ -169,10 +176,10 @@ impl ClaimMonitor {
         if let Some(bound) = &task.bound
             && let Some(fault) = fault_alone(&[])?
         {
-            return Err(input(bound.failure(&fault)));
+            return Err(other_error(bound.failure_message(&fault)));
         }
         let mut faulting = Vec::new();
-        let all = || classes(&self.claims, &self.invariants.all);
+        let all = || observed_classes(&self.claims, &self.invariants.all);
         for (claim, observed) in all() {
             faulting.extend(fault_alone(observed)?.map(|fault| (claim, fault)));
         }
@@ -183,31 +190,35 @@ impl ClaimMonitor {
         Ok(Some(faulting))
     }
 
-    /// Whether its only claim is a global invariant. A search then goes on after an observed fault,
-    /// because a run without that fault may violate the invariant.
+    /// Returns whether the only claim is a global invariant. A search then continues after a
+    /// run-time error in an observed class, because a run without that error may violate the
+    /// invariant.
     pub(crate) fn has_one_invariant(&self) -> bool {
         self.claims.is_empty() && self.invariants.all.len() == 1
     }
 
-    /// Runs an analysis whose steps need not occur in any run. They prove neither an observed fault
-    /// nor that a claim applies to a run.
-    pub(crate) fn speculate<T>(&mut self, analyse: impl FnOnce(&mut Self) -> T) -> T {
+    /// Runs `analyse`, whose steps need not occur in any run. Afterwards forgets any run-time error
+    /// in an observed class that it found, and any witness that a claim applies.
+    pub(crate) fn run_speculatively<T>(&mut self, analyse: impl FnOnce(&mut Self) -> T) -> T {
         let fault = self.observations.fault.clone();
         let witnessed: Vec<bool> = self.claims.iter().map(|claim| claim.is_witnessed).collect();
         let result = analyse(self);
         self.observations.fault = fault;
-        self.claims.iter_mut().zip(witnessed).for_each(|(claim, was)| claim.is_witnessed = was);
+        for (claim, was) in self.claims.iter_mut().zip(witnessed) {
+            claim.is_witnessed = was;
+        }
         result
     }
 
     /// The messages and class values that were observed.
-    pub(crate) fn occurring(&self, task: &Task<'_>) -> Occurring {
-        let mut occurring = self.observations.occurring();
+    pub(crate) fn occurring_values(&self, task: &Task<'_>) -> Occurring {
+        let mut occurring = self.observations.occurring_values();
         for seen in self.observations.seen.iter().flatten() {
             let classes = self.claims.iter().flat_map(|claim| &claim.observed);
             let classes = classes.chain(&task.compared).zip(&seen.values);
-            for (observed, values) in classes.filter(|(it, _)| task.counts_values(&it.class)) {
-                let sent = observed.sent(&task.reference, &seen.outputs);
+            for (observed, values) in classes.filter(|(it, _)| task.counts_as_occurring(&it.class))
+            {
+                let sent = observed.values_at_outputs(&task.reference, &seen.outputs);
                 let values = values.iter().cloned().chain(sent);
                 occurring.produced.extend(values.map(|value| (observed.class.ty, value)));
             }
@@ -215,8 +226,9 @@ impl ClaimMonitor {
         occurring
     }
 
-    /// Stops looking for violations of a claim, because the definition has refuted one.
-    pub(crate) fn give_up(&mut self, claim: Claim, reason: &Refused) {
+    /// Stops looking for violations of `claim`, because the reference interpreter has refuted a
+    /// counterexample for `reason`.
+    pub(crate) fn give_up_claim(&mut self, claim: Claim, reason: &Refused) {
         for monitored in self.claims.iter_mut().filter(|it| it.claim == claim) {
             monitored.obstacle = Some(reason.clone());
         }
@@ -231,20 +243,21 @@ impl ClaimMonitor {
         self.labels[bad_transition.at.index()].expect("only claims have bad transitions")
     }
 
-    /// The index of the claim that a complete run violates if a mark is set.
+    /// Returns the index of the claim that a complete run violates if `mark` stays set.
     pub(crate) fn claim_of_mark(&self, mark: usize) -> usize {
         let due = self.due.iter().find(|(other, _)| *other == mark);
         due.expect("only marks of open liveness properties are due").1
     }
 
-    /// The visibility of each label. `claims` are the same claims, some of which may be proved.
+    /// Returns the visibility of each label. `claims` are the same claims as in this monitor, but
+    /// some of them may be marked as proved.
     pub(crate) fn visibility(&self, claims: &[MonitoredClaim]) -> Vec<Visibility> {
         let visibility = |(claim, other): (&MonitoredClaim, &MonitoredClaim)| match other.is_proved
         {
             false if other.is_postponed => Visibility::Unseen,
             false => claim.visibility(),
-            true if other.applies() || !claim.applies() => Visibility::Unseen,
-            // Only whether it is vacuous is still open.
+            true if other.may_apply() || !claim.may_apply() => Visibility::Unseen,
+            // The only open question is whether the claim is vacuous.
             true => Visibility::Free,
         };
         let of_claims: Vec<Visibility> = self.claims.iter().zip(claims).map(visibility).collect();
@@ -254,8 +267,9 @@ impl ClaimMonitor {
             .collect()
     }
 
-    /// A claim that does not treat these labels as it treats their images.
-    pub(crate) fn asymmetric(&self, labels: &LabelImages) -> Option<Claim> {
+    /// Returns a claim that distinguishes `labels` from their images under a permutation, if there
+    /// is one.
+    pub(crate) fn find_asymmetric_claim(&self, labels: &LabelImages) -> Option<Claim> {
         let differs = |at: &usize| {
             let is_own = |label: &LabelId| self.labels[label.index()] == Some(*at);
             let own = |labels: &[LabelId]| labels.iter().copied().filter(is_own).collect();
@@ -265,36 +279,42 @@ impl ClaimMonitor {
         (0..self.claims.len()).find(differs).map(|at| self.claims[at].claim)
     }
 
-    /// Takes into account all values that have occurred. New marks may then be needed.
-    pub(crate) fn refresh(&mut self) {
+    /// Re-evaluates the claims with all values that have occurred so far. New marks may then be
+    /// needed.
+    pub(crate) fn refresh_values(&mut self) {
         for claim in &mut self.claims {
-            self.lacks_marks |= claim.refresh(&self.observations);
+            self.lacks_marks |= claim.refresh_values(&self.observations);
         }
     }
 
-    /// Creates the marks and bad transitions for all violations that are known, for another search.
-    pub(crate) fn prepare(&mut self) {
-        self.refresh();
+    /// Rebuilds the marks and bad transitions from all known violations, in preparation for another
+    /// search.
+    pub(crate) fn rebuild_rules(&mut self) {
+        self.refresh_values();
         if std::mem::replace(&mut self.lacks_marks, false) {
             self.restart_schedule = self.restart_schedule.next();
         }
         let mut marks = Vec::new();
         self.due.clear();
         for (number, claim) in self.claims.iter_mut().enumerate() {
-            claim.refine();
+            claim.refine_residuals();
             if claim.is_open() {
                 let due = claim.violation.add_marks(&mut marks);
                 self.due.extend(due.into_iter().map(|mark| (mark, number)));
             }
         }
         self.rules = Monitor::new(marks);
-        self.rules.let_stop(self.stops.clone());
-        self.due.iter().for_each(|(mark, _)| self.rules.due(*mark));
-        (0..self.labels.len() as u32).for_each(|label| self.add_rules(LabelId::new(label)));
+        self.rules.allow_stops(self.stops.clone());
+        for (mark, _) in &self.due {
+            self.rules.add_due_mark(*mark);
+        }
+        for label in 0..self.labels.len() as u32 {
+            self.add_rules(LabelId::new(label));
+        }
         assert!(!self.lacks_marks, "there are marks for all that is known");
     }
 
-    /// The label that keeps reductions from leaving a step out.
+    /// Returns the label that prevents reductions from skipping a step, creating it on first use.
     fn visible_label(&mut self) -> LabelId {
         let known = self.labels.iter().position(Option::is_none);
         let label = LabelId::new(known.unwrap_or(self.labels.len()) as u32);
@@ -305,6 +325,8 @@ impl ClaimMonitor {
         label
     }
 
+    /// Adds the rules for `label` to the search monitor, and records if the current marks do not
+    /// suffice for them.
     fn add_rules(&mut self, label: LabelId) {
         let Some(number) = self.labels[label.index()] else {
             return self.rules.make_visible(label);
@@ -312,14 +334,15 @@ impl ClaimMonitor {
         let claim = &self.claims[number];
         if claim.is_open() && !claim.violation.add_rules(label, &mut self.rules) {
             self.lacks_marks = true;
-            self.restart_schedule
-                .count(self.claims.iter().map(|claim| claim.violation.live()).sum());
+            self.restart_schedule.record_residual_count(
+                self.claims.iter().map(|claim| claim.violation.live_count()).sum(),
+            );
         }
     }
 }
 
-/// Each claim with the classes that it observes.
-fn classes<'c>(
+/// Returns each claim and invariant with the classes that it observes.
+fn observed_classes<'c>(
     claims: &'c [MonitoredClaim],
     invariants: &'c [MonitoredInvariant],
 ) -> impl Iterator<Item = (Claim, &'c [Observed])> {
@@ -328,16 +351,21 @@ fn classes<'c>(
 }
 
 impl Observer<DifferentialProcess> for ClaimMonitor {
-    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
-        let is_reported = has_report(sends);
-        let seen = self.observations.take(loc, msg, sends);
+    fn label_step(
+        &mut self,
+        loc: Loc,
+        msg: &Message,
+        sends: &mut Vec<Send<Message>>,
+    ) -> Vec<LabelId> {
+        let is_reported = has_fault_report(sends);
+        let seen = self.observations.extract_observations(loc, msg, sends);
         if is_reported {
             return vec![self.visible_label()];
         }
         let mut labels = Vec::new();
         for number in 0..self.claims.len() {
             let next = LabelId::new(self.labels.len() as u32);
-            let Some(label) = self.claims[number].label(&seen, next) else { continue };
+            let Some(label) = self.claims[number].label_step(&seen, next) else { continue };
             if label == next {
                 self.labels.push(Some(number));
                 self.add_rules(label);
@@ -362,14 +390,14 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
         if self.invariants.all.is_empty() { None } else { Some(&mut self.invariants) }
     }
 
-    fn has_enough(&self, states: u64) -> bool {
-        let is_over = self.is_proved && self.claims.iter().all(MonitoredClaim::applies);
+    fn should_stop_search(&self, states: u64) -> bool {
+        let is_over = self.is_proved && self.claims.iter().all(MonitoredClaim::may_apply);
         let starts_again = self.lacks_marks && self.restart_schedule.is_over(states);
         let has_fault = self.observations.fault.is_some() && !self.has_one_invariant();
         is_over || has_fault || starts_again
     }
 
-    fn work(&self) -> u64 {
+    fn work_done(&self) -> u64 {
         self.claims.iter().map(|claim| claim.violation.steps).sum::<u64>() * STATES_FOR_RESIDUAL
     }
 }

@@ -1,12 +1,13 @@
-//! Long pieces of work on several threads, each with a stack for the definition of the language.
+//! Runs long jobs on several threads, each with a stack that is large enough for the reference
+//! interpreter.
 
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 use evc_runtime::stack;
 
-/// Maps items on at most `threads` threads, of which the current one is the first. The results have
-/// the order of the items.
+/// Applies `map` to `items` on at most `threads` threads, including the current thread. The results
+/// are in the order of the items.
 pub(crate) fn map<T, R: Send>(
     threads: usize,
     items: impl ExactSizeIterator<Item = T> + Send,
@@ -17,7 +18,7 @@ pub(crate) fn map<T, R: Send>(
     let next = || items.lock().unwrap_or_else(PoisonError::into_inner).next();
     let work = || Vec::from_iter(std::iter::from_fn(next).map(|(index, item)| (index, map(item))));
     let mut results = thread::scope(|scope| {
-        // As many threads start as the system allows.
+        // If the system cannot start a thread, the threads that have started do all the work.
         let spawn = |_| thread::Builder::new().spawn_scoped(scope, || stack::ample(work)).ok();
         let others: Vec<_> = (1..threads).map_while(spawn).collect();
         let mut results = work();

@@ -1,7 +1,7 @@
-//! The plan of a verification: a list of rounds, and the loop that takes them.
+//! The plan of a verification: a list of rounds, and the loop that runs them.
 //!
 //! Nothing else repeats a search. A round ends with evidence about its claims, or with the reason
-//! for which it has to be repeated; [`Plan::follow`] decides what comes next.
+//! for which it has to be repeated; [`Plan::handle_ending`] decides what comes next.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -10,59 +10,59 @@ use evc_liars::Liars;
 use evc_reference::{Claim, Reference};
 use evc_search::{Coverage, Delays, Faults, Limit, Strategy};
 
-use crate::confirm::confirmation::{affordable_work, confirm};
 use crate::confirm::counterexample::Found;
-use crate::confirm::random_runs;
-use crate::error::{Conflict, Outcome, VerifyError, input};
+use crate::error::{Conflict, Outcome, VerifyError, other_error};
 use crate::mixed;
 use crate::mixed::Portfolio;
 use crate::mixed::growth;
 use crate::monitor::Application;
+use crate::rounds::random_runs;
 use crate::rounds::refinement::Refinement;
 use crate::rounds::safety::Safety;
 use crate::rounds::{causal, convergence, forgetting, liveness};
 use crate::scope::Scope;
+use crate::scope::round::{Method, Question, Reason, Round};
 use crate::scope::supervisor::Meter;
+use crate::system::confirmation::{confirm_recordings, confirmation_budget};
 use crate::system::occurring::{Gathered, Occurring};
 use crate::system::task::{Engines, Task};
-use crate::system::upgrade::Upgrade;
-use evidence::Evidence;
-use findings::{Conclusion, Ending, Environment, Findings, Judgement, Searched, Status};
+use crate::upgrade::Upgrade;
+use crate::verdicts::evidence::Evidence;
+use crate::verdicts::findings::{
+    Conclusion, Ending, Environment, Findings, Judgement, Searched, Status,
+};
+use crate::verdicts::unreached::Unreached;
 use honest::HonestRuns;
 use instances::Instances;
 use large_search::LargeSearchMeter;
 use lies::NewLies;
-use round::{Method, Question, Reason, Round};
-use unreached::Unreached;
 
 mod bounded;
-pub(crate) mod evidence;
-pub(crate) mod findings;
-pub(crate) mod first_limit;
 mod frozen;
 pub(crate) mod honest;
 pub(crate) mod hypotheses;
 pub(crate) mod instances;
 pub(crate) mod large_search;
 mod lies;
-pub(crate) mod round;
-pub(crate) mod unreached;
 mod vacuity;
 
-/// The number of states of a trial with liars: a short first search. The trial finds most values
-/// that occur. It also finds shortest counterexamples, which a search in transactions does not.
+/// The number of states of a trial (a short first search) with Byzantine nodes. The trial finds
+/// most values that occur. It also finds shortest counterexamples, which a search in transactions
+/// does not.
 const TRIAL_WITH_LIARS: u64 = 100_000;
 
-/// The number of states of a trial for global invariants beside other claims. If the system has
-/// more, the invariants get a trial of their own: the classes of the other claims may be endless.
+/// The number of states of a trial for global invariants together with other claims. If the system
+/// has more states, the invariants get a trial of their own, because the classes of the other
+/// claims may have infinitely many states.
 const TRIAL_OF_INVARIANTS: u64 = 10_000;
 
 /// Why refinements and claims about states are not judged with `[verify.forget]`.
-const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
+const NEEDS_WHOLE_STATES: &str =
+    "it needs the full state, but `[verify.forget]` drops part of the state";
 
-/// Why liveness properties are not judged if a deadline faults.
-const DEADLINE_FAULTS: &str = "a deadline faults in some run, and a real node then handles nothing \
-                               more: correct it, with the help of a search without `--allow-faults`";
+/// Why liveness properties are not judged if an action with a deadline fails at run time.
+const DEADLINE_FAULTS: &str = "an action with a deadline faults in some run, which would block a \
+                               real node for good: search without `--allow-faults` to see that run";
 
 /// Searches for runs that violate claims in a scope.
 ///
@@ -89,8 +89,8 @@ pub fn verify(
     Ok(findings)
 }
 
-/// Returns the reason to refuse a global invariant that holds, unless it also holds if the states
-/// that a node does not run keep their initial values.
+/// Checks that the verified global `claim` also holds if the state classes that a node does not run
+/// keep their initial values. Returns the reason to reject the claim if that cannot be shown.
 fn dependence_on_foreign_states(
     engines: &Engines<'_>,
     scope: &Scope,
@@ -104,22 +104,23 @@ fn dependence_on_foreign_states(
         Err(obstacle) => return Ok(Some(obstacle.to_string())),
     };
     let Some(frozen) = frozen::with_frozen_states(scope, reference, &foreign)? else {
-        return Ok(Some(foreign.refusal()));
+        return Ok(Some(foreign.rejection_reason()));
     };
     let engines = Engines { generated: None, lemmas: None, ..*engines };
-    let reference = frozen.deployment.reference().map_err(input)?;
+    let reference = frozen.deployment.reference().map_err(other_error)?;
     let mut findings = search_once(&engines, &frozen, &reference, &[claim])?;
-    Ok((*findings.status(claim) >= Status::Covered).then(|| foreign.refusal()))
+    Ok((*findings.status_mut(claim) >= Status::Covered).then(|| foreign.rejection_reason()))
 }
 
-/// Like [`verify`], with the computed values of the states that a node does not run.
+/// Runs all rounds for `claims`. Unlike [`verify`], it relies on the computed values of state
+/// classes that a node does not run.
 fn search_once(
     engines: &Engines<'_>,
     scope: &Scope,
     reference: &Reference,
     claims: &[Claim],
 ) -> Outcome<Findings> {
-    assert!(scope.is_case(), "a search has one set of liars");
+    assert!(scope.is_single_case(), "a search has one set of liars");
     if scope.bounds.mixing.is_alone() && engines.generated.is_some() {
         return Err(Conflict::MixedNative.into());
     }
@@ -128,55 +129,70 @@ fn search_once(
     let system = evc_spec::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
     reference.at_ease(|reference| {
         let mut whole = Task::new(engines, scope, reference.clone(), &system)?;
-        if let Err(reason) = bounded::impose(&mut whole)? {
-            return bounded::refused(claims, &reason);
+        if let Err(reason) = bounded::apply_bound(&mut whole)? {
+            return bounded::findings_for_rejected_bound(claims, &reason);
         }
-        let obstacle = |claim| upgrade.and_then(|upgrade| upgrade.obstacle(reference, claim));
+        let obstacle =
+            |claim| upgrade.and_then(|upgrade| upgrade.obstacle_to_claim(reference, claim));
         let judged: Vec<Claim> =
             claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
         let has_lies = !deployment.liars.is_empty() && whole.bounds.network.lies > 0;
-        let liars = has_lies.then(|| lies::liars(&whole, deployment, &system, &judged));
+        let liars = has_lies.then(|| lies::create_liars(&whole, deployment, &system, &judged));
         let mut plan = Plan::new(whole, liars.transpose()?, &judged)?;
         let mut meter = engines.supervisor.begin();
         if scope.bounds.mixing.is_alone() {
-            plan.findings =
-                mixed::without_search(&mut plan.whole, plan.liars.take(), &judged, &mut *meter)?;
-            plan.confirm()?;
+            plan.findings = mixed::check_with_mixed_runs_only(
+                &mut plan.whole,
+                plan.liars.take(),
+                &judged,
+                &mut *meter,
+            )?;
+            plan.confirm_findings()?;
         } else {
             plan.search(&mut *meter)?;
         }
-        upgrade.iter().for_each(|upgrade| restrict(&mut plan.findings, upgrade, reference));
+        if let Some(upgrade) = &upgrade {
+            withdraw_upgrade_verdicts(&mut plan.findings, upgrade, reference);
+        }
         for (place, claim) in claims.iter().enumerate() {
-            obstacle(*claim).iter().for_each(|reason| plan.findings.refuse(place, *claim, reason));
+            if let Some(reason) = &obstacle(*claim) {
+                plan.findings.insert_not_evaluated(place, *claim, reason);
+            }
         }
         if let Some(found) = &plan.findings.found {
-            plan.findings.postponed = plan.whole.postponed(found)?;
+            plan.findings.postponed = plan.whole.postponed_actions(found)?;
         }
         plan.findings.cut_states = plan.whole.bound.map(|bound| bound.cut_states.count());
         Ok(plan.findings)
     })
 }
 
-/// Takes back the verdicts that rest on wrong or missing observations of an upgrade.
-fn restrict(findings: &mut Findings, upgrade: &Upgrade, reference: &Reference) {
-    if let Some(reason) = upgrade.doubted() {
-        findings.withdraw(&reason);
+/// Withdraws the verdicts that rest on wrong or missing observations in an upgrade.
+fn withdraw_upgrade_verdicts(findings: &mut Findings, upgrade: &Upgrade, reference: &Reference) {
+    if let Some(reason) = upgrade.reason_for_doubt() {
+        findings.withdraw_all_verdicts(&reason);
     }
-    findings.retract(|claim, trace| upgrade.blindness(reference, claim, Some(trace)));
-    findings.doubt(|judgement| upgrade.blindness(reference, judgement.claim, None));
+    findings.retract_counterexample(|claim, trace| {
+        upgrade.hidden_values_reason(reference, claim, Some(trace))
+    });
+    findings.withdraw_held_verdicts(|judgement| {
+        upgrade.hidden_values_reason(reference, judgement.claim, None)
+    });
 }
 
-/// Whether a deterministic automaton decides a claim.
+/// Returns whether `claim` is a refinement or linearizability claim, which a deterministic
+/// automaton decides.
 fn is_refinement(reference: &Reference, claim: Claim) -> bool {
-    matches!(claim, Claim::Refinement(_)) || Linearizable::is(reference, claim)
+    matches!(claim, Claim::Refinement(_))
+        || Linearizable::is_linearizability_claim(reference, claim)
 }
 
 /// The state of a verification.
 struct Plan<'a> {
-    /// The rounds that are still to be taken, in order.
+    /// The rounds that remain to be run, in order.
     rounds: VecDeque<Round>,
     findings: Findings,
-    /// A counterexample from before the plan began again.
+    /// A counterexample that was found before the plan restarted.
     earlier: Option<Found>,
     /// The specification as the user has written it.
     whole: Task<'a>,
@@ -192,7 +208,7 @@ struct Plan<'a> {
     growth: Option<Outcome<Vec<String>>>,
     /// The mixed runs that accompany large searches, if any do.
     portfolio: Option<Portfolio>,
-    /// The claims that may apply to a run, although no search knows such a run.
+    /// The claims that may apply to a run, although no search has found such a run.
     applications: BTreeMap<Claim, Application>,
     /// Whether it matters if a claim that holds is vacuous.
     decides_vacuity: bool,
@@ -204,7 +220,7 @@ struct Plan<'a> {
 struct Shared {
     refinement: Option<Refinement>,
     safety: Option<Safety>,
-    /// The coverage of the trial that has given way to the current round.
+    /// The coverage of the trial that the current round has replaced.
     trial: Option<Coverage>,
 }
 
@@ -218,7 +234,7 @@ impl<'a> Plan<'a> {
             findings: Findings::default(),
             earlier: None,
             instances,
-            portfolio: Portfolio::accompanies(&whole).then(portfolio),
+            portfolio: Portfolio::is_enabled_for(&whole).then(portfolio),
             whole,
             instantiated: None,
             liars,
@@ -230,39 +246,41 @@ impl<'a> Plan<'a> {
             decides_vacuity: true,
             shared: Shared::default(),
         };
-        plan.begin(Reason::First)?;
+        plan.restart_rounds(Reason::First)?;
         Ok(plan)
     }
 
-    /// Takes all rounds, and completes the findings.
+    /// Runs all rounds, and completes the findings.
     fn search(&mut self, meter: &mut dyn Meter) -> Outcome {
-        self.take_rounds(meter)?;
+        self.run_rounds(meter)?;
         self.explain_limit(meter)?;
         self.try_other_places(meter)
     }
 
-    /// Takes all rounds, and confirms their findings.
-    fn take_rounds(&mut self, meter: &mut dyn Meter) -> Outcome {
+    /// Runs the remaining rounds, and confirms their findings.
+    fn run_rounds(&mut self, meter: &mut dyn Meter) -> Outcome {
         while let Some(round) = self.rounds.pop_front() {
-            if !self.needs(&round) {
+            if !self.needs_round(&round) {
                 continue;
             }
             meter.round(&round);
-            if let Some(ending) = self.take(&round, meter)? {
-                self.follow(round, ending, meter)?;
+            if let Some(ending) = self.run_round(&round, meter)? {
+                self.handle_ending(round, ending, meter)?;
             }
         }
-        if let Some(found) = self.earlier.take().filter(|_| self.findings.found.is_none()) {
+        if let Some(found) = self.earlier.take()
+            && self.findings.found.is_none()
+        {
             self.findings.record_counterexample(found);
         }
         if let Some(portfolio) = &mut self.portfolio {
             let is_full = matches!(self.findings.limit.get(), Some((Limit::Memory(_), _)));
             if is_full && self.findings.found.is_none() && self.whole.supervisor.has_deadline() {
-                portfolio.use_up(&self.whole, meter)?;
+                portfolio.use_remaining_time(&self.whole, meter)?;
             }
-            portfolio.report(&mut self.findings)?;
+            portfolio.add_to_findings(&mut self.findings)?;
         }
-        self.confirm()?;
+        self.confirm_findings()?;
         self.list_unreached()
     }
 
@@ -275,8 +293,9 @@ impl<'a> Plan<'a> {
         self.instantiated.as_ref().unwrap_or(&self.whole)
     }
 
-    /// Forgets all verdicts, and lists the rounds for the current lies and instances.
-    fn begin(&mut self, reason: Reason) -> Outcome {
+    /// Discards all verdicts, and schedules the rounds for the current Byzantine messages and
+    /// instances.
+    fn restart_rounds(&mut self, reason: Reason) -> Outcome {
         if let Some(liars) = &self.liars {
             self.whole.bounds.lies = Some(liars.lies());
         }
@@ -290,10 +309,10 @@ impl<'a> Plan<'a> {
         let reference = self.task().reference.clone();
         let (refinements, others): (Vec<_>, Vec<_>) =
             claims.iter().partition(|claim| is_refinement(&reference, **claim));
-        // With `[verify.forget]`, the round for convergences refuses all claims about states.
+        // With `[verify.forget]`, the round for convergences rejects all claims about states.
         let (convergences, others) = others.into_iter().partition(|claim| {
             reference.is_convergence(*claim)
-                || self.whole.forgets() && reference.is_global_invariant(*claim)
+                || self.whole.uses_forgetting() && reference.is_global_invariant(*claim)
         });
         // Undelivered messages multiply the states and allow no reductions, so the claims that read
         // them have rounds of their own.
@@ -303,7 +322,8 @@ impl<'a> Plan<'a> {
         let (convergences_with_messages, convergences) = split(convergences);
         let (invariants_with_messages, others) = split(others);
         let questions = refinements.into_iter().map(|claim| (Question::Refinement, vec![claim]));
-        let safety = if self.whole.forgets() { Question::Forgetting } else { Question::Safety };
+        let safety =
+            if self.whole.uses_forgetting() { Question::Forgetting } else { Question::Safety };
         let has_messages = !invariants_with_messages.is_empty();
         let questions = questions.chain([(safety, others)]);
         let questions = questions.chain(has_messages.then_some((safety, invariants_with_messages)));
@@ -316,13 +336,14 @@ impl<'a> Plan<'a> {
             (Question::Values, Vec::new()),
             (Question::RandomRuns, Vec::new()),
         ]);
-        self.rounds = questions.map(|(question, claims)| self.round(question, claims)).collect();
+        self.rounds =
+            questions.map(|(question, claims)| self.first_round(question, claims)).collect();
         self.rounds[0].reason = reason;
         Ok(())
     }
 
-    /// The first round for a question.
-    fn round(&self, question: Question, claims: Vec<Claim>) -> Round {
+    /// Creates the first round for `question` and `claims`.
+    fn first_round(&self, question: Question, claims: Vec<Claim>) -> Round {
         let bounds = &self.task().bounds;
         let method = bounds
             .route
@@ -340,17 +361,18 @@ impl<'a> Plan<'a> {
         let trial = trial.and_then(|states| match bounds.states_max {
             // The states of a search in transactions may be within the limit.
             Some(max) if max <= states => {
-                let is_side_task = self.liars.as_ref().is_some_and(Liars::have_other_places);
+                let is_side_task = self.liars.as_ref().is_some_and(Liars::uses_other_places);
                 (self.task().has_transactions_with_liars() && !is_side_task).then_some(max)
             }
             _ => Some(states),
         });
-        // Merging equal messages adds runs, and one of them could be the only one inside a bound.
+        // Merging equal messages adds runs, and such a run could be the only one inside a bound.
         let due = if self.whole.bound.is_some() { u32::MAX } else { 1 };
         Round { question, claims, reason: Reason::First, method, trial, due }
     }
 
-    /// The global invariants among some claims, if there are other claims too, and no liars.
+    /// Returns the global invariants among `claims`, if there are both invariants and other claims,
+    /// and no Byzantine nodes.
     fn invariants_among(&self, claims: &[Claim]) -> Option<Vec<Claim>> {
         let mut invariants = claims.to_vec();
         invariants.retain(|claim| self.task().reference.is_global_invariant(*claim));
@@ -359,7 +381,7 @@ impl<'a> Plan<'a> {
     }
 
     /// Whether a round can still change the findings.
-    fn needs(&self, round: &Round) -> bool {
+    fn needs_round(&self, round: &Round) -> bool {
         let findings = &self.findings;
         match round.question {
             Question::Values => true,
@@ -371,7 +393,8 @@ impl<'a> Plan<'a> {
             }
             Question::Liveness | Question::Convergence => !round.claims.is_empty(),
             Question::Zeno => {
-                self.whole.bounds.network.delays == Delays::Timed && findings.needs_time()
+                self.whole.bounds.network.delays == Delays::Timed
+                    && findings.depends_on_time_passing()
             }
             Question::DeadlineFaults => {
                 let bounds = &self.whole.bounds;
@@ -384,90 +407,95 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// Takes a round. If the round was a search for violations, returns how it has ended.
-    fn take(&mut self, round: &Round, plain: &mut dyn Meter) -> Outcome<Option<Ending>> {
+    /// Runs `round`. If it was a search for violations, returns how it ended.
+    fn run_round(&mut self, round: &Round, plain: &mut dyn Meter) -> Outcome<Option<Ending>> {
         let task = self.instantiated.as_ref().unwrap_or(&self.whole);
         let Shared { refinement, safety, .. } = &mut self.shared;
         let is_first_question = matches!(round.question, Question::Safety | Question::Refinement);
         let portfolio =
-            self.portfolio.as_mut().filter(|_| is_first_question).zip(Some(&self.whole));
+            if is_first_question { self.portfolio.as_mut().zip(Some(&self.whole)) } else { None };
         let meter =
             &mut LargeSearchMeter { meter: plain, task, growth: &mut self.growth, portfolio };
         Ok(Some(match round.question {
-            Question::Refinement | Question::Convergence if task.forgets() => {
+            Question::Refinement | Question::Convergence if task.uses_forgetting() => {
                 Searched::refused(&round.claims, &Refused::new(NEEDS_WHOLE_STATES)).into()
             }
-            Question::Refinement => Refinement::round(refinement, task, round, meter)?,
-            Question::Safety => Safety::round(safety, task, round, meter)?,
-            Question::Liveness | Question::Convergence if let Some(reason) = task.cuts_runs() => {
+            Question::Refinement => Refinement::run_round(refinement, task, round, meter)?,
+            Question::Safety => Safety::run_round(safety, task, round, meter)?,
+            Question::Liveness | Question::Convergence
+                if let Some(reason) = task.obstacle_to_liveness() =>
+            {
                 Searched::refused(&round.claims, &reason).into()
             }
             Question::Liveness if task.bounds.route.is_some() => {
-                Safety::round(safety, task, round, meter)?
+                Safety::run_round(safety, task, round, meter)?
             }
-            Question::Liveness => liveness::round(task, round, meter)?,
-            Question::Convergence => convergence::round(task, round, meter)?,
-            Question::Forgetting => forgetting::round(task, round, meter)?,
-            Question::Causal => causal::round(task, round, meter)?.into(),
+            Question::Liveness => liveness::run_liveness_round(task, round, meter)?,
+            Question::Convergence => convergence::run_convergence_round(task, round, meter)?,
+            Question::Forgetting => forgetting::run_forgetting_round(task, round, meter)?,
+            Question::Causal => causal::run_causal_round(task, round, meter)?.into(),
             Question::Zeno => {
-                let limit = task.zeno_limit(&mut self.findings.states_needed, meter)?;
-                self.findings.miss(limit);
+                let limit = task.search_for_zeno_run(&mut self.findings.states_needed, meter)?;
+                self.findings.record_missed_runs(limit);
                 return Ok(None);
             }
             Question::DeadlineFaults => {
                 match task.has_faulting_deadline(&mut self.findings.states_needed, meter)? {
                     Ok(false) => {}
-                    Ok(true) => self.findings.doubt(|judgement| {
+                    Ok(true) => self.findings.withdraw_held_verdicts(|judgement| {
                         let is_liveness = judgement.environment == Environment::CompleteRuns;
                         is_liveness.then(|| DEADLINE_FAULTS.to_owned())
                     }),
-                    Err(limit) => self.findings.miss(Some(limit)),
+                    Err(limit) => self.findings.record_missed_runs(Some(limit)),
                 }
                 return Ok(None);
             }
-            Question::Values => return self.close(plain).map(|()| None),
+            Question::Values => return self.restart_or_finish(plain).map(|()| None),
             Question::RandomRuns => {
-                return random_runs::round(&self.whole, &mut self.findings).map(|()| None);
+                return random_runs::check_with_random_runs(&self.whole, &mut self.findings)
+                    .map(|()| None);
             }
         }))
     }
 
-    /// Records the result of a search, and adds the rounds that it makes necessary.
-    fn follow(&mut self, round: Round, ending: Ending, meter: &mut dyn Meter) -> Outcome {
+    /// Records the result of `round`, and schedules the rounds that it makes necessary.
+    fn handle_ending(&mut self, round: Round, ending: Ending, meter: &mut dyn Meter) -> Outcome {
         let mut searched = match ending {
             Ending::Again(Reason::OneClaimEach) => {
                 let alone = |claim: &Claim| Round { claims: vec![*claim], ..round.clone() };
                 for round in round.claims.iter().rev().map(alone) {
-                    self.repeat(round, Reason::OneClaimEach);
+                    self.repeat_round(round, Reason::OneClaimEach);
                 }
                 return Ok(());
             }
             Ending::Without(faulting) => {
-                self.leave_out(round, faulting);
+                self.repeat_without_faulting(round, faulting);
                 return Ok(());
             }
             Ending::Again(reason) => {
-                self.repeat(round, reason);
+                self.repeat_round(round, reason);
                 return Ok(());
             }
             Ending::Done(searched) => *searched,
         };
-        searched.values.iter().for_each(|values| self.gathered.add(values));
+        if let Some(values) = &searched.values {
+            self.gathered.add(values);
+        }
         let is_cut = matches!(searched.limit, Some(Limit::States(_))) && searched.found.is_none();
         if round.trial.is_some() && is_cut {
-            if self.has_new_lies(true)? {
-                return self.begin(Reason::NewValues);
+            if self.learn_new_lies(true)? {
+                return self.restart_rounds(Reason::NewValues);
             }
             let is_again = |next: &Round| round.claims.iter().any(|it| next.claims.contains(it));
             if self.rounds.iter().any(is_again) {
                 // This was the trial of the invariants alone.
                 self.shared = Shared::default();
             } else {
-                self.repeat(Round { trial: None, ..round.clone() }, Reason::ManyStates);
+                self.repeat_round(Round { trial: None, ..round.clone() }, Reason::ManyStates);
             }
             if let Some(claims) = self.invariants_among(&round.claims) {
                 self.shared = Shared::default();
-                self.repeat(Round { claims, ..round }, Reason::ManyStates);
+                self.repeat_round(Round { claims, ..round }, Reason::ManyStates);
             }
             self.shared.trial = Some(searched.coverage);
             return Ok(());
@@ -475,7 +503,7 @@ impl<'a> Plan<'a> {
         let needs_copies =
             searched.claims.iter().any(|(_, it)| matches!(it, Evidence::NeedsCopies));
         if needs_copies && searched.limit.is_none() && round.due < self.whole.bounds.due_max {
-            self.repeat(Round { due: 2 * round.due, ..round }, Reason::MoreCopies);
+            self.repeat_round(Round { due: 2 * round.due, ..round }, Reason::MoreCopies);
             return Ok(());
         }
         meter.end(&searched.coverage);
@@ -484,36 +512,39 @@ impl<'a> Plan<'a> {
             let trial = self.shared.trial.filter(|trial| trial.states > searched.coverage.states);
             searched.coverage = trial.unwrap_or(searched.coverage);
         }
-        // A claim holds only if its own round was complete. But other rounds rely on this one for
+        // A claim holds only if its own round was complete. But other rounds rely on this round for
         // the values with which keys are compared.
         let is_partial = searched.limit.is_some() || searched.found.is_some();
         if is_partial && round.question == Question::Safety && !self.task().compared.is_empty() {
-            self.gathered.cut();
+            self.gathered.mark_incomplete();
         }
-        self.record(searched);
+        self.record_result(searched);
         Ok(())
     }
 
-    /// Records the last round for a question.
-    fn record(&mut self, searched: Searched) {
+    /// Records the result of the final round for a question, and removes its claims from later
+    /// rounds.
+    fn record_result(&mut self, searched: Searched) {
         self.shared = Shared::default();
         for (claim, _) in &searched.claims {
             self.applications.remove(claim);
-            self.rounds.iter_mut().for_each(|later| later.claims.retain(|other| other != claim));
+            for later in &mut self.rounds {
+                later.claims.retain(|other| other != claim);
+            }
         }
-        self.pass_on(&searched);
+        self.forward_undecided_claims(&searched);
         if searched.limit.is_some() {
             let judged = searched.claims.iter().filter(|(_, evidence)| evidence.is_searched());
-            let claims = judged.map(|(claim, _)| self.instances.claim_of_text(*claim));
+            let claims = judged.map(|(claim, _)| self.instances.original_claim(*claim));
             self.findings.limit.attribute_to(claims);
         }
-        let open = self.findings.record(searched);
+        let open = self.findings.record_search(searched);
         self.applications.extend(open.into_iter().map(|open| (open.claim.claim, open)));
     }
 
-    /// Repeats a round without the claims that read a class with a fault. A run without that fault
-    /// may still violate them, so each gets a search of its own.
-    fn leave_out(&mut self, mut round: Round, faulting: Vec<(Claim, Refused)>) {
+    /// Repeats `round` without the claims in `faulting`, which read a class that fails at run time.
+    /// A run without that error may still violate them, so each gets a search of its own.
+    fn repeat_without_faulting(&mut self, mut round: Round, faulting: Vec<(Claim, Refused)>) {
         let mut invariants: Vec<Claim> = faulting.iter().map(|(claim, _)| *claim).collect();
         invariants
             .retain(|it| round.claims.len() > 1 && self.task().reference.is_global_invariant(*it));
@@ -528,30 +559,30 @@ impl<'a> Plan<'a> {
             claims: faulting.into_iter().map(evidence).collect(),
             ..Searched::default()
         };
-        self.record(searched);
+        self.record_result(searched);
         for claims in invariants.into_iter().map(|it| vec![it]).chain([round.claims]) {
-            let again = self.round(round.question, claims);
+            let again = self.first_round(round.question, claims);
             self.rounds.push_front(Round { reason: Reason::ObservedFault, ..again });
         }
     }
 
-    /// Adds the round that repeats another one.
-    fn repeat(&mut self, round: Round, reason: Reason) {
+    /// Schedules `round` to run again next, with the method that suits `reason`.
+    fn repeat_round(&mut self, round: Round, reason: Reason) {
         let method = match (reason, round.method) {
             (Reason::ManyStates, _) => Method::Reduced,
             (Reason::Shorter, _) => Method::AllOrders,
             (Reason::AnyRun, _) => Method::Strategy(Strategy::Swarm, 0),
             // The search for a run to another violation is over.
             (Reason::NewResiduals | Reason::Refuted, Method::AllOrders | Method::Strategy(..)) => {
-                self.round(round.question, Vec::new()).method
+                self.first_round(round.question, Vec::new()).method
             }
             (_, method) => method,
         };
         self.rounds.push_front(Round { reason, method, ..round });
     }
 
-    /// Gives the claims that a search could not decide to the rounds that can.
-    fn pass_on(&mut self, searched: &Searched) {
+    /// Hands the claims that `searched` could not decide to the later rounds that can decide them.
+    fn forward_undecided_claims(&mut self, searched: &Searched) {
         let position = |rounds: &VecDeque<Round>, question| {
             let position = rounds.iter().position(|round| round.question == question);
             position.expect("it comes after those that pass claims on")
@@ -563,7 +594,7 @@ impl<'a> Plan<'a> {
                     self.rounds[liveness].claims.push(*claim);
                 }
                 Evidence::NeedsCauses(_) if searched.limit.is_none() => {
-                    let round = self.round(Question::Causal, vec![*claim]);
+                    let round = self.first_round(Question::Causal, vec![*claim]);
                     self.rounds.insert(position(&self.rounds, Question::Zeno), round);
                 }
                 _ => {}
@@ -571,64 +602,70 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// Begins again if liars or instances have new values. Otherwise completes the findings.
-    fn close(&mut self, meter: &mut dyn Meter) -> Outcome {
+    /// Restarts the plan if Byzantine nodes or instances have new values. Otherwise completes the
+    /// findings.
+    fn restart_or_finish(&mut self, meter: &mut dyn Meter) -> Outcome {
         let is_settled = self.is_decided_by_mixed_runs() && self.findings.found.is_none();
-        let has_new_instances =
-            !is_settled && self.instances.revise(&self.whole, &self.findings, &self.gathered)?;
-        if self.has_new_lies(false)? || has_new_instances || self.imitates_more(meter)? {
+        let has_new_instances = !is_settled
+            && self.instances.update_after_rounds(&self.whole, &self.findings, &self.gathered)?;
+        if self.learn_new_lies(false)? || has_new_instances || self.learn_honest_messages(meter)? {
             self.keep_counterexample()?;
-            return self.begin(Reason::NewValues);
+            return self.restart_rounds(Reason::NewValues);
         }
-        if self.instances.are_partial() && self.findings.found.is_none() {
+        if self.instances.may_be_incomplete() && self.findings.found.is_none() {
             // Only a limit keeps values from being tried. It may have come after the last search.
             let coverage = self.findings.coverage;
-            self.findings.limit.hit(Some(meter.reason(Limit::Stopped)), coverage);
+            self.findings.limit.record_hit(Some(meter.reason(Limit::Stopped)), coverage);
         }
         if self.decides_vacuity {
-            self.decide_applications(meter)?;
+            self.decide_vacuity(meter)?;
         }
-        self.instances.gather(&self.whole, &mut self.findings)?;
+        self.instances.merge_instance_verdicts(&self.whole, &mut self.findings)?;
         if self.decides_vacuity {
-            hypotheses::require_runs(&self.whole, &mut self.findings)?;
+            hypotheses::require_witness_runs(&self.whole, &mut self.findings)?;
         }
         if let Some(liars) = &self.liars {
-            self.findings.record_lies(liars.lying());
+            self.findings.record_lies(liars.summary());
         }
         self.findings.lies.clone_from(&self.whole.bounds.lies);
         Ok(())
     }
 
-    /// Keeps the counterexample of a plan that begins again, because the repetition may end at a
-    /// limit before it finds one.
+    /// Saves the counterexample before the plan restarts, because the repetition may hit a limit
+    /// before it finds one.
     fn keep_counterexample(&mut self) -> Outcome {
         let Some(found) = &self.findings.found else { return Ok(()) };
-        if self.instances.is_certain(&self.whole, found)? {
-            self.instances.gather(&self.whole, &mut self.findings)?;
+        if self.instances.has_occurring_values(&self.whole, found)? {
+            self.instances.merge_instance_verdicts(&self.whole, &mut self.findings)?;
             self.earlier = self.findings.found.take();
         }
         Ok(())
     }
 
-    /// Lets the definition of the language take the steps on which the findings depend.
-    fn confirm(&mut self) -> Outcome {
+    /// Has the reference interpreter repeat the steps on which the findings depend.
+    fn confirm_findings(&mut self) -> Outcome {
         let findings = &mut self.findings;
         let recordings = self.whole.recordings.take();
         let found = findings.found.as_ref();
         let run =
-            found.map(|found| self.whole.record(found.network, &found.choices)).transpose()?;
-        let confirmed = confirm(run.as_slice(), u64::MAX, 1).and_then(|_| {
+            found.map(|found| self.whole.record_run(found.network, &found.choices)).transpose()?;
+        let confirmed = confirm_recordings(run.as_slice(), u64::MAX, 1).and_then(|_| {
             let searches = [Some(findings.coverage), findings.liveness_coverage].into_iter();
-            // When the time is over, only the least sample is compared.
+            // When the time is up, only the minimum sample is compared.
             let searches = searches.filter(|_| !self.whole.supervisor.is_over());
             let transitions = searches.flatten().map(|coverage| coverage.transitions).sum();
-            let confirm =
-                || confirm(&recordings, affordable_work(transitions), self.whole.bounds.threads);
+            let confirm = || {
+                confirm_recordings(
+                    &recordings,
+                    confirmation_budget(transitions),
+                    self.whole.bounds.threads,
+                )
+            };
             findings.depends_on_searches().then(confirm).transpose()
         });
         match confirmed {
             Ok(confirmed) => findings.confirmation = confirmed.map(Ok),
-            Err(miscompilation) => findings.reject(miscompilation),
+            Err(miscompilation) => findings.record_miscompilation(miscompilation),
         }
         Ok(())
     }
@@ -651,12 +688,14 @@ impl<'a> Plan<'a> {
         let Conclusion::Cut(limit, _) = self.findings.conclusion() else { return Ok(()) };
         if !matches!(limit, Limit::Endless | Limit::Standstill) {
             let known = self.growth.take();
-            self.findings.growth = known.unwrap_or_else(|| growth::find(&self.whole, meter))?;
+            self.findings.growth =
+                known.unwrap_or_else(|| growth::describe_growing_parts(&self.whole, meter))?;
         }
         Ok(())
     }
 
-    /// Whether another search would not improve the findings.
+    /// Returns whether further searches are pointless, because there is a counterexample, a limit
+    /// was hit, or the time is up.
     fn is_over(&self) -> bool {
         self.findings.found.is_some()
             || self.findings.limit.is_some()

@@ -11,7 +11,7 @@ use evc_reference::Claim;
 /// Why a name is not a goal.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoGoal {
-    /// Nothing has the name.
+    /// Nothing in the specification has this name.
     #[error("there is no condition, proposition, class or message `{name}`")]
     Unknown {
         /// The name.
@@ -19,10 +19,10 @@ pub enum NoGoal {
         /// The names of all goals.
         known: Vec<String>,
     },
-    /// It is a property of all runs.
+    /// The name refers to a property of all runs.
     #[error("`{0}` is a property of all runs, not something that happens in one")]
     Property(String),
-    /// It has another type.
+    /// The name refers to something that is neither a proposition nor a class.
     #[error("`{name}` is neither a proposition nor a class: its type is `{ty}`")]
     Other {
         /// The name.
@@ -32,28 +32,31 @@ pub enum NoGoal {
     },
 }
 
-/// Adds the claim that something never happens: that a condition is never true, that a proposition
-/// is false in every run, that a class never produces a value, or that a message is never received.
+/// Adds the claim that the goal `name` never happens: that a condition is never true, that a
+/// proposition is false in every run, that a class never produces a value, or that a message is
+/// never received.
 ///
 /// # Errors
 /// If the name is none of these.
-pub fn never(hir: &mut Hir, name: &str) -> Result<Claim, NoGoal> {
+pub fn add_never_claim(hir: &mut Hir, name: &str) -> Result<Claim, NoGoal> {
     // As a claim, a condition already says that no run reaches it.
-    if let Some(condition) = hir.condition(name) {
+    if let Some(condition) = hir.find_condition(name) {
         return Ok(Claim::Property(condition));
     }
-    let happens = goal(hir, name)?;
-    let proposition = negated(hir, happens);
+    let happens = goal_proposition(hir, name)?;
+    let proposition = negate_goal(hir, happens);
     hir.guarantees.push(Guarantee { proposition, assumptions: Vec::new() });
     Ok(Claim::Guarantee(hir.guarantees.len() as u32 - 1))
 }
 
-/// The negation of `happens`. It names the values for which `happens` would be true, so that a
-/// violation shows them.
-fn negated(hir: &mut Hir, happens: Expr) -> Expr {
+/// Negates `happens`, turning its leading existential quantifiers into universal quantifiers, so
+/// that a violation shows their values. For example, "there is an x with p" becomes "for all x, not
+/// p".
+fn negate_goal(hir: &mut Hir, happens: Expr) -> Expr {
     let Expr { kind, ty, span } = happens;
     if let ExprKind::Quantified(Quantifier::Exists, variables, body) = kind {
-        let kind = ExprKind::Quantified(Quantifier::Forall, variables, negated(hir, *body).into());
+        let kind =
+            ExprKind::Quantified(Quantifier::Forall, variables, negate_goal(hir, *body).into());
         return Expr { kind, ty, span };
     }
     let happens = Expr { kind, ty, span };
@@ -63,11 +66,11 @@ fn negated(hir: &mut Hir, happens: Expr) -> Expr {
     Expr { kind, ty, span }
 }
 
-/// The proposition that the goal `name` is reached.
-fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
+/// Looks up the goal `name`, and returns the proposition that it is reached.
+fn goal_proposition(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     let base = name.strip_suffix("'base").unwrap_or(name);
     let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
-    // A later definition hides earlier ones of its name.
+    // A later definition shadows earlier definitions with the same name.
     let latest = defs.filter(|(_, def)| def.include.is_none() && def.name == name).last();
     if let Some((id, def)) = latest {
         let ty = def.scheme.ty;
@@ -77,7 +80,7 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
             View::Con(Con::Prop, _) => Ok(def.body.clone()),
             View::Con(Con::Class, [value]) if def.scheme.generics.is_empty() => {
                 let value = *value;
-                Ok(observed(hir, expr(ExprKind::Global(id, Vec::new())), value))
+                Ok(produces_some_value(hir, expr(ExprKind::Global(id, Vec::new())), value))
             }
             _ => Err(NoGoal::Other { name: name.to_owned(), ty: hir.types.show(ty) }),
         };
@@ -90,7 +93,7 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
         let span = message.span;
         let ty = hir.types.con(Con::Class, [value]);
         let kind = ExprKind::Component(id, Component::Base);
-        return Ok(observed(hir, Expr { kind, ty, span }, value));
+        return Ok(produces_some_value(hir, Expr { kind, ty, span }, value));
     }
     if hir.properties.iter().any(|property| property.include.is_none() && property.name == name) {
         return Err(NoGoal::Property(name.to_owned()));
@@ -104,8 +107,8 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     Err(NoGoal::Unknown { name: name.to_owned(), known: known.collect() })
 }
 
-/// The proposition that a class produces a value at some event.
-fn observed(hir: &mut Hir, class: Expr, value: TyId) -> Expr {
+/// Builds the proposition that `class` produces some value of type `value` at some event.
+fn produces_some_value(hir: &mut Hir, class: Expr, value: TyId) -> Expr {
     let prop = hir.types.atom(Con::Prop);
     let span = class.span;
     let event = hir.types.atom(Con::Event);

@@ -1,7 +1,7 @@
 //! The scope of a verification: everything that its verdicts cover, as one value.
 //!
-//! Searches, liars, upgrades and the last line of the report all read it, and none has a bound of
-//! its own.
+//! Searches, Byzantine nodes, upgrades and the last line of the report all read the scope, and none
+//! has a bound of its own.
 
 use std::sync::Arc;
 
@@ -11,32 +11,36 @@ use evc_runtime::{Header, Loc};
 use evc_search::{Delays, Network};
 
 use crate::error::{Conflict, Outcome};
-use crate::system::upgrade::Upgrade;
+use crate::upgrade::Upgrade;
 use bounds::{Bounds, ReductionKind};
 
 pub(crate) mod bounds;
+pub(crate) mod budget;
 pub(crate) mod fairness;
 pub(crate) mod mixing;
+pub(crate) mod round;
 pub(crate) mod settings;
 pub(crate) mod supervisor;
 pub(crate) mod suspicion;
 
-/// The runs that a verification is about. [`Settings::resolve`](crate::Settings::resolve) makes it.
+/// The runs that a verification covers. It is created by
+/// [`Settings::resolve`](crate::Settings::resolve).
 #[derive(Clone)]
 pub struct Scope {
     /// The nodes, the clients, the nodes and links that may fail, and the messages that
     /// `[verify.only]` allows.
     pub deployment: Deployment,
-    /// The numbers of failures, lies and values, and the limits of the searches.
+    /// The bounds on failures, Byzantine messages and values, and the limits of the searches.
     pub bounds: Bounds,
-    /// The sets of nodes that may lie. Without liars, this is one empty set.
+    /// The sets of nodes that may be Byzantine. Without Byzantine nodes, this is one empty set.
     pub liars: Vec<Vec<Loc>>,
     /// The upgrade that the nodes go through, if any.
     pub upgrade: Option<Arc<Upgrade>>,
 }
 
 impl Scope {
-    /// The scopes with one set of liars each, which together have the runs of this one.
+    /// Splits this scope into one scope for each set of Byzantine nodes. Together they have the
+    /// same runs.
     pub fn cases(&self) -> impl Iterator<Item = Self> {
         self.liars.iter().map(|liars| Self {
             deployment: if liars.is_empty() {
@@ -50,13 +54,14 @@ impl Scope {
         })
     }
 
-    /// Whether the deployment has the only set of liars of this scope.
-    pub(crate) fn is_case(&self) -> bool {
+    /// Returns whether this scope has exactly one set of Byzantine nodes, which is that of its
+    /// deployment.
+    pub(crate) fn is_single_case(&self) -> bool {
         self.liars == [self.deployment.liars.clone()]
     }
 
-    /// Lets each node begin with an older version. The first messages with the header `held` are
-    /// sent when all nodes are new.
+    /// Makes each node start with the `old` version and be upgraded later. Initial messages with
+    /// the header `held` are sent only once all nodes are upgraded.
     ///
     /// # Errors
     /// If the scope has timed delays or liars, a version cannot run, or there is no such message.
@@ -78,8 +83,8 @@ impl Scope {
         self.deployment.notices_restarts()
     }
 
-    /// Whether a node that restarts with its state is the same as a slow node on a network. A
-    /// search without crashes then covers any number of such restarts.
+    /// Returns whether, on `network`, a node that restarts with its state behaves like a slow node.
+    /// A search without crashes then covers any number of such restarts.
     pub fn restart_is_delay(&self, network: Network) -> bool {
         !network.waits() && !self.notices_restarts()
     }
@@ -92,7 +97,8 @@ impl Scope {
         self.bounds.given.crash = crashes;
         self.bounds.network.crash = crashes;
         if self.notices_restarts() {
-            // A proof holds on any network, but sees restarts only if this one has crashes.
+            // A proof holds on any network, but covers restarts only if the searched network has
+            // crashes.
             self.bounds.reductions.remove(&ReductionKind::Proof);
         }
     }

@@ -1,7 +1,9 @@
-//! The memory allocator of the `evc` command, which makes a lack of memory an error with a status.
+//! The memory allocator of the `evc` command. When memory runs out, it prints an error and exits
+//! with a defined status.
 //!
-//! Compiling and searching allocate many small values. This is a package of its own because cargo
-//! optimises this one and not the command, whose parts are only called now and then.
+//! Compiling and searching allocate many small values. The allocator is a separate package so that
+//! cargo optimises it; the command itself is not optimised, because its code runs only
+//! occasionally.
 //!
 //! Rust aborts if an allocation fails, and its hook for that case is not stable. So only the
 //! allocator can end the program in another way, and an allocator needs `unsafe`. It cannot
@@ -15,7 +17,8 @@ use std::sync::atomic::{AtomicU8, Ordering};
 
 use mimalloc::MiMalloc;
 
-/// The exit status for a lack of memory: that of other errors of the environment.
+/// The default exit status when memory runs out. It is the same as for other errors of the
+/// environment.
 pub const USUAL_STATUS: u8 = 2;
 
 /// The error message. It is a constant, because no memory is left to format one.
@@ -30,7 +33,7 @@ static STATUS: AtomicU8 = AtomicU8::new(USUAL_STATUS);
 #[global_allocator]
 static ALLOCATOR: Exiting = Exiting;
 
-/// An allocator that ends the program where mimalloc fails.
+/// An allocator that wraps mimalloc, and exits the program if an allocation fails.
 struct Exiting;
 
 // SAFETY: each method passes its arguments to mimalloc, and returns mimalloc's result or ends the
@@ -38,17 +41,17 @@ struct Exiting;
 unsafe impl GlobalAlloc for Exiting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         // SAFETY: the caller has the same obligations.
-        or_exit(unsafe { MiMalloc.alloc(layout) })
+        exit_if_null(unsafe { MiMalloc.alloc(layout) })
     }
 
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
         // SAFETY: the caller has the same obligations.
-        or_exit(unsafe { MiMalloc.alloc_zeroed(layout) })
+        exit_if_null(unsafe { MiMalloc.alloc_zeroed(layout) })
     }
 
     unsafe fn realloc(&self, block: *mut u8, layout: Layout, size: usize) -> *mut u8 {
         // SAFETY: the caller has the same obligations, and each block comes from mimalloc.
-        or_exit(unsafe { MiMalloc.realloc(block, layout, size) })
+        exit_if_null(unsafe { MiMalloc.realloc(block, layout, size) })
     }
 
     unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
@@ -57,16 +60,18 @@ unsafe impl GlobalAlloc for Exiting {
     }
 }
 
-/// Sets the exit status for a lack of memory. A search, for example, is then incomplete.
-pub fn set_status(status: u8) {
+/// Sets the exit status for running out of memory. For example, a search sets the status for
+/// "incomplete".
+pub fn set_exit_status(status: u8) {
     STATUS.store(status, Ordering::Relaxed);
 }
 
-/// Ends the program for a lack of memory if the system has none left. The start of a thread takes
-/// memory without asking the allocator, and panics or aborts if it gets none.
+/// Exits with the out-of-memory error if the system cannot map a few more MiB. This is needed
+/// because starting a thread takes memory without the allocator, and panics or aborts if there is
+/// none.
 #[cfg(target_os = "linux")]
 pub fn exit_if_exhausted() {
-    /// A size above that of a thread's usual stack.
+    /// A size that is larger than a thread's usual stack.
     const PROBE_BYTES: usize = 3 << 20;
 
     let access = libc::PROT_READ | libc::PROT_WRITE;
@@ -74,15 +79,15 @@ pub fn exit_if_exhausted() {
     // SAFETY: a mapping without a fixed address replaces no other one.
     let probe = unsafe { libc::mmap(std::ptr::null_mut(), PROBE_BYTES, access, flags, -1, 0) };
     if probe == libc::MAP_FAILED {
-        exit();
+        exit_out_of_memory();
     }
     // SAFETY: nothing else knows this mapping.
     unsafe { libc::munmap(probe, PROBE_BYTES) };
 }
 
-/// Calls [`exit_if_exhausted`] before each abort.
+/// Installs a SIGABRT handler that calls [`exit_if_exhausted`] before the program aborts.
 #[cfg(target_os = "linux")]
-pub fn handle_aborts() {
+pub fn install_abort_handler() {
     extern "C" fn handle(signal: libc::c_int) {
         exit_if_exhausted();
         // SAFETY: a handler may call both functions, and the default action ends the process.
@@ -98,13 +103,13 @@ pub fn handle_aborts() {
 }
 
 #[inline(always)]
-fn or_exit(block: *mut u8) -> *mut u8 {
-    if block.is_null() { exit() } else { block }
+fn exit_if_null(block: *mut u8) -> *mut u8 {
+    if block.is_null() { exit_out_of_memory() } else { block }
 }
 
 /// Prints the error and ends the program. It neither allocates nor runs a destructor.
 #[cold]
-fn exit() -> ! {
+fn exit_out_of_memory() -> ! {
     // Several threads may fail at once. If standard error is closed, the status still reports it.
     static PRINTED: Once = Once::new();
     PRINTED.call_once(|| {

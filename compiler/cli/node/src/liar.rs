@@ -1,12 +1,14 @@
-//! A node that lies, on a cluster of test nodes.
+//! A Byzantine node, for a cluster of test nodes.
 //!
-//! It runs its process twice. Mostly both copies get the same messages, so they say what the others
-//! expect; where they do not, they contradict each other. The liar withholds some of their
-//! messages, repeats some, and changes some for one receiver. Besides, it passes on what it has
-//! heard, and tells the lies of `evc sim`. It sends about as many messages as an honest node.
+//! It runs two copies of its process. Mostly both copies receive the same messages, so they send
+//! what the other nodes expect; when their inputs differ, they contradict each other. The node
+//! withholds some of their messages, repeats some, and changes some for one receiver. It also
+//! forwards messages that it has received, and sends the Byzantine messages of `evc sim`. It sends
+//! about as many messages as an honest node.
 //!
-//! So it never sends a message that it could not make: a changed message consists of parts of
-//! messages that the liar has heard or said, and the liar signs the changed parts with its own key.
+//! So it never sends a message that it could not construct: a changed message consists of parts of
+//! messages that the node has received or sent, and the node signs the changed parts with its own
+//! key.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -18,33 +20,34 @@ use evc_runtime::rng::Rng;
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Effects, Fault, Fixed, Loc, Process, Schema, Signed, Storage, Value};
 
-use evc_liars::simulated::{Knowledge, Lies, answers};
+use evc_liars::simulated::{Knowledge, Lies, step_and_collect_sends};
 
-/// How many messages with one header a liar remembers.
+/// How many messages per header a Byzantine node remembers.
 const REMEMBERED: usize = 32;
 
-/// The process of a node that may lie.
+/// The process of a node, which is either honest or Byzantine.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Actor {
-    /// It follows its specification.
+    /// The node follows its specification.
     Honest(Machine),
-    /// It lies.
+    /// The node is Byzantine.
     Liar(Box<Liar>),
 }
 
-/// The constant data of a liar.
+/// The constant data of a Byzantine node.
 #[derive(Debug)]
 struct Setting {
-    /// The location of the liar.
+    /// The location of the Byzantine node.
     at: Loc,
-    /// The nodes that do not lie.
+    /// The locations of the honest nodes.
     honest: Vec<Loc>,
     schema: Messages,
     seed: u64,
 }
 
-/// The nodes that run here, of which some lie.
-pub fn with_liars(
+/// Wraps the process of each of `nodes` in an `Actor`, which is Byzantine if its location is in
+/// `liars`. Fails if one of `liars` does not run in this program.
+pub fn build_actors(
     deployment: &Deployment,
     system: &System,
     nodes: Vec<(Loc, Option<Machine>)>,
@@ -70,23 +73,26 @@ pub fn with_liars(
     nodes.into_iter().map(actor).collect()
 }
 
-/// The process of a liar.
+/// The process of a Byzantine node.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Liar {
     setting: Fixed<Setting>,
-    /// How many messages it has handled, which determines its next choices.
+    /// How many messages the node has handled. Together with the seed, this determines its next
+    /// random choices.
     events: u64,
-    /// The copies of its process.
+    /// The two copies of the node's honest process.
     copies: Vec<Machine>,
     /// The messages that the copies have sent to their own location, such as timers.
     own: BTreeMap<Message, usize>,
-    /// The last messages between nodes that it knows, by their numbers in the specification.
+    /// The bodies of the latest messages between nodes that this node has seen, by the message's
+    /// index in the specification.
     heard: BTreeMap<u32, VecDeque<Value>>,
     knowledge: Knowledge,
 }
 
 impl Liar {
-    /// A liar that has heard nothing. `process` is the one of its location, if any.
+    /// Creates a Byzantine node that has received nothing. `process` is the honest process for its
+    /// location, if there is one.
     fn new(setting: Setting, lies: &Fixed<Lies>, process: Option<Machine>) -> Self {
         Self {
             setting: Fixed::new(setting),
@@ -98,23 +104,25 @@ impl Liar {
         }
     }
 
-    /// The distinct answers of its copies to a message.
-    fn answer(&mut self, msg: &Message, rng: &mut Rng) -> Vec<Send<Message>> {
-        let is_own = self.take_own(msg);
+    /// Delivers `msg` to one or both copies of the process, and returns the messages that they
+    /// send, without duplicates to other nodes.
+    fn step_copies(&mut self, msg: &Message, rng: &mut Rng) -> Vec<Send<Message>> {
+        let is_own = self.take_own_message(msg);
         let is_action = self.setting.schema.is_action(msg);
-        // The copy that does not get the message. Only one copy gets a message that a copy has sent
-        // to itself: otherwise timers would multiply.
+        // Pick the copy that does not receive the message. A message that a copy has sent to itself
+        // goes to only one copy, because timers would otherwise multiply.
         let left_out = if is_own { rng.below(2) } else { rng.below(8) };
         let mut said: Vec<Send<Message>> = Vec::new();
         for (number, copy) in self.copies.iter_mut().enumerate() {
-            let gets_it = match is_action {
-                true => offers(copy, msg),
-                false => number as u64 != left_out || msg.index.is_none(),
+            let gets_it = if is_action {
+                offers_action(copy, msg)
+            } else {
+                number as u64 != left_out || msg.index.is_none()
             };
             if !gets_it {
                 continue;
             }
-            for send in answers(copy, msg.clone()) {
+            for send in step_and_collect_sends(copy, msg.clone()) {
                 if send.to == self.setting.at || !said.contains(&send) {
                     said.push(send);
                 }
@@ -123,8 +131,9 @@ impl Liar {
         said
     }
 
-    /// Whether a copy has sent the message to its own location. Each is received once.
-    fn take_own(&mut self, msg: &Message) -> bool {
+    /// Returns whether `msg` is pending as a message that a copy has sent to its own location. If
+    /// so, removes one occurrence of it.
+    fn take_own_message(&mut self, msg: &Message) -> bool {
         let Some(count) = self.own.get_mut(msg) else { return false };
         *count -= 1;
         if *count == 0 {
@@ -133,10 +142,13 @@ impl Liar {
         true
     }
 
-    /// Remembers a message between nodes.
-    fn hear(&mut self, msg: &Message) {
-        let Some(index) = msg.index.filter(|_| !self.setting.schema.is_action(msg)) else { return };
-        self.knowledge.learn(self.setting.schema.header(msg), &msg.body);
+    /// Records `msg` as material for later Byzantine messages, unless it is an action.
+    fn remember_message(&mut self, msg: &Message) {
+        let Some(index) = msg.index else { return };
+        if self.setting.schema.is_action(msg) {
+            return;
+        }
+        self.knowledge.learn_signatures(self.setting.schema.header(msg), &msg.body);
         let known = self.heard.entry(index).or_default();
         if known.len() == REMEMBERED {
             known.pop_front();
@@ -144,18 +156,20 @@ impl Liar {
         known.push_back(msg.body.clone());
     }
 
-    /// The message with a part of another one that has the same header.
-    fn changed(&self, msg: &Message, rng: &mut Rng) -> Message {
+    /// Returns `msg` with a random part replaced by the same part of a remembered message with the
+    /// same header.
+    fn mutate_message(&self, msg: &Message, rng: &mut Rng) -> Message {
         let known = msg.index.and_then(|index| self.heard.get(&index));
-        let other = known.and_then(|known| any(known, rng));
-        let mixed = other.map(|other| mixed(&msg.body, other, self.setting.at, rng));
+        let other = known.and_then(|known| pick_random(known, rng));
+        let mixed = other.map(|other| splice_value(&msg.body, other, self.setting.at, rng));
         Message { body: mixed.unwrap_or_else(|| msg.body.clone()), ..msg.clone() }
     }
 
-    /// An unexpected message: one that it has heard, as it was or changed, or a lie of `evc sim`.
-    fn invent(&self, rng: &mut Rng) -> Option<(Loc, Message)> {
+    /// Generates an unexpected message and its receiver: a remembered message, unchanged or
+    /// mutated, or a Byzantine message as in `evc sim`.
+    fn invent_message(&self, rng: &mut Rng) -> Option<(Loc, Message)> {
         if rng.below(4) == 0
-            && let Some(lie) = self.knowledge.any(rng)
+            && let Some(lie) = self.knowledge.random_enabled_lie(rng)
         {
             let schema = &self.setting.schema;
             let msg = schema.message(&lie.msg.header, &lie.msg.body);
@@ -163,12 +177,12 @@ impl Liar {
             return Some((lie.to, schema.mark(msg, lie.msg.authentic)));
         }
         let kinds: Vec<_> = self.heard.iter().collect();
-        let (index, known) = any(&kinds, rng)?;
-        let body = any(*known, rng)?.clone();
+        let (index, known) = pick_random(&kinds, rng)?;
+        let body = pick_random(*known, rng)?.clone();
         let authentic = self.setting.schema.authenticates() && rng.below(2) == 0;
         let msg = Message { index: Some(**index), body, authentic };
-        let to = any(&self.setting.honest, rng)?;
-        Some((*to, if rng.below(2) == 0 { self.changed(&msg, rng) } else { msg }))
+        let to = pick_random(&self.setting.honest, rng)?;
+        Some((*to, if rng.below(2) == 0 { self.mutate_message(&msg, rng) } else { msg }))
     }
 }
 
@@ -180,8 +194,8 @@ impl Process for Liar {
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
         let mut rng = Rng::new(self.setting.seed.wrapping_add(self.events));
         self.events += 1;
-        let said = self.answer(&msg, &mut rng);
-        self.hear(&msg);
+        let said = self.step_copies(&msg, &mut rng);
+        self.remember_message(&msg);
         for Send { delay_ms, to, msg } in said {
             if to == self.setting.at {
                 *self.own.entry(msg.clone()).or_default() += 1;
@@ -195,15 +209,16 @@ impl Process for Liar {
             };
             for _ in 0..times {
                 let is_changed = rng.below(8) == 0;
-                let msg = if is_changed { self.changed(&msg, &mut rng) } else { msg.clone() };
+                let msg =
+                    if is_changed { self.mutate_message(&msg, &mut rng) } else { msg.clone() };
                 fx.send_after(delay_ms, to, msg);
             }
             if self.setting.honest.contains(&to) {
-                self.hear(&msg);
+                self.remember_message(&msg);
             }
         }
         if rng.below(4) == 0
-            && let Some((to, msg)) = self.invent(&mut rng)
+            && let Some((to, msg)) = self.invent_message(&mut rng)
         {
             fx.send(to, msg);
         }
@@ -214,7 +229,7 @@ impl Process for Liar {
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
         for copy in &self.copies {
             let mut offered = Effects::new();
-            // A copy that cannot say what it offers takes no action.
+            // A copy that fails while computing its offers takes no action.
             if copy.offer(&mut offered).is_ok() {
                 fx.append(offered);
             }
@@ -290,14 +305,14 @@ impl Process for Actor {
     }
 }
 
-/// Whether a process offers an action.
-fn offers(process: &Machine, action: &Message) -> bool {
+/// Returns whether `process` currently offers `action`.
+fn offers_action(process: &Machine, action: &Message) -> bool {
     let mut fx = Effects::new();
     process.offer(&mut fx).is_ok() && fx.sends().iter().any(|send| send.msg == *action)
 }
 
-/// Any element; `None` if there is none.
-fn any<'a, T: 'a>(
+/// Picks a random element of `all`, or returns `None` if it is empty.
+fn pick_random<'a, T: 'a>(
     all: impl IntoIterator<Item = &'a T, IntoIter: ExactSizeIterator>,
     rng: &mut Rng,
 ) -> Option<&'a T> {
@@ -306,12 +321,13 @@ fn any<'a, T: 'a>(
     all.nth(next)
 }
 
-/// A value with a part of another one of the same type. `at` signs what has changed.
-fn mixed(value: &Value, other: &Value, at: Loc, rng: &mut Rng) -> Value {
+/// Returns `value` with a random part replaced by the corresponding part of `other`, which has the
+/// same type. `at` signs any signed value that is rebuilt.
+fn splice_value(value: &Value, other: &Value, at: Loc, rng: &mut Rng) -> Value {
     if rng.below(4) == 0 {
         return other.clone();
     }
-    let mut inner = |value: &Value, other: &Value| mixed(value, other, at, rng).into();
+    let mut inner = |value: &Value, other: &Value| splice_value(value, other, at, rng).into();
     match (value, other) {
         (Value::Inl(value), Value::Inl(other)) => Value::Inl(inner(value, other)),
         (Value::Inr(value), Value::Inr(other)) => Value::Inr(inner(value, other)),
@@ -319,7 +335,7 @@ fn mixed(value: &Value, other: &Value, at: Loc, rng: &mut Rng) -> Value {
             Value::Data(name.clone(), inner(value, other))
         }
         (Value::Signed(value), Value::Signed(other)) => {
-            let content = mixed(value.content(), other.content(), at, rng);
+            let content = splice_value(value.content(), other.content(), at, rng);
             Value::Signed(Signed::new(at, content))
         }
         _ if let (Some(parts @ [_, ..]), Some(others)) =
@@ -328,22 +344,25 @@ fn mixed(value: &Value, other: &Value, at: Loc, rng: &mut Rng) -> Value {
             let place = rng.below(parts.len() as u64) as usize;
             let mut parts = parts.to_vec();
             if let (Some(part), Some(other)) = (parts.get_mut(place), others.get(place)) {
-                *part = mixed(part, other, at, rng);
+                *part = splice_value(part, other, at, rng);
             }
             Value::product(value.fields().as_ref(), parts)
         }
-        (Value::List(all), Value::List(others)) => Value::list(exchanged(all, others, at, rng)),
-        (Value::Bag(all), Value::Bag(others)) => Value::bag(exchanged(all, others, at, rng)),
+        (Value::List(all), Value::List(others)) => {
+            Value::list(splice_elements(all, others, at, rng))
+        }
+        (Value::Bag(all), Value::Bag(others)) => Value::bag(splice_elements(all, others, at, rng)),
         _ => other.clone(),
     }
 }
 
-/// The elements of `all`, with a random one mixed with a random element of `others`.
-fn exchanged(all: &[Value], others: &[Value], at: Loc, rng: &mut Rng) -> Vec<Value> {
+/// Returns the elements of `all`, with one random element spliced with a random element of
+/// `others`.
+fn splice_elements(all: &[Value], others: &[Value], at: Loc, rng: &mut Rng) -> Vec<Value> {
     let mut all = all.to_vec();
     let place = rng.below(all.len() as u64) as usize;
-    if let (Some(part), Some(other)) = (all.get_mut(place), any(others, rng)) {
-        *part = mixed(part, other, at, rng);
+    if let (Some(part), Some(other)) = (all.get_mut(place), pick_random(others, rng)) {
+        *part = splice_value(part, other, at, rng);
     }
     all
 }

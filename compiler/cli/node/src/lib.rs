@@ -1,10 +1,10 @@
-//! Interpreted nodes over TCP, as `evc run` starts them, some of which may lie.
+//! Interpreted nodes over TCP, as `evc run` starts them. Some of them may be Byzantine.
 //!
 //! The node of `evc-net` is generic, so it is compiled in the crate that names its process. This
 //! crate does that once for the command, which is compiled without optimisation. So the functions
 //! here are neither generic nor `async`.
 //!
-//! - `liar` is the process of a node, honest or lying.
+//! - `liar` is the process of a node, either honest or Byzantine.
 //! - `program` is the `main` of an interpreted node program.
 //! - [`history`] replays the events in data folders.
 //! - [`service`] writes the files with which service managers and clusters start nodes.
@@ -21,7 +21,7 @@ use evc_net::{Cluster, Config, Gateways, Options, Predecessor, RunError};
 use evc_runtime::Loc;
 
 use liar::Actor;
-pub use program::{Interpreted, predecessor};
+pub use program::{Interpreted, interpreted_predecessor};
 
 /// The nodes that run in this program.
 pub struct Nodes {
@@ -30,16 +30,17 @@ pub struct Nodes {
 }
 
 impl Nodes {
-    /// Nodes that follow their specification. A location without a process has `None`.
+    /// Creates nodes that all follow their specification. A location without a process has `None`.
     pub fn honest(nodes: Vec<(Loc, Option<Machine>)>) -> Self {
         let honest = |(at, process): (Loc, Option<Machine>)| (at, process.map(Actor::Honest));
         Self { nodes: nodes.into_iter().map(honest).collect(), liars: Vec::new() }
     }
 
-    /// Nodes of which some lie. The seed determines what the liars do.
+    /// Creates nodes of which `liars` are Byzantine. `seed` determines what the Byzantine nodes do.
     ///
     /// # Errors
-    /// If a liar is not one of the nodes, or its lies cannot be determined.
+    /// If a location in `liars` is not one of the nodes, or its Byzantine messages cannot be
+    /// determined.
     pub fn with_liars(
         deployment: &Deployment,
         system: &System,
@@ -47,14 +48,15 @@ impl Nodes {
         liars: &[Loc],
         seed: u64,
     ) -> Result<Self, DeploymentError> {
-        let nodes = liar::with_liars(deployment, system, nodes, liars, seed)?;
+        let nodes = liar::build_actors(deployment, system, nodes, liars, seed)?;
         Ok(Self { nodes, liars: liars.to_vec() })
     }
 
     /// Runs the nodes until they are stopped.
     ///
     /// # Errors
-    /// If a node cannot start or go on. Liars run only where all addresses are of this machine.
+    /// If a node cannot start or continue. Byzantine nodes run only if all addresses are on this
+    /// machine.
     pub fn run(
         self,
         config: &Config,

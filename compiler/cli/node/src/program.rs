@@ -18,9 +18,9 @@ pub struct Interpreted {
     pub name: String,
     /// The compiled specification.
     pub system: System,
-    /// Its texts, for the positions of faults.
+    /// The source files, for the locations of run-time errors.
     pub sources: SourceMap,
-    /// The constructors of its data types.
+    /// The constructors of the specification's data types.
     pub constructors: Vec<String>,
 }
 
@@ -42,7 +42,7 @@ impl Specification for Interpreted {
     }
 
     fn parameters(&self) -> Vec<&str> {
-        parameters(&self.system)
+        parameter_names(&self.system)
     }
 
     fn constructors(&self) -> Vec<String> {
@@ -65,7 +65,7 @@ impl Closures {
         };
         let values = values.into_iter().zip(&system.params).map(typed).collect();
         let program = Program::new(system, values, sources).map_err(|error| error.to_string())?;
-        Ok(Self(program.stored(system, sources)))
+        Ok(Self(program.with_storage(system, sources)))
     }
 }
 
@@ -82,16 +82,17 @@ impl Instance for Closures {
     }
 }
 
-/// A version that nodes take over from, and that the interpreter runs.
-pub fn predecessor(system: System, sources: SourceMap, config: Config) -> Predecessor {
+/// Returns an interpreted version of a specification, from which nodes can take over their stored
+/// state.
+pub fn interpreted_predecessor(system: System, sources: SourceMap, config: Config) -> Predecessor {
     let name = system.file.to_string();
     Predecessor::new(&name, config, move |config, at| {
-        let values = config.values(&parameters(&system)).map_err(|error| error.to_string())?;
+        let values = config.values(&parameter_names(&system)).map_err(|error| error.to_string())?;
         let closures = Closures::new(&system, &sources, values)?;
         Ok((closures.messages(), closures.install(at).map_err(|fault| fault.to_string())?))
     })
 }
 
-fn parameters(system: &System) -> Vec<&str> {
+fn parameter_names(system: &System) -> Vec<&str> {
     system.params.iter().map(|param| param.name.as_str()).collect()
 }

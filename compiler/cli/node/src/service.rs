@@ -1,5 +1,5 @@
-//! Files with which a service manager starts the nodes of a configuration, watches them, and starts
-//! them again.
+//! Generates the files with which a service manager starts, monitors and restarts the nodes of a
+//! configuration.
 //!
 //! They run the programs that `evc build` makes, with their states on disk. [`Jobs`] run the parts
 //! of a search instead.
@@ -16,7 +16,7 @@ pub use config_map::Size;
 pub use jobs::Jobs;
 pub use kubernetes::Pods;
 pub use quantity::{Quantity, Requests};
-pub use secret::shell_word;
+pub use secret::shell_quote;
 pub use systemd::{HiddenSocket, Units};
 
 /// The port at which the first node serves its metrics.
@@ -25,21 +25,23 @@ const METRICS: u16 = 9101;
 /// A file to write.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct File {
-    /// Its name.
+    /// The file name.
     pub name: String,
-    /// Its text.
+    /// The content of the file.
     pub text: String,
 }
 
-/// The name of a specification as a DNS label, which is also a name for users, units and folders.
+/// Converts the specification's `name` to a DNS label, which is also valid as a name for users,
+/// units and directories. For example, `Two_Phase` becomes `two-phase`.
 ///
-/// It has at most 40 characters, so that the numbers of pods fit behind it.
-pub fn label(name: &str) -> String {
+/// The name is cut to 40 characters, so that the number of a pod fits after it.
+pub fn dns_label(name: &str) -> String {
     let plain = |c: char| if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' };
     let label: String = name.chars().map(plain).take(40).collect();
     let label = label.trim_matches('-');
-    match label.starts_with(|c: char| c.is_ascii_alphabetic()) {
-        true => label.to_owned(),
-        false => format!("evc-{label}").trim_end_matches('-').to_owned(),
+    if label.starts_with(|c: char| c.is_ascii_alphabetic()) {
+        label.to_owned()
+    } else {
+        format!("evc-{label}").trim_end_matches('-').to_owned()
     }
 }

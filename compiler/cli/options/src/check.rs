@@ -4,11 +4,11 @@ use std::path::PathBuf;
 
 use evc_api::upgrade::{Comparison, OldVersion};
 use evc_api::{Answer, Diagnostics, Error, Host, Result, Specification};
-use evc_base::{Diagnostic, counted};
+use evc_base::{Diagnostic, count_with_noun};
 use evc_driver::Analysis;
 use evc_hir::DefKind;
 
-use crate::frontend::{Frontend, refuse_without_program};
+use crate::frontend::{Frontend, reject_unless_installed};
 use crate::loading::configure;
 use crate::overrides::{Overrides, requiring_config};
 
@@ -37,21 +37,21 @@ pub struct Arguments {
 /// # Errors
 /// If a file cannot be read, the old version has errors, or a result cannot be printed.
 pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
-    refuse_without_program(frontend, &[("--from", arguments.from.is_some())])?;
+    reject_unless_installed(frontend, &[("--from", arguments.from.is_some())])?;
     let mut worst = Answer::Yes;
     for path in &arguments.files {
         let analysis = evc_driver::analyse_file(&frontend.files(), path)?;
         let mut found = evc_driver::check(&analysis);
         found.extend(evc_api::prove::misplaced_word(&analysis));
         let found = Diagnostics::new(&analysis.sources, found);
-        let answer = report(&found, frontend);
+        let answer = report_diagnostics(&found, frontend);
         worst = worst.max(answer);
         if arguments.types {
             frontend.print(&evc_driver::dump::types(&analysis))?;
         } else if answer == Answer::Yes && arguments.from.is_none() {
-            frontend.print(&summary(path, &analysis))?;
+            frontend.print(&summary_line(path, &analysis))?;
         }
-        if frontend.program().is_some()
+        if frontend.installed_program().is_some()
             && let Some(old) = &arguments.from
             && answer == Answer::Yes
         {
@@ -62,23 +62,25 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     Ok(worst)
 }
 
-/// Shows some diagnostics. The answer is no if one of them is an error.
-fn report(found: &Diagnostics, host: &dyn Host) -> Answer {
+/// Prints the diagnostics `found`. Returns `Answer::No` if one of them is an error, and otherwise
+/// `Answer::Yes`.
+fn report_diagnostics(found: &Diagnostics, host: &dyn Host) -> Answer {
     host.warn(found);
     if found.all.iter().any(Diagnostic::is_error) { Answer::No } else { Answer::Yes }
 }
 
-/// Prints how a specification takes over from an old version, and what is refused.
+/// Prints how the specification `new` takes over from the version `old`, and reports the changes
+/// that are rejected.
 fn check_upgrade(
     old: &OldVersion,
     new: &Analysis,
     arguments: &Arguments,
     frontend: &impl Frontend,
 ) -> Result<Answer> {
-    match compare(old, new, arguments, frontend) {
+    match compare_versions(old, new, arguments, frontend) {
         Ok(Comparison { text, findings }) => {
             frontend.print(&text)?;
-            Ok(report(&Diagnostics::new(&new.sources, findings), frontend))
+            Ok(report_diagnostics(&Diagnostics::new(&new.sources, findings), frontend))
         }
         Err(Error::Diagnostics(found)) => {
             frontend.warn(&found);
@@ -89,7 +91,7 @@ fn check_upgrade(
 }
 
 /// Compares two versions, with the parameters of a configuration if there is one.
-fn compare(
+fn compare_versions(
     old: &OldVersion,
     new: &Analysis,
     arguments: &Arguments,
@@ -102,14 +104,15 @@ fn compare(
     Comparison::of_deployments(old, &before, &after)
 }
 
-/// The line for a specification without errors.
-fn summary(path: &str, Analysis { hir, file, .. }: &Analysis) -> String {
+/// Returns the summary line for a file without errors, such as
+/// `ring.evml: ok, 3 messages, 5 definitions`.
+fn summary_line(path: &str, Analysis { hir, file, .. }: &Analysis) -> String {
     if path.ends_with(".proof") {
         let lemmas = hir.guarantees.iter().filter(|it| it.proposition.span.file == *file).count();
-        return format!("{path}: ok, {}\n", counted(lemmas as u64, "lemma"));
+        return format!("{path}: ok, {}\n", count_with_noun(lemmas as u64, "lemma"));
     }
-    let messages = counted(hir.messages.len() as u64, "message");
+    let messages = count_with_noun(hir.messages.len() as u64, "message");
     let defs = hir.defs.iter().skip(hir.library);
     let defs = defs.filter(|def| def.kind != DefKind::ProcessState).count();
-    format!("{path}: ok, {messages}, {}\n", counted(defs as u64, "definition"))
+    format!("{path}: ok, {messages}, {}\n", count_with_noun(defs as u64, "definition"))
 }

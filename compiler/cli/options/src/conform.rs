@@ -7,7 +7,7 @@ use evc_api::discovery::{self, Pair};
 use evc_api::{Answer, Result};
 use evc_conform::Options;
 
-use crate::frontend::{Frontend, refuse_without_program};
+use crate::frontend::{Frontend, reject_unless_installed};
 use crate::loading::{configure, load};
 use crate::overrides::Overrides;
 use crate::run_files::RunFiles;
@@ -65,8 +65,8 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    /// The settings that the options make.
-    pub fn settings(&self) -> Settings {
+    /// Converts the options to the settings of `evc_api`.
+    pub fn to_settings(&self) -> Settings {
         Settings {
             logs: self.logs.clone(),
             mapping: self.map.clone(),
@@ -76,34 +76,34 @@ impl Arguments {
             check: self.check.clone(),
             no_claims: self.no_claims,
             lists_inferred: self.inferred,
-            keeps_states: self.files.show_states(),
+            keeps_states: self.files.chart_shows_states(),
             is_unreplayed: !self.files.has_trace(),
         }
     }
 }
 
-/// Explains a log, and prints the result.
+/// Looks for a run of the specification that explains the log, and prints the result.
 ///
 /// # Errors
 /// If an option or a file is wrong, or a result cannot be written.
 pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let options = [("--follow", arguments.follow), ("--json", arguments.json)];
-    refuse_without_program(frontend, &options)?;
+    reject_unless_installed(frontend, &options)?;
     let file = Path::new(&arguments.file);
     let Pair { specification, configuration } =
         discovery::usual(&frontend.files(), file, arguments.config.as_deref())?;
     let specification = arguments.overrides.apply(load(&specification, frontend)?)?;
     let deployment = &configure(&specification, &configuration, frontend)?;
     let inputs = [&configuration].into_iter().chain(&arguments.logs).chain(&arguments.map);
-    arguments.files.check(&deployment.analysis, inputs, frontend)?;
-    let settings = &arguments.settings();
+    arguments.files.check_paths(&deployment.analysis, inputs, frontend)?;
+    let settings = &arguments.to_settings();
     if arguments.propose {
         frontend.print(&conform::propose(deployment, settings, frontend)?)?;
         return Ok(Answer::Yes);
     }
-    let report = match frontend.program() {
+    let report = match frontend.installed_program() {
         Some(program) if arguments.follow => {
-            program.follow(deployment, settings, arguments.patience)?
+            program.follow_log(deployment, settings, arguments.patience)?
         }
         _ => evc_api::conform(deployment, settings, frontend)?,
     };

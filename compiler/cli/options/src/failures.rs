@@ -29,7 +29,7 @@ pub struct FailureOptions {
     links: Option<Links>,
     /// By how many percent the clock of a node may be slower than that of another. It matters for
     /// actions with `within` [default: 0]
-    #[arg(long, value_name = "PERCENT", value_parser = percent())]
+    #[arg(long, value_name = "PERCENT", value_parser = percent_parser())]
     drift: Option<u32>,
 }
 
@@ -42,13 +42,13 @@ enum Links {
     Fifo,
 }
 
-fn percent() -> RangedU64ValueParser<u32> {
+fn percent_parser() -> RangedU64ValueParser<u32> {
     RangedU64ValueParser::new().range(0..=u64::from(Failures::DRIFT_MAX))
 }
 
 impl FailureOptions {
-    /// The failures that the options set.
-    pub fn failures(&self) -> Failures {
+    /// Converts the options to the failure model of a run or a search.
+    pub fn to_failures(&self) -> Failures {
         let Self { stops, crashes, recovery, cuts, links, drift } = self.clone();
         let links = links.map(|links| match links {
             Links::Unordered => Order::Unordered,

@@ -8,10 +8,10 @@ use evc_api::{Answer, Deployment, Error, Files, Host, Result, Style, conform, si
 
 /// A host of the library that also prints reports and writes files.
 pub trait Frontend: Host {
-    /// The files that commands read.
+    /// Returns the file system from which commands read.
     fn files(&self) -> impl Files + 'static;
 
-    /// The appearance of reports.
+    /// Returns the colours and the width for reports.
     fn style(&self) -> Style;
 
     /// Prints a text to standard output.
@@ -26,17 +26,18 @@ pub trait Frontend: Host {
     /// If the file cannot be written.
     fn write(&self, path: &Path, text: &str) -> Result;
 
-    /// The services of the installed program. Without them, a command refuses some options before
-    /// it begins, such as `--json` and `--attack`.
+    /// Returns the services that only the installed `evc` has, or `None` for another front end.
+    /// Without them, a command rejects some options before it begins, such as `--json` and
+    /// `--attack`.
     ///
-    /// A command asks again wherever it uses such an option. The compiler then sees that the module
-    /// cannot reach the code of the option, and leaves it out of the download.
-    fn program(&self) -> Option<&dyn Program> {
+    /// A command calls this method again wherever it uses such an option. The compiler then sees
+    /// that the WebAssembly module cannot reach the option's code, and leaves that code out.
+    fn installed_program(&self) -> Option<&dyn Program> {
         None
     }
 
-    /// Prints a report as text or as JSON. A test replaces this method to get both forms of one
-    /// report.
+    /// Prints a report as JSON if `is_json` is set, and otherwise as text. Tests override this
+    /// method to get both forms of one report.
     ///
     /// # Errors
     /// As [`Self::print`].
@@ -46,7 +47,7 @@ pub trait Frontend: Host {
         text: impl FnOnce(&Style) -> String,
         json: impl Fn(&mut dyn Write) -> io::Result<()>,
     ) -> Result {
-        match self.program() {
+        match self.installed_program() {
             Some(program) if is_json => program.print_with(&json),
             _ => self.print(&text(&self.style())),
         }
@@ -58,30 +59,34 @@ pub type Contents<'a> = &'a dyn Fn(&mut dyn Write) -> io::Result<()>;
 
 /// The services that only the installed program has.
 pub trait Program {
-    /// The words of the command line after `evc`.
+    /// Returns the command-line arguments after `evc`.
     fn arguments(&self) -> Vec<String>;
 
-    /// Like [`Frontend::print`], for a long text.
+    /// Prints `contents` to standard output like [`Frontend::print`], but piece by piece, for a
+    /// long text.
     fn print_with(&self, contents: Contents<'_>) -> Result;
 
-    /// Like [`Frontend::write`], for a long text.
+    /// Writes `contents` to the file `path` like [`Frontend::write`], but piece by piece, for a
+    /// long text.
     fn write_with(&self, path: &Path, contents: Contents<'_>) -> Result;
 
-    /// Checks that no output is an input, also by another path or a link.
-    fn protect(&self, inputs: &[PathBuf], outputs: &[&PathBuf]) -> Result;
+    /// Fails if one of `outputs` is one of `inputs`, even under another path or through a link.
+    fn check_outputs(&self, inputs: &[PathBuf], outputs: &[&PathBuf]) -> Result;
 
-    /// Removes the progress of many runs from the terminal.
+    /// Clears the progress line of a series of runs from the terminal.
     fn clear_progress(&self);
 
-    /// The host for the searches of one configuration. Fails if its disk cannot be written.
+    /// Creates the host for the searches of one configuration. Fails if the directory for states
+    /// cannot be written.
     fn search_host(&self, options: SearchOptions<'_>) -> Result<Box<dyn Host>>;
 
-    /// The host for a proof. With `tells_progress`, it prints each result as it comes even if
-    /// standard error is not a terminal.
+    /// Creates the host for a proof, with an optional time `limit`. With `tells_progress`, it
+    /// prints each result as it arrives, even if standard error is not a terminal.
     fn proof_host(&self, limit: Option<TimeLimit>, tells_progress: bool) -> Result<Box<dyn Host>>;
 
-    /// Lets the user choose the steps of a run. The user cannot save it to one of the `inputs`.
-    fn play(
+    /// Runs a simulation in which the user chooses each step. The user cannot save the trace over
+    /// one of the `inputs`.
+    fn simulate_interactively(
         &self,
         deployment: &Deployment,
         settings: &sim::Settings,
@@ -89,10 +94,11 @@ pub trait Program {
     ) -> Result<sim::Report>;
 
     /// Serves the page for exploring the states of a search, until the program is stopped.
-    fn explore(&self, case: &verify::Case, port: u16) -> Result;
+    fn serve_explorer(&self, case: &verify::Case, port: u16) -> Result;
 
-    /// Explains a log while it grows. A line may wait `wait_ms` for the lines of other nodes.
-    fn follow(
+    /// Checks a log against the specification while the log grows. A line may wait `wait_ms` for
+    /// the lines of other nodes.
+    fn follow_log(
         &self,
         deployment: &Deployment,
         settings: &conform::Settings,
@@ -108,11 +114,12 @@ pub struct SearchOptions<'a> {
     pub disk: Option<&'a Path>,
     /// Whether to print progress even if standard error is not a terminal.
     pub tells_progress: bool,
-    /// What the program prints if it has to end the search by force.
+    /// The context for the report that is printed if the search has to be ended by force.
     pub rest: Rest,
 }
 
-/// The context of a search that may have to be ended together with the program.
+/// What the final report needs to know about the other configurations, if a search has to be ended
+/// by exiting the program.
 #[derive(Clone)]
 pub struct Rest {
     /// The remaining configurations.
@@ -123,24 +130,31 @@ pub struct Rest {
     pub is_json: bool,
 }
 
-/// The error for a command or an option that only the installed program has.
-pub fn needs_program(what: &str) -> Error {
+/// Returns the error for the command or option `what`, which only the installed `evc` supports.
+pub fn needs_program_error(what: &str) -> Error {
     Error::environment(format!("`{what}` needs an installed evc"))
         .help("without one, there are `check`, `sim`, `verify`, `graph` and `explain`")
 }
 
-/// Refuses the first of some options that is given, unless the front end is the installed program.
-pub(crate) fn refuse_without_program(frontend: &impl Frontend, options: &[(&str, bool)]) -> Result {
+/// Fails at the first of `options` that is given, unless `frontend` is the installed `evc`. Each
+/// option is a name, and whether it is given.
+pub(crate) fn reject_unless_installed(
+    frontend: &impl Frontend,
+    options: &[(&str, bool)],
+) -> Result {
     match options.iter().find(|(_, is_given)| *is_given) {
-        Some((option, _)) if frontend.program().is_none() => Err(needs_program(option)),
+        Some((option, _)) if frontend.installed_program().is_none() => {
+            Err(needs_program_error(option))
+        }
         _ => Ok(()),
     }
 }
 
 /// The time limit of a proof.
 pub struct TimeLimit {
-    /// Its length.
+    /// The limit in seconds.
     pub seconds: u64,
-    /// The text with which the program ends, unless the host is dropped in time.
+    /// The text that the program prints before it exits at the limit, unless the host is dropped in
+    /// time.
     pub last_words: String,
 }

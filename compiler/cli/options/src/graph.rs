@@ -46,17 +46,17 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    /// The requested graph of a specification.
-    fn draw(&self, system: &System) -> String {
+    /// Renders the requested graph of `system` in the requested format.
+    fn render_graph(&self, system: &System) -> String {
         let graph = match self.what {
-            What::Roles => graph::roles(system),
-            What::Machine => graph::machines(system),
-            What::Flow => graph::flow(system),
+            What::Roles => graph::roles_graph(system),
+            What::Machine => graph::machines_graph(system),
+            What::Flow => graph::message_flow_graph(system),
         };
         match self.format {
-            Format::Svg => graph::svg(&graph),
-            Format::Dot => graph::dot(&graph),
-            Format::Mermaid => graph::mermaid(&graph),
+            Format::Svg => graph::render_svg(&graph),
+            Format::Dot => graph::render_dot(&graph),
+            Format::Mermaid => graph::render_mermaid(&graph),
         }
     }
 }
@@ -69,6 +69,6 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let analysis = load(&arguments.file, frontend)?.into_analysis();
     let system =
         evc_driver::lower(&analysis).map_err(|found| Diagnostics::new(&analysis.sources, found))?;
-    frontend.print(&arguments.draw(&system))?;
+    frontend.print(&arguments.render_graph(&system))?;
     Ok(Answer::Yes)
 }

@@ -4,18 +4,21 @@ use evc_base::{Diagnostic, Label, Position, SourceMap, Span};
 use evc_driver::rust::respelled;
 use serde_json::{Value, json};
 
-/// One object per line.
-pub(super) fn lines(sources: &SourceMap, diagnostics: &[Diagnostic]) -> String {
-    diagnostics.iter().map(|diagnostic| format!("{}\n", object(sources, diagnostic))).collect()
+/// Formats `diagnostics` as JSON, one object per line.
+pub(super) fn diagnostics_to_lines(sources: &SourceMap, diagnostics: &[Diagnostic]) -> String {
+    diagnostics
+        .iter()
+        .map(|diagnostic| format!("{}\n", diagnostic_to_json(sources, diagnostic)))
+        .collect()
 }
 
-/// A diagnostic as a JSON object; lines and columns count from 1.
-fn object(sources: &SourceMap, diagnostic: &Diagnostic) -> Value {
+/// Converts `diagnostic` to a JSON object. Lines and columns count from 1.
+fn diagnostic_to_json(sources: &SourceMap, diagnostic: &Diagnostic) -> Value {
     let diagnostic = respelled(sources, diagnostic);
     let label = |label: &Label| {
         json!({
             "file": sources.source(label.span.file).name,
-            "span": range(sources, label.span),
+            "span": span_to_json(sources, label.span),
             "message": label.text,
         })
     };
@@ -24,7 +27,7 @@ fn object(sources: &SourceMap, diagnostic: &Diagnostic) -> Value {
         "severity": diagnostic.severity.name(),
         "message": diagnostic.message,
         "file": sources.source(diagnostic.primary.span.file).name,
-        "span": range(sources, diagnostic.primary.span),
+        "span": span_to_json(sources, diagnostic.primary.span),
         "labels": std::iter::once(&diagnostic.primary)
             .chain(&diagnostic.labels)
             .map(label)
@@ -34,9 +37,9 @@ fn object(sources: &SourceMap, diagnostic: &Diagnostic) -> Value {
     })
 }
 
-fn range(sources: &SourceMap, span: Span) -> Value {
+fn span_to_json(sources: &SourceMap, span: Span) -> Value {
     let object = |at: Position| json!({ "line": at.line, "column": at.column });
-    let place = sources.place(span);
+    let place = sources.position_range(span);
     json!({ "start": object(place.start), "end": object(place.end) })
 }
 

@@ -1,5 +1,5 @@
 //! The commands that more than one [`Frontend`] runs: the program `evc`, its WebAssembly module, or
-//! a test with files in memory. So all of them read a command line in the same way, call
+//! a test with files in memory. So all front ends parse a command line in the same way, call
 //! [`evc_api`] in the same way, and print the same bytes.
 //!
 //! Each of [`check`], [`sim`], [`verify`], [`prove`], [`conform`] and [`graph`] has the `Arguments`

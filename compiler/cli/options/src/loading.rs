@@ -21,10 +21,11 @@ pub fn configure(
     specification.configure(path).inspect(|deployment| host.warn(deployment.warnings()))
 }
 
-/// The files that a command reads: a specification, the files that it includes, and some others.
-pub fn inputs<'a>(
+/// Returns the paths of the files that a command reads: the specification, its includes, and
+/// `others`.
+pub fn input_paths<'a>(
     analysis: &Analysis,
     others: impl IntoIterator<Item = &'a PathBuf>,
 ) -> Vec<PathBuf> {
-    analysis.files().map(PathBuf::from).chain(others.into_iter().cloned()).collect()
+    analysis.file_paths().map(PathBuf::from).chain(others.into_iter().cloned()).collect()
 }

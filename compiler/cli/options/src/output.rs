@@ -29,12 +29,12 @@ pub enum MessageFormat {
 }
 
 impl MessageFormat {
-    /// The text of diagnostics in this format.
+    /// Formats the diagnostics `found` in this format.
     pub fn render(self, sources: &SourceMap, found: &[Diagnostic], is_coloured: bool) -> String {
         match self {
             Self::Human => render(sources, found, Format::Human, is_coloured),
             Self::Short => render(sources, found, Format::Short, is_coloured),
-            Self::Json => json::lines(sources, found),
+            Self::Json => json::diagnostics_to_lines(sources, found),
         }
     }
 }

@@ -11,10 +11,11 @@ pub struct Overrides {
 }
 
 impl Overrides {
-    /// The specification whose configurations have these values.
+    /// Returns `specification` with the `--with` values set, so that they replace the values in any
+    /// configuration.
     ///
     /// # Errors
-    /// If an option is not a name with a value, or the name is not that of a parameter.
+    /// If an option does not have the form `NAME=VALUE`, or the name is not a parameter.
     pub fn apply(&self, specification: Specification) -> Result<Specification> {
         self.with.iter().try_fold(specification, |specification, given| {
             match given.split_once('=').map(|(name, value)| (name.trim(), value.trim())) {
@@ -32,8 +33,8 @@ impl Overrides {
         self.with.is_empty()
     }
 
-    /// The same without the values of some parameters.
-    pub(crate) fn without(&self, is_left_out: impl Fn(&str) -> bool) -> Self {
+    /// Returns a copy without the overrides whose parameter name satisfies `is_left_out`.
+    pub(crate) fn without_parameters(&self, is_left_out: impl Fn(&str) -> bool) -> Self {
         let stays = |given: &&String| {
             given.split_once('=').is_none_or(|(name, _)| !is_left_out(name.trim()))
         };
@@ -41,7 +42,8 @@ impl Overrides {
     }
 }
 
-/// Lets `--with` require `--config`, in a command that otherwise may read no configuration.
+/// Makes the argument `--with` require `--config`, for a command whose configuration is otherwise
+/// optional.
 pub fn requiring_config(with: clap::Arg) -> clap::Arg {
     with.requires("config")
 }

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use evc_api::prove::{self, Draft, Report, Section, Settings};
 use evc_api::{Answer, Result, discovery};
 
-use crate::frontend::{Frontend, TimeLimit, refuse_without_program};
+use crate::frontend::{Frontend, TimeLimit, reject_unless_installed};
 use crate::loading::load;
 use crate::overrides::{Overrides, requiring_config};
 
@@ -53,8 +53,8 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    /// The settings that the options make.
-    fn settings(&self) -> Settings {
+    /// Converts the options to the settings of `evc_api`.
+    fn to_settings(&self) -> Settings {
         Settings {
             check: self.check.clone(),
             only_same: self.same,
@@ -62,7 +62,9 @@ impl Arguments {
         }
     }
 
-    fn draft(&self) -> Draft {
+    /// Returns the settings from `--runs`, `--alone` and `--first`, which help with an unfinished
+    /// proof.
+    fn draft_settings(&self) -> Draft {
         let mut draft = Draft::default();
         draft.runs = self.runs;
         draft.is_alone = self.alone;
@@ -77,7 +79,7 @@ impl Arguments {
 /// If an option or a file is wrong, there is no solver, or a result cannot be written.
 pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     let options = [("--json", arguments.json), ("--time", arguments.time.is_some())];
-    refuse_without_program(frontend, &options)?;
+    reject_unless_installed(frontend, &options)?;
     let named = evc_driver::specification_of_proof(&frontend.files(), &arguments.file);
     let named = Path::new(named.as_ref().unwrap_or(&arguments.file));
     let file = discovery::specification(&frontend.files(), named)?;
@@ -91,17 +93,24 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         };
         TimeLimit { seconds, last_words }
     });
-    let limited = frontend.program().map(|program| program.proof_host(limit, arguments.progress));
+    let limited =
+        frontend.installed_program().map(|program| program.proof_host(limit, arguments.progress));
     let limited = limited.transpose()?;
     let specification = arguments.overrides.apply(load(file, frontend)?)?;
     let host = limited.as_deref().unwrap_or(frontend);
-    let show = |report: &Report, section| show(report, section, arguments, frontend);
-    let report =
-        prove::prove_draft(&specification, &arguments.settings(), &arguments.draft(), host, show)?;
-    // Otherwise the time limit could add a second conclusion.
+    let show = |report: &Report, section| show_section(report, section, arguments, frontend);
+    let report = prove::prove_draft(
+        &specification,
+        &arguments.to_settings(),
+        &arguments.draft_settings(),
+        host,
+        show,
+    )?;
+    // Cancel the time limit, because it could otherwise print a second conclusion.
     drop(limited);
     if let Some(path) = &arguments.query {
-        // The query of an earlier command must not look like the current one.
+        // Always write the file, so that the query of an earlier command is not mistaken for the
+        // current query.
         let query = report.failed_query().map(|query| format!("{query}(check-sat)\n"));
         frontend.write(path, query.as_deref().unwrap_or("; No query has failed.\n"))?;
     }
@@ -113,7 +122,9 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     Ok(report.answer())
 }
 
-fn show(
+/// Prints one `section` of the report, unless the output is JSON. For learned lemmas, also writes
+/// them to their file.
+fn show_section(
     report: &Report,
     section: Section,
     arguments: &Arguments,

@@ -7,7 +7,7 @@ use evc_api::{ChartFormat, Result};
 use evc_driver::Analysis;
 
 use crate::frontend::Frontend;
-use crate::loading::inputs;
+use crate::loading::input_paths;
 
 /// The files to which a run is written.
 #[derive(Clone, Debug, clap::Args)]
@@ -21,35 +21,35 @@ pub struct RunFiles {
 }
 
 impl RunFiles {
-    /// Whether a trace is asked for.
+    /// Returns whether `--trace` is given.
     pub(crate) fn has_trace(&self) -> bool {
         self.trace.is_some()
     }
 
-    /// Whether the chart shows the states of processes.
-    pub fn show_states(&self) -> bool {
+    /// Returns whether the chart shows the states of processes, which only an HTML chart does.
+    pub fn chart_shows_states(&self) -> bool {
         matches!(self.chart.as_deref().map(ChartFormat::of), Some(Ok(ChartFormat::Html)))
     }
 
-    /// Checks the names of the files.
+    /// Checks the paths of the trace and the chart before a run begins.
     ///
     /// # Errors
     /// If the chart has no known format, or a file is the specification or another input.
-    pub fn check<'a>(
+    pub fn check_paths<'a>(
         &self,
         analysis: &Analysis,
         other_inputs: impl IntoIterator<Item = &'a PathBuf>,
         frontend: &impl Frontend,
     ) -> Result {
         self.chart.as_deref().map(ChartFormat::of).transpose()?;
-        if let Some(program) = frontend.program() {
+        if let Some(program) = frontend.installed_program() {
             let outputs: Vec<_> = self.trace.iter().chain(&self.chart).collect();
-            program.protect(&inputs(analysis, other_inputs), &outputs)?;
+            program.check_outputs(&input_paths(analysis, other_inputs), &outputs)?;
         }
         Ok(())
     }
 
-    /// Writes the files.
+    /// Writes `run` to the trace file and the chart file, if they are requested.
     ///
     /// # Errors
     /// If a file cannot be written.

@@ -35,9 +35,9 @@ pub enum Engine {
     Interp,
     /// Generated Rust, compiled by cargo.
     Native,
-    /// The definition of the language, evaluated over the whole history; slow.
+    /// The reference interpreter, which evaluates classes over the whole history; slow.
     Reference,
-    /// The interpreter and the definition, compared event by event; not generated Rust.
+    /// The interpreter and the reference interpreter, compared event by event; not generated Rust.
     All,
 }
 
@@ -79,7 +79,7 @@ pub struct Arguments {
     pub calm: Option<u32>,
     /// How long messages take, in virtual milliseconds: a random time from LEAST to MOST [default:
     /// 1..20, unless there is a network file]
-    #[arg(long, value_name = "LEAST..MOST", value_parser = delay)]
+    #[arg(long, value_name = "LEAST..MOST", value_parser = parse_delay)]
     pub delay: Option<Delay>,
     /// The probability that a message is lost, from 0 to 1
     #[arg(long, alias = "drop", value_name = "P", default_value = "0")]
@@ -92,7 +92,7 @@ pub struct Arguments {
     /// steps; charts number events only
     #[arg(long, alias = "crash", value_name = "NODE@STEP[+MS]")]
     pub crash_at: Vec<String>,
-    /// Nodes that lie, as in `n3,n4`: instead of running their process, they send arbitrary
+    /// Byzantine nodes, as in `n3,n4`: instead of running their process, they send arbitrary
     /// messages to other nodes. With `--interactive`, they send what its command `lie` says
     #[arg(long, value_name = "NODES")]
     pub byzantine: Option<String>,
@@ -100,7 +100,7 @@ pub struct Arguments {
     /// repeatable
     #[arg(long, value_name = "NODE", conflicts_with = "interactive")]
     pub twins: Vec<String>,
-    /// Let liars send at most N messages in a run
+    /// Let Byzantine nodes send at most N messages in a run
     #[arg(long, value_name = "N", default_value_t = RunSettings::LIES)]
     pub lies: u64,
     /// A TOML file that describes delays, losses, partitions and crashes, in addition to the other
@@ -160,7 +160,8 @@ pub struct Arguments {
     failures: FailureOptions,
 }
 
-fn delay(text: &str) -> Result<Delay, String> {
+/// Parses the value of `--delay`, which is `MS` or `LEAST..MOST`.
+fn parse_delay(text: &str) -> Result<Delay, String> {
     let parse = |text: &str| text.parse::<u64>().map_err(|error| format!("`{text}`: {error}"));
     match text.split_once("..") {
         Some((least, most)) => {
@@ -188,7 +189,7 @@ impl Arguments {
         }
         let is_mixed = self.schedule == Order::Mixed;
         if self.calm.is_some() && !is_mixed {
-            return Err(Error::environment("`--calm` belongs to the mixed schedule")
+            return Err(Error::environment("`--calm` works only with the mixed schedule")
                 .help("add `--schedule mixed`"));
         }
         if is_mixed && !self.follow.is_empty() {
@@ -209,8 +210,8 @@ impl Arguments {
         Ok(())
     }
 
-    /// The settings that the options make.
-    fn settings(&self) -> Settings {
+    /// Converts the options to the settings of `evc_api`.
+    fn to_settings(&self) -> Settings {
         let chart = self.chart.as_deref().map(ChartFormat::of);
         Settings {
             run: RunSettings {
@@ -230,7 +231,7 @@ impl Arguments {
                 twins: self.twins.clone(),
                 lies: self.lies,
             },
-            failures: self.failures.failures(),
+            failures: self.failures.to_failures(),
             network: self.network.clone(),
             replay: self.replay.clone(),
             engine: match self.engine {
@@ -250,14 +251,15 @@ impl Arguments {
         }
     }
 
-    /// The mixed schedule, if the options ask for it.
-    fn mixed(&self) -> Option<Mixed> {
+    /// Returns the settings for randomised runs with injected failures, if `--schedule mixed` is
+    /// given.
+    fn mixed_settings(&self) -> Option<Mixed> {
         let mixed = self.calm.map_or_else(Mixed::default, |calm_steps| Mixed { calm_steps });
         (self.schedule == Order::Mixed).then_some(mixed)
     }
 
-    /// The attack that the options ask for, if any.
-    fn attack(&self) -> Option<Attack> {
+    /// Returns the settings of the attack on a liveness claim, if `--attack` is given.
+    fn attack_settings(&self) -> Option<Attack> {
         self.attack.as_ref().map(|claim| Attack {
             claim: claim.clone(),
             after: self.attack_after,

@@ -59,28 +59,28 @@ pub struct Arguments {
     delays: Option<Timing>,
     /// Lose at most N messages when checking liveness, or with `--links fifo` or `--delays timed`.
     /// In all other cases, any message may be lost
-    #[arg(long, value_name = "N", value_parser = losses)]
+    #[arg(long, value_name = "N", value_parser = parse_loss_count)]
     drop: Option<u32>,
     /// How liveness properties have to hold: in every run, or so that every reachable state has
     /// some continuation that fulfils them
     #[arg(long, value_name = "HOW", default_value = "always")]
     promises: Promises,
     /// Duplicate at most N messages. With `any`, each stays in flight after it is delivered
-    #[arg(long, value_name = "N", value_parser = duplicates)]
+    #[arg(long, value_name = "N", value_parser = parse_count_or_any)]
     dup: Option<u32>,
     /// Keep at most N equal messages in flight to a node and drop further ones. Needed if a node
     /// repeats messages until it gets an answer
     #[arg(long, value_name = "N")]
     copies: Option<u32>,
-    /// Nodes that lie: their names, as in `n3,n4`, or how many. They have their keys, know what any
-    /// process has sent, and send arbitrary messages
+    /// Byzantine nodes: their names, as in `n3,n4`, or how many. They have their keys, know what
+    /// any process has sent, and send arbitrary messages
     #[arg(long, value_name = "NODES")]
     byzantine: Option<String>,
-    /// Allow at most N lies in a run. Without a limit, a process that counts messages has
-    /// infinitely many states
-    #[arg(long, value_name = "N", value_parser = duplicates)]
+    /// Let Byzantine nodes send at most N messages in a run. Without a limit, a process that counts
+    /// messages has infinitely many states
+    #[arg(long, value_name = "N", value_parser = parse_count_or_any)]
     lies: Option<u32>,
-    /// Let liars try at most N different bodies for each header
+    /// Let Byzantine nodes try at most N different bodies for each header
     #[arg(long, value_name = "N")]
     bodies: Option<u32>,
     /// Visit at most N states
@@ -203,8 +203,8 @@ pub struct Arguments {
     failures: FailureOptions,
 }
 
-/// The default limit for the states visited before exploration by hand, because the user waits for
-/// the search.
+/// The default limit on visited states with `--explore`, because the user has to wait for the
+/// search before exploring.
 const EXPLORED_MAX: u64 = 100_000;
 
 /// The meaning of delays.
@@ -251,7 +251,7 @@ enum Shortcut {
 }
 
 impl Shortcut {
-    fn reduction(self) -> ReductionKind {
+    fn to_reduction_kind(self) -> ReductionKind {
         match self {
             Self::Proof => ReductionKind::Proof,
             Self::Alike => ReductionKind::Alike,
@@ -272,8 +272,8 @@ enum Promises {
 }
 
 impl Arguments {
-    /// Checks that the order of the search obeys the other options.
-    pub fn check_order(&self) -> evc_api::Result {
+    /// Checks that `--search` is compatible with `--follow`, `--max-states`, `--disk` and `--part`.
+    pub fn check_search_order(&self) -> evc_api::Result {
         if !self.follow.is_empty() && !matches!(self.search, Search::Auto | Search::Mixed) {
             return Err(
                 Error::environment("only mixed runs follow a trace").help("leave out `--search`")
@@ -298,13 +298,14 @@ impl Arguments {
         Ok(())
     }
 
-    /// The seed of a random search.
-    fn seed(&self) -> u64 {
+    /// Returns the seed of a random search. With `--part`, it is derived from `--seed` and the
+    /// part's number.
+    fn effective_seed(&self) -> u64 {
         self.part.map_or(self.seed, |part| part.seed(self.seed))
     }
 
-    /// The settings that the options make.
-    pub fn settings(&self) -> Settings {
+    /// Converts the options to the settings of `evc_api`.
+    pub fn to_settings(&self) -> Settings {
         Settings {
             search: self.search_settings(),
             question: match &self.reach {
@@ -319,9 +320,10 @@ impl Arguments {
         }
     }
 
-    /// The claims to check. A part leaves the verdict to `evc join`, so it has no expectations.
-    /// Those of a configuration are not about the runs that follow a trace either.
-    pub fn selection(&self) -> Selection {
+    /// Returns which claims to check, and whether the configuration's expected verdicts apply. They
+    /// do not apply with `--part`, which leaves the verdict to `evc join`, nor with `--reach`,
+    /// `--agree` or `--follow`.
+    pub fn claim_selection(&self) -> Selection {
         let mut selection = Selection::default();
         selection.only.clone_from(&self.only);
         selection.has_expectations =
@@ -331,7 +333,7 @@ impl Arguments {
 
     fn search_settings(&self) -> SearchSettings {
         SearchSettings {
-            failures: Failures { drop: self.drop, dup: self.dup, ..self.failures.failures() },
+            failures: Failures { drop: self.drop, dup: self.dup, ..self.failures.to_failures() },
             delays: self.delays.map(|timing| match timing {
                 Timing::Any => Delays::Any,
                 Timing::Timed => Delays::Timed,
@@ -354,15 +356,16 @@ impl Arguments {
                 Promises::Always => Keeping::Always,
                 Promises::Possible => Keeping::Possible,
             }),
-            without: match self.plain {
-                true => ReductionKind::ALL.into(),
-                false => self.without.iter().map(|shortcut| shortcut.reduction()).collect(),
+            without: if self.plain {
+                ReductionKind::ALL.into()
+            } else {
+                self.without.iter().map(|shortcut| shortcut.to_reduction_kind()).collect()
             },
             route: match self.search {
                 Search::Auto | Search::Breadth | Search::Mixed => None,
-                Search::Depth => Some((Strategy::Depth, self.seed())),
-                Search::Random => Some((Strategy::Random, self.seed())),
-                Search::Swarm => Some((Strategy::Swarm, self.seed())),
+                Search::Depth => Some((Strategy::Depth, self.effective_seed())),
+                Search::Random => Some((Strategy::Random, self.effective_seed())),
+                Search::Swarm => Some((Strategy::Swarm, self.effective_seed())),
             },
             mixing: Mixing {
                 share: match self.search {
@@ -372,7 +375,7 @@ impl Arguments {
                         Share::Nothing
                     }
                 },
-                seed: self.seed(),
+                seed: self.effective_seed(),
                 runs: self.runs.map(u64::from),
                 calm_steps: self.calm,
                 ..Mixing::default()
@@ -381,22 +384,25 @@ impl Arguments {
         }
     }
 
-    /// The files that are to get the counterexample.
-    fn outputs(&self) -> Vec<&PathBuf> {
+    /// Returns the paths of the files to which the counterexample is written.
+    fn output_paths(&self) -> Vec<&PathBuf> {
         self.trace.iter().chain(&self.chart).chain(&self.emit_test).collect()
     }
 }
 
-/// A number of lost messages.
-fn losses(text: &str) -> Result<u32, String> {
-    text.parse().map_err(|_| match text.contains('.') {
-        true => "expected a number of messages; a probability is for `evc sim --drop-rate`".into(),
-        false => format!("expected a number up to {}", u32::MAX),
+/// Parses the value of `--drop`, which is a number of lost messages.
+fn parse_loss_count(text: &str) -> Result<u32, String> {
+    text.parse().map_err(|_| {
+        if text.contains('.') {
+            "expected a number of messages; a probability is for `evc sim --drop-rate`".into()
+        } else {
+            format!("expected a number up to {}", u32::MAX)
+        }
     })
 }
 
-/// A number of duplicates, or `any`.
-fn duplicates(text: &str) -> Result<u32, String> {
+/// Parses a number of messages, or `any` for no limit.
+fn parse_count_or_any(text: &str) -> Result<u32, String> {
     match text {
         "any" => Ok(Network::ANY),
         _ => text.parse().map_err(|_| format!("expected a number up to {} or `any`", u32::MAX)),

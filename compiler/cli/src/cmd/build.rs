@@ -13,8 +13,8 @@ use evc_ir::System;
 use evc_options::overrides::{Overrides, requiring_config};
 
 use crate::deployment;
-use crate::failure::{Failure, Outcome, environment, write};
-use crate::generated::{self, Modules, PACKAGES, rust};
+use crate::failure::{Failure, Outcome, environment_error, write};
+use crate::generated::{self, Modules, PACKAGES, generate_rust};
 use crate::interpreted::{Bundle, Texts};
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
@@ -47,8 +47,8 @@ enum Emit {
 }
 
 impl Emit {
-    /// The language, if the product is a client.
-    fn language(self) -> Option<Language> {
+    /// Returns the client's language, or `None` if the output is not a client.
+    fn client_language(self) -> Option<Language> {
         match self {
             Self::Crate | Self::Rust | Self::Ir => None,
             Self::Python => Some(Language::Python),
@@ -109,30 +109,37 @@ pub struct Arguments {
 
 /// Generates the requested output.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    refuse_senseless(arguments)?;
-    if let Some(language) = arguments.emit.language() {
+    reject_ineffective_options(arguments)?;
+    if let Some(language) = arguments.emit.client_language() {
         let out = arguments.out.as_deref();
         let config = arguments.config.as_deref();
-        let text =
-            client::text(language, &arguments.file, config, &arguments.overrides, out, output)?;
-        return deliver(&text, out);
+        let text = client::generate_client(
+            language,
+            &arguments.file,
+            config,
+            &arguments.overrides,
+            out,
+            output,
+        )?;
+        return print_or_write(&text, out);
     }
-    let analysis = deployment::analyse(&arguments.file, output)?;
-    Inputs::of(&analysis).protect(&arguments.out)?;
+    let analysis = deployment::load_analysis(&arguments.file, output)?;
+    Inputs::from_analysis(&analysis).check_outputs(&arguments.out)?;
     let mut system = deployment::lower(&analysis, output)?;
     let mut old = arguments.from.as_ref().map(|old| OldVersion::load(&Disk, old)).transpose()?;
     let variant = arguments.variant;
     if variant == Variant::NoPasses {
-        system = without_passes(&analysis, &system)?;
+        system = lower_without_passes(&analysis, &system)?;
         if let Some(old) = &mut old {
-            old.system = without_passes(&old.analysis, &old.system)?;
+            old.system = lower_without_passes(&old.analysis, &old.system)?;
         }
     }
     let of_variant =
         |rust| if variant == Variant::NoPasses { Rust::unsimplified(rust) } else { rust };
     let module_of = |rust: &Rust<'_>| {
         let NotedModule { text, copies } = rust.noted_module();
-        // The variant without passes changes nothing in place, whatever the text says.
+        // The variant without passes updates nothing in place, whatever the specification says, so
+        // the notes about copies do not apply.
         if variant != Variant::NoPasses {
             output.show(&analysis.sources, &copies);
         }
@@ -149,39 +156,43 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let confirmation = is_confirmed.then(confirmation).transpose()?;
     match arguments.emit {
         Emit::Ir | Emit::Rust if old.is_some() => {
-            Err(environment("`--from` cannot be combined with `--emit rust` or `--emit ir`")
+            Err(environment_error("`--from` cannot be combined with `--emit rust` or `--emit ir`")
                 .help("emit the old version as a module of its own, for `evc_net::Predecessor`"))
         }
-        Emit::Ir => deliver(&evc_driver::dump::ir(&system), arguments.out.as_deref()),
+        Emit::Ir => print_or_write(&evc_driver::dump::ir(&system), arguments.out.as_deref()),
         Emit::Rust => {
-            let rust = of_variant(rust(&system, &analysis)?);
+            let rust = of_variant(generate_rust(&system, &analysis)?);
             let rust = match &arguments.out {
                 Some(out) => {
                     print(&package::cargo_instructions(out)?)?;
-                    package::fit(rust, &system, out)?
+                    package::adapt_to_project_runtime(rust, &system, out)?
                 }
                 None => rust,
             };
             let rust = with_declared_names(rust, arguments.out.as_deref())?;
-            deliver(&package::with_origin(module_of(&rust), &analysis), arguments.out.as_deref())
+            print_or_write(
+                &package::with_origin(module_of(&rust), &analysis),
+                arguments.out.as_deref(),
+            )
         }
         Emit::Python | Emit::PythonTagged | Emit::Typescript | Emit::Go => {
             unreachable!("a client is written above")
         }
         Emit::Crate if variant == Variant::Interpreted => {
-            let name = variant.program(&package::name(&arguments.file, &system.name));
+            let name = variant.program_name(&package::name(&arguments.file, &system.name));
             let folder = arguments.out.clone().unwrap_or_else(|| Path::new(PACKAGES).join(&name));
             let program = folder.join(name + std::env::consts::EXE_SUFFIX);
-            let old = old.map(|old| Texts::of(&old.analysis));
-            Bundle { own: Texts::of(&analysis), old }.write_program(&program)?;
-            announce(&program, confirmation.as_ref())
+            let old = old.map(|old| Texts::from_analysis(&old.analysis));
+            Bundle { own: Texts::from_analysis(&analysis), old }.write_program(&program)?;
+            confirm_and_print_path(&program, confirmation.as_ref())
         }
         Emit::Crate => {
-            let module = module_of(&of_variant(rust(&system, &analysis)?));
+            let module = module_of(&of_variant(generate_rust(&system, &analysis)?));
             if arguments.release {
-                validation::validate(&analysis, variant, output)?;
+                validation::validate_lowering(&analysis, variant, output)?;
             }
-            let before = old.as_ref().map(|old| generated::rust(&old.system, &old.analysis));
+            let before =
+                old.as_ref().map(|old| generated::generate_rust(&old.system, &old.analysis));
             let before = before.transpose()?.map(of_variant);
             let old = old.as_ref().map(|old| &old.system).zip(before.as_ref());
             let modules = Modules {
@@ -191,7 +202,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
                 variant,
                 is_release: arguments.release,
             };
-            let package = generated::package(
+            let package = generated::write_package(
                 &modules,
                 &arguments.file,
                 arguments.out.as_deref(),
@@ -201,58 +212,64 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
                 return print(&format!("{}\n", package.folder.display()));
             }
             let compiled = package.compile()?;
-            announce(&compiled.program, confirmation.as_ref())
+            confirm_and_print_path(&compiled.program, confirmation.as_ref())
         }
     }
 }
 
-/// Lets declared types have their names, except in an existing module that has given them others.
+/// Makes the generated Rust use the declared names of types, unless the existing module at `out`
+/// already uses other names. Prints any warnings about names.
 fn with_declared_names<'a>(rust: Rust<'a>, out: Option<&Path>) -> Outcome<Rust<'a>> {
     // Reading a device or a pipe would wait for input.
     let existing = match out.filter(|out| out.is_file()) {
-        Some(out) => std::fs::read(out)
-            .map_err(|error| environment(format!("cannot read `{}`: {error}", out.display())))?,
+        Some(out) => std::fs::read(out).map_err(|error| {
+            environment_error(format!("cannot read `{}`: {error}", out.display()))
+        })?,
         None => Vec::new(),
     };
     let rust = rust.with_declared_names(&String::from_utf8_lossy(&existing));
     for warning in rust.name_warnings() {
-        writeln!(std::io::stderr(), "warning: {warning}").map_err(environment)?;
+        writeln!(std::io::stderr(), "warning: {warning}").map_err(environment_error)?;
     }
     Ok(rust)
 }
 
-/// Prints the path of a program that is not found wrong. A wrong one is removed, so that no script
-/// deploys it.
-fn announce(program: &Path, confirmation: Option<&Confirmation<'_>>) -> Outcome {
+/// Runs the `confirmation` of `program`, if there is one, and prints the program's path. Removes a
+/// miscompiled program instead, so that no script deploys it.
+fn confirm_and_print_path(program: &Path, confirmation: Option<&Confirmation<'_>>) -> Outcome {
     let confirmed = confirmation.map_or(Ok(()), |confirmation| confirmation.confirm(program));
     if let Err(Failure::Incomplete) = confirmed {
         std::fs::remove_file(program).map_err(|error| {
-            environment(format!("cannot remove `{}`: {error}", program.display()))
+            environment_error(format!("cannot remove `{}`: {error}", program.display()))
         })?;
     }
     confirmed.and_then(|()| print(&format!("{}\n", program.display())))
 }
 
-/// Refuses an option that would make no difference to the requested output.
-fn refuse_senseless(arguments: &Arguments) -> Outcome {
+/// Rejects an option that would make no difference to the requested output.
+fn reject_ineffective_options(arguments: &Arguments) -> Outcome {
     let variant = arguments.variant;
     if matches!(arguments.emit, Emit::Rust | Emit::Ir) && arguments.config.is_some() {
-        return Err(environment("`--emit rust` and `--emit ir` need no configuration")
+        return Err(environment_error("`--emit rust` and `--emit ir` need no configuration")
             .help("leave out `--config`"));
     }
     let is_for_program = variant != Variant::Default || arguments.tls || arguments.from.is_some();
-    if arguments.emit.language().is_some() && is_for_program {
-        return Err(environment("a client is the same for all node programs")
-            .help("leave out `--variant`, `--tls` and `--from`"));
+    if arguments.emit.client_language().is_some() && is_for_program {
+        return Err(environment_error(
+            "the options for node programs do not apply to a generated client",
+        )
+        .help("leave out `--variant`, `--tls` and `--from`"));
     }
     if arguments.release && (arguments.emit != Emit::Crate || variant == Variant::Interpreted) {
-        return Err(environment("`--release` is only for a package of Rust that cargo compiles")
-            .help("leave out `--release`"));
+        return Err(environment_error(
+            "`--release` applies only when cargo compiles a Rust package",
+        )
+        .help("leave out `--release`"));
     }
     let why = match variant {
         Variant::Default | Variant::NoPasses => return Ok(()),
         Variant::Unoptimised => "differs only in how its package is compiled",
-        Variant::Interpreted => "is a program without Rust or a package",
+        Variant::Interpreted => "generates no Rust code or package",
     };
     let found = match arguments.emit {
         Emit::Rust => "--emit rust",
@@ -262,27 +279,28 @@ fn refuse_senseless(arguments: &Arguments) -> Outcome {
             return Ok(());
         }
     };
-    Err(environment(format!(
-        "the variant `{variant}` {why}: expected the build of a program, found `{found}`"
+    Err(environment_error(format!(
+        "`{found}` cannot be combined with the variant `{variant}`, which {why}"
     ))
     .help(format!("leave out `{found}`")))
 }
 
-/// Lowers a specification again without the optional passes, and names those that had to run.
-fn without_passes(analysis: &Analysis, usual: &System) -> Outcome<System> {
-    let FewerPasses { system, kept, .. } = FewerPasses::of(analysis, usual);
+/// Lowers a specification again without the optional passes, and prints a note that lists the
+/// passes that still had to run.
+fn lower_without_passes(analysis: &Analysis, usual: &System) -> Outcome<System> {
+    let FewerPasses { system, kept, .. } = FewerPasses::lower(analysis, usual);
     if !kept.is_empty() {
         let kept = kept.join(", ");
         let why = format!("the stored states of `{}` depend on them", usual.file);
-        writeln!(std::io::stderr(), "note: these passes still run, because {why}: {kept}")
-            .map_err(environment)?;
+        writeln!(std::io::stderr(), "note: these compiler passes still run, because {why}: {kept}")
+            .map_err(environment_error)?;
     }
     Ok(system)
 }
 
-/// Prints a text, or writes it to a file. A file that already has this content is not written, so
-/// that nothing which depends on it is rebuilt.
-fn deliver(text: &str, out: Option<&Path>) -> Outcome {
+/// Prints `text`, or writes it to the file `out`. A file that already has this content is not
+/// written, so that nothing which depends on it is rebuilt.
+fn print_or_write(text: &str, out: Option<&Path>) -> Outcome {
     match out {
         None => print(text),
         Some(path) if std::fs::read_to_string(path).is_ok_and(|old| old == text) => Ok(()),

@@ -5,16 +5,16 @@ mod renewal;
 
 use std::path::{Path, PathBuf};
 
-use evc_driver::config::string;
+use evc_driver::config::toml_string;
 use evc_net::Config;
 use evc_net::config::Tls;
 use evc_net::tls::{Time, Validity};
 use evc_runtime::Loc;
 
-use crate::credentials::comments;
-use crate::failure::{Outcome, environment, status};
+use crate::credentials::as_toml_comments;
+use crate::failure::{Outcome, environment_error, error_with_exit_code};
 use crate::output::print;
-use renewal::{Policy, action, certify, ending_authority};
+use renewal::{Policy, apply_actions, authority_expiry, choose_action};
 
 /// Make TLS certificates for the locations of a configuration, and renew those that expire soon
 #[derive(Debug, clap::Args)]
@@ -39,7 +39,8 @@ pub struct Arguments {
 
 /// Creates the missing certificates, and renews those that are due.
 pub fn run(arguments: &Arguments) -> Outcome {
-    let config = Config::read(&arguments.config).map_err(|error| status(&error, 2))?;
+    let config =
+        Config::read(&arguments.config).map_err(|error| error_with_exit_code(&error, 2))?;
     let folder = arguments.config.parent().unwrap_or(Path::new(""));
     let usual = Tls::of_table(folder, &evc_config::Tls::default());
     let files = match &arguments.out {
@@ -56,36 +57,36 @@ pub fn run(arguments: &Arguments) -> Outcome {
     let patterns = config.guests.iter().map(|pattern| Loc::new(pattern));
     let patterns = patterns.filter(|pattern| config.place(*pattern).is_none());
     let names = config.locations().into_iter().chain(patterns);
-    let actions = names.map(|name| (name, action(&files, name, policy, now)));
-    certify(&files, &actions.collect::<Vec<_>>(), policy, now, &mut told)?;
-    let ending = ending_authority(&files.authority, now);
+    let actions = names.map(|name| (name, choose_action(&files, name, policy, now)));
+    apply_actions(&files, &actions.collect::<Vec<_>>(), policy, now, &mut told)?;
+    let ending = authority_expiry(&files.authority, now);
     let path = files.authority.display();
     let fix = "run `evc certs` with `--renew`, and copy the new files to all locations";
     if let Some((Validity::Due, end)) = ending {
         told += &format!("{path}: the authority expires at {end}; {fix}\n");
     }
-    let mut text = comments(&told);
+    let mut text = as_toml_comments(&told);
     if config.tls.as_ref() != Some(&files) {
         text += &format!("\n# add to `{}`:\n\n[tls]\n", arguments.config.display());
         if files != usual {
-            text += &table(&files)?;
+            text += &tls_table_lines(&files)?;
         }
     }
     print(&text)?;
     if let Some((Validity::Expired, end)) = ending {
         let problem = format!("the authority `{path}` expired at {end}, so nodes refuse it");
-        return Err(environment(problem).help(fix));
+        return Err(environment_error(problem).help(fix));
     }
     Ok(())
 }
 
-/// The lines of a table `[tls]` that refer to the files by absolute paths.
-fn table(files: &Tls) -> Outcome<String> {
+/// Returns the TOML lines for the table `[tls]`, which refer to `files` by absolute paths.
+fn tls_table_lines(files: &Tls) -> Outcome<String> {
     let paths =
         [("authority", &files.authority), ("certificate", &files.certificate), ("key", &files.key)];
     let line = |(key, path): (&str, &PathBuf)| {
-        let path = std::path::absolute(path).map_err(environment)?;
-        Ok(format!("{key} = {}\n", string(&path.to_string_lossy())))
+        let path = std::path::absolute(path).map_err(environment_error)?;
+        Ok(format!("{key} = {}\n", toml_string(&path.to_string_lossy())))
     };
     paths.into_iter().map(line).collect()
 }

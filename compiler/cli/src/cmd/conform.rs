@@ -2,11 +2,11 @@
 
 pub use evc_options::conform::Arguments;
 
-use crate::failure::{Outcome, answered};
+use crate::failure::{Outcome, outcome_of_answer};
 use crate::host::Local;
 use crate::output::Output;
 
-/// Explains a log, and prints the result.
+/// Checks that the log of another program conforms to the specification, and prints the result.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    answered(evc_options::conform::run(arguments, &Local::new(output))?)
+    outcome_of_answer(evc_options::conform::run(arguments, &Local::new(output))?)
 }

@@ -1,4 +1,5 @@
-//! `evc drive`: puts a program in the place of a node, in simulated runs or in searched steps.
+//! `evc drive`: tests a program in the place of a node, in simulated runs or on the steps of a
+//! state-space search.
 
 mod program;
 
@@ -15,7 +16,7 @@ use evc_options::{Overrides, RunFiles};
 use evc_runtime::rng::Probability;
 
 use crate::deployment::{configure, load};
-use crate::failure::{Outcome, answered, environment, input};
+use crate::failure::{Outcome, environment_error, input_error, outcome_of_answer};
 use crate::host::Local;
 use crate::output::{Output, print};
 use crate::terminal;
@@ -27,7 +28,7 @@ const RUNS: u64 = 100;
 /// The default probability that a message is lost, and that it is duplicated.
 const FAILURE_RATE: f64 = 0.1;
 
-/// The default for the milliseconds that pass at a question about the time.
+/// The default number of milliseconds that pass each time the program may take an action.
 const TICK_MS: u64 = 50;
 
 /// Where the steps of the program come from.
@@ -100,7 +101,8 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    fn failures(&self) -> Failures {
+    /// Returns the crash and recovery options.
+    fn failure_settings(&self) -> Failures {
         Failures {
             crashes: self.crashes.clone(),
             recovery: self.recovery.clone(),
@@ -108,7 +110,8 @@ impl Arguments {
         }
     }
 
-    fn random_runs(&self) -> Settings {
+    /// Returns the settings for `--schedule random`, with defaults for the missing options.
+    fn random_run_settings(&self) -> Settings {
         let usual_rate = Probability::new(FAILURE_RATE).expect("the rate is between 0 and 1");
         Settings {
             node: self.node.clone(),
@@ -117,14 +120,14 @@ impl Arguments {
             steps: self.steps.unwrap_or(drive::STEPS),
             drop_rate: self.drop_rate.unwrap_or(usual_rate),
             dup_rate: self.dup_rate.unwrap_or(usual_rate),
-            failures: self.failures(),
+            failures: self.failure_settings(),
             tick_ms: self.tick.unwrap_or(TICK_MS),
-            keeps_states: self.files.show_states(),
+            keeps_states: self.files.chart_shows_states(),
         }
     }
 
-    /// Refuses the options of random runs, which a search would ignore.
-    fn check_options_of_search(&self) -> Outcome {
+    /// Rejects the options that apply only to random runs, because a search would ignore them.
+    fn reject_random_run_options(&self) -> Outcome {
         let options = [
             ("--seed", self.seed.is_some()),
             ("--runs", self.runs.is_some()),
@@ -134,61 +137,69 @@ impl Arguments {
             ("--tick", self.tick.is_some()),
         ];
         match options.into_iter().find(|(_, is_given)| *is_given) {
-            Some((option, _)) => {
-                Err(input(format!("`{option}` is for random runs, not for `--schedule search`"))
-                    .help("remove it; the table `[verify]` sets the failures of a search"))
-            }
+            Some((option, _)) => Err(input_error(format!(
+                "`{option}` is for random runs, not for `--schedule search`"
+            ))
+            .help("remove it; the table `[verify]` sets the failures of a search")),
             None => Ok(()),
         }
     }
 
-    /// Prints the report. With `--stdio`, standard output belongs to the questions.
+    /// Prints `report`. With `--stdio` it goes to standard error, because standard output carries
+    /// the questions to the program.
     fn print_report(&self, report: &str) -> Outcome {
         if self.stdio {
-            return std::io::stderr().write_all(report.as_bytes()).map_err(environment);
+            return std::io::stderr().write_all(report.as_bytes()).map_err(environment_error);
         }
         print(report)
     }
 }
 
-/// Questions the program, and prints the result.
+/// Tests the program against the specification, and prints the result.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     if arguments.schedule == Schedule::Search {
-        arguments.check_options_of_search()?;
+        arguments.reject_random_run_options()?;
     }
     let Pair { specification, configuration } =
         discovery::usual(&Disk, Path::new(&arguments.file), arguments.config.as_deref())?;
     let specification = load(&specification, output)?;
     let deployment = configure(specification, &configuration, &arguments.overrides, output)?;
     let host = &Local::new(output);
-    arguments.files.check(&deployment.analysis, [&configuration], host)?;
+    arguments.files.check_paths(&deployment.analysis, [&configuration], host)?;
     let timeout = Duration::from_secs(arguments.timeout);
     let mut program = if arguments.stdio {
-        Program::caller(timeout)
+        Program::connect_to_parent(timeout)
     } else {
         Program::start(&arguments.command, timeout)?
     };
-    let ask = |question: &str| program.ask(question);
-    let style = terminal::style();
+    let ask = |question: &str| program.send_question(question);
+    let style = terminal::report_style();
     match arguments.schedule {
         Schedule::Random => {
-            let tested = drive::test_program(&deployment, &arguments.random_runs(), host, ask)?;
+            let tested =
+                drive::test_program(&deployment, &arguments.random_run_settings(), host, ask)?;
             if let Report::Differed(difference) = &tested.report {
                 arguments.files.write(&difference.run, host)?;
             }
             let report = if arguments.json { tested.json() } else { tested.text(&style) };
             arguments.print_report(&report)?;
-            answered(tested.answer())
+            outcome_of_answer(tested.answer())
         }
         Schedule::Search => {
             let nodes: Vec<String> = arguments.node.split(',').map(|it| it.trim().into()).collect();
-            let searched = drive::searched(&deployment, &nodes, &arguments.failures(), host, ask)?;
+            let searched = drive::verify_and_test_program(
+                &deployment,
+                &nodes,
+                &arguments.failure_settings(),
+                host,
+                ask,
+            )?;
             if let Some(difference) = searched.difference() {
                 arguments.files.write(&difference.run, host)?;
             }
             let report = if arguments.json { searched.json() } else { searched.text(&style) };
             arguments.print_report(&report)?;
-            answered(searched.answer())
+            outcome_of_answer(searched.answer())
         }
     }
 }

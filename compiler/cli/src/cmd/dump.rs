@@ -4,7 +4,7 @@ use clap::ValueEnum;
 use evc_driver::dump;
 
 use crate::deployment;
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 use crate::output::{Output, print};
 
 /// A phase of the compiler.
@@ -32,11 +32,13 @@ pub struct Arguments {
     phase: Phase,
 }
 
-/// Prints the result of a phase, even if the text has errors that only later phases would report.
+/// Prints the result of a compiler phase, even if the specification has errors that only later
+/// phases would report.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let analysis = evc_driver::analyse(&evc_driver::Disk, &arguments.file).map_err(environment)?;
-    // A Rust file that cannot be translated has no text whose tokens could be shown.
-    if analysis.sources.source(analysis.file).text.is_empty() && !analysis.is_sound() {
+    let analysis =
+        evc_driver::analyse(&evc_driver::Disk, &arguments.file).map_err(environment_error)?;
+    // A Rust file that cannot be translated yields no evml source whose tokens could be shown.
+    if analysis.sources.source(analysis.file).text.is_empty() && !analysis.has_no_errors() {
         return output.report(&analysis.sources, &analysis.diagnostics);
     }
     match arguments.phase {

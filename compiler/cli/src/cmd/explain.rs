@@ -10,7 +10,7 @@ pub struct Arguments {
     code: Option<String>,
 }
 
-/// Prints the page of a code, or all codes.
+/// Prints the explanation of a diagnostic code, or lists all codes.
 pub fn run(arguments: &Arguments) -> Outcome {
-    print(&evc_options::explain::text(arguments.code.as_deref())?)
+    print(&evc_options::explain::explanation_text(arguments.code.as_deref())?)
 }

@@ -7,7 +7,7 @@ use evc_driver::Disk;
 use evc_driver::rust::Address;
 use evc_runtime::encoding::Saved;
 
-use crate::failure::{Failure, Outcome, environment, write};
+use crate::failure::{Failure, Outcome, environment_error, write};
 use crate::output::{Output, print};
 
 /// Format specifications. Line ends and encoding are kept
@@ -21,15 +21,18 @@ pub struct Arguments {
     check: bool,
 }
 
-/// Formats all readable files, even if others cannot be read.
+/// Formats the files, or with `--check` lists those that are not formatted. A file with syntax
+/// errors does not stop the others.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    if let Some(path) = arguments.files.iter().find(|path| Address::of(path).is_some()) {
-        return Err(environment(format!("expected a file of evml, found the Rust file `{path}`"))
-            .help("leave it out: `evc fmt` does not format the inside of `event_class!`"));
+    if let Some(path) = arguments.files.iter().find(|path| Address::parse(path).is_some()) {
+        return Err(environment_error(format!(
+            "expected a file of evml, found the Rust file `{path}`"
+        ))
+        .help("leave it out: `evc fmt` does not format the inside of `event_class!`"));
     }
     let mut failed = false;
     for path in &arguments.files {
-        let Saved { text, form } = Disk.open(path).map_err(environment)?;
+        let Saved { text, form } = Disk.open(path).map_err(environment_error)?;
         let mut sources = SourceMap::new();
         let input = path == "-";
         let name = if input { "<stdin>" } else { path };

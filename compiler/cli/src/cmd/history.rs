@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use evc_api::history::{self, Object, Settings};
 use evc_api::{Answer, Disk};
 
-use crate::failure::{Outcome, answered, environment, write};
+use crate::failure::{Outcome, environment_error, outcome_of_answer, write};
 use crate::output::print;
 use crate::overwrite::Inputs;
 use crate::terminal;
@@ -61,21 +61,25 @@ pub fn run(arguments: &Arguments) -> Outcome {
     settings.initial.clone_from(&arguments.initial);
     let mut chart = arguments.chart.as_ref();
     if let Some(path) = chart.filter(|path| path.extension() != Some(OsStr::new("svg"))) {
-        return Err(environment(format!(
+        return Err(environment_error(format!(
             "a picture of calls ends in .svg, not `{}`",
             path.display()
         )));
     }
-    Inputs::default().and(&arguments.files).protect(chart)?;
+    Inputs::default().with_files(&arguments.files).check_outputs(chart)?;
     let mut answer = Answer::Yes;
     for file in &arguments.files {
         let report = history::check_with(&Disk, object, file, &settings)?;
-        print(&if arguments.json { report.json() } else { report.text(&terminal::style()) })?;
+        print(&if arguments.json {
+            report.json()
+        } else {
+            report.text(&terminal::report_style())
+        })?;
         if let Some((path, picture)) = chart.and_then(|path| Some((path, report.picture()?))) {
             write(path, &picture)?;
             chart = None;
         }
         answer = answer.max(report.answer());
     }
-    answered(answer)
+    outcome_of_answer(answer)
 }

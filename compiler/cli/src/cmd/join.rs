@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use evc_api::{Disk, parts};
 
-use crate::failure::{Outcome, answered, write};
+use crate::failure::{Outcome, outcome_of_answer, write};
 use crate::output::print;
 use crate::overwrite::Inputs;
 
@@ -22,9 +22,9 @@ pub struct Arguments {
     json: bool,
 }
 
-/// Prints the sum of the results, and writes the shortest counterexample.
+/// Prints the combined results of the parts of a search, and writes the shortest counterexample.
 pub fn run(arguments: &Arguments) -> Outcome {
-    Inputs::default().and(&arguments.files).protect(&arguments.trace)?;
+    Inputs::default().with_files(&arguments.files).check_outputs(&arguments.trace)?;
     let sum = parts::sum(&Disk, &arguments.files)?;
     let joined = &sum.joined;
     if arguments.json {
@@ -35,5 +35,5 @@ pub fn run(arguments: &Arguments) -> Outcome {
     if let (Some(worst), Some(path)) = (&joined.worst, &arguments.trace) {
         write(path, &worst.trace)?;
     }
-    answered(joined.answer)
+    outcome_of_answer(joined.answer)
 }

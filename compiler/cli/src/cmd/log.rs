@@ -14,12 +14,12 @@ use evc_net::journal::history::{self, Contents};
 use evc_options::overrides::{Overrides, requiring_config};
 
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment, input, status};
+use crate::failure::{Outcome, environment_error, error_with_exit_code, input_error};
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 use crate::predecessor;
-use folders::{entries, folders};
-use listing::{Listing, Reader, cannot_be_repeated};
+use folders::{entries, node_folders};
+use listing::{Listing, Reader, cannot_replay_error};
 
 /// Check the data folder of nodes, and show what they have done
 #[derive(Debug, clap::Args)]
@@ -49,8 +49,10 @@ pub struct Arguments {
 
 /// Checks the folders of all nodes, and prints what they contain.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let folders = folders(&arguments.folder)?;
-    let read = |folder: &PathBuf| history::contents(folder).map_err(|error| status(&error, 1));
+    let folders = node_folders(&arguments.folder)?;
+    let read = |folder: &PathBuf| {
+        history::contents(folder).map_err(|error| error_with_exit_code(&error, 1))
+    };
     let nodes: Vec<Contents> = folders.iter().map(read).collect::<Outcome<_>>()?;
     let deployment = match (&arguments.file, &arguments.config) {
         (Some(file), Some(config)) => {
@@ -59,12 +61,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         _ => None,
     };
     if let Some(deployment) = &deployment {
-        let mut inputs =
-            Inputs::of(&deployment.analysis).and(&arguments.config).and(&arguments.from);
+        let mut inputs = Inputs::from_analysis(&deployment.analysis)
+            .with_files(&arguments.config)
+            .with_files(&arguments.from);
         for folder in &folders {
-            inputs = inputs.and(entries(folder)?);
+            inputs = inputs.with_files(entries(folder)?);
         }
-        inputs.protect(&arguments.trace)?;
+        inputs.check_outputs(&arguments.trace)?;
     }
     let old = arguments.from.as_ref().map(|old| OldVersion::load(&Disk, old)).transpose()?;
     let predecessor = deployment.as_ref().map(|session| predecessor::of(session, old));
@@ -79,31 +82,33 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         let Some(reader) = &reader else { break };
         let has_only_payloads = reader.program_of(contents)?.is_some();
         if arguments.from.is_some() || arguments.trace.is_some() && !has_only_payloads {
-            return Err(cannot_be_repeated(contents));
+            return Err(cannot_replay_error(contents));
         }
     }
     if let (Some(path), Some(reader)) = (&arguments.state, &reader) {
-        return print(&state::states(&nodes, reader, path.as_deref())?);
+        return print(&state::format_states(&nodes, reader, path.as_deref())?);
     }
-    let Listing { mut text, mut traces, refusals } = Listing::of(&nodes, reader.as_ref())?;
+    let Listing { mut text, mut traces, refusals } = Listing::from_nodes(&nodes, reader.as_ref())?;
     if !refusals.is_empty() {
         print(&text)?;
-        return Err(input(refusals.join("\n")));
+        return Err(input_error(refusals.join("\n")));
     }
     if let (Some(path), Some(reader)) = (&arguments.trace, &reader) {
         if deployment.iter().any(|deployment| deployment.notices_restarts()) {
             let why = "a node with volatile state may lose events whose messages have arrived";
-            return Err(input(format!("the folders have no complete trace: {why}")));
+            return Err(input_error(format!("the folders have no complete trace: {why}")));
         }
         for (contents, trace) in nodes.iter().zip(&mut traces) {
-            // The listing has repeated only the events since the state, and none with payloads.
+            // The listing has replayed only the events since the stored state, and no events with
+            // payloads.
             if contents.state.is_some() || contents.rust_types.is_some() {
                 *trace = trace::trace_of_node(contents, reader)?;
             }
         }
-        text += &trace::absent_nodes(&nodes, reader)?;
-        let failed =
-            |error| environment(format!("cannot write the trace to `{}`: {error}", path.display()));
+        text += &trace::describe_absent_nodes(&nodes, reader)?;
+        let failed = |error| {
+            environment_error(format!("cannot write the trace to `{}`: {error}", path.display()))
+        };
         fs::write(path, traces.concat()).map_err(failed)?;
     }
     print(&text)

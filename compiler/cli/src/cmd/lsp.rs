@@ -1,6 +1,6 @@
 //! `evc lsp`
 
-use crate::failure::{Outcome, status};
+use crate::failure::{Outcome, error_with_exit_code};
 
 /// Serve an editor over standard input and output (Language Server Protocol)
 #[derive(Debug, clap::Args)]
@@ -14,5 +14,5 @@ pub struct Arguments {
 pub fn run(arguments: &Arguments) -> Outcome {
     // The option has no effect, but must be accepted.
     let Arguments { stdio: _ } = arguments;
-    evc_lsp::serve_stdio().map_err(|error| status(&error, error.exit_code()))
+    evc_lsp::serve_stdio().map_err(|error| error_with_exit_code(&error, error.exit_code()))
 }

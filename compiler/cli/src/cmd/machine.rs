@@ -11,7 +11,7 @@ use evc_chart::machine::{Bound, Options};
 use evc_options::Overrides;
 
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment, write};
+use crate::failure::{Outcome, environment_error, write};
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 
@@ -65,8 +65,9 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    /// The format that was asked for, or that of the file.
-    fn format(&self) -> Outcome<Format> {
+    /// Returns the output format from `--format`, or else from the extension of `--out`. The
+    /// default is text.
+    fn output_format(&self) -> Outcome<Format> {
         let ending = self.out.as_deref().and_then(Path::extension).and_then(OsStr::to_str);
         match (self.format, &self.out, ending) {
             (Some(format), ..) => Ok(format),
@@ -80,7 +81,7 @@ impl Arguments {
             (None, Some(out), _) => {
                 let message =
                     format!("cannot infer the format from the file name `{}`", out.display());
-                Err(environment(message).help("choose a format with `--format`"))
+                Err(environment_error(message).help("choose a format with `--format`"))
             }
         }
     }
@@ -88,29 +89,33 @@ impl Arguments {
 
 /// Prints the machine, or writes it to a file.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let format = arguments.format()?;
+    let format = arguments.output_format()?;
     let deployment =
         Session::open(&arguments.file, &arguments.config, &arguments.overrides, output)?;
-    Inputs::of(&deployment.analysis).and([&arguments.config]).protect(&arguments.out)?;
+    Inputs::from_analysis(&deployment.analysis)
+        .with_files([&arguments.config])
+        .check_outputs(&arguments.out)?;
     let options = Options {
         at: arguments.at.clone(),
-        bounds: arguments.bound.iter().map(|given| bound(given)).collect::<Outcome<_>>()?,
+        bounds: arguments.bound.iter().map(|given| parse_bound(given)).collect::<Outcome<_>>()?,
         states_max: arguments.max_states,
         explains: matches!(format, Format::Text | Format::Html),
     };
     let text = match format {
-        Format::Rust => machines::module(&deployment, options)?,
+        Format::Rust => machines::generate_rust_module(&deployment, options)?,
         _ => {
             let machine = machines::machine(&deployment, &options)?;
             let write = match format {
-                Format::Text => evc_chart::machine::text,
-                Format::Svg => evc_chart::machine::picture,
-                Format::Html => evc_chart::machine::html,
-                Format::Dot => |machine: &_| graph::dot(&evc_chart::machine::diagram(machine)),
-                Format::Mermaid => {
-                    |machine: &_| graph::mermaid(&evc_chart::machine::diagram(machine))
+                Format::Text => evc_chart::machine::render_text,
+                Format::Svg => evc_chart::machine::render_svg,
+                Format::Html => evc_chart::machine::render_html,
+                Format::Dot => {
+                    |machine: &_| graph::render_dot(&evc_chart::machine::state_diagram(machine))
                 }
-                Format::Json | Format::Rust => evc_chart::machine::json,
+                Format::Mermaid => {
+                    |machine: &_| graph::render_mermaid(&evc_chart::machine::state_diagram(machine))
+                }
+                Format::Json | Format::Rust => evc_chart::machine::render_json,
             };
             write(&machine)
         }
@@ -121,14 +126,15 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
 }
 
-fn bound(given: &str) -> Outcome<Bound> {
+/// Parses the value of `--bound`, which is `N` or `VARIABLE=N`.
+fn parse_bound(given: &str) -> Outcome<Bound> {
     let (variable, max) = match given.split_once('=') {
         Some((variable, max)) => (Some(variable.trim()).filter(|name| !name.is_empty()), max),
         None => (None, given),
     };
     let max = max.trim().parse().map_err(|_| {
         let message = format!("`--bound {given}` has no number");
-        environment(message)
+        environment_error(message)
             .help("write `--bound 3` for all variables, or `--bound NAME=3` for one")
     })?;
     Ok(Bound { variable: variable.map(str::to_owned), max })

@@ -4,12 +4,13 @@ use std::path::{Path, PathBuf};
 
 use evc_driver::Memory;
 
-use crate::failure::{Failure, Outcome, environment, write};
-use crate::generated::rust;
+use crate::failure::{Failure, Outcome, environment_error, write};
+use crate::generated::generate_rust;
 use crate::output::print;
 use crate::package;
 
-/// The files of a project. `NAME` stands for the project's name, also in paths.
+/// The files of a new project. `NAME` is replaced by the project's name, in both paths and
+/// contents.
 const FILES: &[(&str, &str)] = &[
     ("NAME.evml", include_str!("../../project/spec.evml")),
     ("NAME.toml", include_str!("../../project/config.toml")),
@@ -33,15 +34,15 @@ pub fn run(arguments: &Arguments) -> Outcome {
     let name = folder.file_name().unwrap_or(folder.as_os_str()).to_string_lossy();
     let taken = |by: &str| {
         let why = format!("the name `{name}` is reserved by {by}");
-        refusal(why, &format!("add another word, as in `{name}-protocol`"))
+        error_with_help(why, &format!("add another word, as in `{name}-protocol`"))
     };
     let is_legal = |c: char| c.is_ascii_alphanumeric() || "-_".contains(c);
     if !name.starts_with(|c: char| c.is_ascii_alphabetic()) || !name.chars().all(is_legal) {
-        return Err(refusal(
+        return Err(error_with_help(
             format!("`{}` cannot name a project", name.escape_debug()),
             "begin with a letter and go on with letters, digits, `-` and `_`, as in `my-protocol`",
         ));
-    } else if !package::is_name(&name) {
+    } else if !package::is_valid_name(&name) {
         return Err(taken("cargo or evc"));
     }
     let specification = format!("{name}.evml");
@@ -50,15 +51,17 @@ pub fn run(arguments: &Arguments) -> Outcome {
         FILES.iter().map(|(path, text)| (filled(path), filled(text))).collect();
 
     let mut memory = Memory::default();
-    files.iter().for_each(|(path, text)| memory.insert(path, text));
-    let analysis = evc_driver::analyse(&memory, &specification).map_err(environment)?;
-    // The specification is right, so that only its name can be wrong.
+    for (path, text) in files.iter() {
+        memory.insert(path, text);
+    }
+    let analysis = evc_driver::analyse(&memory, &specification).map_err(environment_error)?;
+    // The template is valid, so only the project's name can cause an error.
     let system = evc_driver::lower(&analysis).map_err(|_| taken("evml"))?;
-    let rust = rust(&system, &analysis)?;
+    let rust = generate_rust(&system, &analysis)?;
     let head = format!(
         "//! Runs the nodes of `{specification}` on a network: see `cargo run -- --help`.\n"
     );
-    let program = package::program(&system.name, &head, Some(&format!("{name}.toml")));
+    let program = package::main_source(&system.name, &head, Some(&format!("{name}.toml")));
     files.extend(
         [
             ("Cargo.toml", package::manifest(&name, &[])),
@@ -70,31 +73,32 @@ pub fn run(arguments: &Arguments) -> Outcome {
     );
 
     if std::fs::symlink_metadata(folder).is_ok() {
-        return Err(refusal(
+        return Err(error_with_help(
             format!("`{}` already exists", folder.display()),
             "choose another name, or remove it",
         ));
     }
-    files.extend(package::runtime());
+    files.extend(package::runtime_files());
     for (path, text) in files {
         write(&folder.join(path), &text)?;
     }
-    print(&next(folder, &name))
+    print(&next_steps_message(folder, &name))
 }
 
-/// The failure for a request that is refused.
-fn refusal(message: String, help: &str) -> Failure {
-    environment(message).help(help)
+/// Returns an environment error with `message` and `help`.
+fn error_with_help(message: String, help: &str) -> Failure {
+    environment_error(message).help(help)
 }
 
-/// The next steps for the user.
-fn next(folder: &Path, name: &str) -> String {
+/// Returns the message that lists the commands to try in the new project.
+fn next_steps_message(folder: &Path, name: &str) -> String {
     let shown = folder.display().to_string();
     let is_plain = |c: char| c.is_alphanumeric() || "/\\-_.:".contains(c);
     let shown = if shown.chars().all(is_plain) { shown } else { format!("\"{shown}\"") };
-    let to_run = match package::has_cargo() {
-        true => "cargo test\n  cargo run".to_owned(),
-        false => format!("evc run {name}.evml --config {name}.toml"),
+    let to_run = if package::has_cargo() {
+        "cargo test\n  cargo run".to_owned()
+    } else {
+        format!("evc run {name}.evml --config {name}.toml")
     };
     format!(
         "Created the project {shown}. Try\n  cd {shown}\n  \

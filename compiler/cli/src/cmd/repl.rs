@@ -1,8 +1,8 @@
 //! `evc repl`: evaluates expressions, and lets users send events to classes.
 //!
-//! The definition of the language evaluates everything. `line` parses the input, `dialogue` answers
-//! it, `watched` stores the selected class and its events, `shown` prints values, and `editor`
-//! handles terminals. Scripts on standard input get the same answers.
+//! The reference interpreter evaluates everything. `line` parses the input, `dialogue` answers it,
+//! `watched` stores the selected class and its events, `shown` prints values, and `editor` handles
+//! terminals. Scripts on standard input get the same answers.
 
 mod dialogue;
 mod editor;
@@ -19,8 +19,8 @@ use evc_driver::{Disk, Memory};
 use evc_api::Error;
 use evc_options::overrides::{Overrides, requiring_config};
 
-use crate::deployment::deploy;
-use crate::failure::{Failure, Outcome, environment, input, tell};
+use crate::deployment::configure_analysis;
+use crate::failure::{Failure, Outcome, environment_error, input_error, print_error};
 use crate::output::Output;
 use crate::script::Script;
 use crate::terminal;
@@ -39,18 +39,18 @@ pub struct Arguments {
     overrides: Overrides,
 }
 
-/// Answers the input of a user or a script.
+/// Runs the REPL, interactively on a terminal, or else on the script in standard input.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let analysis = match arguments.file.as_deref() {
         Some("-") => {
-            return Err(input(
+            return Err(input_error(
                 "standard input is used for the entries: name the file of the specification",
             ));
         }
         Some(path) => {
-            let analysis = evc_driver::analyse(&Disk, path).map_err(environment)?;
-            // Warnings are for the author of the text, so only errors are shown here.
-            if !analysis.is_sound() {
+            let analysis = evc_driver::analyse(&Disk, path).map_err(environment_error)?;
+            // Warnings are for the author of the specification, so only errors are shown here.
+            if !analysis.has_no_errors() {
                 output.report(&analysis.sources, &analysis.diagnostics)?;
             }
             analysis
@@ -58,27 +58,27 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         None => {
             let mut nothing = Memory::default();
             nothing.insert("", "");
-            evc_driver::analyse(&nothing, "").map_err(environment)?
+            evc_driver::analyse(&nothing, "").map_err(environment_error)?
         }
     };
     let mut dialogue = match &arguments.config {
         None => Dialogue::new(&Disk, &analysis, *output),
         Some(config) => {
-            let deployment = deploy(analysis, config, &arguments.overrides, output)?;
+            let deployment = configure_analysis(analysis, config, &arguments.overrides, output)?;
             let mut dialogue = Dialogue::new(&Disk, &deployment.analysis, *output);
             dialogue.configure(&deployment)?;
             dialogue
         }
     };
     if std::io::stdin().is_terminal() && std::io::stdout().is_terminal() {
-        editor::converse(&mut dialogue, terminal::colours_output())
+        editor::run_interactive(&mut dialogue, terminal::is_stdout_coloured())
     } else {
-        follow(&mut dialogue, Script::new(std::io::stdin().lock()))
+        run_script(&mut dialogue, Script::new(std::io::stdin().lock()))
     }
 }
 
 /// Executes all lines of a script, even if some have errors.
-fn follow(dialogue: &mut Dialogue<'_>, mut script: impl BufRead) -> Outcome {
+fn run_script(dialogue: &mut Dialogue<'_>, mut script: impl BufRead) -> Outcome {
     let mut entry = String::new();
     let mut first = 1;
     let mut number = 0;
@@ -86,15 +86,15 @@ fn follow(dialogue: &mut Dialogue<'_>, mut script: impl BufRead) -> Outcome {
     loop {
         number += 1;
         let read = script.read_line(&mut entry).map_err(|error| match error.kind() {
-            ErrorKind::InvalidData => environment(format!(
+            ErrorKind::InvalidData => environment_error(format!(
                 "line {number} of standard input is not UTF-8; save the script as UTF-8"
             )),
-            _ => environment(error),
+            _ => environment_error(error),
         })?;
         if read > 0 && line::is_unfinished(&dialogue.declarations(), &entry) {
             continue;
         }
-        match answer(dialogue, &entry, first)? {
+        match evaluate_and_report(dialogue, &entry, first)? {
             Some(Next::Quit) => break,
             Some(Next::Continue) => {}
             None => failed = true,
@@ -108,14 +108,18 @@ fn follow(dialogue: &mut Dialogue<'_>, mut script: impl BufRead) -> Outcome {
     if failed { Err(Failure::Reported) } else { Ok(()) }
 }
 
-/// Answers an entry that begins on the given line of the input. Prints errors and returns `None` if
-/// it is invalid.
-fn answer(dialogue: &mut Dialogue<'_>, text: &str, line: u32) -> Outcome<Option<Next>> {
-    match dialogue.answer(text.trim_end(), line) {
+/// Evaluates the entry `text`, which begins at `line` of the input, and prints the result. If the
+/// entry is invalid, prints the errors and returns `None`.
+fn evaluate_and_report(
+    dialogue: &mut Dialogue<'_>,
+    text: &str,
+    line: u32,
+) -> Outcome<Option<Next>> {
+    match dialogue.execute_entry(text.trim_end(), line) {
         Ok(next) => Ok(Some(next)),
         Err(Failure::Reported | Failure::Incomplete) => Ok(None),
         Err(Failure::Error(Error::Input(reason))) => {
-            tell(&reason);
+            print_error(&reason);
             Ok(None)
         }
         Err(failure @ Failure::Error(_)) => Err(failure),

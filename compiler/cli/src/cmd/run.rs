@@ -9,7 +9,7 @@ use evc_api::upgrade::OldVersion;
 use evc_net::Gateways;
 
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 use crate::output::Output;
 pub use arguments::Arguments;
 use arguments::Engine;
@@ -20,25 +20,25 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         Session::open(&arguments.file, &arguments.config, &arguments.overrides, output)?;
     let until = match &arguments.until {
         None => None,
-        Some(text) => Some(deployment.output_header(text)?),
+        Some(text) => Some(deployment.parse_output_header(text)?),
     };
     for name in &arguments.node {
         deployment.named(name)?;
     }
-    let gateways = gateways(arguments, &deployment)?;
+    let gateways = parse_gateways(arguments, &deployment)?;
     let old = arguments.from.as_ref().map(|old| OldVersion::load(&Disk, old)).transpose()?;
     match arguments.engine {
         Engine::Interp => interpreted::run(arguments, &deployment, old, until, gateways),
-        Engine::Native if arguments.byzantine.is_some() => {
-            Err(environment("only the interpreter runs liars: leave out `--engine`"))
-        }
+        Engine::Native if arguments.byzantine.is_some() => Err(environment_error(
+            "only the interpreter runs Byzantine nodes: leave out `--engine`",
+        )),
         Engine::Native => native::run(arguments, &deployment, old.as_ref()),
     }
 }
 
-/// The gateways to serve.
-fn gateways(arguments: &Arguments, deployment: &Session) -> Outcome<Gateways> {
+/// Parses the options `--gateway` and `--inspect`.
+fn parse_gateways(arguments: &Arguments, deployment: &Session) -> Outcome<Gateways> {
     let types = deployment.config.type_parameters.iter().cloned().collect();
     let gateways = Gateways::parse(&arguments.gateway, &deployment.config, types);
-    gateways.and_then(|it| it.inspecting(arguments.inspect.as_deref())).map_err(environment)
+    gateways.and_then(|it| it.inspecting(arguments.inspect.as_deref())).map_err(environment_error)
 }

@@ -10,41 +10,41 @@ use evc_net::{LevelFilter, Log};
 use evc_runtime::{Header, Schema};
 
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment, input};
+use crate::failure::{Outcome, environment_error, input_error};
 use crate::output::Output;
 use crate::terminal;
 pub use arguments::Arguments;
-use exchange::{as_at_node, exchange};
-use message::{body, client};
+use exchange::{schema_at_node, send_and_wait};
+use message::{body, sender_location};
 
 /// Sends the message, and waits for an answer if requested.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let deployment =
         Session::open(&arguments.file, &arguments.config, &arguments.overrides, output)?;
-    Log { colours: terminal::colours_errors(), ..Log::new(LevelFilter::ERROR) }.start();
-    let from = client(&deployment, arguments.from.as_deref())?;
+    Log { colours: terminal::is_stderr_coloured(), ..Log::new(LevelFilter::ERROR) }.start();
+    let from = sender_location(&deployment, arguments.from.as_deref())?;
     let to = arguments.to.as_ref().map(|to| deployment.named(to)).transpose()?;
     if let Some(to) = to.filter(|to| deployment.config.external().any(|external| external == *to)) {
-        return Err(input(format!("`{to}` is external: no node handles its messages")));
+        return Err(input_error(format!("`{to}` is external: no node handles its messages")));
     }
     if let Some(wait) = &arguments.wait {
-        deployment.output_header(wait)?;
+        deployment.parse_output_header(wait)?;
     }
     let body = body(&deployment, arguments, output)?;
     let schema = deployment.program()?.schema();
     let header = Header::new(arguments.header.split_whitespace());
-    schema.message(&header, &body).map_err(input)?;
+    schema.message(&header, &body).map_err(input_error)?;
     let patience = Duration::from_secs(arguments.timeout);
     let exchange = async {
-        let schema = as_at_node(&deployment, from, to, schema, patience).await?;
+        let schema = schema_at_node(&deployment, from, to, schema, patience).await?;
         let Ok(msg) = schema.message(&header, &body) else {
             let problem = "the body contains a value for which the nodes have a Rust type";
-            return Err(input(problem).help(
+            return Err(input_error(problem).help(
                 "for `Bytes` and `Encoded`, set the type parameter to `String` in the \
                  configuration, and write a string; send other types from a Rust program",
             ));
         };
-        exchange(&deployment, from, to, &msg, schema, arguments, patience).await
+        send_and_wait(&deployment, from, to, &msg, schema, arguments, patience).await
     };
-    evc_net::block_on(exchange).map_err(environment)?
+    evc_net::block_on(exchange).map_err(environment_error)?
 }

@@ -10,13 +10,13 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use evc_deployment::Deployment;
-use evc_node::service::{File, Pods, Requests, Units, label, shell_word};
+use evc_node::service::{File, Pods, Requests, Units, dns_label, shell_quote};
 use evc_options::Overrides;
 use evc_runtime::Loc;
 
 use crate::credentials::save;
-use crate::deployment::{analyse, deploy};
-use crate::failure::{Outcome, environment, input};
+use crate::deployment::{configure_analysis, load_analysis};
+use crate::failure::{Outcome, environment_error, input_error};
 use crate::output::{Output, print};
 use crate::package;
 use crate::variant::Variant;
@@ -70,84 +70,93 @@ pub struct Arguments {
 
 /// Writes the files for a configuration that fits the specification.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let analysis = analyse(&arguments.file, output)?;
-    let deployment = deploy(analysis, &arguments.config, &arguments.overrides, output)?;
+    let analysis = load_analysis(&arguments.file, output)?;
+    let deployment = configure_analysis(analysis, &arguments.config, &arguments.overrides, output)?;
     if deployment.config.internal().next().is_none() {
-        return Err(input("the configuration has no node to run: all locations are external"));
+        return Err(input_error(
+            "the configuration has no node to run: all locations are external",
+        ));
     }
     let resources = &arguments.resources;
-    resources.check(arguments.manager)?;
-    let name = &*label(&deployment.name());
+    resources.reject_unused_options(arguments.manager)?;
+    let name = &*dns_label(&deployment.name());
     if let Some(parts) = arguments.parts {
         let Arguments { config, search: words, image, .. } = arguments;
         let search = search::Search::new(&deployment, config, words, parts)?;
-        let requests = &resources.requests(Requests::of_search());
+        let requests = &resources.requests(Requests::search_default());
         let file = match (arguments.manager, image) {
-            (Manager::Slurm, _) => search.for_slurm(requests, resources.time_limit)?,
-            (Manager::Kubernetes, Some(image)) => search.for_kubernetes(image, requests)?,
+            (Manager::Slurm, _) => search.to_slurm_job(requests, resources.time_limit)?,
+            (Manager::Kubernetes, Some(image)) => search.to_kubernetes_job(image, requests)?,
             _ => {
-                return Err(environment("systemd runs no parts of a search")
-                    .help("add `--for kubernetes` or `--for slurm`"));
+                return Err(environment_error(
+                    "evc cannot write systemd units for the parts of a search",
+                )
+                .help("add `--for kubernetes` or `--for slurm`"));
             }
         };
-        return write(vec![file], arguments);
+        return write_files(vec![file], arguments);
     }
     let program = &*package::name(&arguments.file, &deployment.name());
-    let placed = placed(arguments, &deployment)?;
-    let programs: Vec<_> = placed.iter().map(|placed| placed.variant.program(program)).collect();
+    let placed = place_nodes(arguments, &deployment)?;
+    let programs: Vec<_> =
+        placed.iter().map(|placed| placed.variant.program_name(program)).collect();
     let programs = &programs;
     match arguments.manager {
         Manager::Systemd if !deployment.configuration.overrides.is_empty() => {
             let file = format!("/etc/{name}/{name}.toml");
-            return Err(environment(format!("the units of systemd read all values from `{file}`"))
-                .help("leave out `--with`, and write the value into that file"));
+            return Err(environment_error(format!(
+                "the units of systemd read all values from `{file}`"
+            ))
+            .help("leave out `--with`, and write the value into that file"));
         }
         Manager::Systemd => {
             let places = &deployment.config.places;
             let sets_only_inputs = deployment.config.only_inputs.is_none();
-            let files = Units { name, programs, places, sets_only_inputs }.files();
+            let files = Units { name, programs, places, sets_only_inputs }.unit_files();
             let help = format!("put it into a folder below `/run`, such as `/run/{name}`");
-            write(files.map_err(|error| input(error).help(help))?, arguments)?;
+            write_files(files.map_err(|error| input_error(error).help(help))?, arguments)?;
         }
         Manager::Kubernetes => {
             let image = arguments.image.as_deref().expect("clap requires it for Kubernetes");
             let pods = Pods::new(&deployment, name, programs, image);
-            cluster::check_size(pods.size())?;
-            let requests = resources.requests(Requests::of_node());
-            write(vec![pods.file(&requests, &resources.storage())], arguments)?;
+            cluster::check_config_map_size(pods.config_map_size())?;
+            let requests = resources.requests(Requests::node_default());
+            write_files(vec![pods.to_manifest(&requests, &resources.volume_size())], arguments)?;
             if let Some(command) = pods.secret_command() {
                 writeln!(std::io::stderr(), "# The pods need this secret:\n{command}")
-                    .map_err(environment)?;
+                    .map_err(environment_error)?;
             }
         }
         Manager::Slurm => unreachable!("clap requires parts for Slurm"),
     }
     if arguments.max_alike.is_some() {
-        let builds = builds(&arguments.file, &deployment, &placed);
+        let builds = build_commands(&arguments.file, &deployment, &placed);
         write!(std::io::stderr(), "# The nodes need these programs:\n{builds}")
-            .map_err(environment)?;
+            .map_err(environment_error)?;
     }
     Ok(())
 }
 
-/// The nodes in order, each with its variant.
-fn placed(arguments: &Arguments, deployment: &Deployment) -> Outcome<Vec<Placed>> {
+/// Assigns a program variant to each node, following `--max-alike` and `--among`.
+fn place_nodes(arguments: &Arguments, deployment: &Deployment) -> Outcome<Vec<Placed>> {
     let nodes: Vec<Loc> = deployment.config.internal().collect();
     let node = |name: &String| match deployment.named(name)? {
         loc if nodes.contains(&loc) => Ok(loc),
-        _ => Err(input(format!("expected a node, found the external location `{name}`"))
+        _ => Err(input_error(format!("expected a node, found the external location `{name}`"))
             .help("remove it from `--among`")),
     };
-    let among = match arguments.among.is_empty() {
-        true => nodes.clone(),
-        false => arguments.among.iter().map(node).collect::<Outcome<_>>()?,
+    let among = if arguments.among.is_empty() {
+        nodes.clone()
+    } else {
+        arguments.among.iter().map(node).collect::<Outcome<_>>()?
     };
-    placement::place(&nodes, &among, arguments.max_alike.unwrap_or(NonZeroUsize::MAX))
+    placement::assign_variants(&nodes, &among, arguments.max_alike.unwrap_or(NonZeroUsize::MAX))
 }
 
-/// The commands that build the variants, one a line, each with its nodes in a comment.
-fn builds(file: &str, deployment: &Deployment, placed: &[Placed]) -> String {
-    let file = shell_word(file);
+/// Returns one `evc build` command per line for each variant in use, with its nodes in a shell
+/// comment.
+fn build_commands(file: &str, deployment: &Deployment, placed: &[Placed]) -> String {
+    let file = shell_quote(file);
     let tls = if deployment.config.tls.is_some() { " --tls" } else { "" };
     let line = |variant: &Variant| {
         let nodes = placed.iter().filter(|placed| placed.variant == *variant);
@@ -161,7 +170,7 @@ fn builds(file: &str, deployment: &Deployment, placed: &[Placed]) -> String {
 }
 
 /// Writes files, and prints their paths.
-fn write(files: Vec<File>, arguments: &Arguments) -> Outcome {
+fn write_files(files: Vec<File>, arguments: &Arguments) -> Outcome {
     for File { name, text } in files {
         let path = arguments.out.join(name);
         save(&path, &text, arguments.force)?;

@@ -1,4 +1,5 @@
-//! `evc conform --follow`: explains the lines of files as they are written.
+//! `evc conform --follow`: checks the lines of log files against the specification as they are
+//! written.
 
 use std::collections::VecDeque;
 use std::fs::File;
@@ -17,22 +18,24 @@ use crate::interruption;
 /// The number of lines that are read from a file at once.
 const BATCH: usize = 1_000;
 
-/// The number of unexplained lines at which a file is not read further.
+/// The number of unchecked lines from one file at which reading that file pauses.
 const BACKLOG_MAX: usize = 10_000;
 
-/// The number of lines whose explanation can be revised, and of messages to a node that can arrive.
+/// How far back the search remembers: the number of lines whose explanation can still be revised,
+/// and of messages to a node that can still arrive.
 const REMEMBERED: usize = 5_000;
 
-/// The time between two looks at files that have not grown.
+/// The interval at which files that have not grown are polled.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// The number of first bytes of a file that tell whether it is compressed.
+/// How many bytes at the start of a file are read to detect compression.
 const START_BYTES: u64 = 16;
 
 /// A line with its number.
 type Numbered = io::Result<(usize, String)>;
 
-/// Explains lines until one does not fit, all inputs have ended, or a signal comes.
+/// Feeds new lines of `log` to `search`, until a line does not conform, all inputs have ended, or a
+/// signal arrives.
 #[expect(clippy::disallowed_methods, reason = "files grow in real time")]
 pub fn follow(
     log: &mut Log<'_>,
@@ -40,13 +43,13 @@ pub fn follow(
     patience_ms: u64,
     host: &dyn Host,
 ) -> Result<Ending> {
-    interruption::listen();
-    let files = log.paths.iter().map(|path| spawn(path)).collect::<Result<Vec<_>>>()?;
+    interruption::install_handlers();
+    let files = log.paths.iter().map(|path| spawn_line_reader(path)).collect::<Result<Vec<_>>>()?;
     let patience = Duration::from_millis(patience_ms);
-    // Moments at which nothing more could be read, each with the number of lines read by then.
+    // The times at which no more input was available, each with the number of lines read by then.
     let mut pauses: VecDeque<(Instant, u64)> = VecDeque::new();
     let mut due = 0;
-    while !interruption::is_asked() {
+    while !interruption::is_requested() {
         let count = log.reader.count();
         let mut open = 0;
         for (file, (lines, path)) in files.iter().zip(log.paths).enumerate() {
@@ -63,12 +66,16 @@ pub fn follow(
                 let (number, text) = line.map_err(|error| unreadable(path, &error))?;
                 let lines = log.line(file, number, &text);
                 let lines = lines.map_err(|error| Error::input(log.told(file, &error)))?;
-                lines.into_iter().for_each(|line| search.add(line));
+                for line in lines {
+                    search.add(line);
+                }
             }
             if !is_open {
                 let lines = log.end(file, host);
                 let lines = lines.map_err(|error| Error::input(log.told(file, &error)))?;
-                lines.into_iter().for_each(|line| search.add(line));
+                for line in lines {
+                    search.add(line);
+                }
             }
             open += usize::from(is_open);
         }
@@ -96,7 +103,7 @@ pub fn follow(
 }
 
 /// Starts a thread that reads the lines of a file.
-fn spawn(path: &Path) -> Result<Receiver<Numbered>> {
+fn spawn_line_reader(path: &Path) -> Result<Receiver<Numbered>> {
     let (sender, receiver) = sync_channel(BATCH);
     let file = (path != Path::new("-")).then(|| File::open(path)).transpose();
     let file = file.map_err(|error| unreadable(path, &error))?;
@@ -109,9 +116,9 @@ fn spawn(path: &Path) -> Result<Receiver<Numbered>> {
     let path = path.to_owned();
     std::thread::spawn(move || {
         let read = match file {
-            Some(file) if path.is_file() => tail(file, path, &sender),
-            Some(pipe) => until_end(BufReader::new(pipe), &sender),
-            None => until_end(io::stdin().lock(), &sender),
+            Some(file) if path.is_file() => forward_growing_file(file, path, &sender),
+            Some(pipe) => forward_until_end(BufReader::new(pipe), &sender),
+            None => forward_until_end(io::stdin().lock(), &sender),
         };
         // Without a receiver, the command has ended.
         let _ = read.map_err(|error| sender.send(Err(error)));
@@ -119,29 +126,34 @@ fn spawn(path: &Path) -> Result<Receiver<Numbered>> {
     Ok(receiver)
 }
 
-fn send(sender: &SyncSender<Numbered>, number: usize, line: &[u8]) -> io::Result<()> {
+fn send_line(sender: &SyncSender<Numbered>, number: usize, line: &[u8]) -> io::Result<()> {
     let line = String::from_utf8_lossy(line).into_owned();
     sender.send(Ok((number, line))).map_err(|_| io::ErrorKind::BrokenPipe.into())
 }
 
-fn until_end(mut pipe: impl BufRead, sender: &SyncSender<Numbered>) -> io::Result<()> {
+/// Sends each line of `pipe` with its number, until the end of the input.
+fn forward_until_end(mut pipe: impl BufRead, sender: &SyncSender<Numbered>) -> io::Result<()> {
     for number in 1.. {
         let mut line = Vec::new();
         read_line(&mut pipe, &mut line)?;
         if line.is_empty() {
             break;
         }
-        send(sender, number, &line)?;
+        send_line(sender, number, &line)?;
     }
     Ok(())
 }
 
-/// Reads whole lines for ever.
-fn tail(file: File, path: PathBuf, sender: &SyncSender<Numbered>) -> io::Result<()> {
+/// Sends each complete line of a growing `file`, also after a rotation, and never stops at its end.
+fn forward_growing_file(
+    file: File,
+    path: PathBuf,
+    sender: &SyncSender<Numbered>,
+) -> io::Result<()> {
     let mut tail = Tail::new(file, path)?;
     loop {
         match tail.next_line()? {
-            Some((number, line)) => send(sender, number, &line)?,
+            Some((number, line)) => send_line(sender, number, &line)?,
             None => std::thread::sleep(PAUSE),
         }
     }

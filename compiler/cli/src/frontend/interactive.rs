@@ -15,7 +15,7 @@ use evc_runtime::sim::{Offered, Pending, Recovery, Step, World};
 use evc_runtime::trace::{Cause, Choice, Happening, Incident, Posted, Record, Trace, Written};
 use evc_runtime::{Loc, Process, Schema};
 
-use crate::failure::{Failure, Outcome, environment, write};
+use crate::failure::{Failure, Outcome, environment_error, write};
 use crate::overwrite::Inputs;
 use crate::script::Script;
 
@@ -23,7 +23,7 @@ mod command;
 
 use command::Command;
 
-/// The greatest number of steps of a single command, because some runs are infinite.
+/// The maximum number of steps for a single command, because some runs are infinite.
 const STEPS_MAX: u64 = 10_000;
 
 /// The user at standard input and output.
@@ -59,17 +59,17 @@ struct Table<'t, P: Process, S: Schema<Msg = P::Msg>> {
     script: Option<&'t Written<'t>>,
     /// The requests of clients, which are in flight from the start.
     posted: Vec<Posted>,
-    /// The nodes that lie, if there are any.
+    /// The Byzantine nodes, if there are any.
     liars: Option<&'t Liars<'t>>,
     /// The files that must not be overwritten.
     inputs: &'t Inputs,
-    /// Whether a run that ends in a world is not complete.
+    /// Returns whether a run that stops in the given world is incomplete.
     has_to_go_on: &'t dyn Fn(&World<P, S>) -> bool,
     /// How states are printed.
     remembered: Arc<Remembered>,
 }
 
-/// A world, with the number of events and incidents before it.
+/// A snapshot of the world for `undo`, with the number of events and incidents before it.
 #[derive(Clone)]
 struct Moment<P: Process, S: Schema<Msg = P::Msg>> {
     world: World<P, S>,
@@ -80,7 +80,7 @@ struct Moment<P: Process, S: Schema<Msg = P::Msg>> {
 }
 
 impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
-    /// Starts with a world before its first step.
+    /// Creates an interactive run at the initial world of `game`.
     fn new(game: Game<'t, P, S>, liars: Option<&'t Liars<'t>>, inputs: &'t Inputs) -> Self {
         let Game { world, posted, script, has_to_go_on, remembered } = game;
         let line = script.map(|_| 0);
@@ -102,57 +102,59 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         }
     }
 
-    /// Plays with standard input and output.
+    /// Runs the interactive session on standard input and output.
     fn play_at_terminal(self) -> evc_api::Result<(World<P, S>, Trace)> {
         let lines = std::io::stdin();
         let prompt = if lines.is_terminal() { "> " } else { "" };
-        let played = self.play(Script::new(lines.lock()), std::io::stdout().lock(), prompt);
+        let played = self.run_commands(Script::new(lines.lock()), std::io::stdout().lock(), prompt);
         played.map_err(Failure::into_error)
     }
 
     /// Executes commands up to the end of the input or `quit`. Returns the final world and the
     /// trace.
-    fn play(
+    fn run_commands(
         mut self,
         mut lines: impl BufRead,
         mut out: impl Write,
         prompt: &str,
     ) -> Outcome<(World<P, S>, Trace)> {
-        self.say(&mut out, &format!("{}`help` lists the commands\n", self.situation()))?;
+        self.write_output(&mut out, &format!("{}`help` lists the commands\n", self.status_line()))?;
         let mut line = Vec::new();
         loop {
-            self.say(&mut out, prompt)?;
+            self.write_output(&mut out, prompt)?;
             line.clear();
-            lines.read_until(b'\n', &mut line).map_err(environment)?;
+            lines.read_until(b'\n', &mut line).map_err(environment_error)?;
             if line.is_empty() {
                 // Ends the line on which a terminal shows the prompt.
-                self.say(&mut out, if prompt.is_empty() { "" } else { "\n" })?;
+                self.write_output(&mut out, if prompt.is_empty() { "" } else { "\n" })?;
                 break;
             }
             // Invalid UTF-8 is an unknown command, which must not end the run.
             let answer = match command::parse(&String::from_utf8_lossy(&line)) {
                 Ok(Some(Command::Quit)) => break,
-                Ok(Some(command)) => self.obey(&command),
+                Ok(Some(command)) => self.execute_command(&command),
                 Ok(None) => continue,
                 Err(wrong) => format!("{wrong}\n"),
             };
-            self.say(&mut out, &answer)?;
+            self.write_output(&mut out, &answer)?;
         }
-        let trace = self.trace();
+        let trace = self.build_trace();
         Ok((self.now.world, trace))
     }
 
-    fn say(&self, out: &mut impl Write, text: &str) -> Outcome {
+    /// Writes `text` to `out` and flushes it.
+    fn write_output(&self, out: &mut impl Write, text: &str) -> Outcome {
         match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
             Err(error) if error.kind() != ErrorKind::BrokenPipe => {
-                Err(environment(format!("cannot write to standard output: {error}")))
+                Err(environment_error(format!("cannot write to standard output: {error}")))
             }
             // A closed output is not an error.
             _ => Ok(()),
         }
     }
 
-    fn trace(&self) -> Trace {
+    /// Builds the trace of the run so far.
+    fn build_trace(&self) -> Trace {
         let trace = Trace::new(self.records.clone(), self.now.world.summary());
         // A counterexample to liveness may be complete although messages are in flight.
         let is_whole = |script: &Written<'_>| {
@@ -167,42 +169,47 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
             .with_cut(is_cut)
     }
 
-    /// Executes a command and returns the answer.
-    fn obey(&mut self, command: &Command) -> String {
+    /// Executes `command`, and returns the text to print.
+    fn execute_command(&mut self, command: &Command) -> String {
         match command {
-            Command::List => self.list(),
-            Command::Deliver(message) => self.choose(Choice::Deliver(*message)),
-            Command::Act(node, place) => self.at(node, |loc| Choice::Act(loc, *place)),
-            Command::Drop(message) => self.choose(Choice::Lose(*message)),
-            Command::Duplicate(message) => self.choose(Choice::Duplicate(*message)),
-            Command::Crash(node) => self.at(node, Choice::Crash),
-            Command::Recover(node, how) => self.at(node, |loc| Choice::Recover(loc, *how)),
-            Command::Lie(lie) => self.lie(lie),
-            Command::Run(steps) => self.run(*steps),
+            Command::List => self.list_choices(),
+            Command::Deliver(message) => self.take_chosen_step(Choice::Deliver(*message)),
+            Command::Act(node, place) => {
+                self.take_step_at_node(node, |loc| Choice::Act(loc, *place))
+            }
+            Command::Drop(message) => self.take_chosen_step(Choice::Lose(*message)),
+            Command::Duplicate(message) => self.take_chosen_step(Choice::Duplicate(*message)),
+            Command::Crash(node) => self.take_step_at_node(node, Choice::Crash),
+            Command::Recover(node, how) => {
+                self.take_step_at_node(node, |loc| Choice::Recover(loc, *how))
+            }
+            Command::Lie(lie) => self.send_byzantine_message(lie),
+            Command::Run(steps) => self.run_steps(*steps),
             Command::Undo(times) => self.undo(*times),
-            Command::States(node) => self.states(node.as_deref()),
-            Command::Save(path) => self.save(Path::new(path)),
-            Command::Help => command::help(),
+            Command::States(node) => self.format_states(node.as_deref()),
+            Command::Save(path) => self.save_trace(Path::new(path)),
+            Command::Help => command::help_text(),
             Command::Quit => String::new(),
         }
     }
 
-    /// A one-line summary of the current state.
-    fn situation(&self) -> String {
+    /// Returns a one-line summary of the run, such as `step 3 at 10 ms; messages in flight: 2`.
+    fn status_line(&self) -> String {
         let world = &self.now.world;
         let steps = world.steps();
         let ms = world.now_ms();
         let pending = world.summary().pending;
-        format!("step {steps}, {ms} ms, {pending} in flight\n")
+        format!("step {steps} at {ms} ms; messages in flight: {pending}\n")
     }
 
-    fn list(&self) -> String {
+    /// Lists the messages in flight and the actions that nodes offer, one per line.
+    fn list_choices(&self) -> String {
         let pending = self.now.world.pending();
         let offered = self.now.world.offered();
         if pending.is_empty() && offered.is_empty() {
             return "no messages are in flight\n".to_owned();
         }
-        let messages = pending.iter().map(|message| described(message, &self.remembered));
+        let messages = pending.iter().map(|message| describe_pending(message, &self.remembered));
         let actions = offered.iter().map(|action| {
             let Offered { at, place, due_ms, header, value } = action;
             let value = self.remembered.spellings.body(header, value);
@@ -211,12 +218,13 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         messages.chain(actions).map(|line| format!("{line}\n")).collect()
     }
 
-    fn states(&self, node: Option<&str>) -> String {
+    /// Lists the state variables of `node`, or of all nodes if it is `None`.
+    fn format_states(&self, node: Option<&str>) -> String {
         let world = &self.now.world;
         let mut text = String::new();
         let nodes = world.nodes();
         if let Some(name) = node.filter(|name| nodes.iter().all(|(loc, _)| loc.name() != *name)) {
-            return self.no_node(name);
+            return self.unknown_node_message(name);
         }
         for (loc, crashed) in nodes {
             if node.is_some_and(|name| loc.name() != name) {
@@ -239,63 +247,70 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         text
     }
 
-    fn no_node(&self, name: &str) -> String {
+    fn unknown_node_message(&self, name: &str) -> String {
         let nodes = self.now.world.nodes();
         let names: Vec<_> = nodes.iter().map(|(loc, _)| loc.name()).collect();
-        let help = evc_base::alternatives(name, "node", "nodes", &names);
+        let help = evc_base::unknown_name_hint(name, "node", "nodes", &names);
         format!("there is no node `{name}`: {help}\n")
     }
 
-    fn at(&mut self, node: &str, choice: impl FnOnce(Loc) -> Choice) -> String {
+    /// Takes the step that `choice` builds for the node called `node`, and returns its description.
+    fn take_step_at_node(&mut self, node: &str, choice: impl FnOnce(Loc) -> Choice) -> String {
         match self.now.world.nodes().iter().find(|(loc, _)| loc.name() == node) {
-            Some((loc, _)) => self.choose(choice(*loc)),
-            None => self.no_node(node),
+            Some((loc, _)) => self.take_chosen_step(choice(*loc)),
+            None => self.unknown_node_message(node),
         }
     }
 
-    fn choose(&mut self, choice: Choice) -> String {
+    /// Takes the step `choice`, and returns its description or the reason why it is impossible.
+    fn take_chosen_step(&mut self, choice: Choice) -> String {
         let before = self.now.clone();
         match self.now.world.choose(choice) {
-            Ok(step) => self.note_chosen(before, step),
+            Ok(step) => self.record_chosen_step(before, step),
             Err(refusal) => format!("{refusal}\n"),
         }
     }
 
-    fn lie(&mut self, lie: &Lie) -> String {
+    /// Makes a Byzantine node send the message `lie`, and returns the description of the step or an
+    /// error message.
+    fn send_byzantine_message(&mut self, lie: &Lie) -> String {
         let Some(liars) = self.liars else {
-            return format!("no node lies: start the run with `--byzantine {}`\n", lie.by);
+            return format!("no node is Byzantine: start the run with `--byzantine {}`\n", lie.by);
         };
         let before = self.now.clone();
         match liars.tell(lie, &mut self.now.world, &self.records) {
-            Ok(step) => self.note_chosen(before, step),
+            Ok(step) => self.record_chosen_step(before, step),
             Err(refusal) => format!("{refusal}\n"),
         }
     }
 
-    /// Records a step that the user has chosen at the moment `before`, and the copies that the
-    /// network makes of its messages. Describes them.
-    fn note_chosen(&mut self, before: Moment<P, S>, step: Step) -> String {
+    /// Records a `step` that the user has chosen, and any copies that the network makes of its
+    /// messages, and returns their description. Saves the state `before` for `undo`.
+    fn record_chosen_step(&mut self, before: Moment<P, S>, step: Step) -> String {
         self.past.push(before);
         let mut text = String::new();
         if let Some((line, script)) = self.now.line.take().zip(self.script)
             && line < script.lines.len()
         {
-            text.push_str("the run leaves the trace: from now on the schedule decides\n");
+            text.push_str(
+                "this step departs from the trace; from now on the schedule chooses the steps\n",
+            );
         }
-        text.push_str(&self.note(step));
+        text.push_str(&self.record_step(step));
         for step in self.now.world.settle() {
-            text.push_str(&self.note(step));
+            text.push_str(&self.record_step(step));
         }
         text
     }
 
-    fn run(&mut self, steps: u64) -> String {
+    /// Takes up to `steps` steps from the trace or the schedule, and returns their description.
+    fn run_steps(&mut self, steps: u64) -> String {
         let before = self.now.clone();
         let mut text = String::new();
         let end = self.now.world.steps().saturating_add(steps.min(STEPS_MAX));
         while self.now.world.steps() < end {
-            match self.next() {
-                Ok(Some(step)) => text.push_str(&self.note(step)),
+            match self.take_next_step() {
+                Ok(Some(step)) => text.push_str(&self.record_step(step)),
                 Ok(None) => {
                     text.push_str("nothing more can happen\n");
                     break;
@@ -315,8 +330,9 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         text
     }
 
-    /// Makes the next step: that of the trace, or that of the schedule.
-    fn next(&mut self) -> Result<Option<Step>, String> {
+    /// Takes the next step of the trace being followed, or else lets the schedule choose a step.
+    /// Returns `None` if nothing can happen.
+    fn take_next_step(&mut self) -> Result<Option<Step>, String> {
         let scripted = self.now.line.zip(self.script);
         let Some(line) = scripted.and_then(|(line, script)| script.lines.get(line)) else {
             return Ok(self.now.world.step());
@@ -331,11 +347,12 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
             Err(divergence) => {
                 self.now.world = before;
                 self.now.line = None;
-                Err(format!("{divergence}\nfrom now on the schedule decides\n"))
+                Err(format!("{divergence}\nfrom now on the schedule chooses the steps\n"))
             }
         }
     }
 
+    /// Undoes the last `times` commands that changed the run, and returns the new status line.
     fn undo(&mut self, times: u64) -> String {
         for undone in 0..times {
             let Some(before) = self.past.pop() else {
@@ -343,18 +360,21 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
                     0 => "there is nothing to undo".to_owned(),
                     _ => format!("only {undone} could be undone"),
                 };
-                return format!("{said}\n{}", self.situation());
+                return format!("{said}\n{}", self.status_line());
             };
             self.records.truncate(before.events);
             self.incidents.truncate(before.incidents);
             self.now = before;
         }
-        self.situation()
+        self.status_line()
     }
 
-    fn save(&self, path: &Path) -> String {
-        let written =
-            self.inputs.protect([path]).and_then(|()| write(path, &self.trace().to_json_lines()));
+    /// Writes the trace so far to `path`, and returns a message with the result.
+    fn save_trace(&self, path: &Path) -> String {
+        let written = self
+            .inputs
+            .check_outputs([path])
+            .and_then(|()| write(path, &self.build_trace().to_json_lines()));
         match written.map_err(Failure::into_error) {
             Ok(()) => format!("{} steps written to `{}`\n", self.now.world.steps(), path.display()),
             Err(Error::Environment(reason) | Error::Input(reason)) => {
@@ -364,17 +384,17 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         }
     }
 
-    /// Records a step in the trace, and describes it.
-    fn note(&mut self, step: Step) -> String {
+    /// Records `step` in the trace, and returns its description.
+    fn record_step(&mut self, step: Step) -> String {
         match step {
             Step::Event(record) => {
-                let text = self.event(&record);
+                let text = self.describe_event(&record);
                 self.records.push(*record);
                 self.now.events += 1;
                 text
             }
             Step::Incident(incident) => {
-                let text = told(&incident);
+                let text = describe_incident(&incident);
                 self.incidents.push(incident);
                 self.now.incidents += 1;
                 text
@@ -382,11 +402,13 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         }
     }
 
-    fn event(&self, record: &Record) -> String {
+    /// Describes the event `record`: the message or action, any run-time error, and the messages
+    /// sent.
+    fn describe_event(&self, record: &Record) -> String {
         let Record { step, loc, message, header, value, .. } = record;
         let does = match (record.action, record.liar) {
             (Some(_), _) => "acts".to_owned(),
-            (None, Some(liar)) => format!("receives {message} ({liar} lies)"),
+            (None, Some(liar)) => format!("receives {message} (sent by Byzantine {liar})"),
             (None, None) => format!("receives {message}"),
         };
         let spellings = &self.remembered.spellings;
@@ -417,8 +439,8 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     }
 }
 
-/// The line that describes a message in flight.
-fn described(message: &Pending, remembered: &Remembered) -> String {
+/// Returns the line that describes a message in flight.
+fn describe_pending(message: &Pending, remembered: &Remembered) -> String {
     let Pending { message, from, to, due_ms, header, value, .. } = message;
     let from = match from {
         Some(from) if from == to => format!("{to} to itself"),
@@ -429,8 +451,9 @@ fn described(message: &Pending, remembered: &Remembered) -> String {
     format!("{message:>4}  {from}: {header} {value}, due at {due_ms} ms")
 }
 
-/// The line that describes an incident, which is a step without an event.
-fn told(incident: &Incident) -> String {
+/// Returns the line that describes `incident`, which is a lost or duplicated message, a crash or a
+/// recovery.
+fn describe_incident(incident: &Incident) -> String {
     let step = incident.step;
     match &incident.happening {
         Happening::Lost { message, to, .. } => {

@@ -1,7 +1,7 @@
-//! The lines of a file that grows and is rotated.
+//! Reads the lines of a file that grows and is rotated.
 //!
 //! After a rotation, a program writes to the old file until it opens the path again. So the old
-//! file stays open, and its lines come before those of the new one.
+//! file stays open, and its lines come before the lines of the new file.
 
 use std::fs::File;
 use std::io::{self, BufReader, Seek};
@@ -10,14 +10,15 @@ use std::path::PathBuf;
 use evc_api::conform::read_line;
 use same_file::Handle;
 
-/// The number of calls without a line after which an old file is closed, once a newer one has had
-/// a line. Another process may still write to it. With the pauses of `follow`, these are 10 s.
+/// The number of idle polls after which an old file is closed, counted once a newer file has had a
+/// line. Until then, another process may still write to it. With the pauses of `follow`, this is 10
+/// s.
 const IDLE_CALLS_MAX: u32 = 500;
 
 /// A line with its number in its file.
 type Numbered = (usize, Vec<u8>);
 
-/// A reader of all files that a path names in turn.
+/// A reader that follows a path across rotations.
 pub struct Tail {
     path: PathBuf,
     /// The open files, the oldest first.
@@ -27,11 +28,11 @@ pub struct Tail {
 struct OpenFile {
     identity: Handle,
     reader: BufReader<File>,
-    /// The next line so far.
+    /// The part of the next line that has been read so far.
     line: Vec<u8>,
     /// The number of lines that were taken.
     count: usize,
-    /// The number of calls without a line since it had one, while a newer file was in use.
+    /// The number of polls since this file's last line, counted while a newer file is in use.
     idle_calls: u32,
 }
 
@@ -42,16 +43,17 @@ impl OpenFile {
         Ok(Self { identity, reader, line: Vec::new(), count: 0, idle_calls: 0 })
     }
 
-    /// Reads on, and returns whether the next line is complete.
-    fn has_line(&mut self) -> io::Result<bool> {
+    /// Reads more of the next line, and returns whether that line is complete.
+    fn fill_line(&mut self) -> io::Result<bool> {
         if !self.line.ends_with(b"\n") {
             read_line(&mut self.reader, &mut self.line)?;
         }
         Ok(self.line.ends_with(b"\n"))
     }
 
-    /// Takes the next line, even if it is not complete.
-    fn take(&mut self) -> Option<Numbered> {
+    /// Removes and returns the buffered line with its number, even if it is incomplete. Returns
+    /// `None` if it is empty.
+    fn take_line(&mut self) -> Option<Numbered> {
         self.count += 1;
         self.idle_calls = 0;
         Some((self.count, std::mem::take(&mut self.line))).filter(|(_, line)| !line.is_empty())
@@ -59,23 +61,23 @@ impl OpenFile {
 }
 
 impl Tail {
-    /// A reader that begins with the file that `path` has named.
+    /// Creates a reader that begins with `file`, which was opened at `path`.
     pub fn new(file: File, path: PathBuf) -> io::Result<Self> {
         Ok(Self { path, files: vec![OpenFile::new(file)?] })
     }
 
     /// The next line, if one is complete. A file that is truncated is read again from its start.
     pub fn next_line(&mut self) -> io::Result<Option<Numbered>> {
-        // The newest file is read first. If it has a line, the older ones then have all lines that
-        // were written before.
+        // Read the newest file first. If it has a line, the older files then contain all lines that
+        // were written before it.
         let mut oldest = None;
         for file in self.files.iter_mut().rev() {
-            if file.has_line()? {
+            if file.fill_line()? {
                 oldest = Some(file);
             }
         }
         if let Some(file) = oldest {
-            return Ok(file.take());
+            return Ok(file.take_line());
         }
         if self.open_successor()? {
             return self.next_line();
@@ -83,18 +85,20 @@ impl Tail {
         for file in &mut self.files {
             if file.reader.get_ref().metadata()?.len() < file.reader.stream_position()? {
                 file.reader.rewind()?;
-                let rest = file.take();
+                let rest = file.take_line();
                 file.count = 0;
                 return Ok(rest);
             }
         }
         let in_use = self.files.iter().rposition(|file| file.count > 0).unwrap_or(0);
-        self.files.iter_mut().take(in_use).for_each(|file| file.idle_calls += 1);
+        for file in self.files.iter_mut().take(in_use) {
+            file.idle_calls += 1;
+        }
         let idle = self.files.iter().position(|file| file.idle_calls > IDLE_CALLS_MAX);
-        Ok(idle.and_then(|at| self.files.remove(at).take()))
+        Ok(idle.and_then(|at| self.files.remove(at).take_line()))
     }
 
-    /// Opens the file that the path names now, and returns whether it is a new one.
+    /// Opens the file that is currently at the path, and returns whether it is a new file.
     fn open_successor(&mut self) -> io::Result<bool> {
         // During a rotation, there may be no file for a moment.
         if !self.path.is_file() {

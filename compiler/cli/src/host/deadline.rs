@@ -6,16 +6,16 @@ use std::time::{Duration, Instant};
 
 use evc_api::Answer;
 
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 use crate::output::print;
 
-/// The time after the limit in which a solver that is at work is ended.
+/// The extra time after the limit in which a running solver is stopped.
 const GRACE: Duration = Duration::from_secs(1);
 
-/// A limit that ends the program, unless it is dropped in time. A solver has to know its
-/// [`end`](Self::end), so that it is idle by then.
+/// A time limit that ends the program, unless this value is dropped in time. A solver must be given
+/// its [`end`](Self::end), so that it is idle by then.
 pub struct Deadline {
-    /// The time of the limit; `None` if the clock never gets there.
+    /// When the limit expires, or `None` if that is too far in the future to represent.
     pub end: Option<Instant>,
     /// The limit as the user has given it.
     pub seconds: u64,
@@ -23,7 +23,8 @@ pub struct Deadline {
 }
 
 impl Deadline {
-    /// A limit of some seconds from now. The program ends with the text `last_words`.
+    /// Starts a time limit of `seconds` from now. If it expires, the program prints `last_words`
+    /// and exits.
     #[expect(clippy::disallowed_methods, reason = "the user has asked for a limit in real time")]
     pub fn after(seconds: u64, last_words: String) -> Outcome<Self> {
         let time = Duration::from_secs(seconds);
@@ -36,7 +37,7 @@ impl Deadline {
                 std::process::exit(Answer::Unknown.exit_status().into());
             }
         };
-        thread::Builder::new().spawn(watch).map_err(environment)?;
+        thread::Builder::new().spawn(watch).map_err(environment_error)?;
         Ok(Self { end, seconds, _alive: alive })
     }
 }

@@ -6,9 +6,9 @@ use std::sync::Arc;
 
 use evc_search::{Disk, File};
 
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 
-/// A folder for files without names, which vanish however the program ends.
+/// A directory for unnamed temporary files, which disappear however the program ends.
 #[derive(Debug)]
 struct Folder(PathBuf);
 
@@ -18,17 +18,18 @@ impl Disk for Folder {
     }
 }
 
-/// The disk in the system's folder for temporary files.
+/// Returns disk storage in the system's temporary directory.
 pub fn temporary() -> Arc<dyn Disk> {
     Arc::new(Folder(std::env::temp_dir()))
 }
 
-/// The disk in a folder. The folder is tested now, rather than hours later when memory runs out.
+/// Returns disk storage in the directory `path`. Tests that it is writable now, rather than hours
+/// later when memory runs out.
 pub fn open(path: &Path) -> Outcome<Arc<dyn Disk>> {
     let folder = Folder(path.to_owned());
     match folder.create() {
         Ok(_) => Ok(Arc::new(folder)),
-        Err(error) => Err(environment(format!(
+        Err(error) => Err(environment_error(format!(
             "cannot create a file in `{}`: {}",
             path.display(),
             error.kind()

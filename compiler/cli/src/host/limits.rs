@@ -25,20 +25,21 @@ pub const PERIOD: Duration = Duration::from_millis(20);
 /// for the program itself. Beyond that, the search ends.
 const ALLOWANCE: u64 = 128 << 20;
 
-/// The same for the thread, besides a tenth of the limit. The manual promises 256 MiB, and the
-/// program goes on allocating between two checks.
+/// By how much the program may exceed the memory limit plus a tenth before the watchdog thread ends
+/// it. The manual promises 256 MiB, and the program goes on allocating between two checks.
 const FORCED_ALLOWANCE: u64 = 224 << 20;
 
-/// The limits that were enforced last.
+/// The limits of the most recent search that has a watchdog thread.
 static ENFORCED: Mutex<Weak<Limits>> = Mutex::new(Weak::new());
 
-/// Ends the program as at the memory limit, if a search is under way that has visited states.
+/// If a search is running and has reported progress, prints its report for the memory limit and
+/// exits. Otherwise does nothing.
 pub fn end_for_lack_of_memory() {
     let limits = ENFORCED.lock().unwrap_or_else(PoisonError::into_inner).upgrade();
     let Some(limits) = limits else { return };
-    let mut state = limits.state();
+    let mut state = limits.lock_state();
     if !state.is_over && state.progress.is_some() {
-        state.force(Limit::Memory(limits.memory_max_bytes));
+        state.report_and_exit(Limit::Memory(limits.memory_max_bytes));
     }
 }
 
@@ -51,12 +52,12 @@ pub fn now() -> Instant {
 pub struct Limits {
     seconds_max: Option<u64>,
     memory_max_bytes: u64,
-    /// The memory of the program at which a search has to end.
+    /// The resident memory of the program at which a search has to end.
     resident_max_bytes: u64,
-    /// The memory at which the thread ends the program.
+    /// The resident memory at which the watchdog thread ends the program.
     forced_at_bytes: u64,
     state: Mutex<State>,
-    /// Wakes the thread when the search is over.
+    /// Wakes the watchdog thread when the search is over.
     is_over: Condvar,
 }
 
@@ -64,7 +65,7 @@ pub struct Limits {
 struct State {
     /// When the clock was last started; `None` while it is paused.
     since: Option<Instant>,
-    /// The time before that.
+    /// The time that had elapsed before `since`.
     spent: Duration,
     /// When the search reached a limit.
     is_due: Option<Instant>,
@@ -81,7 +82,7 @@ struct State {
 pub struct Forced {
     /// The limit that it had reached.
     pub limit: Limit,
-    /// The number of visited states, and of those whose successors were not explored.
+    /// The number of visited states, and the number of states whose successors were not explored.
     pub states: (u64, u64),
     /// The claim that the unevaluated run seems to violate.
     pub suspect: Option<String>,
@@ -91,7 +92,7 @@ impl Limits {
     /// Creates the limits of a search, and starts the clock.
     pub fn new(bounds: &Bounds) -> Self {
         let max = bounds.memory_max_bytes;
-        let room = System::local().room(bounds.threads).unwrap_or(u64::MAX);
+        let room = System::local().usable_memory(bounds.threads).unwrap_or(u64::MAX);
         let most = max.saturating_add(max / 10).saturating_add(FORCED_ALLOWANCE);
         let state = State {
             since: Some(now()),
@@ -112,17 +113,18 @@ impl Limits {
         }
     }
 
-    fn state(&self) -> MutexGuard<'_, State> {
+    fn lock_state(&self) -> MutexGuard<'_, State> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The reached limit, if a signal has come or the time is over.
-    pub fn reached(&self) -> Option<Limit> {
-        self.reached_in(&self.state())
+    /// Returns the limit that has been reached, if a signal has arrived or the time is up.
+    pub fn reached_limit(&self) -> Option<Limit> {
+        self.reached_limit_in(&self.lock_state())
     }
 
-    fn reached_in(&self, state: &State) -> Option<Limit> {
-        if interruption::is_asked() {
+    /// Returns the limit that has been reached, given the already locked `state`.
+    fn reached_limit_in(&self, state: &State) -> Option<Limit> {
+        if interruption::is_requested() {
             return Some(Limit::Stopped);
         }
         let max = self.seconds_max?;
@@ -131,30 +133,32 @@ impl Limits {
 
     /// The remaining seconds, if there is a time limit.
     pub fn seconds_left(&self) -> Option<f64> {
-        let left = Duration::from_secs(self.seconds_max?).saturating_sub(self.state().elapsed());
+        let left =
+            Duration::from_secs(self.seconds_max?).saturating_sub(self.lock_state().elapsed());
         Some(left.as_secs_f64())
     }
 
-    /// Whether the program uses more memory than a search may.
-    pub fn is_too_large(&self) -> bool {
-        System::local().resident().is_some_and(|memory| memory > self.resident_max_bytes)
+    /// Returns whether the program's resident memory exceeds what a search may use.
+    pub fn is_over_memory_limit(&self) -> bool {
+        System::local().resident_bytes().is_some_and(|memory| memory > self.resident_max_bytes)
     }
 
     /// Records the progress of the search, unless an earlier round has got further.
-    pub fn note(&self, progress: &Progress) {
-        let known = &mut self.state().progress;
+    pub fn record_progress(&self, progress: &Progress) {
+        let known = &mut self.lock_state().progress;
         *known = known.filter(|known| known.states > progress.states).or(Some(*progress));
     }
 
-    /// Records the claim that the next run seems to violate, or `None` after its evaluation.
-    pub fn suspect(&self, what: Option<String>) {
-        self.state().suspect = what;
+    /// Records `what`, the claim that the run about to be evaluated seems to violate. `None` clears
+    /// it after the evaluation.
+    pub fn set_suspected_claim(&self, what: Option<String>) {
+        self.lock_state().suspect = what;
     }
 
-    /// Pauses the clock between two searches. Until it continues, the thread does not end the
-    /// program.
+    /// Pauses the clock between two searches. While it is paused, the watchdog thread does not end
+    /// the program.
     pub fn pause(&self) {
-        let mut state = self.state();
+        let mut state = self.lock_state();
         state.spent = state.elapsed();
         state.since = None;
         // The next search gets its own time to end, and has its own progress.
@@ -162,23 +166,27 @@ impl Limits {
         state.progress = None;
     }
 
-    /// Continues the clock.
+    /// Resumes the clock after a pause.
     pub fn resume(&self) {
-        self.state().since.get_or_insert_with(now);
+        self.lock_state().since.get_or_insert_with(now);
     }
 
-    /// Records that the search is over, so that the thread no longer ends it.
-    pub fn end(&self) {
-        evc_allocator::set_status(evc_allocator::USUAL_STATUS);
-        self.state().is_over = true;
+    /// Records that the search is over, so that the watchdog thread no longer ends the program.
+    pub fn mark_finished(&self) {
+        evc_allocator::set_exit_status(evc_allocator::USUAL_STATUS);
+        self.lock_state().is_over = true;
         self.is_over.notify_all();
     }
 
-    /// Starts the thread. If the search does not end in time, it calls `report`, and ends the
-    /// program with a status.
-    pub fn enforce(self: &Arc<Self>, status: u8, report: impl FnOnce(Forced) + Send + 'static) {
-        evc_allocator::set_status(status);
-        self.state().ending = Some(Box::new(move |forced| {
+    /// Starts the watchdog thread. If the search does not end in time, the thread calls `report`
+    /// and exits the program with `status`.
+    pub fn start_watchdog(
+        self: &Arc<Self>,
+        status: u8,
+        report: impl FnOnce(Forced) + Send + 'static,
+    ) {
+        evc_allocator::set_exit_status(status);
+        self.lock_state().ending = Some(Box::new(move |forced| {
             report(forced);
             std::process::exit(status.into());
         }));
@@ -186,38 +194,41 @@ impl Limits {
         let limits = Arc::clone(self);
         let thread = std::thread::Builder::new().name("limits".to_owned());
         // Without the thread, the search still checks its limits itself.
-        let _ = thread.spawn(move || limits.watch());
+        let _ = thread.spawn(move || limits.run_watchdog());
     }
 
-    fn watch(&self) {
-        let mut state = self.state();
+    /// Checks the limits once per `PERIOD` until the search is over, and ends the program if a
+    /// limit is overdue.
+    fn run_watchdog(&self) {
+        let mut state = self.lock_state();
         loop {
             let waited = self.is_over.wait_timeout(state, PERIOD);
             state = waited.unwrap_or_else(PoisonError::into_inner).0;
             if state.is_over {
                 return;
             }
-            if let Some(limit) = self.overdue(&mut state) {
-                return state.force(limit);
+            if let Some(limit) = self.overdue_limit(&mut state) {
+                return state.report_and_exit(limit);
             }
         }
     }
 
     /// The limit that the search has exceeded for too long, if there is one.
-    fn overdue(&self, state: &mut State) -> Option<Limit> {
+    fn overdue_limit(&self, state: &mut State) -> Option<Limit> {
         state.since?;
-        if System::local().resident().is_some_and(|memory| memory > self.forced_at_bytes) {
+        if System::local().resident_bytes().is_some_and(|memory| memory > self.forced_at_bytes) {
             return Some(Limit::Memory(self.memory_max_bytes));
         }
-        let limit = self.reached_in(state)?;
+        let limit = self.reached_limit_in(state)?;
         let since = *state.is_due.get_or_insert_with(now);
         (now().duration_since(since) > GRACE).then_some(limit)
     }
 }
 
 impl State {
-    /// Ends the program. The lock is held, so a search that ends now cannot print anything.
-    fn force(&mut self, limit: Limit) {
+    /// Reports that `limit` was exceeded, and exits the program. The lock is held, so a search that
+    /// ends now cannot print anything.
+    fn report_and_exit(&mut self, limit: Limit) {
         let far = |progress: &Progress| (progress.states, progress.waiting);
         let states = self.progress.as_ref().map_or((0, 0), far);
         let ending = self.ending.take().expect("only limits that are enforced end the program");

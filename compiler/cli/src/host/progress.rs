@@ -19,10 +19,10 @@ mod tests;
 /// The interval between updates.
 const PERIOD: Duration = Duration::from_millis(200);
 
-/// The time after which a person who watches the progress wants to know whether something grows.
+/// The time after which a search counts as slow, and the user is told whether some state grows.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// The time that evc may spend on finding out what grows, after the time limit or a signal.
+/// The time that evc may spend on finding out which state grows, after the time limit or a signal.
 const LINGERING: Duration = Duration::from_secs(1);
 
 /// The supervisor of a verification.
@@ -35,7 +35,7 @@ pub struct Watch {
 }
 
 impl Watch {
-    /// The supervisor for these bounds. Their time begins now.
+    /// Creates the supervisor for `bounds`, and starts the clock of their time limit.
     pub fn new(bounds: &Bounds, tells_progress: bool) -> Self {
         Self {
             memory_max_bytes: bounds.memory_max_bytes,
@@ -51,7 +51,7 @@ impl Supervisor for Watch {
     }
 
     fn is_over(&self) -> bool {
-        self.limits.reached().is_some()
+        self.limits.reached_limit().is_some()
     }
 
     fn has_deadline(&self) -> bool {
@@ -59,7 +59,7 @@ impl Supervisor for Watch {
     }
 
     fn suspect(&self, what: Option<String>) {
-        self.limits.suspect(what);
+        self.limits.set_suspected_claim(what);
     }
 
     fn pause(&self) {
@@ -73,7 +73,7 @@ impl Supervisor for Watch {
 
 impl Drop for Watch {
     fn drop(&mut self) {
-        self.limits.end();
+        self.limits.mark_finished();
     }
 }
 
@@ -83,24 +83,24 @@ struct Meter {
     began: Instant,
     /// The number of rounds so far.
     rounds: u32,
-    /// The states of all rounds, also of those that were given up.
+    /// The states of all rounds, including abandoned rounds.
     states: Total,
     /// The transitions of all local analyses.
     local_transitions: Total,
     told: Option<Instant>,
     form: Form,
     memory_max_bytes: u64,
-    /// When the memory of the program was last read.
+    /// When the program's memory use was last measured.
     measured: Instant,
     limits: Arc<Limits>,
     /// The limit that ended the search.
     ended: Option<Limit>,
-    /// The start of the extra time in which evc finds out what grows, although the search has to
-    /// end.
+    /// When the extra time began in which evc finds out which state grows, after the search has
+    /// reached a limit.
     lingers: Option<Instant>,
 }
 
-/// The sum of a counter that begins again with each search.
+/// The sum of a counter that restarts from zero with each search.
 #[derive(Default)]
 struct Total {
     sum: u64,
@@ -109,7 +109,8 @@ struct Total {
 }
 
 impl Total {
-    /// Records a value of the counter. A smaller value than the last belongs to a new search.
+    /// Records `count`, the counter's current value. A value below the previous value means that a
+    /// new search has begun.
     fn record(&mut self, count: u64) {
         self.sum += count.checked_sub(self.last).unwrap_or(count);
         self.last = count;
@@ -118,7 +119,7 @@ impl Total {
 
 /// The form of the progress report.
 enum Form {
-    /// None.
+    /// No progress is shown.
     Nothing,
     /// A single line that is updated, for people.
     OneLine,
@@ -129,12 +130,12 @@ enum Form {
 impl Meter {
     /// Starts measuring a search.
     fn new(Watch { memory_max_bytes, limits, tells_progress }: &Watch) -> Self {
-        let form = match terminal::rewrites_lines() {
+        let form = match terminal::can_rewrite_lines() {
             true => Form::OneLine,
             false if *tells_progress => Form::Lines,
             false => Form::Nothing,
         };
-        interruption::listen();
+        interruption::install_handlers();
         Self {
             began: now(),
             rounds: 0,
@@ -150,34 +151,35 @@ impl Meter {
         }
     }
 
-    fn is_due(&self) -> bool {
+    /// Returns whether it is time to print the progress again.
+    fn is_update_due(&self) -> bool {
         self.told.is_none_or(|told| now().duration_since(told) >= PERIOD)
     }
 
-    /// The memory limit, if the program is too large for it. Reading the size takes long, so this
-    /// does it only from time to time.
-    fn exceeded_memory(&mut self) -> Option<Limit> {
+    /// Returns the memory limit if the program exceeds it. Measuring the memory is slow, so calls
+    /// between two measurements return `None`.
+    fn exceeded_memory_limit(&mut self) -> Option<Limit> {
         if now().duration_since(self.measured) < limits::PERIOD {
             return None;
         }
         self.measured = now();
-        self.limits.is_too_large().then_some(Limit::Memory(self.memory_max_bytes))
+        self.limits.is_over_memory_limit().then_some(Limit::Memory(self.memory_max_bytes))
     }
 
     /// The elapsed seconds.
-    fn seconds(&self) -> f64 {
+    fn elapsed_seconds(&self) -> f64 {
         now().duration_since(self.began).as_secs_f64()
     }
 
     /// Prints a line that stays above the progress.
-    fn note(&self, text: &str) {
+    fn print_note(&self, text: &str) {
         let start = if matches!(self.form, Form::OneLine) { "\r\x1b[K" } else { "" };
         // If standard error is closed, progress is not shown; the search continues.
         let _ = writeln!(std::io::stderr(), "{start}note: {text}");
     }
 
     /// Prints a line of progress.
-    fn show(&self, line: &str) {
+    fn print_progress_line(&self, line: &str) {
         let (start, end) = match self.form {
             Form::OneLine => ("\r\x1b[K", ""),
             Form::Lines => ("", "\n"),
@@ -188,16 +190,22 @@ impl Meter {
     }
 
     /// Prints the current progress.
-    fn print(&self, progress: &Progress) {
-        let bytes = System::local().resident().unwrap_or(progress.memory_bytes);
-        self.show(&progress_line(progress, self.seconds(), bytes, self.limits.seconds_left()));
+    fn print_progress(&self, progress: &Progress) {
+        let bytes = System::local().resident_bytes().unwrap_or(progress.memory_bytes);
+        self.print_progress_line(&progress_line(
+            progress,
+            self.elapsed_seconds(),
+            bytes,
+            self.limits.seconds_left(),
+        ));
     }
 }
 
-/// The line for a search that has taken some `seconds`. `bytes` is 0 if its memory is unknown.
+/// Formats the progress line for a search that has run for `seconds` and may run for `left` more.
+/// `bytes` is its memory, or 0 if that is unknown.
 ///
-/// Only a time limit says how long a search may still take. Its speed and its memory for each state
-/// change too much, and further rounds can follow.
+/// The remaining time comes only from the time limit. It cannot be estimated, because the speed and
+/// the memory per state vary too much, and further rounds can follow.
 fn progress_line(progress: &Progress, seconds: f64, bytes: u64, left: Option<f64>) -> String {
     let Progress { states, waiting, depth, .. } = progress;
     let rate = *states as f64 / seconds.max(0.001);
@@ -217,7 +225,9 @@ impl Drop for Meter {
     fn drop(&mut self) {
         let [states, local] = [self.states.sum, self.local_transitions.sum];
         if matches!(self.form, Form::Lines) && states + local > 0 {
-            self.show(&format!("all rounds: about {states} states, {local} local transitions"));
+            self.print_progress_line(&format!(
+                "all rounds: about {states} states, {local} local transitions"
+            ));
         }
     }
 }
@@ -236,33 +246,37 @@ impl evc_verify::Meter for Meter {
     /// Prints the progress. Returns whether the search may continue: it ends if a signal
     /// has come, the time is over, or the program uses too much memory.
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
-        if self.is_due() {
-            self.print(progress);
+        if self.is_update_due() {
+            self.print_progress(progress);
             self.told = Some(now());
         }
         self.states.record(progress.states);
-        self.limits.note(progress);
+        self.limits.record_progress(progress);
         self.poll()
     }
 
     fn analysis(&mut self, steps: u64) {
         self.local_transitions.record(steps);
-        if self.is_due() && now().duration_since(self.began) >= PERIOD {
-            self.show(&format!("{steps} local transitions: analysing each process alone"));
+        if self.is_update_due() && now().duration_since(self.began) >= PERIOD {
+            self.print_progress_line(&format!(
+                "{steps} local transitions: analysing each process alone"
+            ));
             self.told = Some(now());
         }
     }
 
     fn runs(&mut self, RunCounts { runs, steps, .. }: &RunCounts) {
-        if self.is_due() {
-            self.show(&format!("{runs} mixed runs, {steps} steps"));
+        if self.is_update_due() {
+            self.print_progress_line(&format!("{runs} mixed runs, {steps} steps"));
             self.told = Some(now());
         }
     }
 
     fn poll(&mut self) -> ControlFlow<()> {
-        self.ended =
-            self.ended.or_else(|| self.limits.reached()).or_else(|| self.exceeded_memory());
+        self.ended = self
+            .ended
+            .or_else(|| self.limits.reached_limit())
+            .or_else(|| self.exceeded_memory_limit());
         self.ended.map_or(ControlFlow::Continue(()), |_| ControlFlow::Break(()))
     }
 
@@ -276,10 +290,10 @@ impl evc_verify::Meter for Meter {
     /// Replaces the progress line by the duration of the search.
     fn end(&mut self, coverage: &Coverage) {
         if matches!(self.form, Form::OneLine) {
-            let seconds = self.seconds();
+            let seconds = self.elapsed_seconds();
             let rate = coverage.states as f64 / seconds.max(0.001);
             let rate = (coverage.states > 0).then(|| format!(", {rate:.0} states/s"));
-            self.show(&format!("{seconds:.1} s{}\n", rate.unwrap_or_default()));
+            self.print_progress_line(&format!("{seconds:.1} s{}\n", rate.unwrap_or_default()));
         }
         self.began = now();
         // The next search may need less memory.
@@ -287,20 +301,20 @@ impl evc_verify::Meter for Meter {
     }
 
     fn is_slow(&self) -> bool {
-        !matches!(self.form, Form::Nothing) && self.seconds() > PATIENCE.as_secs_f64()
+        !matches!(self.form, Form::Nothing) && self.elapsed_seconds() > PATIENCE.as_secs_f64()
     }
 
     fn may_linger(&mut self) -> bool {
-        self.limits.reached().is_none()
+        self.limits.reached_limit().is_none()
             || now().duration_since(*self.lingers.get_or_insert_with(now)) < LINGERING
     }
 
     fn grows(&mut self, sentence: &str) {
-        self.note(&format!("the search may never end: {sentence}"));
+        self.print_note(&format!("the search may never end: {sentence}"));
     }
 
     fn stalls(&mut self) {
-        self.note(
+        self.print_note(
             "a mixed run seems to stall. The search goes on; Ctrl-C ends it and shows the run",
         );
     }

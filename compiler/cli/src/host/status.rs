@@ -25,12 +25,12 @@ struct Line {
 impl Default for StatusLine {
     fn default() -> Self {
         let line = || Mutex::new(Line { updated: now(), is_shown: false });
-        Self { line: terminal::rewrites_lines().then(line) }
+        Self { line: terminal::can_rewrite_lines().then(line) }
     }
 }
 
 impl StatusLine {
-    /// Updates the line, if that is due.
+    /// Replaces the status line with `text`, unless it was updated less than `PERIOD` ago.
     pub fn show(&self, text: Arguments<'_>) {
         let Some(line) = &self.line else { return };
         let mut line = line.lock().unwrap_or_else(PoisonError::into_inner);

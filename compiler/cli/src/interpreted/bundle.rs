@@ -1,7 +1,7 @@
-//! The texts at the end of an interpreted node program.
+//! The source files that are appended to an interpreted node program.
 //!
-//! Systems ignore bytes after an executable. The appended bytes are the texts in the wire format,
-//! their digest in 16 bytes, their length in 8 bytes, and [`MARK`].
+//! Operating systems ignore bytes after an executable. The appended bytes are the source files in
+//! the wire format, their digest in 16 bytes, their length in 8 bytes, and [`MARK`].
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -11,75 +11,79 @@ use evc_driver::{Analysis, LoadError, snapshot};
 use evc_runtime::Datum;
 use evc_runtime::wire::Reader;
 
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 
 /// The last bytes of an interpreted node program.
 const MARK: &[u8; 16] = b"\0evc interpreted";
 
-/// The number of bytes after the texts.
+/// The number of bytes after the source files.
 const TRAILER_BYTES: u64 = 16 + 8 + MARK.len() as u64;
 
-/// A specification and all that it includes: paths with their texts, the specification first.
+/// The source files of a specification, as pairs of path and content. The main file comes first,
+/// then the files that it includes.
 pub struct Texts(Vec<(String, String)>);
 
 impl Texts {
-    /// The texts that an analysis has read.
-    pub fn of(analysis: &Analysis) -> Self {
-        Self(snapshot::texts(analysis))
+    /// Collects the source files that `analysis` has read.
+    pub fn from_analysis(analysis: &Analysis) -> Self {
+        Self(snapshot::capture_files(analysis))
     }
 
-    /// Analyses them again, without reading a file.
+    /// Parses and type-checks the source files from memory.
     pub fn analyse(&self) -> Result<Analysis, LoadError> {
         let (path, _) = self.0.first().expect("a specification has a text");
-        evc_driver::analyse(&snapshot::memory(&self.0), path)
+        evc_driver::analyse(&snapshot::loader_from_files(&self.0), path)
     }
 
-    fn words(&self) -> impl Iterator<Item = &str> {
+    fn paths_and_contents(&self) -> impl Iterator<Item = &str> {
         self.0.iter().flat_map(|(path, text)| [path.as_str(), text.as_str()])
     }
 }
 
 /// The specifications of a program.
 pub struct Bundle {
-    /// The one that it runs.
+    /// The specification that the program runs.
     pub own: Texts,
-    /// The version that it takes over from.
+    /// The older version that the program takes over from.
     pub old: Option<Texts>,
 }
 
 impl Bundle {
-    /// The bundle of the running program. The command has none, and must also work where it cannot
-    /// read its own file.
-    pub fn of_this_program() -> Option<io::Result<Self>> {
+    /// Reads the bundle that is appended to the running executable. Returns `None` for the plain
+    /// `evc` command, which must work even where it cannot read its own file.
+    pub fn from_current_exe() -> Option<io::Result<Self>> {
         let mut file = std::env::current_exe().and_then(File::open).ok()?;
-        is_marked(&mut file).then(|| Self::read(&mut file))
+        ends_with_mark(&mut file).then(|| Self::read(&mut file))
     }
 
-    /// Writes a copy of the running program with this bundle. Only a program of this kind is
-    /// replaced.
+    /// Writes a copy of the running executable, with this bundle appended, to `path`. An existing
+    /// file is replaced only if it is an interpreted node program.
     pub fn write_program(&self, path: &Path) -> Outcome {
-        if path.exists() && !File::open(path).is_ok_and(|mut old| is_marked(&mut old)) {
+        if path.exists() && !File::open(path).is_ok_and(|mut old| ends_with_mark(&mut old)) {
             let expected = format!("an interpreted program or nothing at `{}`", path.display());
-            return Err(environment(format!("expected {expected}, found another file"))
+            return Err(environment_error(format!("expected {expected}, found another file"))
                 .help("choose another folder with `--out`, or remove what is there"));
         }
         let command = std::env::current_exe().and_then(File::open);
-        let command = command
-            .map_err(|error| environment(format!("cannot read the file of evc itself: {error}")))?;
-        self.append_to(command, path)
-            .map_err(|error| environment(format!("cannot write `{}`: {error}", path.display())))
+        let command = command.map_err(|error| {
+            environment_error(format!("cannot read the file of evc itself: {error}"))
+        })?;
+        self.write_executable(command, path).map_err(|error| {
+            environment_error(format!("cannot write `{}`: {error}", path.display()))
+        })
     }
 
-    fn append_to(&self, mut command: File, path: &Path) -> io::Result<()> {
+    /// Copies the executable `command` to `path`, and appends the bundle.
+    fn write_executable(&self, mut command: File, path: &Path) -> io::Result<()> {
         fs::create_dir_all(path.parent().expect("a program is in a folder"))?;
-        // A copy is renamed, because the old program may be running.
+        // Write a temporary file and rename it, because the old program may be running.
         let copy = path.with_extension(format!("new-{}", std::process::id()));
         let mut options = OpenOptions::new();
         #[cfg(unix)]
         std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o777);
         let mut program = options.write(true).create(true).truncate(true).open(&copy)?;
         io::copy(&mut command, &mut program)?;
-        program.write_all(&self.bytes())?;
+        program.write_all(&self.to_bytes())?;
         drop(program);
         fs::rename(copy, path)
     }
@@ -89,12 +93,15 @@ impl Bundle {
     }
 
     fn digest(&self) -> u128 {
-        evc_base::digest(self.versions().flat_map(Texts::words))
+        evc_base::digest(self.versions().flat_map(Texts::paths_and_contents))
     }
 
-    fn bytes(&self) -> Vec<u8> {
+    /// Encodes the bundle, followed by its digest, its length and `MARK`.
+    fn to_bytes(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
-        self.versions().for_each(|texts| texts.0.encode(&mut bytes));
+        for texts in self.versions() {
+            texts.0.encode(&mut bytes);
+        }
         let length = bytes.len() as u64;
         bytes.extend(self.digest().to_be_bytes());
         bytes.extend(length.to_be_bytes());
@@ -102,10 +109,11 @@ impl Bundle {
         bytes
     }
 
+    /// Reads the bundle at the end of the executable `file`, and checks its digest.
     fn read(file: &mut File) -> io::Result<Self> {
         let end = file.seek(SeekFrom::End(-(TRAILER_BYTES as i64)))?;
-        let digest = u128::from_be_bytes(next(file)?);
-        let length = u64::from_be_bytes(next(file)?);
+        let digest = u128::from_be_bytes(read_array(file)?);
+        let length = u64::from_be_bytes(read_array(file)?);
         let start = end.checked_sub(length).ok_or_else(|| io::Error::other("it is too short"))?;
         file.seek(SeekFrom::Start(start))?;
         let mut bytes = Vec::new();
@@ -124,13 +132,13 @@ impl Bundle {
 }
 
 /// Whether a file ends with [`MARK`].
-fn is_marked(file: &mut File) -> bool {
-    let end = file.seek(SeekFrom::End(-(MARK.len() as i64))).and_then(|_| next(file));
+fn ends_with_mark(file: &mut File) -> bool {
+    let end = file.seek(SeekFrom::End(-(MARK.len() as i64))).and_then(|_| read_array(file));
     end.is_ok_and(|end| end == *MARK)
 }
 
-/// The next bytes of a file.
-fn next<const N: usize>(file: &mut File) -> io::Result<[u8; N]> {
+/// Reads the next `N` bytes of `file`.
+fn read_array<const N: usize>(file: &mut File) -> io::Result<[u8; N]> {
     let mut bytes = [0; N];
     file.read_exact(&mut bytes)?;
     Ok(bytes)

@@ -5,7 +5,7 @@ use clap::{Arg, Command};
 /// Names under a heading.
 type Section = (&'static str, &'static [&'static str]);
 
-/// The commands.
+/// The commands, grouped by task.
 const GROUPS: [Section; 5] = [
     ("Write", &["new", "check", "fmt", "repl", "graph", "machine", "doc", "explain"]),
     ("Check", &["sim", "verify", "prove", "conform", "drive", "history", "join"]),
@@ -14,7 +14,7 @@ const GROUPS: [Section; 5] = [
     ("Connect tools", &["lsp", "completions", "dump"]),
 ];
 
-/// The options of a command that has many.
+/// The order in which the help lists the options of a command that has many.
 struct Layout {
     command: &'static str,
     /// The options that come first.
@@ -32,7 +32,7 @@ const LAYOUTS: [Layout; 8] = [
         common: &["config", "with", "seed", "runs", "drop-rate", "chart"],
         sections: &[
             ("Failures", &["dup-rate", "delay", "crash-at", "network"]),
-            ("Liars", &["byzantine", "twins", "lies"]),
+            ("Byzantine nodes", &["byzantine", "twins", "lies"]),
             ("Output", &["json", "trace", "chart-from", "chart-to"]),
         ],
     },
@@ -41,7 +41,7 @@ const LAYOUTS: [Layout; 8] = [
         common: &["config", "with", "only", "copies", "time", "chart"],
         sections: &[
             ("Failures", &["drop", "dup", "delays"]),
-            ("Liars", &["byzantine", "lies", "bodies"]),
+            ("Byzantine nodes", &["byzantine", "lies", "bodies"]),
             ("Limits", &["max-states", "depth", "memory", "disk", "threads"]),
             ("Search", &["search", "seed", "runs", "calm", "part", "plain", "without", "local"]),
             ("Output", &["progress", "json", "trace", "emit-test", "explore"]),
@@ -64,9 +64,10 @@ const LAYOUTS: [Layout; 8] = [
 const LAST_LINES: &str = "`evc COMMAND --help` lists the options of a command. `evc doc tutorial` \
                           shows the tutorial, and\n`evc doc manual` all pages of the manual.";
 
-/// The command line with its help in order.
-pub fn arranged(evc: Command) -> Command {
-    let groups: String = GROUPS.iter().map(|group| listing(&evc, group)).collect();
+/// Returns the command `evc` with its help arranged: commands grouped by task, and options in
+/// sections.
+pub fn arrange_help(evc: Command) -> Command {
+    let groups: String = GROUPS.iter().map(|group| render_command_group(&evc, group)).collect();
     let header = evc.get_styles().get_header();
     let template = format!(
         "{{about}}\n\n{{usage-heading}} {{usage}}\n\n{groups}\
@@ -77,8 +78,8 @@ pub fn arranged(evc: Command) -> Command {
     })
 }
 
-/// The commands of a group, as clap lists them.
-fn listing(evc: &Command, (heading, names): &Section) -> String {
+/// Renders the help section for one group of commands, in clap's format.
+fn render_command_group(evc: &Command, (heading, names): &Section) -> String {
     let entry = |name: &&'static str| {
         let command = evc.find_subcommand(name).expect("the groups name only commands");
         Command::new(*name).about(command.get_about().expect("it has a comment").clone())

@@ -1,8 +1,9 @@
 //! The build cache, in which the packages of all projects share their compiled runtime.
 //!
-//! Cargo knows a crate by its path and by the times of its files, so it would compile the copy of
-//! the runtime in each package again. Instead, a cache has one *entry* for each version of the
-//! runtime: a folder into which evc copies one package at a time, without touching equal files.
+//! Cargo identifies a crate by its path and the modification times of its files, so it would
+//! recompile the copy of the runtime in each package. Instead, a cache has one *entry* for each
+//! version of the runtime: a directory into which evc copies one package at a time, without
+//! touching unchanged files.
 
 #[cfg(test)]
 mod tests;
@@ -23,12 +24,12 @@ const USED: &str = "used";
 /// The name of an entry while it is being removed, so that no build finds half of it.
 const EVICTED: &str = "evicted";
 
-/// The users of a cache.
+/// Who uses a cache, which decides whether a lock is required.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Sharing {
-    /// All projects. They would overwrite each other's files without a lock.
+    /// All projects use the cache. They would overwrite each other's files without a lock.
     Shared,
-    /// One project, which has to be built even on a file system without locks.
+    /// One project uses the cache. It has to be built even on a file system without locks.
     Private,
 }
 
@@ -55,23 +56,23 @@ impl Cache {
         Ok(Self { folder: std::path::absolute(folder)?, _lock: lock })
     }
 
-    /// The folder of the entry for a runtime with this digest.
-    pub fn entry(&self, runtime: u128) -> PathBuf {
+    /// Returns the directory of the cache entry for the runtime with the digest `runtime`.
+    pub fn entry_path(&self, runtime: u128) -> PathBuf {
         self.folder.join(format!("{runtime:032x}"))
     }
 
-    /// Whether a build has succeeded in that entry.
-    pub fn has(&self, runtime: u128) -> bool {
-        self.entry(runtime).join(USED).exists()
+    /// Returns whether a build has succeeded in the entry for the digest `runtime`.
+    pub fn has_built(&self, runtime: u128) -> bool {
+        self.entry_path(runtime).join(USED).exists()
     }
 
-    /// Records a successful build in that entry.
+    /// Records a successful build in the entry for the digest `runtime`.
     pub fn record_use(&self, runtime: u128) -> io::Result<()> {
-        fs::write(self.entry(runtime).join(USED), "\n")
+        fs::write(self.entry_path(runtime).join(USED), "\n")
     }
 
     /// Removes the least recently used entries until the rest has at most `bytes_max`. The entry
-    /// for `runtime` goes last.
+    /// for `runtime` is removed last.
     pub fn shrink(&self, runtime: u128, bytes_max: u64) -> io::Result<()> {
         let evicted = self.folder.join(EVICTED);
         if evicted.exists() {
@@ -82,11 +83,11 @@ impl Cache {
         entries.retain(|path| is_entry(path));
         entries.sort_by_cached_key(|entry| {
             let last_use = fs::metadata(entry.join(USED)).and_then(|file| file.modified()).ok();
-            Reverse((*entry == self.entry(runtime), last_use))
+            Reverse((*entry == self.entry_path(runtime), last_use))
         });
         let mut room = bytes_max;
         for entry in entries {
-            if let Some(left) = room.checked_sub(size(&entry)?) {
+            if let Some(left) = room.checked_sub(directory_size(&entry)?) {
                 room = left;
             } else {
                 fs::rename(&entry, &evicted)?;
@@ -97,18 +98,20 @@ impl Cache {
     }
 }
 
-/// Whether evc has made a folder. The cache may be a link to a disk with other data.
+/// Returns whether `path` is a directory with the name of a cache entry. The cache may be a link to
+/// a disk with other data.
 fn is_entry(path: &Path) -> bool {
     let name = path.file_name().and_then(|name| name.to_str());
     path.is_dir() && name.is_some_and(|it| it.len() == 32 && u128::from_str_radix(it, 16).is_ok())
 }
 
-fn size(folder: &Path) -> io::Result<u64> {
-    WalkDir::new(folder).into_iter().map(|file| Ok(share(&file?.metadata()?))).sum()
+fn directory_size(folder: &Path) -> io::Result<u64> {
+    WalkDir::new(folder).into_iter().map(|file| Ok(size_per_link(&file?.metadata()?))).sum()
 }
 
-/// The bytes that one name of a file accounts for. Cargo gives each program two hard links.
-fn share(file: &fs::Metadata) -> u64 {
+/// Returns the size of `file` divided by its number of hard links. Cargo gives each program two
+/// hard links, which must not count twice.
+fn size_per_link(file: &fs::Metadata) -> u64 {
     #[cfg(unix)]
     let links = std::os::unix::fs::MetadataExt::nlink(file).max(1);
     #[cfg(not(unix))]

@@ -3,13 +3,13 @@
 use std::path::Path;
 use std::{fs, io};
 
-/// The texts of a package, each with its path in the package.
+/// The files of a package, as pairs of relative path and content.
 #[derive(Clone)]
 pub struct Files(pub Vec<(String, String)>);
 
 impl Files {
-    /// Writes the files that differ from those in a folder, so that cargo compiles only these
-    /// again.
+    /// Writes the files to `folder`, skipping unchanged files so that cargo does not recompile
+    /// them.
     pub fn write(&self, folder: &Path) -> io::Result<()> {
         for (path, text) in &self.0 {
             let path = folder.join(path);

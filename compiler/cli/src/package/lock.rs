@@ -11,43 +11,46 @@ const NAMED: &str = "NAME";
 /// The start of a package's entry.
 const ENTRY: &str = "[[package]]\n";
 
-/// The lock file of a package with the given name.
+/// Generates the `Cargo.lock` of the package `name`.
 pub fn lock(name: &str) -> String {
     let mut entries: Vec<String> = LOCKED.split(ENTRY).map(|it| it.trim_end().to_owned()).collect();
     let head = entries.remove(0);
     for entry in &mut entries {
-        if value(entry, "name") == NAMED {
+        if entry_value(entry, "name") == NAMED {
             *entry = entry.replace(NAMED, name);
         }
     }
-    // If two packages have the same name, entries that depend on one also state its version.
-    let namesake = entries.iter().find(|entry| value(entry, "name") == name && is_foreign(entry));
-    if let Some(version) = namesake.map(|entry| value(entry, "version").to_owned()) {
+    // If two packages have the same name, a dependency on that name also states the version.
+    let namesake =
+        entries.iter().find(|entry| entry_value(entry, "name") == name && is_from_registry(entry));
+    if let Some(version) = namesake.map(|entry| entry_value(entry, "version").to_owned()) {
         let short = format!(" \"{name}\",\n");
         let long = format!(" \"{name} {version}\",\n");
-        entries.iter_mut().for_each(|entry| *entry = entry.replace(&short, &long));
+        for entry in entries.iter_mut() {
+            *entry = entry.replace(&short, &long);
+        }
     }
-    entries.sort_by(|a, b| order(a).cmp(&order(b)));
+    entries.sort_by(|a, b| sort_key(a).cmp(&sort_key(b)));
     let entries = entries.iter().map(|entry| format!("\n{ENTRY}{entry}\n"));
     format!("{head}\n{}", entries.collect::<String>())
 }
 
-/// Whether a package can depend on one with this name.
+/// Returns whether generated packages can depend on a registry crate called `name`.
 pub fn has_dependency(name: &str) -> bool {
-    LOCKED.split(ENTRY).any(|entry| is_foreign(entry) && value(entry, "name") == name)
+    LOCKED.split(ENTRY).any(|entry| is_from_registry(entry) && entry_value(entry, "name") == name)
 }
 
-fn order(entry: &str) -> (&str, bool) {
-    (value(entry, "name"), is_foreign(entry))
+fn sort_key(entry: &str) -> (&str, bool) {
+    (entry_value(entry, "name"), is_from_registry(entry))
 }
 
 /// Whether an entry describes a package from a registry.
-fn is_foreign(entry: &str) -> bool {
+fn is_from_registry(entry: &str) -> bool {
     entry.contains("\nsource = ")
 }
 
-/// The value of a key in an entry.
-fn value<'e>(entry: &'e str, key: &str) -> &'e str {
+/// Returns the string value of `key` in the lock file's `entry`, or an empty string if it has none.
+fn entry_value<'e>(entry: &'e str, key: &str) -> &'e str {
     let lines = entry.lines().filter_map(|line| line.strip_prefix(key)?.strip_prefix(" = \""));
     lines.filter_map(|line| line.strip_suffix('"')).next().unwrap_or_default()
 }

@@ -6,59 +6,69 @@ use std::{fs, io};
 use evc_codegen::Rust;
 use evc_ir::{Direction, System};
 
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 
-/// The module of a project, the root of its runtime, and the runtime's file about schemas.
+/// The paths, within a project, of the generated module, the runtime's `lib.rs`, and the runtime's
+/// `schema.rs`.
 pub const MODULE: &str = "src/spec.rs";
 pub const RUNTIME: &str = "runtime/core/src/lib.rs";
 const SCHEMA: &str = "runtime/core/src/schema.rs";
 
-/// The text before the number of [`evc_runtime::REVISION`] in the root of a runtime.
+/// The text that precedes the value of [`evc_runtime::REVISION`] in a runtime's `lib.rs`.
 const BEFORE_REVISION: &str = "\npub const REVISION: u32 = ";
 
-// A new revision needs a case in `fit` for the runtimes before it.
+// A new revision needs a case in `adapt_to_project_runtime` for the runtimes before it.
 const _: () = assert!(evc_runtime::REVISION == 3);
 
-/// Fits a module to the runtime of the project to which the file `out` belongs, if any.
+/// If the file `out` belongs to a project, restricts the generated `rust` to what that project's
+/// copy of the runtime supports.
 ///
 /// # Errors
 /// If the specification needs something that this runtime lacks.
-pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>> {
-    // A folder of that name may also contain a crate of the user.
-    let runtime = project_file(out, RUNTIME)?.filter(|text| text.contains("evml"));
+pub fn adapt_to_project_runtime<'a>(
+    rust: Rust<'a>,
+    system: &System,
+    out: &Path,
+) -> Outcome<Rust<'a>> {
+    // A directory with that name may instead contain a crate of the user.
+    let runtime = read_project_file(out, RUNTIME)?.filter(|text| text.contains("evml"));
     let Some(runtime) = runtime else { return Ok(rust) };
-    match revision(&runtime) {
-        None => {
-            fit_unnumbered(rust.without_revision_3().without_shorthands(), system, &runtime, out)
-        }
+    match parse_revision(&runtime) {
+        None => adapt_to_unnumbered_runtime(
+            rust.without_revision_3().without_shorthands(),
+            system,
+            &runtime,
+            out,
+        ),
         Some(1) => Ok(rust.without_revision_3().without_shorthands()),
         Some(2) => Ok(rust.without_revision_3()),
         Some(_) => Ok(rust),
     }
 }
 
-/// The revision of a runtime, from the text of its root; `None` if the runtime is older than the
-/// first revision.
-fn revision(runtime: &str) -> Option<u32> {
+/// Parses the revision from `runtime`, the source of a runtime's `lib.rs`. Returns `None` if the
+/// runtime is older than the first revision.
+fn parse_revision(runtime: &str) -> Option<u32> {
     let (_, rest) = runtime.split_once(BEFORE_REVISION)?;
     let (number, _) = rest.split_once(';')?;
     number.parse().ok()
 }
 
-/// Fits a module to a runtime without a revision, by searching its sources for the items that were
-/// added over time. These runtimes no longer change, so add no search: compare revisions instead.
-fn fit_unnumbered<'a>(
+/// Restricts the generated `rust` to what a runtime without a revision number supports, by
+/// searching its sources for the items that were added over time. These runtimes no longer change,
+/// so do not add searches: compare revisions instead.
+fn adapt_to_unnumbered_runtime<'a>(
     rust: Rust<'a>,
     system: &System,
     runtime: &str,
     out: &Path,
 ) -> Outcome<Rust<'a>> {
-    let has = |item: &str| words(runtime).any(|word| word == item);
+    let has = |item: &str| split_identifiers(runtime).any(|word| word == item);
     // Stored states and actions came with the same release.
     let is_oldest = !has("saved");
     let rust = if is_oldest { rust.without_storage() } else { rust };
     let rust = if has("upgrade") { rust } else { rust.without_upgrades() };
-    let schema = project_file(out, SCHEMA)?;
+    let schema = read_project_file(out, SCHEMA)?;
     let schema_has = |method: &str| schema.as_ref().is_some_and(|text| text.contains(method));
     let rust = if schema_has("fn inputs(") { rust } else { rust.without_inputs() };
     let rust = if schema_has("fn codecs(") { rust } else { rust.without_codecs() };
@@ -80,39 +90,40 @@ fn fit_unnumbered<'a>(
          older evc created it; `{}` stays as it is",
         out.display()
     );
-    Err(environment(problem).help(
+    Err(environment_error(problem).help(
         "create a project of the same name elsewhere with `evc new`, and take its `runtime`, \
          `Cargo.toml` and `Cargo.lock`",
     ))
 }
 
-/// The text of a file in the project whose module is `out`; `None` if there is no such project or
-/// file.
-pub fn project_file(out: &Path, file: &str) -> Outcome<Option<String>> {
-    let Some(project) = out.ancestors().nth(2).filter(|_| out.ends_with(MODULE)) else {
+/// Reads `file` in the project whose generated module is `out`. Returns `None` if there is no such
+/// project or file.
+pub fn read_project_file(out: &Path, file: &str) -> Outcome<Option<String>> {
+    if !out.ends_with(MODULE) {
         return Ok(None);
-    };
+    }
+    let Some(project) = out.ancestors().nth(2) else { return Ok(None) };
     let path = project.join(file);
     match fs::read_to_string(&path) {
         Ok(text) => Ok(Some(text)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(environment(format!("cannot read `{}`: {error}", path.display()))),
+        Err(error) => Err(environment_error(format!("cannot read `{}`: {error}", path.display()))),
     }
 }
 
-fn words(text: &str) -> impl Iterator<Item = &str> {
+fn split_identifiers(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !c.is_alphanumeric() && c != '_').filter(|word| !word.is_empty())
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{RUNTIME, revision};
-    use crate::package::runtime::runtime;
+    use super::{RUNTIME, parse_revision};
+    use crate::package::runtime::runtime_files;
 
     #[test]
     fn the_revision_is_read_from_the_runtime_of_a_new_project() {
-        let (_, root) = runtime().into_iter().find(|(path, _)| path == RUNTIME).unwrap();
-        assert_eq!(revision(&root), Some(evc_runtime::REVISION));
-        assert_eq!(revision("//! The runtime of evml processes.\n\npub mod saved;\n"), None);
+        let (_, root) = runtime_files().into_iter().find(|(path, _)| path == RUNTIME).unwrap();
+        assert_eq!(parse_revision(&root), Some(evc_runtime::REVISION));
+        assert_eq!(parse_revision("//! The runtime of evml processes.\n\npub mod saved;\n"), None);
     }
 }

@@ -24,22 +24,22 @@ static CRATES: [(&str, &str, &Dir<'static>); 5] = [
 /// Settings for `cargo fmt --all`, which also formats these crates.
 const FORMAT: &str = include_str!("../../project/runtime/rustfmt.toml");
 
-/// The modules that are omitted, and their declaration.
+/// The name of the test modules, which are omitted from the copy, and their declaration.
 const TESTS: &str = "tests";
 const TESTS_DECLARED: &str = "#[cfg(test)]\nmod tests;\n";
 
-/// The files of the runtime: the path in the package, and the text.
-pub fn runtime() -> Vec<(String, String)> {
+/// Returns the files of the runtime's copy, as pairs of path in the package and content.
+pub fn runtime_files() -> Vec<(String, String)> {
     let mut files = vec![("runtime/rustfmt.toml".to_owned(), FORMAT.to_owned())];
     for (folder, manifest, sources) in CRATES {
         files.push((format!("{folder}/Cargo.toml"), manifest.to_owned()));
-        add(&format!("{folder}/src"), sources, &mut files);
+        add_source_files(&format!("{folder}/src"), sources, &mut files);
     }
     files
 }
 
-/// Adds the contents of a folder, to be written to `folder` in the package.
-fn add(folder: &str, sources: &Dir<'_>, files: &mut Vec<(String, String)>) {
+/// Adds all files in `sources` except tests to `files`, with paths below `folder`.
+fn add_source_files(folder: &str, sources: &Dir<'_>, files: &mut Vec<(String, String)>) {
     for entry in sources.entries() {
         let path = entry.path();
         let stem = path.file_stem().and_then(|stem| stem.to_str()).expect("a module has a name");
@@ -47,7 +47,7 @@ fn add(folder: &str, sources: &Dir<'_>, files: &mut Vec<(String, String)>) {
             continue;
         }
         match entry {
-            DirEntry::Dir(inner) => add(folder, inner, files),
+            DirEntry::Dir(inner) => add_source_files(folder, inner, files),
             DirEntry::File(file) => {
                 let text = file.contents_utf8().expect("Rust is text");
                 let path = path.to_str().expect("a module has a name").replace('\\', "/");
@@ -57,7 +57,7 @@ fn add(folder: &str, sources: &Dir<'_>, files: &mut Vec<(String, String)>) {
     }
 }
 
-/// Removes the declaration of omitted modules.
+/// Removes the declaration `mod tests;` from the source `text`.
 fn without_tests(text: &str) -> String {
     text.replace(&format!("\n\n{TESTS_DECLARED}"), "\n").replace(TESTS_DECLARED, "")
 }

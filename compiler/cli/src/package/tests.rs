@@ -1,7 +1,7 @@
 //! Tests.
 
 use super::lock::lock;
-use super::{name, program, quick};
+use super::{main_source, name, quick_build_profile};
 
 #[test]
 fn a_package_is_called_like_the_file_where_cargo_allows_it() {
@@ -26,8 +26,8 @@ fn a_package_is_called_like_the_file_where_cargo_allows_it() {
 
 #[test]
 fn a_quick_build_changes_the_level_of_no_dependency() {
-    assert!(quick("paxos").ends_with("\npaxos.opt-level = \"s\"\n"));
-    assert_eq!([quick("ring"), quick("tokio")], ["", ""]);
+    assert!(quick_build_profile("paxos").ends_with("\npaxos.opt-level = \"s\"\n"));
+    assert_eq!([quick_build_profile("ring"), quick_build_profile("tokio")], ["", ""]);
 }
 
 /// The names of the packages in a lock file, with the dependencies of the package.
@@ -58,10 +58,10 @@ fn a_package_may_have_the_name_of_a_library() {
 
 #[test]
 fn a_program_is_written_as_rustfmt_writes_it() {
-    let short = program("ring", "//! Short.\n", Some("ring.toml"));
+    let short = main_source("ring", "//! Short.\n", Some("ring.toml"));
     assert!(short.contains("\nevc_net::program!(Specification, \"ring\", spec);\n"), "{short}");
     let name = "a_name_of_more_than_thirty_seven_letters";
-    let long = program(name, "//! Long.\n", None);
+    let long = main_source(name, "//! Long.\n", None);
     let parts = format!("(\n    Specification,\n    \"{name}\",\n    spec,\n);");
     assert!(long.contains(&parts), "{long}");
 }

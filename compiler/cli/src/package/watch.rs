@@ -4,32 +4,33 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{env, fs, io};
 
-use super::project::{MODULE, RUNTIME, project_file};
-use crate::failure::{Outcome, environment};
+use super::project::{MODULE, RUNTIME, read_project_file};
+use crate::failure::{Outcome, environment_error};
 
 /// The build script of a project.
 const SCRIPT: &str = "build.rs";
 
-/// The lines that make cargo run a project's build script again when evc or the runtime changes.
-/// There are none unless that script has started this program.
+/// Returns the `cargo:rerun-if-…` lines that make cargo rerun a project's build script when evc or
+/// the runtime changes. The result is empty unless that script has started this program.
 ///
 /// The scripts of all releases pass on what evc prints, so old projects get these lines, too.
 ///
 /// # Errors
 /// If the script cannot be read, or this program cannot be found.
 pub fn cargo_instructions(out: &Path) -> Outcome<String> {
-    // Cargo sets this variable only for build scripts. A script that names no file depends on all
-    // files of its package, and an instruction would end that.
+    // Cargo sets this variable only for build scripts. A script without `rerun-if-changed` depends
+    // on all files of its package, and printing such an instruction would turn that off.
     let is_in_script = env::var_os("CARGO_CFG_TARGET_OS").is_some()
         && out == Path::new(MODULE)
-        && project_file(out, SCRIPT)?.is_some_and(|script| script.contains("rerun-if-changed"));
+        && read_project_file(out, SCRIPT)?
+            .is_some_and(|script| script.contains("rerun-if-changed"));
     if !is_in_script {
         return Ok(String::new());
     }
     let program = env::current_exe()
-        .map_err(|error| environment(format!("cannot find the program of evc: {error}")))?;
-    let programs = [program].into_iter().chain(launcher());
-    let mut watched: BTreeSet<PathBuf> = programs.map(sign_of_upgrade).collect();
+        .map_err(|error| environment_error(format!("cannot find the program of evc: {error}")))?;
+    let programs = [program].into_iter().chain(find_evc_on_path());
+    let mut watched: BTreeSet<PathBuf> = programs.map(upgrade_watch_path).collect();
     if Path::new(RUNTIME).is_file() {
         watched.insert(RUNTIME.into());
     }
@@ -41,16 +42,17 @@ pub fn cargo_instructions(out: &Path) -> Outcome<String> {
 }
 
 /// The `evc` on the `PATH`, which may be a link or a script that starts this program.
-fn launcher() -> Option<PathBuf> {
+fn find_evc_on_path() -> Option<PathBuf> {
     let name = format!("evc{}", env::consts::EXE_SUFFIX);
     let folders = env::var_os("PATH")?;
     env::split_paths(&folders).map(|folder| folder.join(&name)).find(|path| path.is_file())
 }
 
-/// The path whose time changes when a program is replaced. A package gives a program the time of
-/// its release, which may be before the last build, so this is the program's folder. But cargo
-/// searches a folder at any depth, so one with further folders is too slow, or has the project.
-fn sign_of_upgrade(program: PathBuf) -> PathBuf {
+/// Returns the path whose modification time changes when `program` is upgraded. That is its
+/// directory, because a package manager gives the program its release time, which may be before the
+/// last build. But if the directory has subdirectories, returns `program`: cargo scans recursively,
+/// which would be too slow or include the project.
+fn upgrade_watch_path(program: PathBuf) -> PathBuf {
     let is_file = |entry: io::Result<fs::DirEntry>| {
         entry.and_then(|entry| entry.file_type()).is_ok_and(|kind| !kind.is_dir())
     };

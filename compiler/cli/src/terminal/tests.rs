@@ -1,7 +1,7 @@
 use super::*;
 
 fn of(arguments: &[&str]) -> Option<Color> {
-    asked(arguments.iter().map(OsString::from))
+    find_colour_option(arguments.iter().map(OsString::from))
 }
 
 #[test]

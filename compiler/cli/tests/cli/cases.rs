@@ -25,7 +25,7 @@ const CASES: &str = "tests/verdicts";
 const PROMPT: &str = "$ evc ";
 
 /// The start of a line that sessions leave out, because its numbers depend on the passes of the IR.
-const CONFIRMED: &str = "compiled as defined: ";
+const CONFIRMED: &str = "compiled correctly: ";
 
 evc_tests::test_each! {
     paths: folders,
@@ -34,6 +34,7 @@ evc_tests::test_each! {
     #[ignore = "slow"]
     assumptions,
     attack_causes,
+    bounded_refinement,
     #[ignore = "slow"]
     bounded_variables,
     carries,
@@ -238,9 +239,10 @@ fn transcript(command: &str, folder: &Path) -> String {
             let (theirs, their_err, their_status) = run(&[without_runs, &["--json"]].concat());
             let context = format!("`evc {command}` with `--json`");
             assert_eq!((&their_err, their_status), (&err, status.into()), "{context}");
-            match has_runs {
-                true => assert_eq!(json::verdicts(&theirs), json::verdicts(&json), "{context}"),
-                false => assert_eq!(theirs, json, "{context}"),
+            if has_runs {
+                assert_eq!(json::verdicts(&theirs), json::verdicts(&json), "{context}")
+            } else {
+                assert_eq!(theirs, json, "{context}")
             }
             if words.first() != Some(&"sim") {
                 json::check(&json, &out, status);
@@ -258,7 +260,7 @@ fn transcript(command: &str, folder: &Path) -> String {
             (out, err, status)
         }
     };
-    assert!(!out.contains("The search missed this run"), "`evc {command}`:\n{out}");
+    assert!(!out.contains("The search missed this random run"), "`evc {command}`:\n{out}");
     let out: String =
         out.split_inclusive('\n').filter(|line| !line.starts_with(CONFIRMED)).collect();
     format!("{out}{err}[status {status}]\n")

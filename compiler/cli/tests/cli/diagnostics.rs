@@ -297,7 +297,7 @@ fn a_configuration_that_does_not_fit() {
                │
                = expected `Loc`
                     found `Int`
-               = help: a location has a name: declare it, as in `parameter l : Loc`
+               = help: a location cannot be written as a literal: declare it, as in `parameter l : Loc`
 
         "#]],
     );

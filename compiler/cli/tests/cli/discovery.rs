@@ -19,7 +19,9 @@ fn corrected(name: &str, configurations: &[(&str, &str)]) -> PathBuf {
     let order = "{charge'send bank buyer}";
     write("shop.evml", shop("shop.evml").replace(order, &format!("(true, {order})")));
     write("Cargo.toml", "[package]\nname = 'shop'\n".to_owned());
-    configurations.iter().for_each(|(name, more)| write(name, shop("shop.toml") + more));
+    for (name, more) in configurations.iter() {
+        write(name, shop("shop.toml") + more);
+    }
     folder
 }
 

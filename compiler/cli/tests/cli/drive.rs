@@ -27,8 +27,8 @@ fn a_program_that_follows_the_specification_passes() {
     let ended = drive("right", "--node a --runs 3 --steps 10", &passing(3));
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     expect![[r#"
-        questions: 3 with `add`, 21 about the time
-        s: the program follows it as a in 3 runs, with 24 answers
+        questions that the program answered: 3 delivering `add`, 21 letting time pass
+        s: the program matches the specification of node a in 3 runs, with 24 answers
     "#]]
     .assert_eq(&ended.out);
 }
@@ -50,12 +50,12 @@ fn a_difference_is_shown_in_a_short_run() {
           2  asked     {"receives":"add","value":3}
              answered  {"sends":[{"to":"b","header":"pass","value":4}]}
 
-        answer 2: no run of `s` explains it
+        answer 2: no run of the specification `s` explains this answer
           the program:        a sends pass 4 to b
           the specification:  a sends pass 3 to b
           the latest event of a (answer 2): it receives add 3
           a is in its initial state
-        no step of this run can be left out; `--seed 7 --runs 1` repeats it
+        no step can be removed from this run; `--seed 7 --runs 1` reproduces it
     "#]]
     .assert_eq(&ended.out);
 }
@@ -71,10 +71,10 @@ fn the_default_limits_are_named() {
         ended.out
     };
     expect![[r#"
-        questions: 20 with `add`, 131 about the time
+        questions that the program answered: 20 delivering `add`, 131 letting time pass
         left out: the runs with more than 10 requests of a client, because `[[clients]]` has no `times`
-        s: the program follows it as a in 2 runs, with 151 answers
-        {"command":"drive","answer":"yes","status":0,"verdict":"followed","summary":"s: the program follows it as a in 2 runs, with 151 answers","seed":null,"reason":null,"questions":{"receives":{"add":20},"time":131,"restarts":0},"left_out":[{"kind":"run","names":[],"description":"the runs with more than 10 requests of a client","reason":"`[[clients]]` has no `times`","status":0}]}
+        s: the program matches the specification of node a in 2 runs, with 151 answers
+        {"command":"drive","answer":"yes","status":0,"verdict":"followed","summary":"s: the program matches the specification of node a in 2 runs, with 151 answers","seed":null,"reason":null,"questions":{"receives":{"add":20},"time":131,"restarts":0},"left_out":[{"kind":"run","names":[],"description":"the runs with more than 10 requests of a client","reason":"`[[clients]]` has no `times`","status":0}]}
     "#]].assert_eq(&(drive("") + &drive("--json ")));
 }
 
@@ -83,7 +83,7 @@ fn a_difference_is_reported_as_json() {
     let ended = drive("json", "--node a --seed 7 --json", &passing(4));
     assert_eq!(ended.status, Some(1), "{}", ended.err);
     expect![[r#"
-        {"command":"drive","answer":"no","status":1,"verdict":"refused","summary":"answer 2: no run of `s` explains it","seed":7,"reason":"  the program:        a sends pass 4 to b\n  the specification:  a sends pass 3 to b\n  the latest event of a (answer 2): it receives add 3\n  a is in its initial state","questions":null}
+        {"command":"drive","answer":"no","status":1,"verdict":"refused","summary":"answer 2: no run of the specification `s` explains this answer","seed":7,"reason":"  the program:        a sends pass 4 to b\n  the specification:  a sends pass 3 to b\n  the latest event of a (answer 2): it receives add 3\n  a is in its initial state","questions":null}
     "#]].assert_eq(&ended.out);
 }
 
@@ -116,11 +116,11 @@ fn a_program_that_breaks_the_protocol_is_reported() {
     });
     expect![[r#"
         Some(2) error: with the seed 0, the program does not answer {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}: it has ended, or closed its output
-        Some(1) error: with the seed 0, an answer is invalid: expected a JSON object on one line
+        Some(1) error: with the seed 0, the program's answer is invalid: expected a JSON object on one line
           question  {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
           answer    hello
           help: an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
-        Some(1) error: with the seed 0, an answer is invalid: expected a location, found "d": the locations are `a`, `b`, `c`, `user`
+        Some(1) error: with the seed 0, the program's answer is invalid: expected a location, found "d": the locations are `a`, `b`, `c`, `user`
           question  {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
           answer    {"sends":[{"to":"d","header":"pass"}]}
           help: an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
@@ -153,9 +153,9 @@ fn requests_also_come_late_in_a_run() {
     assert!(ended.status == Some(1) && ended.out.contains("sends stored 1"), "{}", ended.out);
     let ended = drive("--runs 10 --drop-rate 1");
     expect![[r#"
-        questions: 10 with `put`
-        left out: the messages `pong` and `stored`, because no run has such a message
-        s: the program follows it as a in 10 runs, with 10 answers
+        questions that the program answered: 10 delivering `put`
+        left out: the messages `pong` and `stored`, because no run included such a message
+        s: the program matches the specification of node a in 10 runs, with 10 answers
     "#]]
     .assert_eq(&ended.out);
 }

@@ -93,7 +93,8 @@ fn live_traces_of_a_released_version_are_replayed() {
     let [spec, config, n1, n2] = ["sum.evml", "sum.toml", "n1.jsonl", "n2.jsonl"].map(file);
     let ended = run(&["sim", &spec, "--config", &config, "--replay", &n1, &n2]);
     assert_eq!(ended.status, Some(0), "{}", ended.err);
-    let totals = "12 events, 12 outputs, 0 pending, 0 faults, 1 crashed, 1 recovered";
+    let totals =
+        "12 events, 12 outputs, 0 messages pending, 0 run-time errors, 1 crash, 1 recovery";
     assert_eq!(ended.out.lines().last(), Some(totals));
 }
 
@@ -106,12 +107,12 @@ fn data_folders_of_the_first_version_are_read() {
     let ended = run(&["log", &data, &spec, "--config", &config]);
     assert_eq!((ended.status, &*ended.err), (Some(0), ""));
     expect![[r#"
-        n1: the state after 4 events (43 bytes), and 2 writes with events (25 bytes); intact
+        n1: the log is intact; it holds a snapshot after 4 events (43 bytes) and 2 batches of events (25 bytes)
             3754 ms  add 4  (from client)
                      -> n2  sum copy 4
                      -> n2  sum late 4 after 20 ms
                      -> client  total 10
-        n2: the state after 7 events (35 bytes), and 2 writes with events (35 bytes); intact
+        n2: the log is intact; it holds a snapshot after 7 events (35 bytes) and 2 batches of events (35 bytes)
             3525 ms  sum copy 4  (from n1)
                      -> client  total 16
             3544 ms  sum late 4  (from n1)

@@ -49,16 +49,16 @@ fn a_violation_is_shown_as_a_few_calls() {
           process 1  write 3     line 3       ├┄┄┄┄┄┄┄┄┄
           process 0  cas 1 to 2  lines 5-8      ├─┤
           process 2  read → 1    lines 11-12        ├─┤
-          No value before them helps. It does not help if any of the dashed calls take effect.
+          No initial value would explain these calls. The violation remains even if any of the other calls (drawn dashed) take effect.
         [Some(1)]
         {"command":"history","answer":"no","status":1,"file":"-","verdict":"not linearizable","summary":"-:12: not linearizable: no order explains these 2 calls","calls":[{"process":0,"key":null,"call":"cas 1 to 2","invoked":5,"completed":8},{"process":2,"key":null,"call":"read → 1","invoked":11,"completed":12}],"keys":0,"keys_in_values":false,"initial":"nil","skipped":0}
         [Some(1)]
-        -: linearizable: 4 calls succeeded, 0 failed, 2 unknown; first value nil
+        -: linearizable: 4 calls succeeded, 0 failed, 2 unknown; initial value nil
         [Some(0)]
         -:8: not linearizable: no order explains these 2 calls of the key 7
           process 2  get → "ab"  lines 5-6  ├─┤
           process 0  get → "a"   lines 7-8      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
         -:10: not linearizable: no order explains these 3 calls of the key 7
           process 0  enqueue 2    lines 3-4   ├─┤
@@ -100,22 +100,22 @@ fn what_is_no_history_is_refused() {
     ];
     expect![[r#"
         error: `-` has no call
-          help: a line is like `0 :invoke :read nil`, or `{:process 0, :type :invoke, :f :read}`
+          help: evc expects lines like `0 :invoke :read nil`, or `{:process 0, :type :invoke, :f :read}`
         [Some(1)]
-        -: vacuous: 0 calls succeeded, 1 failed, 0 unknown; first value nil
+        -: vacuous: 0 calls succeeded, 1 failed, 0 unknown; initial value nil
         left out: all calls, because none has succeeded
         [Some(3)]
         error: -:1: process 0 completes a call that it has not invoked
         [Some(1)]
-        error: -:2: process 0 invokes a call while that of line 1 is open
+        error: -:2: process 0 invokes a call while its call from line 1 is still open
         [Some(1)]
-        error: -:2: expected the completion of `:read` of line 1, found `:write`
+        error: -:2: expected the completion of the `:read` from line 1, found `:write`
         [Some(1)]
         error: -:2: expected a function and a value after `:ok`, as in `:read nil`
         [Some(1)]
         error: -:1: expected `[OLD NEW]` after `:cas`, found `1`
         [Some(1)]
-        error: -:1: this object has `:read`, `:write`, `:cas`, but no `:add`
+        error: -:1: this kind of object supports `:read`, `:write`, `:cas`, but not `:add`
         [Some(1)]
         error: -:2: the map that begins here does not end
         [Some(1)]

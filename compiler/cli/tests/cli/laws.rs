@@ -10,5 +10,6 @@ mod logs;
 mod proofs;
 mod rankings;
 mod reached;
+mod seeds;
 mod suites;
 pub mod verdicts;

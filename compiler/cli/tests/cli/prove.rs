@@ -86,35 +86,35 @@ fn a_proof_names_its_lemmas_and_assumptions() {
     }
     let files = Files::new("raft", RAFT);
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         lemma votes_remembered: proved
         lemma one_vote: proved
         lemma voters_voted: proved
         lemma elected_by_majority: proved
         lemma elected_once: proved
         guarantee election_safety: proved
-        links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
-        nodes: each may stop; none lies, or restarts without its state
-        faults: not excluded; a step that faults, as by an overflow, has no effect
+        links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside
+        nodes: any node may stop; no node is Byzantine or loses its state
+        faults: a step may have a run-time error, such as an overflow; it then has no effect
         assumed: that no parameter lists a location twice
-        search: a short search with `p.toml` finds no violation of a proved claim; cut off there: `election_safety`
+        cross-check: a short search with `p.toml` finds no violation of a proved claim; checked on only some runs: `election_safety`
         left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin`, `asked` and `leaders_lead`, because `--check` selects something else
         proved, for any number of processes
     "#]]
     .assert_eq(&files.text("prove p.evml --check election_safety", 0));
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust, the variant `no-passes` and the proof
+        compiled correctly: proved, for the interpreter, generated Rust, the variant `no-passes` and the prover
     "#]]
     .assert_eq(&files.text("prove p.evml --same", 0));
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         memory asked: proved
         guarantee leaders_lead: proved
-        links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
-        nodes: each may stop; none lies, or restarts without its state
-        faults: not excluded; a step that faults, as by an overflow, has no effect
+        links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside
+        nodes: any node may stop; no node is Byzantine or loses its state
+        faults: a step may have a run-time error, such as an overflow; it then has no effect
         assumed: that no parameter lists a location twice
-        search: a short search with `p.toml` finds no violation of a proved claim; cut off there: `asked`, `leaders_lead`
+        cross-check: a short search with `p.toml` finds no violation of a proved claim; checked on only some runs: `asked`, `leaders_lead`
         left out: the claims `terms_positive`, `terms_grow`, `votes_stand`, `terms_begin` and `election_safety`, because `--check` selects something else
         proved, for any number of processes
     "#]]
@@ -216,7 +216,7 @@ fn mistakes_in_a_proof_have_their_places() {
         text += &files.text("prove p.evml", 1);
     }
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         error: there is no claim `single_us`
           help: did you mean `single_use`?
         error[EV0010]: expected a definition or a claim, found a declaration that changes the system
@@ -239,7 +239,7 @@ fn mistakes_in_a_proof_have_their_places() {
                found `Bool`
           = help: to turn a `Bool` into a number, write `if b then 1 else 0`
 
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         error[EV0314]: expected a state, found a class that does not always have one value
           ┌─ p.proof:1:34
           │
@@ -307,7 +307,7 @@ let d l : Int = variable-at "Success.Answered" l 1 ;;"#,
           │
           = help: `evc dump --phase ir` shows the machine `Success`
 
-        error[EV0090]: a proof cannot use this: this part has a generic type: annotate it
+        error[EV0090]: a proof cannot use this: this expression has a generic type: annotate it with a concrete type
           ┌─ p.proof:1:11
           │
         1 │ let e l = variable-at "Success.Answered" l 1 ;;

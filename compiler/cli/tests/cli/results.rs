@@ -180,12 +180,12 @@ fn runs_are_summed_up() {
     let harsh = ["--drop", "0.2", "--dup", "0.3", "--crash", "n3@6", "--seed", "3"];
     let shown = simulated(&harsh);
     expect![[r#"
-        7 events, 0 outputs, 0 pending, 0 faults, 1 lost, 1 crashed
+        7 events, 0 outputs, 0 messages pending, 0 run-time errors, 1 message lost, 1 crash
     "#]]
     .assert_eq(&format!("{}\n", shown.lines().last().unwrap_or_default()));
     let cut = simulated(&["--steps", "5"]);
     expect![[r#"
-        5 events, 0 outputs, 2 pending, 0 faults
+        5 events, 0 outputs, 2 messages pending, 0 run-time errors
     "#]]
     .assert_eq(&format!("{}\n", cut.lines().last().unwrap_or_default()));
 }
@@ -225,7 +225,7 @@ fn traces_and_charts_are_written_alike_wherever_the_files_are() {
     expect_file!["../../../../tests/goldens/leader-ring-three-seed-1.json"]
         .assert_eq(&format!("{data}\n"));
     let shown = simulated(&["--seed", "1"]);
-    assert_eq!(shown, text + "13 events, 1 output, 0 pending, 0 faults\n");
+    assert_eq!(shown, text + "13 events, 1 output, 0 messages pending, 0 run-time errors\n");
 }
 
 /// The pictures in the examples' documents are up to date.
@@ -277,7 +277,7 @@ fn a_part_of_a_run_can_be_drawn() {
            8                │                     ├─ propose (1, 42) ──>│       ┊
                 … events 9 to 12 left out (--chart-from 9 --chart-to 12 shows them)
                            n1                    n2                    n3    client
-        13 events, 1 output, 0 pending, 0 faults
+        13 events, 1 output, 0 messages pending, 0 run-time errors
     "#]].assert_eq(&part);
     let backwards = ["--chart-from", "8", "--chart-to", "6"];
     let refused = run(&[&["sim", SPEC, "--config", CONFIG][..], &backwards].concat());
@@ -324,7 +324,7 @@ fn engines_may_report_different_faults_of_one_event() {
     fs::write(&config, text).expect("the folder can be written");
     let path = |path: &std::path::Path| path.to_str().expect("UTF-8").to_owned();
     let run = output(&["sim", &path(&spec), "--config", &path(&config), "--engine", "all"]);
-    assert!(run.contains("3 events, 1 output, 0 pending, 1 fault"), "{run}");
+    assert!(run.contains("3 events, 1 output, 0 messages pending, 1 run-time error"), "{run}");
 }
 
 /// A specification that the definition can run, but that cannot be lowered.

@@ -78,7 +78,7 @@ fn the_commands_that_check_or_draw_read_the_chosen_specification() {
     file(package, "node.jsonl", "{\"node\":\"node\",\"receives\":\"add\",\"value\":2}\n");
     for (command, words) in [
         ("check src/main.rs:counter", "ok, 3 messages"),
-        ("check src/main.rs:counter --from src/main.rs:counter", "the same"),
+        ("check src/main.rs:counter --from src/main.rs:counter", "unchanged: only"),
         ("sim src/main.rs:counter", "total 3"),
         ("verify src/main.rs:counter", "verified"),
         ("conform src/main.rs:counter node.jsonl", "1 line explained"),

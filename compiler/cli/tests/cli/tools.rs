@@ -191,11 +191,44 @@ fn the_manual_is_shown_and_searched() {
         (&["doc", "tutoral"], "`tutorial`"),
         (&["doc", "EV0114"], "evc explain EV0114"),
         (&["doc", "manual", "xyzzy"], "fewer words"),
+        (&["doc", "model", "xyzzy"], "no section of the manual has `model xyzzy`"),
     ] {
         let ended = run(words);
         assert!(ended.status == Some(1) && ended.err.contains(hint), "{words:?}: {}", ended.err);
     }
-    assert!(run(&["doc", "process"]).err.contains("`evc doc manual process`"));
+    // The library has the first word only inside names; the others name functions and terms.
+    for word in ["process", "fault", "member"] {
+        assert!(run(&["doc", word]).err.contains(&format!("`evc doc manual {word}`")), "{word}");
+    }
+}
+
+#[test]
+fn the_usual_terms_find_the_words_of_evc() {
+    for (usual, own) in [
+        ("Byzantine", "liar"),
+        ("TTL", "lifetime"),
+        ("reference interpreter", "definition"),
+        ("source file", "text"),
+        ("fault injection", "mixed run"),
+        ("mixed run", "mixed run"),
+        ("run-time error", "fault"),
+        ("bug", "mistake"),
+        ("field", "member"),
+        ("front end", "front"),
+        ("directory", "folder"),
+        ("HTTP endpoint", "page"),
+        ("property test", "law"),
+        ("fuzzing", "campaign"),
+        ("diagnostic", "finding"),
+        ("syntax", "spelling"),
+        ("model checking", "search"),
+        ("state explosion", "reduction"),
+        ("fairness", "fair"),
+    ] {
+        let found = run(&["doc", usual]).out;
+        assert!(found.starts_with(&format!("evc doc glossary\n    {own}: ")), "{usual}: {found}");
+    }
+    assert!(run(&["doc", "deadlock"]).out.starts_with("# Deadlocks"));
 }
 
 #[test]
@@ -207,7 +240,8 @@ fn the_help_has_groups_and_begins_with_common_options() {
         .assert_eq(&headings(&run(&["--help"]).out));
     assert_eq!(run(&[]).err, run(&["-h"]).out);
     let verify = run(&["verify", "-h"]).out;
-    assert!(headings(&verify).starts_with("Arguments:Options:Failures:Liars:Limits:"), "{verify}");
+    let first_headings = "Arguments:Options:Failures:Byzantine nodes:Limits:";
+    assert!(headings(&verify).starts_with(first_headings), "{verify}");
     let common =
         verify.split("\n\n").find(|part| part.starts_with("Options:")).expect("it has some");
     let names = common.lines().filter(|line| line.trim_start().starts_with('-'));

@@ -86,7 +86,9 @@ fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
     #[cfg(unix)]
     {
         ring.relocate();
-        nodes.iter().for_each(|node| node.signal("HUP"));
+        for node in nodes.iter() {
+            node.signal("HUP");
+        }
     }
     ring.next_epoch();
     ring.elect();
@@ -98,9 +100,12 @@ fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
         if native == "n1" {
             ring.certify();
         }
-        let _nodes = NODES.map(|node| match node == native {
-            true => ring.start(&program, &[], node),
-            false => ring.start(interpreter, &["run", SPEC], node),
+        let _nodes = NODES.map(|node| {
+            if node == native {
+                ring.start(&program, &[], node)
+            } else {
+                ring.start(interpreter, &["run", SPEC], node)
+            }
         });
         ring.elect();
         // Each node has followed the specification.

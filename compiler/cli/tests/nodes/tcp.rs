@@ -267,7 +267,9 @@ fn nodes_move_to_the_addresses_of_a_changed_configuration() {
     let nodes = NODES.map(|node| start(&ring, node));
     ring.elect();
     ring.relocate();
-    nodes.iter().for_each(|node| node.signal("HUP"));
+    for node in nodes.iter() {
+        node.signal("HUP");
+    }
     ring.next_epoch();
     ring.elect();
     let moved = "is read again: new addresses of n1, n2, n3; other changes need a restart";
@@ -438,7 +440,10 @@ fn deep_data_travels_and_is_replayed() {
     let Ended { status, out, err } = run(&replay);
     assert_eq!(status, Some(0), "{err:.300}");
     let last = out.lines().last().unwrap_or_default();
-    assert_eq!(last, format!("{} events, {sent} outputs, 0 pending, 0 faults", 2 * sent));
+    assert_eq!(
+        last,
+        format!("{} events, {sent} outputs, 0 messages pending, 0 run-time errors", 2 * sent)
+    );
 }
 
 #[cfg(unix)]

@@ -31,28 +31,28 @@ fn each_rule_has_its_words() {
     let said = [Tidied, New, Retyped, Reduced, Bodies].map(from_old).concat();
     expect![[r#"
         Tidied: status 0
-        version    the same: only comments, layout, order or claims differ
+        version    unchanged: only comments, layout, order or claims differ
         New: status 0
         state      3 parts kept; `Latest` is carried from `Last`; `Sum` is carried from `Sum`; `Writes : Int` begins with its initial value; `Frozen` is gone: once it has changed, that needs a `carry` or drop = ["Frozen"]
-        messages   14 the same; `switch : Unit` is new: old nodes do not get it; `bank audit : Int` is new: old nodes do not get it; `written : Int * Int * Int` is new: old nodes do not get it; `freeze : Unit` is gone: new nodes do not get it; `bank gossip : Int` is gone: new nodes do not get it, and a node with such a message pending cannot be upgraded
-        way back   closed, until `old.evml` says more: `Sum : Int * Int` has become `Sum : Int`. To convert it: `carry Sum from Sum by \slf. \(old : Int * Int). … ;;`
-        way back   closed, until `old.evml` says more: `Latest` is gone and `Last` is new, with the same type. If this is a new name: `carry Last from Latest ;;`. If not: drop = ["Latest"] in the configuration
+        messages   14 unchanged; `switch : Unit` is new: old nodes do not get it; `bank audit : Int` is new: old nodes do not get it; `written : Int * Int * Int` is new: old nodes do not get it; `freeze : Unit` was removed: new nodes do not get it; `bank gossip : Int` was removed: new nodes do not get it, and a node with such a message pending cannot be upgraded
+        rollback   impossible until `old.evml` is changed: `Sum : Int * Int` has become `Sum : Int`. To convert it: `carry Sum from Sum by \slf. \(old : Int * Int). … ;;`
+        rollback   impossible until `old.evml` is changed: `Latest` is gone and `Last` is new, with the same type. If this is a new name: `carry Last from Latest ;;`. If not: drop = ["Latest"] in the configuration
         Retyped: status 1
-        messages   16 the same
+        messages   16 unchanged
         new.evml:33:13: error[EV0318]: `Sum : Int` has become `Sum : Int List`
         new.evml:31:16: error[EV0318]: `Last` is gone and `Latest` is new, with the same type
         Reduced: status 0
         state      5 parts kept; `Last` is kept unless it contains `Large`; `Frozen` is gone: once it has changed, that needs a `carry` or drop = ["Frozen"]; `Account.limit : Int` begins with its initial value
                    a running sub-process `Account` cannot go on: it has no value for `limit`. Wait until it has ended, or end it with drop = ["Accounts"] in the configuration
-        messages   15 the same; `bank rise : Unit` is new: old nodes do not get it; `bank wake : Unit` is gone: new nodes do not get it, and a node with such a message pending cannot be upgraded
-        way back   open
+        messages   15 unchanged; `bank rise : Unit` is new: old nodes do not get it; `bank wake : Unit` was removed: new nodes do not get it, and a node with such a message pending cannot be upgraded
+        rollback   possible
         Bodies: status 1
         state      6 parts kept
         new.evml:20:10: error[EV0318]: the message `bank wake` has the body `Bool` in one version and `Unit` in the other
         Back: status 0
         state      3 parts kept; `Last` is kept unless it contains `Tiny`; `Last` is carried from `Latest`; `Sum` is carried from `Sum`; `Frozen : Bool` begins with false; `Writes` is gone: once it has changed, that needs a `carry` or drop = ["Writes"]
-        messages   14 the same; `freeze : Unit` is new: old nodes do not get it; `bank gossip : Int` is new: old nodes do not get it; `switch : Unit` is gone: new nodes do not get it; `bank audit : Int` is gone: new nodes do not get it, and a node with such a message pending cannot be upgraded; `written : Int * Int * Int` is gone: new nodes do not get it
-        way back   open; `Frozen` is gone: once it has changed, that needs a `carry` or drop = ["Frozen"]
+        messages   14 unchanged; `freeze : Unit` is new: old nodes do not get it; `bank gossip : Int` is new: old nodes do not get it; `switch : Unit` was removed: new nodes do not get it; `bank audit : Int` was removed: new nodes do not get it, and a node with such a message pending cannot be upgraded; `written : Int * Int * Int` was removed: new nodes do not get it
+        rollback   possible; `Frozen` is gone: once it has changed, that needs a `carry` or drop = ["Frozen"]
     "#]].assert_eq(&(said + &check("Back", &New.text(), &Back.text())));
 }
 
@@ -88,11 +88,11 @@ fn other_changes_are_refused_or_warned_of() {
         new.evml:20:10: error[EV0318]: the specifications have different names, so the message `purse wake` is `bank wake` in the other
         first: status 0
         state      6 parts kept
-        messages   16 the same
-        way back   open
-        new.evml:53:3: warning[EV0317]: a node that takes over is past its first event
+        messages   16 unchanged
+        rollback   possible
+        new.evml:53:3: warning[EV0317]: an upgraded node does not run its first event again
         function: status 1
-        messages   16 the same
+        messages   16 unchanged
         new.evml:64:6: error[EV0318]: in `new.evml`, the state `Frozen` contains functions, so it cannot be stored and taken over
     "#]].assert_eq(&said.concat());
 }
@@ -128,7 +128,7 @@ fn a_carry_has_to_fit_both_versions() {
     ];
     expect![[r#"
         same type: status 1
-        new.evml:63:7: error[EV0316]: the function after `by` takes the new type of `Sum`, not an old one
+        new.evml:63:7: error[EV0316]: the function after `by` must take an old type of `Sum`, not the new type
         no part: status 1
         new.evml:63:7: error[EV0316]: `Tell` is not a part of the state
         twice: status 1
@@ -136,15 +136,15 @@ fn a_carry_has_to_fit_both_versions() {
         result: status 1
         new.evml:63:37: error[EV0201]: type mismatch
         argument: status 1
-        messages   16 the same
+        messages   16 unchanged
         new.evml:33:15: error[EV0318]: the `carry` of `Total` takes a value of type `Bool`, but the old version has `Sum : Int`
         use: status 1
-        messages   16 the same
+        messages   16 unchanged
         new.evml:29:17: error[EV0318]: `Count (withdraw'base)` is gone and `Count (close'base)` is new, with the same type
         carried use: status 0
         state      5 parts kept; `Count (close'base)` is carried from `Count (withdraw'base)`
-        messages   16 the same
-        way back   closed, until `old.evml` says more: `Count (close'base)` is gone and `Count (withdraw'base)` is new, with the same type. If this is a new name: `carry Count (withdraw'base) from Count (close'base) ;;`. If not: drop = ["Count (close'base)"] in the configuration
+        messages   16 unchanged
+        rollback   impossible until `old.evml` is changed: `Count (close'base)` is gone and `Count (withdraw'base)` is new, with the same type. If this is a new name: `carry Count (withdraw'base) from Count (close'base) ;;`. If not: drop = ["Count (close'base)"] in the configuration
     "#]].assert_eq(&said.concat());
 }
 
@@ -180,22 +180,22 @@ fn a_stored_signed_value_with_another_type_is_warned_of() {
     expect![[r#"
         signed tuple: status 0
         state      1 part kept
-        messages   2 the same
-        way back   open
+        messages   2 unchanged
+        rollback   possible
         new.evml:5:15: warning[EV0324]: a signed `(Int * Int)` in `Votes` becomes a signed `{term : Int; slot : Int}`
         signed field: status 0
         state      1 part kept
-        messages   2 the same
-        way back   open
+        messages   2 unchanged
+        rollback   possible
         new.evml:5:15: warning[EV0324]: a signed `{term : Int; slot : Int}` in `Votes` becomes a signed `{term : Int; index : Int}`
         signed carry: status 0
         state      0 parts kept; `Ballots` is carried from `Votes`
-        messages   2 the same
-        way back   closed, until `old.evml` says more: `Ballots` is gone and `Votes` is new, with the same type. If this is a new name: `carry Votes from Ballots ;;`. If not: drop = ["Ballots"] in the configuration
+        messages   2 unchanged
+        rollback   impossible until `old.evml` is changed: `Ballots` is gone and `Votes` is new, with the same type. If this is a new name: `carry Votes from Ballots ;;`. If not: drop = ["Ballots"] in the configuration
         new.evml:5:15: warning[EV0324]: a signed `(Int * Int)` in `Ballots` becomes a signed `{term : Int; slot : Int}`
         signed alike: status 0
         state      1 part kept
-        messages   2 the same
-        way back   open
+        messages   2 unchanged
+        rollback   possible
     "#]].assert_eq(&said.concat());
 }

@@ -37,7 +37,9 @@ fn a_switch_refuses_all_older_versions() {
         assert!(!node.log().contains("error:"), "{}", node.log());
         node
     };
-    (1..=3).for_each(|version| stop(open("a", version)));
+    for version in 1..=3 {
+        stop(open("a", version));
+    }
     let a = open("a", 4);
     let b = open("b", 4);
     let mut switch = evc(&["send", "4.evml", "--config", "relay.toml", "--when-upgraded"]);

@@ -63,7 +63,9 @@ fn both_sides_refuse_and_name_a_message_with_two_bodies() {
     for (before, after) in engines() {
         let site = Site::new(&format!("bodies {before:?} {after:?}"));
         let nodes = [site.start("a", before, Old, None), site.start("b", after, Bodies, None)];
-        nodes.iter().for_each(|node| logs(node, "the message `bank wake` has the body"));
+        for node in nodes.iter() {
+            logs(node, "the message `bank wake` has the body");
+        }
     }
 }
 
@@ -73,7 +75,9 @@ fn a_third_version_is_refused() {
     let site = Site::new("third");
     let a = site.start("a", Engine::Interp, Old, None);
     let b = site.start("b", Engine::Interp, Reduced, Some(New));
-    [a, b].iter().for_each(|node| logs(node, "`a` runs a third version"));
+    for node in [a, b].iter() {
+        logs(node, "`a` runs a third version");
+    }
 }
 
 fn switch(site: &Site, timeout: &str) -> Ended {
@@ -136,7 +140,9 @@ fn an_old_node_that_starts_during_a_switch_never_meets_one_that_has_it() {
             site.send(Old, "b", &["tell a"]);
             site.send(New, "a", &["tell b"]);
             let refused = "`b` runs an old version of the specification";
-            [&a, &b].into_iter().for_each(|node| logs(node, refused));
+            for node in [&a, &b] {
+                logs(node, refused);
+            }
             assert!(!a.out().contains("noted 2") && !b.out().contains("noted"), "{round}");
         }
     }

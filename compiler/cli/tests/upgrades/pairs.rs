@@ -145,9 +145,9 @@ fn the_check_the_start_and_a_model_agree() {
             ("new.evml", text(&new, true)),
             ("pair.toml", config),
         ];
-        files
-            .iter()
-            .for_each(|(name, text)| fs::write(folder.join(name), text).expect("a new folder"));
+        for (name, text) in files.iter() {
+            fs::write(folder.join(name), text).expect("a new folder");
+        }
         let until = ["--data", "data", "--until", "told"];
         let first = run(&folder, &[&["run", "old.evml"], &until[..]].concat());
         assert_eq!(first.status, Some(0), "{seed}: {}", first.err);

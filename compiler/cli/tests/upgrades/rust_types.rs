@@ -84,6 +84,21 @@ fn a_folder_of_an_older_evc_opens_after_its_type_is_named_and_then_moved() {
     }
 }
 
+/// After the first kill, the folder has logs with the old path and with the new one.
+#[test]
+fn a_node_is_killed_before_and_after_its_type_has_moved() {
+    let before = site("before the move");
+    let _node = start::<named::Note>(&before, "a").expect("the folder is new");
+    assert_eq!(count(&before, "a"), "a  count 1");
+    let mut data = before.join("data");
+    for name in ["moved once", "moved again", "moved a third time"] {
+        let site = site_with(name, &data);
+        let _node = start::<moved::Note>(&site, "a").expect("the name is the same");
+        assert_eq!(count(&site, "a"), "a  count 1");
+        data = site_with(&format!("{name} and killed"), &site.join("data")).join("data");
+    }
+}
+
 #[test]
 fn a_type_that_has_moved_without_a_name_takes_its_old_path() {
     let site = site_with("path", &released());
@@ -178,7 +193,7 @@ fn commands_show_the_values_of_rust_types_as_bytes() {
         a  twice bytes "hello\000hello\000"
         error: the body contains a value for which the nodes have a Rust type
           help: for `Bytes` and `Encoded`, set the type parameter to `String` in the configuration, and write a string; send other types from a Rust program
-        error: only the program of `a` can repeat its events: it has the Rust types `(upgrades::notes::named::Note,)`
+        error: evc cannot replay the events of `a`, because only that node's program has the Rust types `(upgrades::notes::named::Note,)`
           help: leave out `--from` and `--trace`
           its program has the Rust types `(upgrades::notes::named::Note,)`, so sends are not shown
         evc boot ()  (at the start)

@@ -106,23 +106,23 @@ fn claims_observe_the_values_that_a_takeover_gives() {
     ];
     expect![[r#"
         alone: status 0
-          ordering grows: held at each node by itself
+          ordering grows: held at each node separately
           guarantee twice: held
         initial value: status 1
           ordering grows: no violation found
           guarantee twice: violated
           This run violates the guarantee `twice`; no run with fewer than 3 steps does.
-          `Writes` only at new nodes
+          `Writes` only at upgraded nodes
         carried: status 0
-          ordering grows: held at each node by itself
+          ordering grows: held at each node separately
           guarantee twice: held
-          `Writes` only at new nodes
+          `Writes` only at upgraded nodes
         back: status 1
-          The last step of this run faults. event 1 at n1: the upgrade is refused: `Writes` is gone, but may have changed since the start. To keep it: `carry … from Writes`. To lose it: drop = ["Writes"] in the configuration. No shorter run has a fault.
+          The last step of this run faults in event 1 at n1: the upgrade is refused: `Writes` is gone, but may have changed since the start. To keep it: `carry … from Writes`. To lose it: drop = ["Writes"] in the configuration. No shorter run has a fault.
         altered: status 3
-          ordering grows: not evaluated: it relates events of `Sum`, which is another class in the old version: state it about messages, which both versions have
-          invariant small: held at each node by itself
-          `Sum` only at new nodes
+          ordering grows: not evaluated: it relates events of `Sum`, which may be defined differently in the old version: write the claim in terms of messages that both versions have
+          invariant small: held at each node separately
+          `Sum` only at upgraded nodes
         retyped: status 1
           error[EV0318]: `Total` is gone and `Sum` is new, with the same type
     "#]].assert_eq(&said.concat());

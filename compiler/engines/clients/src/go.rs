@@ -1,49 +1,55 @@
-//! The client in Go. A sum is a struct with one pointer for each constructor, of which one is set.
-//! Each struct converts itself, because a tag cannot hold every name of a field.
+//! Generates the client in Go. A sum is a struct with one pointer for each constructor, exactly one
+//! of which is set. Each struct has its own JSON methods, because a struct tag cannot express every
+//! field name.
 
 use std::collections::BTreeSet;
 
 use heck::{ToSnakeCase, ToUpperCamelCase};
 
 use crate::interface::{Alias, Definition, Form, Interface, Member, Shape, Style, Variant};
-use crate::names::{Scope, quoted};
+use crate::names::{Scope, string_literal};
 
 const CLIENT: &str = include_str!("go/client.go");
 
-/// The methods of the structs.
+/// The method names of the generated structs, which fields must avoid.
 const METHODS: &str = "MarshalJSON UnmarshalJSON";
 
 /// The names that a package cannot have.
 const KEYWORDS: &str = "break case chan const continue default defer else fallthrough for func go \
     goto if import interface main map package range return select struct switch type var";
 
-/// The rules for its types.
+/// The naming and option rules for Go types.
 pub const STYLE: Style = Style {
     reserved: "Client Connect GatewayError Input List Output Received Unit \
         Tuple2 Tuple3 Tuple4 Tuple5 Tuple6 Tuple7 Tuple8 Tuple9",
     has_options: false,
 };
 
-/// The whole file.
-pub fn file(interface: &Interface) -> String {
+/// Generates the complete Go source file for `interface`.
+pub fn generate_file(interface: &Interface) -> String {
     let (imports, client) = CLIENT.split_once("\n\n").expect("the client begins with its imports");
     let package = interface.name.to_snake_case().replace('_', "");
-    let package = Scope::with(KEYWORDS).take(&package, "spec");
+    let package = Scope::with_reserved(KEYWORDS).claim_identifier(&package, "spec");
     let mut writer = Writer::default();
-    writer.parts.push(format!("// {}\n\npackage {package}\n\n{imports}", interface.notice()));
+    writer.parts.push(format!(
+        "// {}\n\npackage {package}\n\n{imports}",
+        interface.generated_file_notice()
+    ));
     for Definition { name, form } in &interface.definitions {
         match form {
-            Form::Record(fields) => writer.record(name, fields),
-            Form::Sum(variants) => writer.sum(name, variants),
+            Form::Record(fields) => writer.add_record(name, fields),
+            Form::Sum(variants) => writer.add_sum(name, variants),
         }
-        form.option().into_iter().for_each(|value| writer.option(name, value));
+        if let Some(value) = form.option_content() {
+            writer.add_option_getter(name, value);
+        }
     }
     let alias = |Alias { name, target }: &Alias| format!("type {name} = {target}");
     writer.parts.extend(interface.aliases.iter().map(alias));
-    writer.inputs(&interface.inputs);
-    writer.outputs(&interface.outputs);
+    writer.add_inputs(&interface.inputs);
+    writer.add_outputs(&interface.outputs);
     let Writer { mut parts, arities } = writer;
-    parts.extend(arities.into_iter().map(tuple));
+    parts.extend(arities.into_iter().map(generate_tuple_type));
     parts.push(client.to_owned());
     parts.join("\n\n")
 }
@@ -52,11 +58,11 @@ pub fn file(interface: &Interface) -> String {
 struct Field {
     name: String,
     ty: String,
-    /// Its name in JSON, as a literal.
+    /// The JSON key of the field, as a Go string literal.
     key: String,
 }
 
-/// The declarations so far, and the numbers of components of the tuples in them.
+/// Collects the generated declarations, and the tuple arities that they use.
 #[derive(Default)]
 struct Writer {
     parts: Vec<String>,
@@ -64,7 +70,8 @@ struct Writer {
 }
 
 impl Writer {
-    fn ty(&mut self, shape: &Shape) -> String {
+    /// Returns the Go type for `shape`, and records the tuple arities that it uses.
+    fn type_name(&mut self, shape: &Shape) -> String {
         match shape {
             Shape::Unit => "Unit".to_owned(),
             Shape::Bool => "bool".to_owned(),
@@ -73,27 +80,29 @@ impl Writer {
             Shape::Opaque => "json.RawMessage".to_owned(),
             Shape::Tuple(parts) => {
                 self.arities.insert(parts.len());
-                let types: Vec<String> = parts.iter().map(|part| self.ty(part)).collect();
+                let types: Vec<String> = parts.iter().map(|part| self.type_name(part)).collect();
                 format!("Tuple{}[{}]", parts.len(), types.join(", "))
             }
-            Shape::List(item) => format!("List[{}]", self.ty(item)),
+            Shape::List(item) => format!("List[{}]", self.type_name(item)),
             Shape::Option(_) => unreachable!("an option is a sum, as in JSON"),
             Shape::Defined(name) => name.clone(),
         }
     }
 
-    fn fields<'m>(&mut self, members: impl Iterator<Item = &'m Member>) -> Vec<Field> {
-        let mut scope = Scope::with(METHODS);
+    /// Returns a struct field with a unique Go name for each of `members`.
+    fn struct_fields<'m>(&mut self, members: impl Iterator<Item = &'m Member>) -> Vec<Field> {
+        let mut scope = Scope::with_reserved(METHODS);
         let field = |Member { key, shape }: &Member| Field {
-            name: scope.take(&key.to_upper_camel_case(), "Field"),
-            ty: self.ty(shape),
-            key: quoted(key),
+            name: scope.claim_identifier(&key.to_upper_camel_case(), "Field"),
+            ty: self.type_name(shape),
+            key: string_literal(key),
         };
         members.map(field).collect()
     }
 
-    /// Adds a struct whose fields have `pointer` before their types, with its conversions.
-    fn conversions(&mut self, name: &str, fields: &[Field], pointer: &str, to: &str, from: &str) {
+    /// Adds the struct `name`, whose field types are prefixed with `pointer`. `to` and `from` are
+    /// the bodies of its `MarshalJSON` and `UnmarshalJSON` methods.
+    fn add_struct(&mut self, name: &str, fields: &[Field], pointer: &str, to: &str, from: &str) {
         let width = fields.iter().map(|field| field.name.len()).fold(0, usize::max);
         let line = |Field { name, ty, .. }: &Field| format!("\t{name:width$} {pointer}{ty}\n");
         let lines: String = fields.iter().map(line).collect();
@@ -104,22 +113,18 @@ impl Writer {
         ]);
     }
 
-    fn record(&mut self, name: &str, members: &[Member]) {
-        let fields = self.fields(members.iter());
+    /// Adds the struct for a record, with its JSON methods.
+    fn add_record(&mut self, name: &str, members: &[Member]) {
+        let fields = self.struct_fields(members.iter());
         let places = fields.iter().map(|Field { name, key, .. }| format!("{key}: &v.{name}"));
         let places = format!("map[string]any{{{}}}", places.collect::<Vec<_>>().join(", "));
         let to = format!("\treturn json.Marshal({places})\n");
-        self.conversions(
-            name,
-            &fields,
-            "",
-            &to,
-            &format!("\treturn readMembers(data, {places})\n"),
-        );
+        self.add_struct(name, &fields, "", &to, &format!("\treturn readMembers(data, {places})\n"));
     }
 
-    fn sum(&mut self, name: &str, variants: &[Variant]) {
-        let fields = self.fields(variants.iter().map(|variant| &variant.member));
+    /// Adds the struct for a sum, with one pointer for each variant, and its JSON methods.
+    fn add_sum(&mut self, name: &str, variants: &[Variant]) {
+        let fields = self.struct_fields(variants.iter().map(|variant| &variant.member));
         let mut set = String::new();
         let mut cases = String::new();
         for Field { name, ty, key } in &fields {
@@ -134,12 +139,12 @@ impl Writer {
             "\t*v = {name}{{}}\n\tswitch key, value := readVariant(data); key {{\n{cases}\t}}\n\
              \treturn fmt.Errorf(\"expected {name}, found %s\", data)\n"
         );
-        self.conversions(name, &fields, "*", &to, &from);
+        self.add_struct(name, &fields, "*", &to, &from);
     }
 
-    /// Adds the method that reads an option.
-    fn option(&mut self, name: &str, value: &Shape) {
-        let ty = self.ty(value);
+    /// Adds the method `Get` to the option type `name`, whose content has the shape `value`.
+    fn add_option_getter(&mut self, name: &str, value: &Shape) {
+        let ty = self.type_name(value);
         self.parts.push(format!(
             "// Get returns the value of the option, and whether it has one.\n\
              func (v {name}) Get() (value {ty}, ok bool) {{\n\
@@ -147,28 +152,32 @@ impl Writer {
         ));
     }
 
-    fn message(&mut self, Variant { name, member }: &Variant) {
-        let ty = self.ty(&member.shape);
+    /// Adds the struct for a message, whose field `Value` holds the body.
+    fn add_message_struct(&mut self, Variant { name, member }: &Variant) {
+        let ty = self.type_name(&member.shape);
         self.parts.push(format!("type {name} struct{{ Value {ty} }}"));
     }
 
-    fn inputs(&mut self, inputs: &[Variant]) {
+    /// Adds a struct for each input message, with the method `input` that returns its header and
+    /// body.
+    fn add_inputs(&mut self, inputs: &[Variant]) {
         for input @ Variant { name, member } in inputs {
-            self.message(input);
-            let key = quoted(&member.key);
+            self.add_message_struct(input);
+            let key = string_literal(&member.key);
             self.parts
                 .push(format!("func (m {name}) input() (string, any) {{ return {key}, m.Value }}"));
         }
     }
 
-    fn outputs(&mut self, outputs: &[Variant]) {
+    /// Adds a struct for each output message, and the function `readOutput` that decodes them.
+    fn add_outputs(&mut self, outputs: &[Variant]) {
         let mut cases = String::new();
         for output @ Variant { name, member } in outputs {
-            self.message(output);
+            self.add_message_struct(output);
             self.parts.push(format!("func ({name}) output() {{}}"));
             cases += &format!(
                 "\tcase {}:\n\t\tvar m {name}\n\t\terr := json.Unmarshal(value, &m.Value)\n\t\treturn m, err\n",
-                quoted(&member.key)
+                string_literal(&member.key)
             );
         }
         self.parts.push(format!(
@@ -178,8 +187,9 @@ impl Writer {
     }
 }
 
-/// The generic type of the tuples with some number of components.
-fn tuple(arity: usize) -> String {
+/// Generates the generic struct for tuples with `arity` components, such as `Tuple2[T1, T2]`, which
+/// is an array in JSON.
+fn generate_tuple_type(arity: usize) -> String {
     let each = |part: fn(usize) -> String| (1..=arity).map(part).collect::<Vec<_>>();
     let types = each(|at| format!("T{at}")).join(", ");
     let fields = each(|at| format!("\tV{at} T{at}\n")).concat();

@@ -1,4 +1,4 @@
-//! Identifiers for the names of a specification, which may contain `-` and `'`.
+//! Converts the names of a specification, which may contain `-` and `'`, to identifiers.
 
 use std::collections::BTreeSet;
 
@@ -6,14 +6,15 @@ use std::collections::BTreeSet;
 pub struct Scope(BTreeSet<String>);
 
 impl Scope {
-    /// A scope in which these words are taken.
-    pub fn with(reserved: &str) -> Self {
+    /// Creates a scope in which the space-separated words `reserved` are taken.
+    pub fn with_reserved(reserved: &str) -> Self {
         Self(reserved.split_whitespace().map(str::to_owned).collect())
     }
 
-    /// Takes an identifier like `wanted`: with ASCII letters, digits and `_` only, and with a
-    /// number at its end if it is taken. `start` goes before one that does not begin with a letter.
-    pub fn take(&mut self, wanted: &str, start: &str) -> String {
+    /// Claims a unique identifier based on `wanted`. It keeps only ASCII letters, digits and `_`,
+    /// and gets a number at the end if it is taken. `start` is put in front if it does not begin
+    /// with a letter.
+    pub fn claim_identifier(&mut self, wanted: &str, start: &str) -> String {
         let mut stem: String =
             wanted.chars().filter(|c| c.is_ascii_alphanumeric() || *c == '_').collect();
         if !stem.starts_with(|c: char| c.is_ascii_alphabetic()) {
@@ -25,8 +26,8 @@ impl Scope {
     }
 }
 
-/// A string literal that means the same in all three languages.
-pub fn quoted(text: &str) -> String {
+/// Returns `text` as a string literal that is valid in Python, TypeScript and Go alike.
+pub fn string_literal(text: &str) -> String {
     let escaped = text.chars().map(|c| match c {
         '"' | '\\' => format!("\\{c}"),
         _ if c.is_control() => format!("\\u{:04x}", u32::from(c)),

@@ -1,57 +1,23 @@
 //! The Rust back end: assembles the sections of a module.
+//!
+//! `items` generates declarations, `expressions` the code that computes values, and `updates` the
+//! code that changes the state or rolls it back. The other modules have the analyses, names and
+//! printing that all three share.
 
-mod actions;
-mod aliases;
-mod alike;
-mod changes;
-mod choices;
-mod comparisons;
-mod constants;
-mod copies;
-mod data;
-mod displaced;
 mod docs;
-mod event;
-mod exprs;
+mod expressions;
 mod facts;
-mod functions;
-mod generics;
-mod handlers;
-mod iterators;
-mod library;
+mod items;
 mod lints;
-mod lists;
-mod literals;
-mod locals;
-mod lvalue;
-mod machine;
 mod machine_context;
-mod messages;
 mod names;
-mod node;
-mod old_entries;
 mod options;
 mod order;
-mod params;
-mod parts;
 mod print;
-mod procedures;
-mod records;
 mod refusal;
-mod rollback;
-mod saves;
-mod scope;
-mod shared;
 mod slices;
-mod spawned;
-mod spec;
-mod step;
-mod storage;
-mod sublists;
 mod types;
-mod undo;
 mod updates;
-mod words;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -63,36 +29,37 @@ use evc_ir::{System, Ty, validated};
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 
-use copies::Copies;
-use displaced::Displaced;
-use docs::{docs, documentation, printable};
+use docs::{emit_declaration_doc, emit_doc_lines, sanitise_comment_text};
 use facts::Facts;
+use items::displaced::Displaced;
 use names::Names;
-use saves::Saves;
+use updates::copies::Copies;
+use updates::saves::Saves;
 
-/// The data that every section needs.
+/// The input, analysis results and options that are needed to generate any section of the module.
 struct Context<'a> {
     system: &'a System,
     sources: &'a SourceMap,
     facts: Facts,
     names: Names,
     saves: Saves,
-    /// How states are stored; `None` for a runtime that has no data folders.
+    /// How states are stored, or `None` if the runtime does not support data directories.
     storage: Option<Storage>,
-    /// Whether the runtime lets other versions take over states.
+    /// Whether the runtime supports upgrades, in which another version takes over a stored state.
     has_upgrades: bool,
-    /// Whether the runtime's schemas can say what clients may send.
+    /// Whether the runtime's schemas can declare which messages clients may send.
     has_inputs: bool,
     /// Whether the runtime's schemas can describe the values of type parameters.
     has_codecs: bool,
-    /// Whether the runtime has the methods of options and sets, and dereferences signed values.
+    /// Whether the runtime has the shorthand methods for options and sets, and lets a signed value
+    /// dereference to its content.
     has_shorthands: bool,
     /// Whether the runtime can cut lists, change bags in place, and compare the values of type
     /// parameters anywhere inside a key.
     has_revision_3: bool,
     /// Whether the optional passes have removed the code that lints would report.
     is_simplified: bool,
-    /// The declared types that have taken their names back.
+    /// The declared types that were given their own names back after a name clash.
     reinstated: Vec<Displaced>,
     used: Used,
 }
@@ -107,35 +74,36 @@ struct Used {
     copies: Copies,
 }
 
-/// The text of a module, with the notes about it.
+/// The source code of a generated module, with notes about the collections that it copies.
 pub struct NotedModule {
-    /// The text of a file that is the module.
+    /// The source code of the module, as a complete file.
     pub text: String,
-    /// A note for each place at which an event copies a whole list or bag of the state.
+    /// A note for each source location at which an event copies a whole list or bag of the state.
     pub copies: Vec<Diagnostic>,
 }
 
 /// A system that [`generate`] has accepted, ready to be printed as Rust.
 pub struct Rust<'a> {
-    /// The system that decides the public types.
+    /// The context of the system as it was passed to `generate`. It determines the public types.
     usual: Context<'a>,
     in_place: Option<Box<Transform<'a>>>,
 }
 
-/// A function from the usual system to one that keeps the functions of the text.
+/// A function that turns a system into a variant in which the specification's functions are kept
+/// rather than inlined.
 type Transform<'a> = dyn Fn(&System) -> System + 'a;
 
-/// Checks that a system can be expressed in Rust. `sources` are the texts to which its source
-/// locations refer.
+/// Checks that `system` can be expressed in Rust, and returns a generator for it. `sources` are the
+/// files to which its source locations refer.
 ///
 /// # Errors
-/// Everything that Rust cannot express yet, each with its source location. The interpreter can run
+/// Returns a diagnostic for each construct that Rust cannot express yet. The interpreter can run
 /// these constructs.
 pub fn generate<'a>(
     system: &'a System,
     sources: &'a SourceMap,
 ) -> Result<Rust<'a>, Vec<Diagnostic>> {
-    let refusals = refusal::refusals(system);
+    let refusals = refusal::find_unsupported_constructs(system);
     if refusals.is_empty() {
         Ok(Rust { usual: Context::new(system, sources, None), in_place: None })
     } else {
@@ -144,48 +112,55 @@ pub fn generate<'a>(
 }
 
 impl<'a> Rust<'a> {
-    /// Makes the code keep the functions of the text, and [update in place](evc_ir::in_place).
-    /// `transform` needs the text, which this crate does not know. It runs when code is printed.
+    /// Makes the generated code keep the specification's functions, and [update in
+    /// place](evc_ir::in_place). The caller supplies `transform` because it needs the
+    /// specification, which this crate does not have. It runs when code is printed.
     #[must_use]
     pub fn in_place(self, transform: impl Fn(&System) -> System + 'a) -> Self {
         Self { in_place: Some(Box::new(transform)), ..self }
     }
 
+    /// Calls `write` with the context from which code is generated: that of the in-place variant if
+    /// one was requested and the system is simplified, and otherwise the original context.
     fn with_context<T>(&self, write: impl FnOnce(&Context<'_>) -> T) -> T {
         let usual = &self.usual;
         let system = match &self.in_place {
             Some(transform) if usual.is_simplified => transform(usual.system),
             _ => return write(usual),
         };
-        // A kept function may have code that Rust cannot express, and that is dead wherever the
-        // function is inlined.
-        let system =
-            if refusal::refusals(&system).is_empty() { system } else { usual.system.clone() };
-        let reach = usual.reach();
-        let system = &validated::in_place(&validated::normalised(system, reach), reach);
+        // A function that is kept may contain code that Rust cannot express, but that is dead
+        // wherever the function is inlined. In that case, fall back to the original system.
+        let system = if refusal::find_unsupported_constructs(&system).is_empty() {
+            system
+        } else {
+            usual.system.clone()
+        };
+        let reach = usual.in_place_reach();
+        let system = &validated::updating_in_place(&validated::normalised(system, reach), reach);
         let mut context = Context::new(system, usual.sources, Some(usual));
-        context.reinstate(usual.reinstated.clone());
+        context.restore_declared_names(usual.reinstated.clone());
         let Context { facts, names, saves, storage, reinstated, used, .. } = context;
         let storage = usual.storage.as_ref().and(storage);
         write(&Context { system, facts, names, saves, storage, reinstated, used, ..*usual })
     }
 
-    /// Gives each declared type its name, also if the body of a message would take it first. But
-    /// programs know the names of an `existing` module, so they stay if it has such a body.
+    /// Gives each declared type its own name, even if the type of a message body would claim that
+    /// name first. A numbered name such as `Move2` stays if the `existing` module declares it,
+    /// because programs may use it.
     #[must_use]
     pub fn with_declared_names(mut self, existing: &str) -> Self {
-        let mut displaced = self.usual.displaced();
+        let mut displaced = self.usual.displaced_types();
         displaced.retain(|Displaced { numbered, .. }| {
             let words = Vec::from_iter(existing.split([' ', '<', '\n']));
             let declares =
                 |pair: &[&str]| matches!(pair, ["struct" | "enum", name] if numbered == name);
             !words.windows(2).any(declares)
         });
-        self.usual.reinstate(displaced);
+        self.usual.restore_declared_names(displaced);
         self
     }
 
-    /// A sentence about each declared type that has not got its name.
+    /// Returns a warning for each declared type that had to get a numbered name, such as `Move2`.
     pub fn name_warnings(&self) -> Vec<String> {
         let warning = |Displaced { declared, own, numbered }| {
             format!(
@@ -193,37 +168,38 @@ impl<'a> Rust<'a> {
                  state without a declaration; declare that type with another name to free `{own}`"
             )
         };
-        self.usual.displaced().into_iter().map(warning).collect()
+        self.usual.displaced_types().into_iter().map(warning).collect()
     }
 
-    /// Leaves out the methods that store states, which the oldest runtime does not know.
+    /// Leaves out the methods that store states, which the oldest runtime does not support.
     #[must_use]
     pub fn without_storage(self) -> Self {
         Self { usual: Context { storage: None, ..self.usual }, ..self }
     }
 
-    /// Leaves out the description of states, which older runtimes do not know. The specification
-    /// must have no `carry`.
+    /// Leaves out the description of states for upgrades, which older runtimes do not support. The
+    /// specification must have no `carry`.
     #[must_use]
     pub fn without_upgrades(self) -> Self {
         Self { usual: Context { has_upgrades: false, ..self.usual }, ..self }
     }
 
-    /// Leaves out what clients may send, which the schemas of older runtimes cannot say.
+    /// Leaves out the list of messages that clients may send, which the schemas of older runtimes
+    /// cannot express.
     #[must_use]
     pub fn without_inputs(self) -> Self {
         Self { usual: Context { has_inputs: false, ..self.usual }, ..self }
     }
 
-    /// Leaves out the shorthands for options, sets and signed values, which came with revision 2 of
-    /// the runtime.
+    /// Leaves out the shorthands for options, sets and signed values, which need revision 2 of the
+    /// runtime.
     #[must_use]
     pub fn without_shorthands(self) -> Self {
         Self { usual: Context { has_shorthands: false, ..self.usual }, ..self }
     }
 
-    /// Leaves out the functions that came with revision 3 of the runtime: those for sublists, for
-    /// bags, and for keys with type parameters.
+    /// Leaves out the functions for sublists, for bags, and for keys with type parameters, which
+    /// need revision 3 of the runtime.
     #[must_use]
     pub fn without_revision_3(self) -> Self {
         Self { usual: Context { has_revision_3: false, ..self.usual }, ..self }
@@ -235,39 +211,41 @@ impl<'a> Rust<'a> {
         Self { usual: Context { has_codecs: false, ..self.usual }, ..self }
     }
 
-    /// Makes the text of the module allow the lints about needless code, for a system that was
-    /// lowered without the optional passes.
+    /// Makes the module allow the lints about unused code. Use this for a system that was lowered
+    /// without the optional passes.
     #[must_use]
     pub fn unsimplified(self) -> Self {
         Self { usual: Context { is_simplified: false, ..self.usual }, ..self }
     }
 
-    /// The text of a file that is the module.
+    /// Returns the source code of the module, as a complete file.
     pub fn module(&self) -> String {
-        self.with_context(|context| context.module_file())
+        self.with_context(|context| context.print_module_file())
     }
 
-    /// Returns the same text, with the copies of collections that its events make.
+    /// Returns the source code of the module, with a note for each place where an event copies a
+    /// collection of the state.
     pub fn noted_module(&self) -> NotedModule {
         self.with_context(|context| {
-            let text = context.module_file();
+            let text = context.print_module_file();
             NotedModule { text, copies: context.copy_notes() }
         })
     }
 
-    /// The text of the module's items, for `include!`.
+    /// Returns the source code of the module's items, for use with `include!`.
     pub fn items(&self) -> String {
         self.with_context(|context| {
-            let mut module = context.module();
-            lints::allow_on_items(context.lints(), &mut module);
-            format!("{}\n{}", context.preamble("//"), context.printed(module))
+            let mut module = context.emit_module();
+            lints::allow_on_items(context.allowed_lints(), &mut module);
+            format!("{}\n{}", context.header_comment("//"), context.print_items(module))
         })
     }
 
-    /// The types of signatures and digests that the module uses. The oldest runtimes lack them.
+    /// Returns the names of the signature and digest types that the module uses. The oldest
+    /// runtimes lack these types.
     pub fn cryptographic_types(&self) -> BTreeSet<&'static str> {
         self.with_context(|context| {
-            context.module();
+            context.emit_module();
             context.used.cryptographic_types.take()
         })
     }
@@ -277,10 +255,10 @@ impl<'a> Rust<'a> {
         self.items().parse().expect("the text is Rust")
     }
 
-    /// The declaration of the specification's program, for code in which the specification is the
-    /// module `spec`.
+    /// Returns the `evc_net::program!` declaration for code that has the generated module under the
+    /// name `spec`.
     pub fn declaration(&self) -> String {
-        node::declaration(
+        items::node::program_declaration(
             self.usual.system,
             self.usual.has_computed_headers(),
             self.usual.type_params().next().is_some(),
@@ -289,10 +267,11 @@ impl<'a> Rust<'a> {
 }
 
 impl<'a> Context<'a> {
-    /// The context of a system. Its module has all types and the stored states of `usual`.
+    /// Analyses `system` and names its items. If `system` is a variant, `usual` is the context of
+    /// the original, whose types and stored form of states are kept.
     fn new(system: &'a System, sources: &'a SourceMap, usual: Option<&Context<'_>>) -> Self {
         let original = usual.map_or(system, |usual| usual.system);
-        let storage = Storage::of(original, sources).for_variant(original, system);
+        let storage = Storage::describe(original, sources).for_variant(original, system);
         let usual = usual.map(|usual| &usual.facts);
         let facts = Facts::new(system, sources, &storage.carries, usual);
         let names = Names::new(system, &facts, original, usual.unwrap_or(&facts));
@@ -301,7 +280,7 @@ impl<'a> Context<'a> {
             sources,
             facts,
             names,
-            saves: Saves::of(system),
+            saves: Saves::of_system(system),
             storage: Some(storage),
             has_upgrades: true,
             has_inputs: true,
@@ -312,13 +291,13 @@ impl<'a> Context<'a> {
             reinstated: Vec::new(),
             used: Used::default(),
         };
-        let machines = context.machines().into_iter();
-        context.names.merged = machines.map(|it| (it.id, it.merged_methods())).collect();
+        let machines = context.reachable_machines().into_iter();
+        context.names.merged = machines.map(|it| (it.id, it.name_merged_methods())).collect();
         context
     }
 
-    /// Returns the places and edits for which the runtime has methods.
-    fn reach(&self) -> Reach {
+    /// Returns which kinds of places and edits the runtime can update in place.
+    fn in_place_reach(&self) -> Reach {
         if !self.has_shorthands {
             Reach::DataTypes
         } else if self.has_revision_3 {
@@ -328,23 +307,26 @@ impl<'a> Context<'a> {
         }
     }
 
-    fn module_file(&self) -> String {
-        let allowance = lints::allowance(self.lints());
-        let items = self.printed(self.module());
-        format!("{}\n#![{allowance}]\n\n{items}", self.preamble("//!"))
+    /// Returns the source file of the module: header comment, lint attribute and items.
+    fn print_module_file(&self) -> String {
+        let allowance = lints::allow_attribute_text(self.allowed_lints());
+        let items = self.print_items(self.emit_module());
+        format!("{}\n#![{allowance}]\n\n{items}", self.header_comment("//!"))
     }
 
-    /// The comment at the beginning of the file. It is plain text, because comments are not tokens.
-    fn preamble(&self, sign: &str) -> String {
-        let name = printable(&self.system.name);
-        let file = printable(&self.system.file);
+    /// Returns the comment at the top of the file, with `sign` (`//` or `//!`) before each line.
+    /// The result is plain text, because comments are not tokens.
+    fn header_comment(&self, sign: &str) -> String {
+        let name = sanitise_comment_text(&self.system.name);
+        let file = sanitise_comment_text(&self.system.file);
         format!(
             "{sign} The specification `{name}` as a state machine without I/O.\n{sign}\n\
              {sign} Generated by evc from `{file}`: change that file, not this one.\n"
         )
     }
 
-    fn lints(&self) -> &'static str {
+    /// Returns the comma-separated list of lints that the module must allow.
+    fn allowed_lints(&self) -> &'static str {
         if self.has_entry_places() {
             lints::INDEXING
         } else if self.is_simplified {
@@ -354,48 +336,53 @@ impl<'a> Context<'a> {
         }
     }
 
-    fn printed(&self, module: syn::File) -> String {
-        print::module(module, &[("params", self.params_table()), ("schema", self.schema_table())])
+    /// Formats `module` as source code, with one line for each row of the parameter and schema
+    /// tables.
+    fn print_items(&self, module: syn::File) -> String {
+        print::format_module(
+            module,
+            &[("params", self.params_table()), ("schema", self.schema_table())],
+        )
     }
 
-    /// The items of the module.
-    fn module(&self) -> syn::File {
-        let machines = self.machines();
-        let root = self.root();
+    /// Generates all items of the module as a syntax tree.
+    fn emit_module(&self) -> syn::File {
+        let machines = self.reachable_machines();
+        let root = self.root_machine();
         let spawned = machines.iter().filter(|machine| !machine.is_root());
         let mut known = BTreeSet::new();
-        let state_types = machines.iter().map(|machine| machine.state_types(&mut known));
+        let state_types = machines.iter().map(|machine| machine.emit_state_structs(&mut known));
         let state_types: Vec<_> = state_types.collect();
         let declarations = machines.iter().map(|machine| {
-            let declaration = machine.declaration();
-            let groups = machine.group_types();
+            let declaration = machine.emit_struct();
+            let groups = machine.emit_group_enums();
             quote!(#declaration #groups)
         });
         let spawned = spawned.map(|machine| {
-            let actions = machine.actions();
-            let spawned = machine.spawned();
-            let load = machine.spawned_load();
+            let actions = machine.emit_action_methods();
+            let spawned = machine.emit_spawned_impl();
+            let load = machine.emit_spawned_restore();
             quote!(#actions #load #spawned)
         });
         let sections = [
             quote!(#(#state_types)*),
             quote!(#(#declarations)*),
-            root.undo_log(),
-            root.accessors(),
-            root.actions(),
-            root.process(),
-            root.generator(),
-            self.instances(),
+            root.emit_undo_log(),
+            root.emit_state_accessors(),
+            root.emit_action_methods(),
+            root.emit_process_impl(),
+            root.emit_at_function(),
+            self.emit_type_parameter_trait(),
             quote!(#(#spawned)*),
-            self.event().unwrap_or_default(),
-            self.functions(),
-            self.payload_getters(),
-            self.old_entries(),
+            self.emit_event_struct().unwrap_or_default(),
+            self.emit_functions(),
+            self.emit_payload_getters(),
+            self.emit_old_entries_type(),
         ];
-        let given = [self.params(), self.data_types(), self.records()];
-        let messages = [self.messages(), self.schema()];
-        let aliases = [self.aliases(), self.numbered_aliases()];
-        let constants = self.constants();
+        let given = [self.emit_params_struct(), self.emit_data_types(), self.emit_record_structs()];
+        let messages = [self.emit_msg_enum(), self.emit_schema()];
+        let aliases = [self.emit_type_aliases(), self.emit_numbered_aliases()];
+        let constants = self.emit_constants();
         let file = self.system.file.as_str();
         let site = self.used.site.get().then(|| {
             quote! {
@@ -406,23 +393,25 @@ impl<'a> Context<'a> {
                 }
             }
         });
-        // The glob fits every version of the runtime, and the specification's types can hide it.
-        print::items(quote! {
+        // A glob import works with every version of the runtime, and the specification's types can
+        // shadow its names.
+        print::parse_items(quote! {
             use evc_runtime::*;
 
             #site #constants #(#given)* #(#aliases)* #(#messages)* #(#sections)*
         })
     }
 
-    /// The trait through which `program!` finds the module's types for a tuple of type arguments.
-    /// Each of these types takes only the arguments that it needs.
-    fn instances(&self) -> TokenStream {
+    /// Generates the trait `ForTypeParameters`, through which `program!` finds the module's types
+    /// for a tuple of type arguments. Each of these types takes only the arguments that it needs.
+    /// Generates nothing if there are no type parameters.
+    fn emit_type_parameter_trait(&self) -> TokenStream {
         let all = self.generics();
         let types = &all.0;
         if types.is_empty() {
             return TokenStream::new();
         }
-        let bounds = all.bounded();
+        let bounds = all.with_bounds();
         let params = self.params_generics();
         let messages = self.generics_of([&Ty::Msg]);
         quote! {
@@ -441,10 +430,10 @@ impl<'a> Context<'a> {
         }
     }
 
-    /// The expression for a fault's `Site`; it names the file only if that is not the
-    /// specification's. A site in the library is left unknown: the caller of the library function
-    /// fills in the site of the call.
-    fn site(&self, span: Span) -> TokenStream {
+    /// Generates the `Site` that a run-time error at `span` reports, such as `site(12, 5)`. The
+    /// file is named only if it is not the specification's own. A site in the library is left
+    /// unknown, because the caller of the library function fills in the site of the call.
+    fn emit_site(&self, span: Span) -> TokenStream {
         let Some((file, position)) = self.sources.cited(span) else {
             return quote!(Site::UNKNOWN);
         };
@@ -457,21 +446,26 @@ impl<'a> Context<'a> {
         quote!(site(#line, #column))
     }
 
-    /// The runtime's type `Signed` or `Digest`, whose use is recorded.
-    fn cryptographic_type(&self, name: &'static str) -> TokenStream {
+    /// Generates the name of the runtime's type `Signed` or `Digest`, and records that the module
+    /// uses it.
+    fn emit_cryptographic_type(&self, name: &'static str) -> TokenStream {
         self.used.cryptographic_types.borrow_mut().insert(name);
         let name = quote::format_ident!("{name}");
         quote!(#name)
     }
 
-    /// The name of the file that contains a source location, without directories.
-    fn file(&self, span: Span) -> &str {
+    /// Returns the name of the file that contains `span`, without directories.
+    fn file_name(&self, span: Span) -> &str {
         let name = &self.sources.source(span.file).name;
         name.rsplit(['/', '\\']).next().unwrap_or(name)
     }
 
-    /// `file:line` of a source location, for documentation.
-    fn cite(&self, span: Span) -> String {
-        format!("`{}:{}`", printable(self.file(span)), self.sources.position(span).line)
+    /// Formats `span` as `file:line` in backticks, for use in generated documentation.
+    fn cite_location(&self, span: Span) -> String {
+        format!(
+            "`{}:{}`",
+            sanitise_comment_text(self.file_name(span)),
+            self.sources.position(span).line
+        )
     }
 }

@@ -13,9 +13,9 @@ pub fn printable(text: &str) -> String {
     text.chars().map(|c| if confuses(c) { '\u{fffd}' } else { c }).collect()
 }
 
-/// A text in lines, the first after `head` and the others after `margin`. A line is wider than
-/// `columns_max` only if it has a single word.
-pub fn lines(head: &str, margin: &str, text: &str, columns_max: usize) -> Vec<String> {
+/// Wraps `text` into lines, with `head` before the first line and `margin` before the others. A
+/// line is wider than `columns_max` only if it has a single word.
+pub fn wrap_lines(head: &str, margin: &str, text: &str, columns_max: usize) -> Vec<String> {
     let mut lines = Vec::new();
     let mut words = text.split_whitespace();
     let mut line = format!("{head}{}", words.next().unwrap_or_default());

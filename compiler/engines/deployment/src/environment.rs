@@ -1,6 +1,7 @@
 //! The environment of a deployment: failures of nodes and links, and messages from outside.
 //!
-//! `evc verify` explores everything that the environment allows. `evc sim` draws one run from it.
+//! `evc verify` explores everything that the environment allows. `evc sim` picks one such run at
+//! random.
 
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -25,9 +26,10 @@ pub struct Environment {
     pub stops: Quota,
     /// The crashes after which a node restarts at once.
     pub crashes: Quota,
-    /// The nodes that restart with the state that they had. Others have their initial state.
+    /// The nodes that keep their state when they restart. All other nodes restart with their
+    /// initial state.
     pub kept: BTreeSet<Loc>,
-    /// The links that may be cut and repaired at any time, each with the lesser node first.
+    /// The links that may be cut and repaired at any time. The two nodes of each link are sorted.
     pub cuts: BTreeSet<[Loc; 2]>,
     /// By how many percent the clock of a node may be slower than that of another.
     pub drift: u32,
@@ -36,21 +38,21 @@ pub struct Environment {
 /// A maximum number of failures, and the nodes to which they may happen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Quota {
-    /// The number.
+    /// The maximum number of failures.
     pub count: u32,
-    /// The nodes; `None` for all.
+    /// The nodes that may fail, or `None` if any node may.
     pub nodes: Option<BTreeSet<Loc>>,
 }
 
 impl Quota {
-    /// Whether a node is one of those that may fail.
+    /// Returns whether `node` may fail under this quota.
     pub fn includes(&self, node: Loc) -> bool {
         self.nodes.as_ref().is_none_or(|nodes| nodes.contains(&node))
     }
 }
 
 impl Environment {
-    /// The environment with these failures.
+    /// Builds the environment from `failures`, and resolves its node names in `config`.
     ///
     /// # Errors
     /// If a name is not that of a node.
@@ -58,7 +60,7 @@ impl Environment {
         let node = |name: &String| {
             config.internal().find(|node| node.name() == name).ok_or_else(|| {
                 let nodes: Vec<&str> = config.internal().map(Loc::name).collect();
-                let help = evc_base::alternatives(name, "node", "nodes", &nodes);
+                let help = evc_base::unknown_name_hint(name, "node", "nodes", &nodes);
                 format!("`{name}` is not a node of `{}`: {help}", config.file)
             })
         };
@@ -68,11 +70,13 @@ impl Environment {
             Ok(Quota { count: *count, nodes: nodes.transpose()? })
         };
         let recovery = failures.recovery.clone().unwrap_or_default();
-        let mut kept: BTreeSet<Loc> = config.internal().filter(|_| recovery.others_keep).collect();
+        let mut kept: BTreeSet<Loc> =
+            if recovery.others_keep { config.internal().collect() } else { BTreeSet::new() };
         for (name, keeps) in &recovery.nodes {
-            match keeps {
-                true => kept.insert(node(name)?),
-                false => kept.remove(&node(name)?),
+            if *keeps {
+                kept.insert(node(name)?)
+            } else {
+                kept.remove(&node(name)?)
             };
         }
         let mut cuts = BTreeSet::new();
@@ -93,7 +97,7 @@ impl Environment {
         })
     }
 
-    /// The state with which a node restarts.
+    /// Returns whether `node` restarts with its previous state or with its initial state.
     pub fn recovery(&self, node: Loc) -> Recovery {
         if self.kept.contains(&node) { Recovery::Kept } else { Recovery::Fresh }
     }
@@ -102,23 +106,24 @@ impl Environment {
 /// The times at which a message may arrive, in milliseconds.
 pub type Interval = RangeInclusive<u64>;
 
-/// A request as a message of an engine, with its node.
+/// A request: the destination node, and the message in the representation of the schema `S`.
 pub type Request<S> = (Loc, <S as Schema>::Msg);
 
-/// A client, which may send requests at any time. `R` is a request.
+/// A client, which may send requests at any time. `R` is the type of a request.
 #[derive(Clone, Debug)]
 pub struct Client<R> {
     /// The requests among which it chooses.
     pub requests: Vec<R>,
     /// The maximum number of its requests that arrive; `None` for any number.
     pub times: Option<u32>,
-    /// When they arrive in a simulation, if the configuration says so.
+    /// When the requests arrive in a simulation, if the configuration specifies that.
     pub at: Option<Interval>,
 }
 
 impl Client<Initial> {
-    /// The client with messages of an engine, without its requests to locations that are no nodes.
-    pub(crate) fn of_engine<S: Schema>(
+    /// Converts the client's requests to messages of `schema`, and drops the requests to locations
+    /// that are not nodes.
+    pub(crate) fn with_typed_requests<S: Schema>(
         &self,
         config: &Config,
         schema: &S,
@@ -130,8 +135,8 @@ impl Client<Initial> {
     }
 }
 
-/// A request as a trace records it.
-pub fn posted<S: Schema>(schema: &S, to: Loc, msg: &S::Msg) -> Posted {
+/// Converts the request `msg` for the node `to` into the form in which a trace records it.
+pub fn posted_from_message<S: Schema>(schema: &S, to: Loc, msg: &S::Msg) -> Posted {
     let text = format!("{:#}", schema.body(msg));
     Posted { to, header: schema.header(msg).clone(), text, signed: schema.authentic(msg) }
 }

@@ -12,7 +12,7 @@ use evc_runtime::{Effects, Function, Header, Schema, Value};
 
 use crate::{Deployment, DeploymentError};
 
-/// The conditions on messages.
+/// The conditions of `[verify.only]`, which decide whether a message is sent.
 pub struct MessageFilter {
     schema: Messages,
     only: Vec<(Header, Function<Value, Value>)>,
@@ -21,7 +21,8 @@ pub struct MessageFilter {
 }
 
 impl MessageFilter {
-    /// The filter of a configuration; `None` if all messages are sent.
+    /// Creates the filter for `deployment`, or returns `None` if it has no conditions and all
+    /// messages are sent.
     ///
     /// # Errors
     /// If a condition cannot be used.
@@ -33,18 +34,19 @@ impl MessageFilter {
         Ok((!only.is_empty()).then(|| Arc::new(Self { schema, only, failure: OnceLock::new() })))
     }
 
-    /// Checks that every condition had a value.
+    /// Checks that no condition has failed to evaluate so far.
     ///
     /// # Errors
-    /// If a condition faulted for a message.
-    pub fn check(&self) -> Result<(), DeploymentError> {
+    /// Fails if a condition raised a run-time error for some message.
+    pub fn check_no_failure(&self) -> Result<(), DeploymentError> {
         self.failure
             .get()
             .map_or(Ok(()), |failure| Err(DeploymentError::Condition(failure.clone())))
     }
 
-    /// Whether a message satisfies the condition for its header.
-    pub fn follows(&self, msg: &Message) -> bool {
+    /// Returns whether `msg` satisfies the condition for its header, if there is one. If the
+    /// condition fails at run time, records the error and returns `false`.
+    pub fn allows(&self, msg: &Message) -> bool {
         let header = self.schema.header(msg);
         let only = self.only.iter().find(|(known, _)| known == header);
         only.is_none_or(|(_, holds)| match holds.call(self.schema.body(msg)) {
@@ -60,12 +62,14 @@ impl MessageFilter {
         })
     }
 
-    /// Removes the messages that do not satisfy their conditions.
-    pub fn keep(&self, fx: &mut Effects<Message>) {
-        let is_left_out = |msg: &Message| !self.follows(msg);
+    /// Removes from `fx` the messages that do not satisfy their conditions.
+    pub fn retain_allowed(&self, fx: &mut Effects<Message>) {
+        let is_left_out = |msg: &Message| !self.allows(msg);
         if fx.sends().iter().any(|send| is_left_out(&send.msg)) {
             let kept: Vec<_> = fx.drain().filter(|send| !is_left_out(&send.msg)).collect();
-            kept.into_iter().for_each(|send| fx.send_after(send.delay_ms, send.to, send.msg));
+            for send in kept {
+                fx.send_after(send.delay_ms, send.to, send.msg);
+            }
         }
     }
 }

@@ -10,13 +10,13 @@ use evc_runtime::trace::{self, Cause, Happening, Record, Trace};
 use evc_runtime::{Header, Loc, Value};
 
 use crate::columns::printable;
-use crate::contrast::{Widths, contrasted, shortened};
+use crate::contrast::{Widths, shorten_together, shortened};
 use crate::remembered::{Remembered, State};
 
-/// The greatest width of a state variable's value.
+/// The maximum printed width of a state variable's value.
 const STATE_COLUMNS_MAX: usize = 1000;
 
-/// The widths of the old and the new value of a variable.
+/// The width limits for showing the old and the new value of a variable together.
 const CHANGE_WIDTHS: Widths = Widths { shared: 32, differing: 200, distinct: 200 };
 
 /// An action of the environment, which is not an event.
@@ -29,8 +29,8 @@ pub struct Incident {
 }
 
 impl Incident {
-    /// The part of a trace's incident that a chart shows. Duplicated messages are visible where
-    /// they arrive, so they have no entry.
+    /// Converts an incident of a trace to the form that a chart shows. Returns `None` for a
+    /// duplication, because a duplicate is visible where it arrives.
     pub fn of(incident: &trace::Incident) -> Option<Self> {
         let deed = match incident.happening {
             Happening::Lost { to, cause, .. } => Deed::Lost { to, cause },
@@ -42,10 +42,14 @@ impl Incident {
     }
 }
 
-/// The incidents of a trace that a chart shows. `first` maps the number of a message from outside
-/// to its header and body. The trace contains these only if the message arrives.
-pub fn incidents(trace: &Trace, first: impl Fn(u64) -> Option<(Header, Value)>) -> Vec<Incident> {
-    let originals = originals(trace);
+/// Returns the incidents of `trace` that a chart shows. `first` maps the sequence number of a
+/// message from outside to its header and body, which the trace contains only if the message
+/// arrives.
+pub fn chart_incidents(
+    trace: &Trace,
+    first: impl Fn(u64) -> Option<(Header, Value)>,
+) -> Vec<Incident> {
+    let originals = originals_of_duplicates(trace);
     let named = |incident: &trace::Incident| {
         let Happening::Lost { message, to, cause: None } = incident.happening else { return None };
         let (header, body) = first(originals.get(&message).copied().unwrap_or(message))?;
@@ -58,8 +62,8 @@ pub fn incidents(trace: &Trace, first: impl Fn(u64) -> Option<(Header, Value)>) 
         .collect()
 }
 
-/// Maps the number of each duplicate to the number of the original message.
-pub fn originals(trace: &Trace) -> BTreeMap<u64, u64> {
+/// Maps the sequence number of each duplicate to that of the original message.
+pub fn originals_of_duplicates(trace: &Trace) -> BTreeMap<u64, u64> {
     let mut originals = BTreeMap::new();
     for incident in trace.incidents() {
         if let Happening::Duplicated { message, copy, .. } = incident.happening {
@@ -72,14 +76,14 @@ pub fn originals(trace: &Trace) -> BTreeMap<u64, u64> {
 /// An action of the environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Deed {
-    /// It lost one copy of a message.
+    /// One copy of a message was lost.
     Lost {
         /// The destination of the message.
         to: Loc,
         /// The send that produced the message; `None` if it came from outside the system.
         cause: Option<Cause>,
     },
-    /// It lost one copy of a known message from outside the system.
+    /// One copy of a message from outside the system was lost, and its content is known.
     LostFirst {
         /// The destination of the message.
         to: Loc,
@@ -88,13 +92,13 @@ pub enum Deed {
         /// Its body.
         body: Value,
     },
-    /// It stopped the process at this location.
+    /// The process at this location crashed.
     Crash(Loc),
-    /// It restarted the process at this location.
+    /// The process at this location restarted.
     Recovery(Loc),
-    /// It separated these groups of locations: no message passes from one to another.
+    /// The network was partitioned into these groups of locations: no message passes between them.
     Partition(Vec<Vec<Loc>>),
-    /// It reconnected these groups.
+    /// These groups of locations were reconnected.
     Heal(Vec<Vec<Loc>>),
     /// The rest of the run repeats forever.
     Repeat,
@@ -134,7 +138,8 @@ pub struct Journal {
     pub starts: Vec<(Loc, Variables)>,
     /// The facts about each event, by its number.
     pub moments: Vec<Moment>,
-    /// The state variables that each event changed, in the form of the process.
+    /// For each event, the state variables that it changed, with the process's own names and
+    /// values.
     pub changed: Vec<State>,
     /// How states are printed.
     remembered: Arc<Remembered>,
@@ -145,7 +150,7 @@ pub struct Journal {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Now {
     loc: Loc,
-    /// The state in the form of the process.
+    /// The state as the process reports it.
     whole: State,
     /// The state as it is printed.
     state: State,
@@ -161,17 +166,20 @@ impl Journal {
         };
         let now: Vec<Now> = states.into_iter().map(now).collect();
         let starts = now.iter().map(|now| {
-            (now.loc, now.state.iter().map(|variable| shown(&remembered, variable)).collect())
+            (
+                now.loc,
+                now.state.iter().map(|variable| format_variable(&remembered, variable)).collect(),
+            )
         });
         let starts = starts.collect();
         Self { starts, moments: Vec::new(), changed: Vec::new(), remembered, now }
     }
 
-    /// Records an event, with the state of the process after it.
+    /// Records an event at `loc`, after which the process has the state `whole`.
     pub fn enter(&mut self, loc: Loc, whole: State, time_ms: Option<u64>) {
         let remembered = Arc::clone(&self.remembered);
         let state = remembered.shown(loc, whole.clone());
-        let now = self.now(loc);
+        let now = self.current_state_mut(loc);
         let changed = whole.iter().filter(|variable| !now.whole.contains(variable));
         let changed = changed.cloned().collect();
         let changes = state.iter().filter(|variable| !now.state.contains(variable));
@@ -180,10 +188,10 @@ impl Journal {
             let before = now.state.iter().find(|(other, _)| other == name);
             let values = before.map(|(_, before)| before).into_iter().chain([value]);
             let texts = values.map(|value| printable(&spelling.write(value).to_string()));
-            let mut texts = contrasted(&texts.collect::<Vec<_>>(), CHANGE_WIDTHS);
+            let mut texts = shorten_together(&texts.collect::<Vec<_>>(), CHANGE_WIDTHS);
             let after = texts.pop().expect("the new value has a text");
             let before = texts.pop().unwrap_or_default();
-            let (name, whole) = shown(&remembered, variable);
+            let (name, whole) = format_variable(&remembered, variable);
             Changed { name, before, after, whole }
         });
         let changes = changes.collect();
@@ -197,13 +205,14 @@ impl Journal {
     pub fn begin_anew(&mut self, loc: Loc, whole: State) {
         let remembered = Arc::clone(&self.remembered);
         let state = remembered.shown(loc, whole.clone());
-        let now = self.now(loc);
+        let now = self.current_state_mut(loc);
         let other = state.iter().filter(|variable| !now.state.contains(variable));
-        now.resets = other.map(|variable| shown(&remembered, variable)).collect();
+        now.resets = other.map(|variable| format_variable(&remembered, variable)).collect();
         (now.whole, now.state) = (whole, state);
     }
 
-    fn now(&mut self, loc: Loc) -> &mut Now {
+    /// Returns the current state of `loc`, and adds an empty state if the location is new.
+    fn current_state_mut(&mut self, loc: Loc) -> &mut Now {
         let place = self.now.iter().position(|known| known.loc == loc).unwrap_or_else(|| {
             let whole = State::new();
             let state = State::new();
@@ -214,7 +223,8 @@ impl Journal {
     }
 }
 
-fn shown(remembered: &Remembered, (name, value): &(String, Value)) -> (String, String) {
+/// Formats the name and the value of a state variable for printing, and shortens a very long value.
+fn format_variable(remembered: &Remembered, (name, value): &(String, Value)) -> (String, String) {
     let text = remembered.spellings.variable(name).write(value).to_string();
     (printable(name), shortened(&printable(&text), STATE_COLUMNS_MAX))
 }
@@ -228,7 +238,7 @@ pub enum Entry<'a> {
     Deed(&'a Deed),
 }
 
-/// Events and incidents in the order of their steps.
+/// Merges the events of `trace` with `incidents`, in the order of their steps.
 pub fn entries<'a>(trace: &'a Trace, incidents: &'a [Incident]) -> Vec<Entry<'a>> {
     let mut incidents = incidents.iter().peekable();
     let mut entries = Vec::new();

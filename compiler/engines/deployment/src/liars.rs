@@ -1,4 +1,4 @@
-//! Deployments in which some nodes lie.
+//! Derives deployments in which some nodes are Byzantine.
 
 use std::sync::{Arc, OnceLock};
 
@@ -9,10 +9,11 @@ use evc_runtime::Loc;
 use crate::{Deployment, DeploymentError};
 
 impl Deployment {
-    /// The sets of liars that are to be tried.
+    /// Returns the sets of Byzantine nodes to try: the named nodes, or every combination of the
+    /// given size.
     ///
     /// # Errors
-    /// If a liar is not a node, or there are fewer nodes than liars.
+    /// Fails if a named location is not a node, or if there are fewer nodes than requested.
     pub fn liars_of(&self, byzantine: &Byzantine) -> Result<Vec<Vec<Loc>>, DeploymentError> {
         let nodes: Vec<Loc> = self.config.internal().collect();
         match byzantine {
@@ -22,7 +23,7 @@ impl Deployment {
             ))),
             Byzantine::Any(count) => {
                 let mut all = Vec::new();
-                choose(&nodes, *count, &mut Vec::new(), &mut all);
+                collect_combinations(&nodes, *count, &mut Vec::new(), &mut all);
                 Ok(all)
             }
             Byzantine::These(names) => {
@@ -41,14 +42,16 @@ impl Deployment {
         }
     }
 
-    /// The same deployment in which these nodes are the liars. Initial messages to them are left
-    /// out.
+    /// Returns a copy of this deployment in which the nodes `liars` are Byzantine. Initial messages
+    /// to them are left out.
     #[must_use]
     pub fn with_liars(&self, liars: &[Loc]) -> Self {
         let honest = self.honest.clone().unwrap_or_else(|| Arc::new(self.config.clone()));
         let mut config = (*honest).clone();
         let places = config.places.iter_mut().filter(|place| liars.contains(&place.loc));
-        places.for_each(|place| place.external = true);
+        for place in places {
+            place.external = true;
+        }
         config.messages.retain(|message| !liars.contains(&message.to));
         let liars = liars.to_vec();
         let honest = Some(honest);
@@ -56,7 +59,7 @@ impl Deployment {
         Self { config, liars, honest, remembered, ..self.clone() }
     }
 
-    /// The same deployment in which no node lies.
+    /// Returns a copy of this deployment in which no node is Byzantine.
     #[must_use]
     pub fn without_liars(&self) -> Self {
         let Some(honest) = &self.honest else { return self.clone() };
@@ -67,12 +70,18 @@ impl Deployment {
     }
 }
 
-/// Appends all combinations of `count` of the nodes, each together with those already chosen.
-fn choose(nodes: &[Loc], count: usize, chosen: &mut Vec<Loc>, all: &mut Vec<Vec<Loc>>) {
+/// Appends to `all` every combination of `count` of the `nodes`, each preceded by the nodes in
+/// `chosen`.
+fn collect_combinations(
+    nodes: &[Loc],
+    count: usize,
+    chosen: &mut Vec<Loc>,
+    all: &mut Vec<Vec<Loc>>,
+) {
     let Some(others) = count.checked_sub(1) else { return all.push(chosen.clone()) };
     for (at, next) in nodes.iter().enumerate() {
         chosen.push(*next);
-        choose(nodes.get(at + 1..).unwrap_or_default(), others, chosen, all);
+        collect_combinations(nodes.get(at + 1..).unwrap_or_default(), others, chosen, all);
         chosen.pop();
     }
 }

@@ -1,11 +1,11 @@
-//! A specification with a configuration, as required for running or exploring it.
+//! Combines a specification with a configuration, as required for running or exploring it.
 //!
 //! The caller reads both (`evc_driver`), and prints the diagnostics.
 //!
-//! The crate also has the record of a run besides its trace: a [`history`] stores incidents and
-//! states. [`Remembered`] names the variables of a state, with the help of [`roles`]; [`contrast`]
-//! shortens the values of all reports, which [`columns`] measures. [`advice`] is a trace that a run
-//! of a changed specification follows as far as it can.
+//! The crate also records what the trace of a run leaves out: a [`history`] stores incidents and
+//! states. [`Remembered`] names the variables of a state, with the help of [`roles`]. [`contrast`]
+//! shortens the values in all reports, and [`columns`] measures their width. [`advice`] is a trace
+//! that a run of a changed specification follows as far as it can.
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
@@ -37,7 +37,7 @@ mod remembered;
 pub mod roles;
 mod spellings;
 
-pub use environment::{Client, Environment, Interval, Quota, Request, posted};
+pub use environment::{Client, Environment, Interval, Quota, Request, posted_from_message};
 pub use filter::MessageFilter;
 use history::Incident;
 pub use remembered::{Remembered, Setting, State};
@@ -54,7 +54,7 @@ pub enum DeploymentError {
     /// There is no location with this name.
     #[error("{error}: {help}")]
     Location {
-        /// The name and the configuration.
+        /// The error, which names the location and the configuration.
         error: ConfigError,
         /// A hint with the existing locations.
         help: String,
@@ -65,18 +65,18 @@ pub enum DeploymentError {
     /// A condition of `[verify.only]` cannot be used.
     #[error("{0}")]
     Condition(String),
-    /// These nodes or links cannot fail.
+    /// The failures that are allowed name a location that is not a node.
     #[error("{0}")]
     Failures(String),
-    /// These nodes cannot lie.
+    /// The requested nodes cannot be Byzantine.
     #[error("{0}")]
     Liars(String),
-    /// Computing the process of a location faults.
+    /// Constructing the process for a location fails with a run-time error.
     #[error("cannot install a process at `{loc}`: {fault}")]
     Process {
         /// The location.
         loc: Loc,
-        /// The fault.
+        /// The run-time error.
         fault: Fault,
     },
 }
@@ -86,7 +86,7 @@ pub type Condition = (Header, Function<Value, Value>);
 
 /// The result of reading a configuration.
 pub struct Reading {
-    /// The texts that the diagnostics refer to.
+    /// The source files that the diagnostics refer to.
     pub sources: SourceMap,
     /// The diagnostics of the configuration, which may be usable in spite of them.
     pub findings: Vec<Diagnostic>,
@@ -101,7 +101,7 @@ pub struct Deployment {
     pub analysis: Analysis,
     /// The configuration, with its values as typed expressions.
     pub configuration: Configuration,
-    /// The configuration as nodes read it, with its values as texts.
+    /// The configuration as nodes read it, with its values as source text.
     pub config: Config,
     /// The values of the parameters, in order.
     pub values: Vec<Value>,
@@ -110,10 +110,10 @@ pub struct Deployment {
     /// The initial messages of the configuration, each with its time if it has one.
     arrivals: Vec<(Initial, Option<Interval>)>,
     clients: Vec<Client<Initial>>,
-    /// The liars: nodes that run no process and send what they like. `config` treats them as
+    /// The Byzantine nodes, which run no process and may send anything. `config` treats them as
     /// external.
     pub liars: Vec<Loc>,
-    /// If there are liars, the configuration in which they are nodes.
+    /// If there are Byzantine nodes, the original configuration, in which they are ordinary nodes.
     pub honest: Option<Arc<Config>>,
     /// How states are printed. Computed on first use.
     pub remembered: OnceLock<Arc<Remembered>>,
@@ -121,31 +121,32 @@ pub struct Deployment {
 
 impl Deployment {
     /// Prepares a specification for running with a configuration that was checked against it.
-    /// `sources` contains the texts of both, and `findings` what the check has found.
+    /// `sources` contains the files of both, and `findings` are the diagnostics of that check.
     pub fn prepare(
         analysis: Analysis,
         configuration: Configuration,
         sources: SourceMap,
         mut findings: Vec<Diagnostic>,
     ) -> Reading {
-        let config = nodes::for_nodes(&configuration, &sources);
+        let config = nodes::to_node_config(&configuration, &sources);
         if !findings.iter().any(Diagnostic::is_error) {
-            findings.extend(nodes::not_for_nodes(&configuration, &config));
+            findings.extend(nodes::find_uncomputable_values(&configuration, &config));
         }
         let mut deployment = if findings.iter().any(Diagnostic::is_error) {
             Err(DeploymentError::Configuration)
         } else {
             Self::new(analysis, configuration, config, &sources)
         };
-        if let Some(error) = deployment.as_ref().ok().and_then(Self::reserved_header) {
+        if let Some(error) = deployment.as_ref().ok().and_then(Self::reserved_header_error) {
             findings.push(error);
             deployment = Err(DeploymentError::Configuration);
         }
         Reading { sources, findings, deployment }
     }
 
-    /// The error for a message to which the parameters give a header that it must not have.
-    fn reserved_header(&self) -> Option<Diagnostic> {
+    /// Returns an error if the parameters give some message a reserved header, such as that of the
+    /// boot message.
+    fn reserved_header_error(&self) -> Option<Diagnostic> {
         let hir = &self.analysis.hir;
         let (message, header) =
             hir.messages.iter().zip(self.headers()).find(|(message, header)| {
@@ -160,6 +161,7 @@ impl Deployment {
         Some(error.here("the configuration gives it this header").help(help))
     }
 
+    /// Builds the deployment from a configuration without errors, and evaluates its parameters.
     fn new(
         mut analysis: Analysis,
         configuration: Configuration,
@@ -167,7 +169,8 @@ impl Deployment {
         sources: &SourceMap,
     ) -> Result<Self, DeploymentError> {
         analysis.hir.instantiate_propositions();
-        let initial = |message: &spec::Initial| nodes::initial(message, &configuration, sources);
+        let initial =
+            |message: &spec::Initial| nodes::to_node_message(message, &configuration, sources);
         let arrival = |message: &spec::Initial| Some((initial(message)?, message.at.clone()));
         let client = |client: &spec::Client| Client {
             requests: client.requests.iter().filter_map(initial).collect(),
@@ -175,7 +178,7 @@ impl Deployment {
             at: client.at.clone(),
         };
         Ok(Self {
-            values: nodes::values(&analysis.hir, &config)?,
+            values: nodes::evaluate_parameters(&analysis.hir, &config)?,
             environment: Environment::new(&configuration.environment, &config)
                 .map_err(DeploymentError::Failures)?,
             arrivals: configuration.messages.iter().filter_map(arrival).collect(),
@@ -189,10 +192,10 @@ impl Deployment {
         })
     }
 
-    /// Lets these failures take precedence over those of `[environment]`.
+    /// Allows `failures`, which take precedence over the settings in `[environment]`.
     ///
     /// # Errors
-    /// If they name a location that is not a node.
+    /// Fails if `failures` names a location that is not a node.
     pub fn allow(&mut self, failures: Failures) -> Result<(), DeploymentError> {
         let failures = failures.or(&self.configuration.environment);
         let config = self.honest.as_deref().unwrap_or(&self.config);
@@ -201,7 +204,8 @@ impl Deployment {
         Ok(())
     }
 
-    /// The name of the specification: its own, or that of its file.
+    /// Returns the declared name of the specification, or else the name of its file without the
+    /// extension.
     pub fn name(&self) -> String {
         let declared = self.analysis.hir.name.as_ref().map(ToString::to_string);
         declared.unwrap_or_else(|| {
@@ -218,10 +222,11 @@ impl Deployment {
 
     /// Like [`Self::program`], for a program that counts the branches that its processes take.
     pub fn counting_program(&self, system: &System) -> Result<Program, DeploymentError> {
-        Ok(Program::counting(system, self.values.clone(), &self.analysis.sources)?)
+        Ok(Program::with_coverage(system, self.values.clone(), &self.analysis.sources)?)
     }
 
-    /// The definition of the language, for the specification in this deployment.
+    /// Creates the reference interpreter for the specification, with this deployment's parameters
+    /// and locations.
     pub fn reference(&self) -> Result<Reference, evc_reference::Unusable> {
         let hir = &self.analysis.hir;
         let sources = &self.analysis.sources;
@@ -229,16 +234,17 @@ impl Deployment {
         Ok(reference.at(self.config.places.iter().map(|place| place.loc)))
     }
 
-    /// The initial messages.
+    /// Returns the configuration's initial messages with their destinations, converted by `schema`.
     pub fn messages<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, DeploymentError> {
         Ok(self.config.messages(schema)?)
     }
 
-    /// The [initial messages](Self::messages) as the definition of the language represents them.
+    /// Returns the [initial messages](Self::messages) in the representation of the reference
+    /// interpreter.
     ///
     /// # Errors
     /// As for [`Self::messages`].
-    pub fn first_messages(
+    pub fn reference_messages(
         &self,
         reference: &Reference,
     ) -> Result<Vec<(Loc, Msg)>, DeploymentError> {
@@ -256,9 +262,10 @@ impl Deployment {
         Ok(self.messages(&schema)?.into_iter().map(defined).collect())
     }
 
-    /// For each of the [initial messages](Self::messages), when it arrives.
+    /// Returns the time interval in which each of the [initial messages](Self::messages) arrives.
     pub fn arrivals(&self) -> Vec<Interval> {
-        // Liars and upgrades leave some messages of the configuration out.
+        // Byzantine nodes and upgrades remove some messages from `config`, so match the messages by
+        // content.
         let mut all = self.arrivals.iter();
         let arrival = |message| {
             let (_, at) =
@@ -268,30 +275,34 @@ impl Deployment {
         self.config.messages.iter().map(arrival).collect()
     }
 
-    /// The clients, with the nodes and messages of their requests.
+    /// Returns the configured clients, with their requests converted by `schema`.
     pub fn clients<S: Schema>(
         &self,
         schema: &S,
     ) -> Result<Vec<Client<Request<S>>>, DeploymentError> {
-        self.clients.iter().map(|client| Ok(client.of_engine(&self.config, schema)?)).collect()
+        self.clients
+            .iter()
+            .map(|client| Ok(client.with_typed_requests(&self.config, schema)?))
+            .collect()
     }
 
-    /// The messages that can come from outside: the initial ones, and each request of a client.
+    /// Returns all messages that can come from outside: the initial messages and the requests of
+    /// all clients.
     pub fn inputs<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, DeploymentError> {
         let mut inputs = self.messages(schema)?;
         inputs.extend(self.clients(schema)?.into_iter().flat_map(|client| client.requests));
         Ok(inputs)
     }
 
-    /// The incidents of a run for its chart, in which lost messages from outside have their
-    /// content.
+    /// Returns the incidents in `trace` for drawing a chart. Lost messages from outside get their
+    /// header and body, which the trace lacks.
     pub fn incidents(&self, trace: &Trace) -> Vec<Incident> {
         let boots = if self.config.boot { self.config.internal().count() } else { 0 };
         let first = self.config.messages.iter().map(|message| (&message.header, &message.text));
         let first: Vec<_> = first
             .chain(trace.posted().iter().map(|message| (&message.header, &message.text)))
             .collect();
-        history::incidents(trace, |number| {
+        history::chart_incidents(trace, |number| {
             let (header, text) = first.get((number as usize).checked_sub(boots)?)?;
             // A body with signed values needs keys, and is not shown.
             let body = evc_runtime::text::eval(text, &|name| self.config.meaning(name)).ok()?;
@@ -299,19 +310,19 @@ impl Deployment {
         })
     }
 
-    /// The conditions of `[verify.only]`: a message with this header is sent only if the function
-    /// holds for its body.
+    /// Returns the conditions of `[verify.only]`. A message with a listed header is sent only if
+    /// the predicate holds for its body.
     pub fn only(&self) -> Result<Vec<Condition>, DeploymentError> {
         let configuration = &self.configuration;
         let holds = |(id, value): &(_, spec::Value)| {
-            let tokens = configuration.tokens_of(&configuration.hir[*id]);
+            let tokens = configuration.header_tokens(&configuration.hir[*id]);
             let tokens = tokens.expect("the configuration names the message by its header");
             Ok((Header::new(tokens.iter().map(|token| &**token)), self.function(value)?))
         };
         configuration.only.iter().map(holds).collect()
     }
 
-    /// The function that a value of `[verify.only]` or `[verify.forget]` denotes.
+    /// Evaluates a value of `[verify.only]` or `[verify.forget]` to a function.
     pub fn function(&self, value: &spec::Value) -> Result<Function<Value, Value>, DeploymentError> {
         let value = evc_runtime::text::eval(value.text.as_str(), &|name| self.config.meaning(name));
         let value = value.map_err(|error| DeploymentError::Condition(error.to_string()))?;
@@ -319,16 +330,16 @@ impl Deployment {
             .ok_or_else(|| DeploymentError::Condition(format!("`{value}` is not a function")))
     }
 
-    /// The parameter with this name.
+    /// Looks up the parameter called `name` among those that the configuration sets.
     ///
     /// # Errors
-    /// A hint with the existing parameters if there is none.
+    /// If there is no such parameter, returns a hint that lists the existing parameters.
     pub fn parameter(&self, name: &str) -> Result<ParamId, String> {
         let hir = &self.configuration.hir;
         let mut given = self.configuration.parameters.iter().map(|(id, _)| *id);
         given.find(|id| hir[*id].name == name).ok_or_else(|| {
             let names: Vec<_> = hir.params.iter().map(|param| param.name.as_str()).collect();
-            evc_base::alternatives(name, "parameter", "parameters", &names)
+            evc_base::unknown_name_hint(name, "parameter", "parameters", &names)
         })
     }
 
@@ -344,12 +355,13 @@ impl Deployment {
         let mut given = self.configuration.parameters.iter_mut();
         let given = given.find(|(id, _)| *id == parameter);
         given.expect("the configuration sets it").1 = value;
-        self.values = nodes::values(&self.analysis.hir, &self.config)?;
+        self.values = nodes::evaluate_parameters(&self.analysis.hir, &self.config)?;
         self.remembered = OnceLock::new();
         Ok(())
     }
 
-    /// Determines how states and messages are printed.
+    /// Returns the information about how states and messages are printed, and computes it on first
+    /// use.
     pub fn remembered(&self) -> Arc<Remembered> {
         let of = || {
             // A specification that cannot be lowered has no state variables.
@@ -365,14 +377,15 @@ impl Deployment {
             let mut remembered = system.as_ref().map_or_else(Remembered::default, of);
             let vars = system.iter().flat_map(|system| &system[system.root].vars);
             let variables = remembered.names().zip(vars);
-            remembered.spellings = spellings::of(&self.configuration, self.headers(), variables);
+            remembered.spellings =
+                spellings::for_configuration(&self.configuration, self.headers(), variables);
             Arc::new(remembered)
         };
         Arc::clone(self.remembered.get_or_init(of))
     }
 
-    /// The headers of the messages, in the order of their declarations. A header that depends on a
-    /// parameter without a value is omitted: then nothing can run.
+    /// Returns the headers of the messages, in declaration order. If a header depends on a
+    /// parameter without a value, nothing can run, and the result is empty.
     pub fn headers(&self) -> Vec<Header> {
         let hir = &self.analysis.hir;
         let literal = |message: &Message| {
@@ -384,21 +397,23 @@ impl Deployment {
         })
     }
 
-    /// Whether a node handles an event when it restarts with its state: the text has volatile
-    /// state, or an input with the header of a restart, which may come from a parameter.
+    /// Returns whether a node handles an event when it restarts with its state. It does if the
+    /// specification has volatile state, or an input with the restart header, which may come from a
+    /// parameter.
     pub fn notices_restarts(&self) -> bool {
         self.headers().iter().any(Header::is_restarted)
     }
 
-    /// The warning for locations without a process, if there are outputs and no external location
-    /// that could receive them.
+    /// Returns a warning if the specification has outputs, no location is external, and some
+    /// location has no process. Such a location is probably a client that should be marked
+    /// external.
     pub fn forgotten_clients(&self, system: &System) -> Option<Diagnostic> {
         let places = &self.configuration.places;
         let has_outputs = system.messages.iter().any(|it| it.direction == Direction::Output);
         if !has_outputs || places.locations.iter().any(|location| location.external) {
             return None;
         }
-        // The caller reports a program that cannot be made.
+        // If the program cannot be built, the caller reports that.
         let program = self.program(system).ok()?;
         let idle = places.locations.iter();
         let idle = idle.filter(|location| matches!(program.at(Loc::new(&location.name)), Ok(None)));
@@ -416,26 +431,27 @@ impl Deployment {
         Some(found.here("outputs to it are lost").help(help))
     }
 
-    /// The location with the given name.
+    /// Looks up the location called `name`. The error suggests existing locations.
     pub fn named(&self, name: &str) -> Result<Loc, DeploymentError> {
         self.config.named(name).map(|place| place.loc).map_err(|error| {
             let known: Vec<_> = self.config.places.iter().map(|place| place.loc.name()).collect();
-            let help = evc_base::alternatives(name, "location", "locations", &known);
+            let help = evc_base::unknown_name_hint(name, "location", "locations", &known);
             DeploymentError::Location { error, help }
         })
     }
 }
 
-/// The interpreted processes of the given locations.
-pub fn machines(
+/// Creates the interpreted process for each of `locs`. A location at which nothing runs gets
+/// `None`.
+pub fn install_interpreted(
     program: &Program,
     locs: impl IntoIterator<Item = Loc>,
 ) -> Result<Vec<(Loc, Option<Machine>)>, DeploymentError> {
-    installed(locs, |loc| program.at(loc))
+    install_processes(locs, |loc| program.at(loc))
 }
 
-/// The processes of any engine at the given locations.
-pub fn installed<P>(
+/// Creates the process for each of `locs` by calling `at`, which may come from any engine.
+pub fn install_processes<P>(
     locs: impl IntoIterator<Item = Loc>,
     at: impl Fn(Loc) -> Result<P, Fault>,
 ) -> Result<Vec<(Loc, P)>, DeploymentError> {

@@ -1,4 +1,5 @@
-//! Converts a configuration for nodes, which have no compiler: its values become texts.
+//! Converts a checked configuration to the form that nodes read. Nodes have no compiler, so values
+//! are passed as source text.
 
 use std::path::Path;
 
@@ -10,15 +11,16 @@ use evc_hir::{Builtin, Expr, ExprKind, Hir, Param, ParamId};
 use evc_runtime::{Header, Loc, Value};
 use evc_spec::{self as spec, Configuration};
 
-/// Converts a configuration for nodes.
-pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
+/// Converts a checked `configuration` to the `Config` that nodes read, with its values as source
+/// text.
+pub fn to_node_config(configuration: &Configuration, sources: &SourceMap) -> Config {
     let line = |span: Span| sources.position(span).line as usize;
     let parameter = |(id, value): &(ParamId, spec::Value)| Parameter {
         name: configuration.hir[*id].name.to_string(),
         text: value.text.as_str().to_owned(),
         line: line(value.text.span()),
     };
-    let message = |message| initial(message, configuration, sources);
+    let message = |message| to_node_message(message, configuration, sources);
     let file = sources.source(configuration.file).name.clone();
     let folder = Path::new(&file).parent().unwrap_or(Path::new(""));
     let signers = configuration.places.signers.iter();
@@ -40,12 +42,13 @@ pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
         parameters: configuration.parameters.iter().map(parameter).collect(),
         type_parameters: types.collect(),
         messages: configuration.messages.iter().filter_map(message).collect(),
-        constructors: spec::constructors(&configuration.hir),
+        constructors: spec::constructor_names(&configuration.hir),
     }
 }
 
-/// Converts a message for nodes, if it has a destination.
-pub fn initial(
+/// Converts an initial `message` to the form that nodes read. Returns `None` if it has no
+/// destination.
+pub fn to_node_message(
     message: &spec::Initial,
     configuration: &Configuration,
     sources: &SourceMap,
@@ -60,8 +63,8 @@ pub fn initial(
     })
 }
 
-/// Reports values that nodes cannot compute without a compiler.
-pub fn not_for_nodes(configuration: &Configuration, config: &Config) -> Vec<Diagnostic> {
+/// Returns an error for each value in `configuration` that nodes cannot compute without a compiler.
+pub fn find_uncomputable_values(configuration: &Configuration, config: &Config) -> Vec<Diagnostic> {
     let names = |name: &str| {
         let is_parameter = config.parameters.iter().any(|parameter| parameter.name == name);
         // Only the names matter here, because nothing is computed.
@@ -79,12 +82,12 @@ pub fn not_for_nodes(configuration: &Configuration, config: &Config) -> Vec<Diag
     let forget = configuration.forget.iter().map(|(_, value)| value);
     let values = parameters.chain(messages.map(|(_, value)| value)).chain(only).chain(forget);
     let refused = values.filter_map(|value| {
-        let (span, reason) = match first_cons(&value.expr) {
-            // Nodes would read it as the access to a field.
+        let (span, reason) = match first_cons_span(&value.expr) {
+            // Nodes would read the `.` as a field access.
             Some(span) => (span, "write the list as `[a; b]`".to_owned()),
             None => {
                 let error = evc_runtime::text::check(value.text.as_str(), &names).err()?;
-                (value.text.position(error.line, error.column), error.message)
+                (value.text.span_at_position(error.line, error.column), error.message)
             }
         };
         let help =
@@ -95,10 +98,10 @@ pub fn not_for_nodes(configuration: &Configuration, config: &Config) -> Vec<Diag
     refused.collect()
 }
 
-/// The place of the first `.` that puts an element before a list.
-fn first_cons(expr: &Expr) -> Option<Span> {
+/// Returns the source location of the first list cons operator `.` in `expr`, if any.
+fn first_cons_span(expr: &Expr) -> Option<Span> {
     let mut found = None;
-    expr.each(&mut |part| {
+    expr.for_each_subexpr(&mut |part| {
         if matches!(part.kind, ExprKind::Builtin(Builtin::Cons)) {
             found.get_or_insert(part.span);
         }
@@ -106,8 +109,8 @@ fn first_cons(expr: &Expr) -> Option<Span> {
     found
 }
 
-/// The values of the parameters of a specification, as nodes compute them.
-pub(crate) fn values(hir: &Hir, config: &Config) -> Result<Vec<Value>, ConfigError> {
+/// Evaluates the parameters of a specification from `config`, in the same way as nodes do.
+pub(crate) fn evaluate_parameters(hir: &Hir, config: &Config) -> Result<Vec<Value>, ConfigError> {
     let names: Vec<_> = hir.params.iter().map(|param| param.name.as_str()).collect();
     let typed = |(value, param): (Value, &Param)| match hir.types.view(param.ty) {
         View::Con(Con::Bag, _) => value.as_bag_parameter(),

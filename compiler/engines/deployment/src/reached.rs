@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Deployment;
 
-/// The number of handlers that the text names.
+/// The number of least-reached handlers that the report lists.
 const RAREST_HANDLERS: usize = 5;
 
 /// The numbers of runs that have reached each condition and each handler.
@@ -36,7 +36,8 @@ struct HandlerCount {
 }
 
 impl HandlerCount {
-    fn has_name_of(&self, other: &Self) -> bool {
+    /// Returns whether both counts are for the same handler of the same process.
+    fn is_same_handler(&self, other: &Self) -> bool {
         self.process == other.process && self.on == other.on
     }
 }
@@ -47,8 +48,8 @@ impl Reached {
         self.runs == 0 || self.conditions.is_empty() && self.handlers.is_empty()
     }
 
-    /// Adds the numbers of other runs. With other liars, these may have other handlers.
-    pub fn join(&mut self, Self { runs, conditions, handlers }: Self) {
+    /// Adds the counts of other runs. Runs with other Byzantine nodes may have other handlers.
+    pub fn merge(&mut self, Self { runs, conditions, handlers }: Self) {
         self.runs += runs;
         for other in conditions {
             match self.conditions.iter_mut().find(|own| own.condition == other.condition) {
@@ -60,21 +61,23 @@ impl Reached {
             }
         }
         for other in handlers {
-            match self.handlers.iter_mut().find(|own| own.has_name_of(&other)) {
+            match self.handlers.iter_mut().find(|own| own.is_same_handler(&other)) {
                 Some(own) => own.reached += other.reached,
                 None => self.handlers.push(other),
             }
         }
     }
 
-    /// A line with all conditions, and one with the rarest handlers. An empty line is left out.
-    pub fn text(&self) -> String {
+    /// Formats the report: one line with all conditions, and one with the least-reached handlers. A
+    /// line without entries is left out.
+    pub fn to_text(&self) -> String {
         if self.is_empty() {
             return String::new();
         }
         let mut conditions = Vec::new();
         for ConditionCount { condition, reached, not_evaluated } in &self.conditions {
-            let mut words = format!("`{condition}` in {reached}");
+            let mut words =
+                format!("`{condition}` in {}", evc_base::count_with_noun(*reached, "run"));
             if *not_evaluated > 0 {
                 words.push_str(&format!(" (not evaluated in {not_evaluated})"));
             }
@@ -83,11 +86,19 @@ impl Reached {
         let mut rarest: Vec<&HandlerCount> = self.handlers.iter().collect();
         rarest.sort_by_key(|handler| handler.reached);
         rarest.truncate(RAREST_HANDLERS);
-        let words =
-            |it: &HandlerCount| format!("`on {}` of `{}` in {}", it.on, it.process, it.reached);
+        let words = |it: &HandlerCount| {
+            format!(
+                "`on {}` of `{}` in {}",
+                it.on,
+                it.process,
+                evc_base::count_with_noun(it.reached, "run")
+            )
+        };
         let handlers: Vec<String> = rarest.into_iter().map(words).collect();
         let mut text = String::new();
-        for (title, items) in [("conditions reached", conditions), ("rarest handlers", handlers)] {
+        for (title, items) in
+            [("conditions reached", conditions), ("least reached handlers", handlers)]
+        {
             if !items.is_empty() {
                 text.push_str(&format!("{title}: {}\n", items.join(", ")));
             }
@@ -104,14 +115,14 @@ struct Trigger {
     handler: usize,
 }
 
-/// Counts runs of one deployment.
+/// Counts how many runs of one deployment reach each condition and each handler.
 pub struct Counter {
     reached: Reached,
     triggers: Vec<Trigger>,
 }
 
 impl Counter {
-    /// A counter for all handlers, and for the conditions with some names.
+    /// Creates a counter for all handlers of `deployment`, and for the named `conditions`.
     pub fn new(deployment: &Deployment, reference: &Reference, conditions: Vec<String>) -> Self {
         let unreached = |condition| ConditionCount { condition, reached: 0, not_evaluated: 0 };
         let conditions = conditions.into_iter().map(unreached).collect();
@@ -123,7 +134,7 @@ impl Counter {
             let include = include.map(|id| format!("{}_", reference.hir()[id].name));
             let process = include.unwrap_or_default() + &found.process;
             let count = HandlerCount { process, on: found.class, reached: 0 };
-            let known = handlers.iter().position(|other| other.has_name_of(&count));
+            let known = handlers.iter().position(|other| other.is_same_handler(&count));
             let handler = known.unwrap_or(handlers.len());
             if known.is_none() {
                 handlers.push(count);
@@ -136,9 +147,9 @@ impl Counter {
         Self { reached: Reached { runs: 0, conditions, handlers }, triggers }
     }
 
-    /// Counts a run with some events. `conditions` says for each condition whether the run has
-    /// reached it, or has `None` if that is unknown.
-    pub fn count<'h>(
+    /// Counts one run, given the node and header of each of its `events`. `conditions` says for
+    /// each condition whether the run reached it, or has `None` if that is unknown.
+    pub fn count_run<'h>(
         &mut self,
         events: impl Iterator<Item = (Loc, &'h Header)>,
         conditions: &[Option<bool>],
@@ -166,7 +177,7 @@ impl Counter {
         }
     }
 
-    /// The numbers of all runs that it has counted.
+    /// Returns the counts for all runs so far.
     pub fn into_reached(self) -> Reached {
         self.reached
     }

@@ -17,14 +17,14 @@ use evc_runtime::text::Spellings;
 use evc_runtime::{Loc, Process, Value};
 use smol_str::{SmolStr, format_smolstr};
 
-use crate::roles::{Constants, Reach, reach, shifted};
+use crate::roles::{Constants, Reach, possible_effects, shift_locals};
 
 /// The information that determines which parts of a specification concern a location.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting<'a> {
     /// The specification.
     pub hir: &'a Hir,
-    /// Its texts.
+    /// The source files of the specification.
     pub sources: &'a SourceMap,
     /// The values of its parameters, in order.
     pub values: &'a [Value],
@@ -38,11 +38,12 @@ pub type State = Vec<(String, Value)>;
 /// How the states of processes are printed. Without this information, they are printed as they are.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Remembered {
-    /// The variables of the installed machine, followed by its groups of spawned machines.
+    /// The variables of the root machine, followed by its groups of spawned machines.
     names: Vec<Named>,
-    /// For each location, the indices of the names that it can change.
+    /// For each location, the indices in `names` of the variables and groups that it can change.
     own: BTreeMap<Loc, BTreeSet<usize>>,
-    /// For each location, the number of its kind.
+    /// For each location, the ID of its role. Locations whose actions can have the same effects
+    /// share an ID.
     kinds: BTreeMap<Loc, usize>,
     /// How the values of variables and messages are written.
     pub spellings: Spellings,
@@ -63,7 +64,7 @@ impl Remembered {
     pub fn of(setting: Setting<'_>, system: &System) -> Self {
         let machine = &system[system.root];
         let variables = machine.vars.iter().map(|var| Named {
-            name: name(setting.hir, var),
+            name: display_name(setting.hir, var),
             fields: var.fields.iter().map(ToString::to_string).collect(),
             span: Some(var.span),
         });
@@ -79,15 +80,15 @@ impl Remembered {
             let name = if is_taken { &group.name } else { name };
             names.push(Named { name: name.to_string(), fields: Vec::new(), span: None });
         }
-        let conditions = Conditions::of(machine);
+        let conditions = Conditions::of_machine(machine);
         let mut own = BTreeMap::new();
         let mut kinds = BTreeMap::new();
         let mut known_kinds = Vec::new();
         for &loc in setting.nodes {
-            let known = conditions.at(setting, system, loc);
-            let known = |condition: &Expr| conditions.find(condition, &known);
+            let known = conditions.evaluate_at(setting, system, loc);
+            let known = |condition: &Expr| conditions.look_up_value(condition, &known);
             let all: Vec<Reach> =
-                machine.actions.iter().map(|action| reach(action, &known)).collect();
+                machine.actions.iter().map(|action| possible_effects(action, &known)).collect();
             let changes = all.iter().flat_map(|reach| &reach.changes).map(|id| id.index());
             let spawns = all.iter().flat_map(|reach| &reach.spawns);
             let spawns = spawns.map(|(id, _)| machine.vars.len() + id.index());
@@ -101,24 +102,25 @@ impl Remembered {
         Self { names, own, kinds, spellings: Spellings::default() }
     }
 
-    /// The same spellings, for states that keep the names and the parts of their processes.
+    /// Returns a copy that only formats values. It does not rename, split or hide state variables.
     #[must_use]
     pub fn without_names(&self) -> Self {
         Self { spellings: self.spellings.clone(), ..Self::default() }
     }
 
-    /// The printed names of the variables, and then of the groups.
+    /// Returns the printed names of the variables, and then of the groups.
     pub(crate) fn names(&self) -> impl Iterator<Item = &str> {
         self.names.iter().map(|named| named.name.as_str())
     }
 
-    /// The number of the kind of a location. At locations of one kind, the same parts of the
-    /// specification have an effect. `None` if nothing is known about the location.
+    /// Returns the ID of the role of `loc`, or `None` if the location is unknown. At locations with
+    /// the same role, the same parts of the specification have an effect.
     pub fn kind(&self, loc: Loc) -> Option<usize> {
         self.kinds.get(&loc).copied()
     }
 
-    /// Where the variable with a printed name is declared, unless it stands for sub-processes.
+    /// Returns where the variable with the printed `name` is declared. Returns `None` for an
+    /// unknown name or a group of sub-processes.
     pub fn span(&self, name: &str) -> Option<Span> {
         let is_it = |named: &&Named| {
             named.name == name
@@ -127,20 +129,23 @@ impl Remembered {
         self.names.iter().find(is_it)?.span
     }
 
-    /// The printed form of a process's state.
+    /// Converts `state` for printing: it keeps the variables that `loc` can change, renames them,
+    /// and splits them into their named components.
     pub fn shown(&self, loc: Loc, state: State) -> State {
-        let Some(places) = self.own.get(&loc).filter(|_| state.len() == self.names.len()) else {
+        if state.len() != self.names.len() {
             return state;
-        };
+        }
+        let Some(places) = self.own.get(&loc) else { return state };
         let state = self.names.iter().zip(state).enumerate();
         let state = state.filter(|(place, _)| places.contains(place));
-        state.flat_map(|(_, (named, (_, value)))| named.parts(value)).collect()
+        state.flat_map(|(_, (named, (_, value)))| named.split_into_fields(value)).collect()
     }
 }
 
 impl Named {
-    /// The components of a value, if they have names; otherwise the value itself.
-    fn parts(&self, value: Value) -> State {
+    /// Splits `value` into entries called `name.field` if its components have names, and otherwise
+    /// returns it as one entry.
+    fn split_into_fields(&self, value: Value) -> State {
         match &value {
             Value::Tuple(parts) if parts.len() == self.fields.len() => {
                 let name = |field: &String| format!("{}.{field}", self.name);
@@ -156,9 +161,9 @@ impl Named {
     }
 }
 
-/// The name of a variable in the specification. Variables that lowering adds, such as whether a
+/// Returns the name under which `var` is printed. Variables that lowering adds, such as whether a
 /// `Once` has produced its value, are named after the class that contains them.
-fn name(hir: &Hir, var: &StateVar) -> String {
+fn display_name(hir: &Hir, var: &StateVar) -> String {
     let given = var.name.trim_end_matches(|c: char| c.is_ascii_digit());
     let names =
         hir.defs.iter().map(|def| &def.name).chain(hir.locals.iter().map(|local| &local.name));
@@ -185,25 +190,30 @@ struct Conditions {
 }
 
 impl Conditions {
-    fn of(machine: &Machine) -> Self {
-        let constants = Constants::of(machine);
+    /// Collects the conditions in the actions of `machine` that depend only on the location and on
+    /// parameters.
+    fn of_machine(machine: &Machine) -> Self {
+        let constants = Constants::of_machine(machine);
         let mut conditions = Self { constants, all: Vec::new(), locals: Vec::new() };
         for action in &machine.actions {
-            conditions.collect(machine, action);
+            conditions.collect_from_action(machine, action);
         }
         conditions
     }
 
-    fn collect(&mut self, machine: &Machine, action: &Action) {
+    /// Adds the new conditions in `action` that depend only on the location and on parameters.
+    fn collect_from_action(&mut self, machine: &Machine, action: &Action) {
         let mut whole = Vec::new();
         visit::each_stmt(&action.body, &mut |stmt| {
             if let StmtKind::If(condition, ..) = &stmt.kind {
-                leaves(condition, &mut whole);
+                collect_atomic_conditions(condition, &mut whole);
             }
         });
         for condition in whole {
-            let condition = self.constants.inlined(condition);
-            if !is_closed(&condition) || self.all.iter().any(|known| known.is_same(&condition)) {
+            let condition = self.constants.inline_into(condition);
+            if !is_static_condition(&condition)
+                || self.all.iter().any(|known| known.is_same(&condition))
+            {
                 continue;
             }
             let shift = self.locals.len() as u32;
@@ -211,12 +221,12 @@ impl Conditions {
             let unused = std::iter::repeat_n(unused, self.constants.behind - action.locals.len());
             self.locals.extend(action.locals.iter().cloned().chain(unused));
             self.locals.extend(machine.locals.iter().cloned());
-            self.all.push(shifted(condition, shift));
+            self.all.push(shift_locals(condition, shift));
         }
     }
 
-    /// Which of the conditions hold at a location. If one of them faults, none is known.
-    fn at(&self, setting: Setting<'_>, system: &System, loc: Loc) -> Vec<bool> {
+    /// Evaluates all conditions at `loc`. If any of them fails at run time, the result is empty.
+    fn evaluate_at(&self, setting: Setting<'_>, system: &System, loc: Loc) -> Vec<bool> {
         let vars = self.all.iter().enumerate().map(|(at, condition)| StateVar {
             parts: Vec::new(),
             name: format_smolstr!("c{at}"),
@@ -249,33 +259,35 @@ impl Conditions {
         state.iter().map(|(_, value)| *value == Value::Bool(true)).collect()
     }
 
-    /// The value of a condition, if it is one of these.
-    fn find(&self, condition: &Expr, known: &[bool]) -> Option<bool> {
-        let condition = self.constants.inlined(condition);
+    /// Returns the value of `condition` from `known`, if it is one of the collected conditions.
+    fn look_up_value(&self, condition: &Expr, known: &[bool]) -> Option<bool> {
+        let condition = self.constants.inline_into(condition);
         let place = self.all.iter().position(|other| other.is_same(&condition))?;
         known.get(place).copied()
     }
 }
 
-/// Splits a condition at its logical operators.
-fn leaves<'e>(condition: &'e Expr, out: &mut Vec<&'e Expr>) {
+/// Splits `condition` at `and`, `or` and `not`, and appends the atomic conditions to `out`.
+fn collect_atomic_conditions<'e>(condition: &'e Expr, out: &mut Vec<&'e Expr>) {
     match &condition.kind {
         ExprKind::And(a, b) | ExprKind::Or(a, b) => {
-            leaves(a, out);
-            leaves(b, out);
+            collect_atomic_conditions(a, out);
+            collect_atomic_conditions(b, out);
         }
-        ExprKind::Unary(Unary::Not, inner) => leaves(inner, out),
+        ExprKind::Unary(Unary::Not, inner) => collect_atomic_conditions(inner, out),
         _ => out.push(condition),
     }
 }
 
 /// Whether an expression depends only on the location and on parameters.
-fn is_closed(condition: &Expr) -> bool {
+fn is_static_condition(condition: &Expr) -> bool {
     let mut defined = BTreeSet::new();
     let mut used = BTreeSet::new();
     let mut is_closed = true;
-    visit::each(condition, &mut |part| {
-        visit::patterns(part).into_iter().for_each(|pat| locals(pat, &mut defined));
+    visit::each_subexpr(condition, &mut |part| {
+        for pat in visit::patterns(part) {
+            collect_bound_locals(pat, &mut defined);
+        }
         match part.kind {
             ExprKind::Local(id) | ExprKind::Lazy(id) => drop(used.insert(id)),
             ExprKind::First
@@ -289,10 +301,14 @@ fn is_closed(condition: &Expr) -> bool {
     is_closed && used.is_subset(&defined)
 }
 
-fn locals(pat: &Pat, out: &mut BTreeSet<LocalId>) {
+fn collect_bound_locals(pat: &Pat, out: &mut BTreeSet<LocalId>) {
     match pat {
         Pat::Wild => {}
         Pat::Local(id) => drop(out.insert(*id)),
-        Pat::Tuple(parts) => parts.iter().for_each(|part| locals(part, out)),
+        Pat::Tuple(parts) => {
+            for part in parts {
+                collect_bound_locals(part, out);
+            }
+        }
     }
 }

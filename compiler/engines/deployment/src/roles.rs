@@ -10,7 +10,7 @@ use evc_ir::{
     Action, Expr, ExprKind, GroupId, Machine, MachineId, Pat, Stmt, StmtKind, Unary, VarId, visit,
 };
 
-/// The known values of conditions.
+/// A function that returns the truth value of a condition, if it is known.
 pub type Known<'k> = dyn Fn(&Expr) -> Option<bool> + 'k;
 
 /// The possible effects of an action under known conditions.
@@ -22,23 +22,26 @@ pub struct Reach {
     pub spawns: BTreeSet<(GroupId, MachineId)>,
 }
 
-/// Computes the possible effects of an action.
-pub fn reach(action: &Action, known: &Known<'_>) -> Reach {
+/// Returns the variables that `action` may change and the machines that it may spawn, given the
+/// `known` conditions.
+pub fn possible_effects(action: &Action, known: &Known<'_>) -> Reach {
     let mut reach = Reach::default();
-    block(&action.body, known, &mut reach);
+    collect_effects(&action.body, known, &mut reach);
     reach
 }
 
-fn block(stmts: &[Stmt], known: &Known<'_>, reach: &mut Reach) {
+/// Adds the effects of `stmts` to `reach`, and skips the branches that the `known` conditions rule
+/// out.
+fn collect_effects(stmts: &[Stmt], known: &Known<'_>, reach: &mut Reach) {
     for stmt in stmts {
         match &stmt.kind {
             StmtKind::If(condition, yes, no) => {
-                let holds = holds(condition, known);
+                let holds = evaluate_condition(condition, known);
                 if holds != Some(false) {
-                    block(yes, known, reach);
+                    collect_effects(yes, known, reach);
                 }
                 if holds != Some(true) {
-                    block(no, known, reach);
+                    collect_effects(no, known, reach);
                 }
             }
             StmtKind::Set(id, _) => drop(reach.changes.insert(*id)),
@@ -47,27 +50,29 @@ fn block(stmts: &[Stmt], known: &Known<'_>, reach: &mut Reach) {
             }
             StmtKind::Send { .. } | StmtKind::Perform(_) | StmtKind::Yield(_) | StmtKind::Stop => {}
             StmtKind::Let(..) | StmtKind::Case(..) | StmtKind::For(..) | StmtKind::Step { .. } => {
-                visit::blocks(stmt).into_iter().for_each(|inner| block(inner, known, reach));
+                for inner in visit::blocks(stmt) {
+                    collect_effects(inner, known, reach);
+                }
             }
-            StmtKind::InPlace(change) => change.unexpected(),
+            StmtKind::InPlace(change) => change.panic_unexpected(),
         }
     }
 }
 
-/// The value of a condition, if the known conditions determine it.
-pub fn holds(condition: &Expr, known: &Known<'_>) -> Option<bool> {
+/// Returns the truth value of `condition`, if the `known` conditions determine it.
+pub fn evaluate_condition(condition: &Expr, known: &Known<'_>) -> Option<bool> {
     if let Some(truth) = known(condition) {
         return Some(truth);
     }
     match &condition.kind {
         ExprKind::Bool(truth) => Some(*truth),
-        ExprKind::Unary(Unary::Not, inner) => holds(inner, known).map(|truth| !truth),
-        ExprKind::And(a, b) => match (holds(a, known), holds(b, known)) {
+        ExprKind::Unary(Unary::Not, inner) => evaluate_condition(inner, known).map(|truth| !truth),
+        ExprKind::And(a, b) => match (evaluate_condition(a, known), evaluate_condition(b, known)) {
             (Some(false), _) | (_, Some(false)) => Some(false),
             (Some(true), other) | (other, Some(true)) => other,
             _ => None,
         },
-        ExprKind::Or(a, b) => match (holds(a, known), holds(b, known)) {
+        ExprKind::Or(a, b) => match (evaluate_condition(a, known), evaluate_condition(b, known)) {
             (Some(true), _) | (_, Some(true)) => Some(true),
             (Some(false), other) | (other, Some(false)) => other,
             _ => None,
@@ -76,8 +81,8 @@ pub fn holds(condition: &Expr, known: &Known<'_>) -> Option<bool> {
     }
 }
 
-/// The operands of a disjunction, without duplicates.
-pub fn alternatives(condition: &Expr) -> Vec<&Expr> {
+/// Returns the operands of the possibly nested disjunction `condition`, without duplicates.
+pub fn disjuncts(condition: &Expr) -> Vec<&Expr> {
     let mut found: Vec<&Expr> = Vec::new();
     let mut left = vec![condition];
     while let Some(expr) = left.pop() {
@@ -93,19 +98,20 @@ pub fn alternatives(condition: &Expr) -> Vec<&Expr> {
 /// The values of the variables that no action changes.
 pub struct Constants {
     values: BTreeMap<VarId, Expr>,
-    /// The first index of the locals in these values. It is above the locals of every action.
+    /// The offset of the local indices in these values, which keeps them apart from the locals of
+    /// every action.
     pub behind: usize,
 }
 
 impl Constants {
     /// Finds the constant variables of a machine.
-    pub fn of(machine: &Machine) -> Self {
+    pub fn of_machine(machine: &Machine) -> Self {
         let behind = machine.actions.iter().map(|action| action.locals.len()).max().unwrap_or(0);
         let init = |id: &VarId| {
             let init = machine.vars.get(id.index())?.init.clone()?;
-            Some((*id, shifted(init, behind as u32)))
+            Some((*id, shift_locals(init, behind as u32)))
         };
-        let frames = evc_ir::frames::frames(machine);
+        let frames = evc_ir::frames::frame_conditions(machine);
         let never = frames.affects.iter().filter(|(_, triggers)| triggers.is_empty());
         Self { values: never.filter_map(|(id, _)| init(id)).collect(), behind }
     }
@@ -115,10 +121,10 @@ impl Constants {
         self.values.contains_key(&id)
     }
 
-    /// Replaces constant variables in an expression by their values.
-    pub fn inlined(&self, expr: &Expr) -> Expr {
+    /// Returns `expr` with each constant variable replaced by its value.
+    pub fn inline_into(&self, expr: &Expr) -> Expr {
         let mut expr = expr.clone();
-        visit::each_mut(&mut expr, &mut |part| {
+        visit::each_subexpr_mut(&mut expr, &mut |part| {
             while let ExprKind::When(id) = &part.kind
                 && let Some(value) = self.values.get(id)
             {
@@ -129,17 +135,23 @@ impl Constants {
     }
 }
 
-/// Adds an offset to the indices of all locals in an expression.
-pub fn shifted(mut expr: Expr, by: u32) -> Expr {
-    fn shift(pat: &mut Pat, by: u32) {
+/// Returns `expr` with `by` added to the index of every local.
+pub fn shift_locals(mut expr: Expr, by: u32) -> Expr {
+    fn shift_pattern(pat: &mut Pat, by: u32) {
         match pat {
             Pat::Wild => {}
             Pat::Local(id) => id.0 += by,
-            Pat::Tuple(parts) => parts.iter_mut().for_each(|part| shift(part, by)),
+            Pat::Tuple(parts) => {
+                for part in parts.iter_mut() {
+                    shift_pattern(part, by);
+                }
+            }
         }
     }
-    visit::each_mut(&mut expr, &mut |part| {
-        visit::patterns_mut(part).into_iter().for_each(|pat| shift(pat, by));
+    visit::each_subexpr_mut(&mut expr, &mut |part| {
+        for pat in visit::patterns_mut(part) {
+            shift_pattern(pat, by);
+        }
         if let ExprKind::Local(id) | ExprKind::Lazy(id) = &mut part.kind {
             id.0 += by;
         }

@@ -19,11 +19,11 @@ struct Taken {
     /// The number of times that the set was emptied.
     epoch: AtomicU64,
     count: AtomicUsize,
-    /// The sum of the keys of its branches.
+    /// The sum of the keys of the taken branches.
     hash: AtomicU64,
 }
 
-/// The counter of one branch.
+/// Records whether one branch has been taken.
 pub(crate) struct Probe {
     taken: Arc<Taken>,
     /// A random number, as in Zobrist hashing.
@@ -33,25 +33,26 @@ pub(crate) struct Probe {
 }
 
 impl Branches {
-    /// Their number. It grows during each step that takes a branch for the first time.
-    pub fn reached(&self) -> usize {
+    /// Returns the number of branches taken. It grows during each step that takes a branch for the
+    /// first time.
+    pub fn taken_count(&self) -> usize {
         self.0.count.load(Relaxed)
     }
 
     /// The number of all branches of the program, taken or not.
-    pub fn total(&self) -> u64 {
+    pub fn total_count(&self) -> u64 {
         self.0.probes.load(Relaxed)
     }
 
     /// Empties the set, and returns its hash. No other thread may run the program meanwhile.
-    pub fn take(&self) -> u64 {
+    pub fn take_hash(&self) -> u64 {
         self.0.epoch.fetch_add(1, Relaxed);
         self.0.count.store(0, Relaxed);
         self.0.hash.swap(0, Relaxed)
     }
 
-    /// The counter of a further branch.
-    pub(crate) fn probe(&self) -> Probe {
+    /// Registers a new branch, and returns its probe.
+    pub(crate) fn new_probe(&self) -> Probe {
         let key = Rng::new(self.0.probes.fetch_add(1, Relaxed)).next_u64();
         Probe { taken: Arc::clone(&self.0), key, epoch: AtomicU64::new(u64::MAX) }
     }
@@ -60,7 +61,7 @@ impl Branches {
 impl Probe {
     /// Adds the branch to the set.
     #[inline]
-    pub fn reach(&self) {
+    pub fn mark_taken(&self) {
         // Threads share the probe, so only its first use writes to it.
         let epoch = self.taken.epoch.load(Relaxed);
         if self.epoch.load(Relaxed) != epoch && self.epoch.swap(epoch, Relaxed) != epoch {

@@ -26,7 +26,7 @@ use evc_runtime::{Fault, FaultKind, Site, Value};
 use crate::branches::Branches;
 use crate::execution::compiled::Action;
 use crate::execution::instance::Instance;
-use crate::execution::open::unusable;
+use crate::execution::open::unusable_value_error;
 use crate::execution::{Code, Frame, Out};
 use crate::typed::Types;
 
@@ -44,50 +44,52 @@ impl<'a> Compiler<'a> {
         Self { sources, types, recursion, branches: None }
     }
 
-    /// The same compiler, whose code counts its branches if there is a counter.
-    pub fn counting(self, branches: Option<Branches>) -> Self {
+    /// Returns the compiler set to record branch coverage in `branches`, if that is given.
+    pub fn with_coverage(self, branches: Option<Branches>) -> Self {
         Self { branches, ..self }
     }
 
-    /// Marks code as a branch: it runs only under a condition.
-    fn branch<T: 'static>(&self, code: Code<T>) -> Code<T> {
-        let Some(probe) = self.branches.as_ref().map(Branches::probe) else { return code };
+    /// Wraps `code`, which runs only under a condition, so that it records its branch as taken.
+    /// Without coverage, returns `code` unchanged.
+    fn instrument_branch<T: 'static>(&self, code: Code<T>) -> Code<T> {
+        let Some(probe) = self.branches.as_ref().map(Branches::new_probe) else { return code };
         Box::new(move |frame| {
-            probe.reach();
+            probe.mark_taken();
             code(frame)
         })
     }
 
-    /// The site that a fault reports. In the library it is left unknown: the caller of the library
-    /// function fills in its own.
-    fn site(&self, span: Span) -> Site {
+    /// Returns the source location that a run-time error at `span` reports. In the library it is
+    /// left unknown, and the caller of the library function fills in its own location.
+    fn error_site(&self, span: Span) -> Site {
         let cited = self.sources.cited(span);
         cited.map_or(Site::UNKNOWN, |(file, at)| Site::of(file, at.line, at.column))
     }
 
-    fn fault(&self, kind: FaultKind, span: Span) -> Fault {
-        Fault::new(kind, self.site(span))
+    fn fault_at(&self, kind: FaultKind, span: Span) -> Fault {
+        Fault::new(kind, self.error_site(span))
     }
 
     /// Compiles an action.
-    pub fn action(&self, action: &evc_ir::Action) -> Action {
+    pub fn compile_action(&self, action: &evc_ir::Action) -> Action {
         let keys = action.key.iter();
         let (args, values): (Vec<_>, Vec<_>) =
-            keys.map(|(arg, value)| (arg.index(), self.expr(value))).unzip();
+            keys.map(|(arg, value)| (arg.index(), self.compile_expr(value))).unzip();
         Action {
             pattern: action.pattern.clone(),
             locals: action.locals.len(),
-            guard: action.guard.as_ref().map(|guard| self.test(guard)),
+            guard: action.guard.as_ref().map(|guard| self.compile_bool(guard)),
             key: (!args.is_empty()).then_some((args, values)),
-            only_begins: action.only_begins(),
-            body: self.block(&action.body),
+            only_begins: action.acts_only_at_first_event(),
+            body: self.compile_block(&action.body),
         }
     }
 
     /// Compiles the body of an action, a conditional or a loop.
-    fn block(&self, block: &[Stmt]) -> Code<()> {
-        let mut stmts: Vec<_> = block.iter().map(|stmt| self.after_edits(stmt)).collect();
-        self.branch(match (stmts.pop(), stmts.is_empty()) {
+    fn compile_block(&self, block: &[Stmt]) -> Code<()> {
+        let mut stmts: Vec<_> =
+            block.iter().map(|stmt| self.compile_stmt_after_edits(stmt)).collect();
+        self.instrument_branch(match (stmts.pop(), stmts.is_empty()) {
             (None, _) => Box::new(|_| Ok(())),
             (Some(only), true) => only,
             (Some(last), false) => Box::new(move |frame| {
@@ -100,17 +102,17 @@ impl<'a> Compiler<'a> {
     }
 
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn stmt(&self, stmt: &Stmt) -> Code<()> {
+    fn compile_stmt(&self, stmt: &Stmt) -> Code<()> {
         match &stmt.kind {
             StmtKind::Let(pat, value) => {
                 let pat = pat.clone();
                 if let ExprKind::When(id) = value.kind {
                     return Box::new(move |frame| {
-                        frame.bind(&pat, frame.var(id));
+                        frame.bind(&pat, frame.var_before_event(id));
                         Ok(())
                     });
                 }
-                let value = self.expr(value);
+                let value = self.compile_expr(value);
                 Box::new(move |frame| {
                     let value = value(frame)?;
                     frame.bind_owned(&pat, value);
@@ -118,40 +120,40 @@ impl<'a> Compiler<'a> {
                 })
             }
             StmtKind::If(condition, yes, no) => {
-                let condition = self.test(condition);
-                let yes = self.block(yes);
+                let condition = self.compile_bool(condition);
+                let yes = self.compile_block(yes);
                 if no.is_empty() && self.branches.is_none() {
                     return Box::new(
                         move |frame| if condition(frame)? { yes(frame) } else { Ok(()) },
                     );
                 }
-                let no = self.block(no);
+                let no = self.compile_block(no);
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
             StmtKind::Case(value, arms) => {
-                let blocks = arms.iter().map(|(shape, block)| (shape, self.block(block)));
-                self.choice(value, blocks.collect())
+                let blocks = arms.iter().map(|(shape, block)| (shape, self.compile_block(block)));
+                self.compile_match(value, blocks.collect())
             }
             StmtKind::For(pat, bag, block) => {
                 let pat = pat.clone();
-                if let Some(broadcast) = self.broadcast(&pat, bag, block, stmt.span) {
+                if let Some(broadcast) = self.try_compile_broadcast(&pat, bag, block, stmt.span) {
                     return broadcast;
                 }
-                let bag = self.expr(bag);
-                let block = self.block(block);
-                let ill_typed = self.fault(FaultKind::IllTyped, stmt.span);
+                let bag = self.compile_expr(bag);
+                let block = self.compile_block(block);
+                let ill_typed = self.fault_at(FaultKind::IllTyped, stmt.span);
                 Box::new(move |frame| {
-                    let elements = elements(bag(frame)?, &ill_typed)?;
+                    let elements = expect_elements(bag(frame)?, &ill_typed)?;
                     elements.iter().try_for_each(|element| {
                         frame.bind(&pat, element);
                         block(frame)
                     })
                 })
             }
-            StmtKind::Set(var, value) => self.assignment(*var, value),
-            StmtKind::Send { .. } | StmtKind::Perform(_) => self.sending(stmt),
+            StmtKind::Set(var, value) => self.compile_assignment(*var, value),
+            StmtKind::Send { .. } | StmtKind::Perform(_) => self.compile_send(stmt),
             StmtKind::Yield(value) => {
-                let value = self.expr(value);
+                let value = self.compile_expr(value);
                 Box::new(move |frame| {
                     let value = value(frame)?;
                     if let Out::Values(values) = &mut frame.out {
@@ -160,35 +162,41 @@ impl<'a> Compiler<'a> {
                     Ok(())
                 })
             }
-            StmtKind::Spawn { .. } | StmtKind::Step { .. } => self.spawning(stmt),
+            StmtKind::Spawn { .. } | StmtKind::Step { .. } => self.compile_spawn_or_step(stmt),
             StmtKind::Stop => Box::new(|frame| {
                 frame.stops = true;
                 Ok(())
             }),
-            StmtKind::InPlace(change) => change.unexpected(),
+            StmtKind::InPlace(change) => change.panic_unexpected(),
         }
     }
 
-    /// A loop that sends the same message to each location of a list or bag. It builds the message
-    /// once.
-    fn broadcast(&self, pat: &Pat, bag: &Expr, block: &[Stmt], span: Span) -> Option<Code<()>> {
+    /// Compiles the loop `for pat in bag` as a broadcast, if its `block` only sends the same
+    /// message to each location without delay. The message is then built once.
+    fn try_compile_broadcast(
+        &self,
+        pat: &Pat,
+        bag: &Expr,
+        block: &[Stmt],
+        span: Span,
+    ) -> Option<Code<()>> {
         let ([stmt], Pat::Local(each)) = (block, pat) else { return None };
         let StmtKind::Send { delay: None, to, message, body, signed } = &stmt.kind else {
             return None;
         };
         let is_each = |kind: &ExprKind| *kind == ExprKind::Local(*each);
-        if !is_each(&to.kind) || visit::any(body, &is_each) {
+        if !is_each(&to.kind) || visit::any_subexpr(body, &is_each) {
             return None;
         }
-        let bag = self.operand(bag);
-        let body = self.branch(self.expr(body));
+        let bag = self.compile_operand(bag);
+        let body = self.instrument_branch(self.compile_expr(body));
         let index = Some(message.0);
         let authentic = *signed;
-        let ill_typed = self.fault(FaultKind::IllTyped, span);
+        let ill_typed = self.fault_at(FaultKind::IllTyped, span);
         Some(Box::new(move |frame| {
             let mut built = None;
-            for to in elements(bag.value(frame)?, &ill_typed)?.iter() {
-                let to = expr::loc(to)?;
+            for to in expect_elements(bag.evaluate(frame)?, &ill_typed)?.iter() {
+                let to = expr::expect_loc(to)?;
                 let body = match &built {
                     Some(body) => body,
                     None => built.insert(body(frame)?),
@@ -201,20 +209,23 @@ impl<'a> Compiler<'a> {
         }))
     }
 
-    fn sending(&self, stmt: &Stmt) -> Code<()> {
+    /// Compiles a `Send` or `Perform` statement.
+    fn compile_send(&self, stmt: &Stmt) -> Code<()> {
         match &stmt.kind {
             StmtKind::Send { delay, to, message, body, signed } => {
-                let delay = delay.as_ref().map(|delay| (self.int(delay), self.site(delay.span)));
-                let to = self.operand(to);
-                let body = self.expr(body);
+                let delay = delay
+                    .as_ref()
+                    .map(|delay| (self.compile_int(delay), self.error_site(delay.span)));
+                let to = self.compile_operand(to);
+                let body = self.compile_expr(body);
                 let index = Some(message.0);
                 let authentic = *signed;
                 Box::new(move |frame| {
                     let delay_ms = match &delay {
-                        Some((delay, site)) => milliseconds(delay(frame)?, site)?,
+                        Some((delay, site)) => checked_delay_ms(delay(frame)?, site)?,
                         None => 0,
                     };
-                    let to = to.inspect(frame, |_, to| expr::loc(to))?;
+                    let to = to.with_value(frame, |_, to| expr::expect_loc(to))?;
                     let msg = Message { index, body: body(frame)?, authentic };
                     if let Out::Sends(fx) = &mut frame.out {
                         fx.send_after(delay_ms, to, msg);
@@ -223,17 +234,17 @@ impl<'a> Compiler<'a> {
                 })
             }
             StmtKind::Perform(instruction) => {
-                let site = self.site(instruction.span);
-                let ill_typed = self.fault(FaultKind::IllTyped, instruction.span);
-                let instruction = self.expr(instruction);
+                let site = self.error_site(instruction.span);
+                let ill_typed = self.fault_at(FaultKind::IllTyped, instruction.span);
+                let instruction = self.compile_expr(instruction);
                 Box::new(move |frame| {
                     let value = instruction(frame)?;
                     let parts = if let Value::Tuple(parts) = &value { &parts[..] } else { &[] };
                     let [Value::Int(delay), Value::Loc(to), Value::Msg(msg)] = parts else {
-                        return Err(unusable(&value, &ill_typed));
+                        return Err(unusable_value_error(&value, &ill_typed));
                     };
-                    let delay_ms = milliseconds(*delay, &site)?;
-                    let msg = frame.event.compiled.received(msg);
+                    let delay_ms = checked_delay_ms(*delay, &site)?;
+                    let msg = frame.event.compiled.to_received_message(msg);
                     if msg.index.is_none() {
                         return Err(ill_typed.clone());
                     }
@@ -247,16 +258,18 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    fn spawning(&self, stmt: &Stmt) -> Code<()> {
+    /// Compiles a `Spawn` statement, which starts a child machine, or a `Step` statement, which
+    /// steps a group of them.
+    fn compile_spawn_or_step(&self, stmt: &Stmt) -> Code<()> {
         match &stmt.kind {
             StmtKind::Spawn { group, machine, at, args } => {
                 let group = *group;
                 let kind = machine.index();
-                let at = at.as_ref().map(|at| self.expr(at));
-                let args: Vec<_> = args.iter().map(|arg| self.expr(arg)).collect();
+                let at = at.as_ref().map(|at| self.compile_expr(at));
+                let args: Vec<_> = args.iter().map(|arg| self.compile_expr(arg)).collect();
                 Box::new(move |frame| {
                     let loc = match &at {
-                        Some(at) => expr::loc(&at(frame)?)?,
+                        Some(at) => expr::expect_loc(&at(frame)?)?,
                         None => frame.loc,
                     };
                     let mut values = Vec::with_capacity(args.len());
@@ -273,16 +286,16 @@ impl<'a> Compiler<'a> {
             StmtKind::Step { group, message, into } => {
                 let group = *group;
                 let into = *into;
-                let ill_typed = self.fault(FaultKind::IllTyped, stmt.span);
-                let message = message.as_ref().map(|message| self.expr(message));
+                let ill_typed = self.fault_at(FaultKind::IllTyped, stmt.span);
+                let message = message.as_ref().map(|message| self.compile_expr(message));
                 Box::new(move |frame| match &message {
-                    None => step(frame, group, None, into),
+                    None => step_group(frame, group, None, into),
                     Some(message) => {
                         let Value::Msg(msg) = message(frame)? else {
                             return Err(ill_typed.clone());
                         };
-                        let msg = frame.event.compiled.received(&msg);
-                        step(frame, group, Some(&msg), into)
+                        let msg = frame.event.compiled.to_received_message(&msg);
+                        step_group(frame, group, Some(&msg), into)
                     }
                 })
             }
@@ -291,8 +304,9 @@ impl<'a> Compiler<'a> {
     }
 }
 
-/// Lets the machines of a group handle the event, or another message instead.
-fn step(
+/// Steps the machines of group `id` with the current event, or with `message` instead. If `into` is
+/// given, their values are stored in that local as a bag.
+fn step_group(
     frame: &mut Frame<'_>,
     id: evc_ir::GroupId,
     message: Option<&Message>,
@@ -308,21 +322,21 @@ fn step(
         Some(local) => {
             let mut values = Vec::new();
             group.step(kind, *loc, event, &mut Out::Values(&mut values), pool)?;
-            frame.let_local(local, Value::Bag(values.into()));
+            frame.set_local(local, Value::Bag(values.into()));
             Ok(())
         }
     }
 }
 
-/// The elements of a list or bag.
-fn elements(value: Value, ill_typed: &Fault) -> Result<Arc<[Value]>, Fault> {
+/// Returns the elements of `value`, which must be a list or a bag.
+fn expect_elements(value: Value, ill_typed: &Fault) -> Result<Arc<[Value]>, Fault> {
     match value {
         Value::List(elements) | Value::Bag(elements) => Ok(elements),
-        other => Err(unusable(&other, ill_typed)),
+        other => Err(unusable_value_error(&other, ill_typed)),
     }
 }
 
-/// A delay, which may not be negative.
-fn milliseconds(delay: i64, site: &Site) -> Result<u64, Fault> {
+/// Converts `delay` to unsigned milliseconds. A negative delay is a run-time error at `site`.
+fn checked_delay_ms(delay: i64, site: &Site) -> Result<u64, Fault> {
     u64::try_from(delay).map_err(|_| Fault::new(FaultKind::NegativeDelay(delay), *site))
 }

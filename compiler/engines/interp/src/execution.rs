@@ -1,7 +1,7 @@
 //! Runs compiled code: one event at one machine.
 //!
-//! `compiled` is the code of a system. `instance` contains the machine at a location, with those
-//! that it has spawned.
+//! `compiled` holds the code of a system. `instance` holds the machine at a location, with the
+//! machines that it has spawned.
 
 pub(crate) mod calls;
 pub(crate) mod compiled;
@@ -40,12 +40,13 @@ pub(crate) struct Event<'a> {
 }
 
 impl<'a> Event<'a> {
-    /// An event whose machine is known entirely.
+    /// Creates an event in which neither the state nor the message has open parts.
     pub fn new(compiled: &'a Fixed<Compiled>, message: &'a Message, first: bool) -> Self {
         Self { compiled, message, first, is_open: false, is_vague: false, calls: None }
     }
 
-    /// The values of the parameters.
+    /// Returns the values of the parameters. If there are open parts, function parameters are
+    /// guarded against receiving them.
     pub fn params(self) -> &'a [Value] {
         if self.is_open { &self.compiled.guarded } else { &self.compiled.params }
     }
@@ -53,17 +54,17 @@ impl<'a> Event<'a> {
 
 /// Where the results of a machine go.
 pub(crate) enum Out<'a> {
-    /// Nowhere: there is no event.
+    /// The results are discarded, because the code runs without an event.
     Nowhere,
-    /// They are messages to be sent.
+    /// The results are messages to be sent.
     Sends(&'a mut Effects<Message>),
-    /// They are values for the machine that spawned this one.
+    /// The results are values for the machine that spawned this one.
     Values(&'a mut Vec<Value>),
 }
 
 impl Out<'_> {
-    /// Reborrows it.
-    pub fn lend(&mut self) -> Out<'_> {
+    /// Returns a shorter-lived `Out` with the same destination.
+    pub fn reborrow(&mut self) -> Out<'_> {
         match self {
             Self::Nowhere => Out::Nowhere,
             Self::Sends(fx) => Out::Sends(fx),
@@ -72,9 +73,9 @@ impl Out<'_> {
     }
 }
 
-/// A clone of a value, without a call for the most frequent kinds.
+/// Clones `value`, with an inline fast path for integers and locations.
 #[inline(always)]
-pub(crate) fn copy(value: &Value) -> Value {
+pub(crate) fn fast_clone(value: &Value) -> Value {
     match value {
         Value::Int(number) => Value::Int(*number),
         Value::Loc(loc) => Value::Loc(*loc),
@@ -99,8 +100,9 @@ pub(crate) struct Frame<'a> {
 }
 
 impl<'a> Frame<'a> {
-    /// A frame for code that runs without an event: a placement, an initial value or a function.
-    pub fn closed(
+    /// Creates a frame with no groups and no output, for a placement, an initial value or a
+    /// function.
+    pub fn without_effects(
         event: Event<'a>,
         loc: Loc,
         when: &'a [Value],
@@ -118,12 +120,13 @@ impl<'a> Frame<'a> {
         self.scratch.local(id)
     }
 
-    pub fn after(&self, id: VarId) -> &Value {
+    /// Returns the new value of state variable `id`, or its old value if the event has not set it.
+    pub fn var_after_event(&self, id: VarId) -> &Value {
         let after = self.scratch.after.get(id.index()).and_then(Option::as_ref);
-        after.unwrap_or_else(|| self.var(id))
+        after.unwrap_or_else(|| self.var_before_event(id))
     }
 
-    pub fn var(&self, id: VarId) -> &'a Value {
+    pub fn var_before_event(&self, id: VarId) -> &'a Value {
         self.when.get(id.index()).expect("a frame has every state variable")
     }
 
@@ -132,57 +135,61 @@ impl<'a> Frame<'a> {
     }
 
     #[inline(always)]
-    pub fn let_local(&mut self, id: LocalId, value: Value) {
+    pub fn set_local(&mut self, id: LocalId, value: Value) {
         self.scratch.set_local(id, value);
     }
 
-    /// Binds a local to a value or a fault.
-    pub fn let_lazy(&mut self, id: LocalId, value: Result<Value, Fault>) {
+    /// Binds the lazy local `id` to a value, or to a run-time error that is raised only if the
+    /// local is read.
+    pub fn set_lazy_local(&mut self, id: LocalId, value: Result<Value, Fault>) {
         self.scratch.faulty.retain(|(other, _)| *other != id);
         match value {
-            Ok(value) => self.let_local(id, value),
+            Ok(value) => self.set_local(id, value),
             Err(fault) => self.scratch.faulty.push((id, fault)),
         }
     }
 
-    /// The value of such a local, or its fault.
-    pub fn lazy(&self, id: LocalId) -> Result<Value, Fault> {
+    /// Returns the value of the lazy local `id`, or the run-time error that it is bound to.
+    pub fn lazy_local(&self, id: LocalId) -> Result<Value, Fault> {
         match self.scratch.faulty.iter().find(|(other, _)| *other == id) {
             Some((_, fault)) => Err(fault.clone()),
             None => Ok(self.local(id).clone()),
         }
     }
 
+    /// Binds the locals in `pat` to copies of the corresponding parts of `value`.
     #[inline]
     pub fn bind(&mut self, pat: &Pat, value: &Value) {
         match pat {
             Pat::Wild => {}
-            Pat::Local(id) => self.let_local(*id, copy(value)),
+            Pat::Local(id) => self.set_local(*id, fast_clone(value)),
             Pat::Tuple(parts) => self.bind_components(parts, value),
         }
     }
 
-    /// Binds the components of a tuple or record. An open value has none, and binds nothing.
+    /// Binds the patterns `parts` to the components of the tuple or record `value`. An open value
+    /// has no components, and binds nothing.
     fn bind_components(&mut self, parts: &[Pat], value: &Value) {
         for (part, value) in parts.iter().zip(value.components().unwrap_or_default()) {
             match part {
                 Pat::Wild => {}
-                Pat::Local(id) => self.let_local(*id, copy(value)),
+                Pat::Local(id) => self.set_local(*id, fast_clone(value)),
                 Pat::Tuple(parts) => self.bind_components(parts, value),
             }
         }
     }
 
-    /// Like [`Self::bind`], for a value that is not needed any more.
+    /// Binds `pat` like [`Self::bind`], but takes ownership of `value` to avoid a clone.
     #[inline]
     pub fn bind_owned(&mut self, pat: &Pat, value: Value) {
         match pat {
-            Pat::Local(id) => self.let_local(*id, value),
+            Pat::Local(id) => self.set_local(*id, value),
             pat => self.bind(pat, &value),
         }
     }
 
-    pub fn set(&mut self, id: VarId, value: Value) {
+    /// Sets the value that state variable `id` has after the event.
+    pub fn set_var(&mut self, id: VarId, value: Value) {
         if let Some(slot) = self.scratch.after.get_mut(id.index()) {
             *slot = Some(value);
         }

@@ -6,16 +6,16 @@
 //! [`Program::schema`] returns the messages.
 //!
 //! Reading order: `compile` turns a system into closures, and `execution` runs them. `memoized`
-//! remembers what they compute, for searches.
+//! caches what they compute, for searches.
 //!
 //! In a step, the new value of each variable or field depends on few others, often only through a
 //! value that is computed from them. So `memoized` caches the result of each slice of an action by
-//! the numbers of these values (M. Weiser, 1981; the dependency matrices of S. Blom, J. van de Pol
-//! and M. Weber, 2010). If one variable has the whole state, code runs on symbolic inputs, and a
+//! the IDs of these values (M. Weiser, 1981; the dependency matrices of S. Blom, J. van de Pol and
+//! M. Weber, 2010). If one variable holds the whole state, code runs on symbolic inputs, and a
 //! decision tree records which parts it reads (A. Heydon, R. Levin, Y. Yu, 2000).
 //!
-//! For liars, `memoized::reaction` finds the messages that change something, by choosing their
-//! parts in the order in which code reads them (C. Boyapati, S. Khurshid, D. Marinov, 2002).
+//! For Byzantine nodes, `memoized::reaction` finds the messages that change something, by choosing
+//! their parts in the order in which code reads them (C. Boyapati, S. Khurshid, D. Marinov, 2002).
 //! `responses` finds messages with the same effect by partial evaluation (N. Jones, C. Gomard, P.
 //! Sestoft, 1993).
 

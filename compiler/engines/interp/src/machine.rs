@@ -23,7 +23,7 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// The machine for a location.
+    /// Creates the machine at `loc`, or returns `None` if the specification places none there.
     pub(crate) fn at(compiled: &Fixed<Compiled>, loc: Loc) -> Result<Option<Self>, Fault> {
         let nothing = Message { index: None, body: Value::Unit, authentic: false };
         let event = Event::new(compiled, &nothing, true);
@@ -40,7 +40,7 @@ impl Machine {
         &self.instance.vars
     }
 
-    /// Gives a variable another value of its type.
+    /// Sets variable `id` to `value`, which must have the variable's type.
     pub fn assign(&mut self, id: VarId, value: Value) {
         *self.instance.vars.get_mut(id.index()).expect("an id comes from its own machine") = value;
     }
@@ -50,13 +50,14 @@ impl Machine {
         self.instance.groups.iter().any(|group| group.children().next().is_some())
     }
 
-    fn end(&mut self, done: Result<(), Fault>) -> Result<(), Fault> {
+    /// Commits the event if `done` is `Ok`, and otherwise rolls it back. Returns `done`.
+    fn finish_event(&mut self, done: Result<(), Fault>) -> Result<(), Fault> {
         match &done {
             Ok(()) => {
                 self.begun = self.compiled.asks_first;
-                self.instance.keep();
+                self.instance.commit();
             }
-            Err(_) => self.instance.undo(),
+            Err(_) => self.instance.roll_back(),
         }
         done
     }
@@ -68,8 +69,8 @@ impl Process for Machine {
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
         let event = Event::new(&self.compiled, &msg, !self.begun);
         let out = Out::Sends(fx);
-        let done = Pool::with(|pool| self.instance.handle(event, false, out, pool));
-        self.end(done.map(drop))
+        let done = Pool::with(|pool| self.instance.handle_event(event, false, out, pool));
+        self.finish_event(done.map(drop))
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
@@ -119,7 +120,7 @@ impl Process for Machine {
             let mut scratch = pool.take(function.locals, 0);
             scratch.set_local(LocalId(0), Value::Loc(loc));
             scratch.set_local(LocalId(1), old.clone());
-            (function.body)(&mut Frame::closed(event, loc, &[], scratch, pool))
+            (function.body)(&mut Frame::without_effects(event, loc, &[], scratch, pool))
         })
     }
 
@@ -127,15 +128,16 @@ impl Process for Machine {
         let kind = self.compiled.kind(self.instance.kind);
         let vars = kind.vars.iter().map(|(name, _)| name.clone());
         let groups = kind.groups.iter().map(|group| group.name.clone());
-        let spawned = self.instance.groups.iter().map(|group| spawned(&self.compiled, group));
+        let spawned =
+            self.instance.groups.iter().map(|group| group_to_value(&self.compiled, group));
         vars.zip(self.instance.vars.iter().cloned()).chain(groups.zip(spawned)).collect()
     }
 }
 
-/// The machines of a group as values: each name with its state.
-fn spawned(compiled: &Compiled, group: &Group) -> Value {
+/// Returns the machines of `group` as a list value, with the name and state of each.
+fn group_to_value(compiled: &Compiled, group: &Group) -> Value {
     Value::list(group.children().map(|child| {
-        let inner = child.groups.iter().map(|group| spawned(compiled, group));
+        let inner = child.groups.iter().map(|group| group_to_value(compiled, group));
         let parts: Vec<_> = child.vars.iter().cloned().chain(inner).collect();
         let state = match <[Value; 1]>::try_from(parts) {
             Ok([only]) => only,

@@ -2,8 +2,8 @@
 //!
 //! Each state of an algorithm occurs once, but its parts recur in many states: the variables, the
 //! components of variables that hold tuples, and the components of map entries. The effect of an
-//! event depends on the message and on few parts, so each value of a part has a number, and a state
-//! is a row of numbers.
+//! event depends on the message and on few parts. So the values of parts are interned, and a state
+//! is a row of their IDs.
 //!
 //! Actions are divided into [slices](evc_ir::slices) and their
 //! [factors](evc_ir::slices::factors). For each of these, a decision tree says which part of the
@@ -31,7 +31,7 @@ use smallvec::SmallVec;
 use crate::execution::calls::Calls;
 use crate::execution::plan::Plan;
 use crate::machine::Machine;
-use change::{Change, after};
+use change::{Change, apply_changes};
 use contents::Contents;
 use decisions::Decisions;
 use evaluation::Evaluation;
@@ -40,15 +40,15 @@ use tables::Values;
 
 pub use reaction::{Reaction, unknown};
 
-/// The numbers of the values of the parts of a state. Few processes have more than 8 parts.
+/// The ID of the value of each part of a state. Few processes have more than 8 parts.
 type Row = SmallVec<[u32; 8]>;
 
-/// A [`Machine`] without spawned machines that remembers what its steps depend on. All processes
-/// that result from its steps share its cache.
+/// A [`Machine`] without spawned machines that caches its steps by the inputs that they depend on.
+/// All processes that result from its steps share its cache.
 #[derive(Clone)]
 pub struct Memoized {
     shared: Arc<Shared>,
-    /// The number of the value of each part of its state.
+    /// The ID of the value of each part of its state.
     parts: Row,
     begun: bool,
     stopped: bool,
@@ -60,7 +60,7 @@ struct Shared {
     first: Machine,
     contents: Contents,
     messages: Messages,
-    /// The messages that processes send in an event.
+    /// The interned lists of messages that events send.
     sends: Values<Arc<[Send<Message>]>>,
     changes: Values<Arc<Change>>,
     decisions: Decisions,
@@ -73,10 +73,10 @@ impl Shared {
         plan.expect("a machine without a plan is not memoized")
     }
 
-    /// Adds the messages that a change sends.
-    fn send(&self, change: u32, fx: &mut Effects<Message>) {
-        let Some(sends) = self.changes.with(change, |change| change.sends) else { return };
-        self.sends.with(sends, |sends| {
+    /// Adds to `fx` the messages that the change with ID `change` sends.
+    fn emit_sends(&self, change: u32, fx: &mut Effects<Message>) {
+        let Some(sends) = self.changes.with_value(change, |change| change.sends) else { return };
+        self.sends.with_value(sends, |sends| {
             for Send { delay_ms, to, msg } in sends.iter() {
                 fx.send_after(*delay_ms, *to, msg.clone());
             }
@@ -85,8 +85,8 @@ impl Shared {
 }
 
 impl Memoized {
-    /// Remembers the steps of a machine. Returns `None` if its specification offers no actions or
-    /// spawns machines.
+    /// Creates a memoized process in the state of `machine`. Returns `None` if its specification
+    /// offers no actions or spawns machines.
     pub fn new(machine: &Machine) -> Option<Self> {
         let plan = machine.compiled.plan.as_ref()?;
         let shared = Shared {
@@ -100,21 +100,22 @@ impl Memoized {
         };
         let shared = Arc::new(shared);
         let mut memoized = Self { shared, parts: Row::new(), begun: false, stopped: false };
-        memoized.become_like(machine);
+        memoized.copy_state_from(machine);
         Some(memoized)
     }
 
-    fn become_like(&mut self, machine: &Machine) {
+    /// Sets this process's state to that of `machine`, interning each part.
+    fn copy_state_from(&mut self, machine: &Machine) {
         let Shared { contents, .. } = &*self.shared;
         let layout = &self.shared.plan().stored;
         let vars = machine.instance.vars.iter().enumerate();
         let parts = vars.flat_map(|(var, value)| layout.split(var, value));
-        self.parts = parts.map(|value| contents.number(value)).collect();
+        self.parts = parts.map(|value| contents.intern(value)).collect();
         (self.begun, self.stopped) = (machine.begun, machine.instance.stopped);
     }
 
-    /// The same process, without its cache.
-    pub fn machine(&self) -> Machine {
+    /// Returns a plain `Machine` in the same state, without the cache.
+    pub fn to_machine(&self) -> Machine {
         let Shared { first, contents, .. } = &*self.shared;
         let mut machine = first.clone();
         let layout = &self.shared.plan().stored;
@@ -130,13 +131,14 @@ impl Memoized {
         machine
     }
 
-    fn evaluation<'a>(&'a self, message: &'a Message, number: u32) -> Evaluation<'a> {
+    /// Prepares to evaluate a step of this state for `message`, whose ID is `number`.
+    fn new_evaluation<'a>(&'a self, message: &'a Message, number: u32) -> Evaluation<'a> {
         let Self { shared, parts, begun, .. } = self;
         Evaluation { shared, parts, message, number, is_first: !begun, is_vague: false }
     }
 
-    /// The data that distinguish it from the other states of the same process.
-    fn own(&self) -> (&[u32], bool, bool) {
+    /// Returns the fields that distinguish this state from the other states of the same process.
+    fn state_key(&self) -> (&[u32], bool, bool) {
         (&self.parts, self.begun, self.stopped)
     }
 }
@@ -145,34 +147,41 @@ impl Process for Memoized {
     type Msg = Message;
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        let action = self.shared.plan().on(&msg).filter(|_| !self.stopped);
-        if let Some(action) = action {
-            let evaluation = self.evaluation(&msg, self.shared.messages.number(&msg));
-            let Some(changes) = evaluation.changes(action) else {
-                // Run the whole action to find out which fault comes first.
-                let mut machine = self.machine();
+        if !self.stopped
+            && let Some(action) = self.shared.plan().action_for(&msg)
+        {
+            let evaluation = self.new_evaluation(&msg, self.shared.messages.intern(&msg));
+            let Some(changes) = evaluation.action_changes(action) else {
+                // Run the whole action to find out which run-time error comes first.
+                let mut machine = self.to_machine();
                 machine.step(msg, fx)?;
-                self.become_like(&machine);
+                self.copy_state_from(&machine);
                 return Ok(());
             };
-            let (parts, stops) = after(&self.parts, &changes, &self.shared);
+            let (parts, stops) = apply_changes(&self.parts, &changes, &self.shared);
             self.parts = parts;
             self.stopped |= stops;
-            changes.iter().for_each(|change| self.shared.send(*change, fx));
+            for change in &changes {
+                self.shared.emit_sends(*change, fx);
+            }
         }
         self.begun = self.shared.first.compiled.asks_first;
         Ok(())
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        let action = self.shared.plan().offers.as_ref().filter(|_| !self.stopped);
-        let Some(action) = action else { return Ok(()) };
+        if self.stopped {
+            return Ok(());
+        }
+        let Some(action) = &self.shared.plan().offers else { return Ok(()) };
         let message = &Message { index: None, body: Value::Unit, authentic: false };
-        // No message has this number, and none matters.
-        let Some(changes) = self.evaluation(message, u32::MAX).changes(action) else {
-            return self.machine().offer(fx);
+        // Offers do not depend on a message, so use an ID that no message has.
+        let Some(changes) = self.new_evaluation(message, u32::MAX).action_changes(action) else {
+            return self.to_machine().offer(fx);
         };
-        changes.iter().for_each(|change| self.shared.send(*change, fx));
+        for change in &changes {
+            self.shared.emit_sends(*change, fx);
+        }
         Ok(())
     }
 
@@ -181,18 +190,18 @@ impl Process for Memoized {
     }
 
     fn state(&self) -> Vec<(String, Value)> {
-        self.machine().state()
+        self.to_machine().state()
     }
 }
 
 impl PartialEq for Memoized {
     fn eq(&self, other: &Self) -> bool {
         if Arc::ptr_eq(&self.shared, &other.shared) {
-            return self.own() == other.own();
+            return self.state_key() == other.state_key();
         }
-        // Processes of different nodes often have the same numbers.
+        // Processes of different nodes often have the same IDs.
         let loc = |process: &Self| process.shared.first.instance.loc;
-        loc(self) == loc(other) && self.machine() == other.machine()
+        loc(self) == loc(other) && self.to_machine() == other.to_machine()
     }
 }
 
@@ -200,8 +209,9 @@ impl Eq for Memoized {}
 
 impl Ord for Memoized {
     fn cmp(&self, other: &Self) -> Ordering {
-        // The order of the numbers depends on the order in which threads compute steps.
-        if self == other { Ordering::Equal } else { self.machine().cmp(&other.machine()) }
+        // Compare the values, because the order of IDs depends on the order in which threads
+        // compute steps.
+        if self == other { Ordering::Equal } else { self.to_machine().cmp(&other.to_machine()) }
     }
 }
 

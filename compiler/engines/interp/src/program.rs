@@ -12,7 +12,7 @@ use evc_runtime::{Fault, Fixed, Header, Loc, Tok, Value};
 use crate::branches::Branches;
 use crate::compile::Compiler;
 use crate::execution::compiled::{Compiled, GroupKind, Kind};
-use crate::execution::open::{contents, guarded};
+use crate::execution::open::{guard_parameter, scan_contents};
 use crate::execution::plan::Plan;
 use crate::execution::{Code, Event, Frame, Pool};
 use crate::machine::Machine;
@@ -30,11 +30,11 @@ pub enum Unusable {
         /// Its type, as evml text.
         expected: String,
     },
-    /// Computing the header of a message from parameters has faulted.
+    /// Computing the header of a message from parameters has failed.
     Header {
         /// The message's name.
         message: String,
-        /// The fault.
+        /// The run-time error.
         fault: Fault,
     },
     /// Two messages have the same header, so receivers could not distinguish them.
@@ -73,8 +73,8 @@ pub struct Program {
 }
 
 impl Program {
-    /// Compiles a system. `params` contains a value for each parameter, in order; `sources` are the
-    /// texts to which the system's source locations refer.
+    /// Compiles `system`. `params` contains a value for each parameter, in order. `sources` are the
+    /// source files to which the system's spans refer.
     ///
     /// # Errors
     /// The first parameter without a value of its type, or an error in headers that depend on
@@ -83,11 +83,12 @@ impl Program {
         Self::compile(system, params, sources, None)
     }
 
-    /// Like [`Program::new`], for a program that counts its [branches](Program::branches).
+    /// Compiles `system` like [`Program::new`], and also records which
+    /// [branches](Program::branches) its processes take.
     ///
     /// # Errors
     /// As [`Program::new`].
-    pub fn counting(
+    pub fn with_coverage(
         system: &System,
         params: Vec<Value>,
         sources: &SourceMap,
@@ -103,28 +104,34 @@ impl Program {
     ) -> Result<Self, Unusable> {
         let types = Types::new(system);
         let fitted = system.params.iter().enumerate().map(|(index, param)| {
-            let value = params.get(index).and_then(|value| types.fitted(value, &param.ty));
+            let value = params.get(index).and_then(|value| types.coerce_to_type(value, &param.ty));
             let expected = param.ty.to_string();
             value.ok_or_else(|| Unusable::IllTyped { param: param.name.to_string(), expected })
         });
         let params = fitted.collect::<Result<Vec<_>, _>>()?;
-        let compiler = Compiler::new(sources, &types, Recursion::of(&system.functions));
-        let compiler = compiler.counting(branches.clone());
+        let compiler = Compiler::new(sources, &types, Recursion::analyse(&system.functions));
+        let compiler = compiler.with_coverage(branches.clone());
         let functions = (0..).map(ir::FunctionId).zip(&system.functions);
-        let functions = functions.map(|(id, function)| compiler.function(id, function));
+        let functions = functions.map(|(id, function)| compiler.compile_function(id, function));
         let compiled = Compiled {
-            guarded: params.iter().cloned().map(guarded).collect(),
-            plan: compiler.plan(system).map(|plan| Plan { opens: opens(&params), ..plan }),
+            guarded: params.iter().cloned().map(guard_parameter).collect(),
+            plan: compiler
+                .compile_plan(system)
+                .map(|plan| Plan { opens: supports_open_parts(&params), ..plan }),
             params,
             headers: Vec::new(),
             by_header: BTreeMap::new(),
             functions: functions.collect(),
-            kinds: system.machines.iter().map(|machine| kind(system, machine, &compiler)).collect(),
+            kinds: system
+                .machines
+                .iter()
+                .map(|machine| compile_machine_kind(system, machine, &compiler))
+                .collect(),
             root: system.root.index(),
-            asks_first: asks_first(&system[system.root]),
+            asks_first: tests_first_event(&system[system.root]),
             stored: None,
         };
-        let (headers, compiled) = headers(system, &compiler, compiled)?;
+        let (headers, compiled) = compute_headers(system, &compiler, compiled)?;
         let mut by_header = BTreeMap::new();
         for (index, header) in headers.iter().enumerate() {
             if let Some(other) = by_header.insert(header.clone(), index as u32) {
@@ -138,26 +145,31 @@ impl Program {
         Ok(Self { messages, compiled, branches })
     }
 
-    /// The same program, with processes whose states can be stored. `system` and
-    /// `sources` are those that it was compiled from.
+    /// Returns the program with support for saving and restoring the states of its processes.
+    /// `system` and `sources` must be the ones that it was compiled from.
     ///
     /// # Panics
     /// If there is already a process or another copy of the program.
-    pub fn stored(self, system: &System, sources: &SourceMap) -> Self {
+    pub fn with_storage(self, system: &System, sources: &SourceMap) -> Self {
         let compiled = self.compiled.into_inner().expect("the program is new");
         let compiled = Compiled { stored: Some(Stored::new(system, sources)), ..compiled };
         Self { messages: self.messages, compiled: Fixed::new(compiled), branches: self.branches }
     }
 
-    /// Like [`Self::stored`], with the bytes of a program that has Rust types with these labels;
-    /// `None` unless all of them are [payloads](evc_runtime::payload).
+    /// Adds storage like [`Self::with_storage`], in the encoding of a program whose Rust types have
+    /// these `labels`. Returns `None` unless all these types are [payloads](evc_runtime::payload).
     ///
     /// # Panics
-    /// As [`Self::stored`].
-    pub fn stored_as(self, system: &System, sources: &SourceMap, labels: &str) -> Option<Self> {
+    /// As [`Self::with_storage`].
+    pub fn with_storage_as(
+        self,
+        system: &System,
+        sources: &SourceMap,
+        labels: &str,
+    ) -> Option<Self> {
         let mut stored = Stored::new(system, sources);
         stored.types =
-            Some(stored.types.in_rust(system, labels)).filter(Types::has_only_payloads)?;
+            Some(stored.types.with_rust_types(system, labels)).filter(Types::has_only_payloads)?;
         let compiled = self.compiled.into_inner().expect("the program is new");
         let compiled = Fixed::new(Compiled { stored: Some(stored), ..compiled });
         let messages = self.messages.with_rust_types(system, labels, TypeNames::default());
@@ -169,8 +181,9 @@ impl Program {
         self.branches.as_ref()
     }
 
-    /// Whether both are one program, not only equal ones.
-    pub fn is(&self, other: &Self) -> bool {
+    /// Returns whether `self` and `other` share the same compiled code, rather than merely being
+    /// equal.
+    pub fn is_same_program(&self, other: &Self) -> bool {
         std::ptr::eq(&*self.compiled, &*other.compiled)
     }
 
@@ -179,23 +192,25 @@ impl Program {
         self.messages.clone()
     }
 
-    /// The process for a location; `None` where the specification puts none.
+    /// Creates the process at `loc`, or returns `None` if the specification places none there.
     ///
     /// # Errors
-    /// A fault in the placement, the initial state or the actions that it offers.
+    /// If the placement, the initial state or the offered actions fail to evaluate.
     pub fn at(&self, loc: Loc) -> Result<Option<Machine>, Fault> {
         Machine::at(&self.compiled, loc)
     }
 }
 
-/// Whether code can run with open parts: all functions among the parameters are guarded.
-fn opens(params: &[Value]) -> bool {
+/// Returns whether code can run with open parts. That requires every function in `params` to be a
+/// parameter itself, because only those are guarded.
+fn supports_open_parts(params: &[Value]) -> bool {
     let is_guarded = |value: &Value| matches!(value, Value::Function(_));
-    params.iter().all(|value| is_guarded(value) || !contents(value).has_function)
+    params.iter().all(|value| is_guarded(value) || !scan_contents(value).has_function)
 }
 
-/// The headers of the messages, computed if they depend on parameters.
-fn headers(
+/// Returns the header of each message, evaluating the headers that depend on parameters. Also hands
+/// `compiled` back.
+fn compute_headers(
     system: &System,
     compiler: &Compiler<'_>,
     compiled: Compiled,
@@ -205,15 +220,16 @@ fn headers(
     for message in &system.messages {
         let header = match &message.header {
             Declared::Literal(tokens) => Ok(Header::new(tokens.iter().map(|token| &**token))),
-            Declared::Computed(expr) => evaluated(&compiled, &compiler.expr(expr)).map(|value| {
-                let Value::List(tokens) = value else { return Header::new([]) };
-                let text = |token: &Value| match token {
-                    Value::Tok(token) => token.clone(),
-                    _ => Tok::new(""),
-                };
-                let tokens: Vec<Tok> = tokens.iter().map(text).collect();
-                Header::new(tokens.iter().map(Tok::as_str))
-            }),
+            Declared::Computed(expr) => eval_constant_code(&compiled, &compiler.compile_expr(expr))
+                .map(|value| {
+                    let Value::List(tokens) = value else { return Header::new([]) };
+                    let text = |token: &Value| match token {
+                        Value::Tok(token) => token.clone(),
+                        _ => Tok::new(""),
+                    };
+                    let tokens: Vec<Tok> = tokens.iter().map(text).collect();
+                    Header::new(tokens.iter().map(Tok::as_str))
+                }),
         };
         headers.push(
             header
@@ -226,21 +242,26 @@ fn headers(
 }
 
 /// Evaluates code that depends only on parameters.
-fn evaluated(compiled: &Fixed<Compiled>, code: &Code<Value>) -> Result<Value, Fault> {
+fn eval_constant_code(compiled: &Fixed<Compiled>, code: &Code<Value>) -> Result<Value, Fault> {
     let mut pool = Pool::default();
     let nothing = Message { index: None, body: Value::Unit, authentic: false };
     let event = Event::new(compiled, &nothing, false);
     // A header does not depend on a location.
     let scratch = pool.take(0, 0);
-    code(&mut Frame::closed(event, Loc::new("nowhere"), &[], scratch, &mut pool))
+    code(&mut Frame::without_effects(event, Loc::new("nowhere"), &[], scratch, &mut pool))
 }
 
-fn kind(system: &System, machine: &evc_ir::Machine, compiler: &Compiler<'_>) -> Kind {
+/// Compiles the placement, variables, groups and actions of `machine`.
+fn compile_machine_kind(
+    system: &System,
+    machine: &evc_ir::Machine,
+    compiler: &Compiler<'_>,
+) -> Kind {
     let mut actions: Vec<_> = system.messages.iter().map(|_| None).collect();
     let mut other = None;
     let mut offers = None;
     for action in &machine.actions {
-        let compiled = compiler.action(action);
+        let compiled = compiler.compile_action(action);
         match action.trigger {
             Trigger::Receive(id) => {
                 if let Some(slot) = actions.get_mut(id.index()) {
@@ -252,17 +273,18 @@ fn kind(system: &System, machine: &evc_ir::Machine, compiler: &Compiler<'_>) -> 
         }
     }
     let vars = machine.vars.iter();
-    let vars =
-        vars.map(|var| (var.name.to_string(), var.init.as_ref().map(|init| compiler.expr(init))));
+    let vars = vars.map(|var| {
+        (var.name.to_string(), var.init.as_ref().map(|init| compiler.compile_expr(init)))
+    });
     let groups = machine.groups.iter().map(|group| GroupKind {
         name: group.name.to_string(),
         kinds: group.machines.iter().map(|id| id.index()).collect(),
-        indexes: indexes(system, group),
+        indexes: required_indexes(system, group),
     });
     Kind {
         name: machine.name.to_string(),
         locals: machine.locals.len(),
-        placement: compiler.test(&machine.placement),
+        placement: compiler.compile_bool(&machine.placement),
         vars: vars.collect(),
         groups: groups.collect(),
         actions,
@@ -271,8 +293,9 @@ fn kind(system: &System, machine: &evc_ir::Machine, compiler: &Compiler<'_>) -> 
     }
 }
 
-/// The keys by which the machines of a group are looked up.
-fn indexes(system: &System, group: &evc_ir::Group) -> Vec<(usize, Vec<usize>)> {
+/// Returns the distinct indexes that `group` needs, each as a machine kind and the arguments that
+/// form the key.
+fn required_indexes(system: &System, group: &evc_ir::Group) -> Vec<(usize, Vec<usize>)> {
     let mut found = Vec::new();
     for id in &group.machines {
         for action in &system[*id].actions {
@@ -287,11 +310,13 @@ fn indexes(system: &System, group: &evc_ir::Group) -> Vec<(usize, Vec<usize>)> {
 }
 
 /// Whether any action of a machine tests for the first event.
-fn asks_first(machine: &ir::Machine) -> bool {
+fn tests_first_event(machine: &ir::Machine) -> bool {
     let mut asks = false;
     for action in &machine.actions {
         let mut see = |part: &ir::Expr| asks |= part.kind == ir::ExprKind::First;
-        action.guard.iter().for_each(|guard| ir::visit::each(guard, &mut see));
+        if let Some(guard) = &action.guard {
+            ir::visit::each_subexpr(guard, &mut see);
+        }
         ir::visit::each_expr(&action.body, &mut see);
     }
     asks

@@ -24,7 +24,7 @@ use crate::program::Program;
 use known::Known;
 use residue::Residue;
 
-/// The operations on the state that an action does for a message, in order.
+/// The operations on the state that an action performs for a message, in order.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Response(Vec<Operation>);
 
@@ -35,7 +35,7 @@ struct Operation {
     operands: Vec<Operand>,
 }
 
-/// The place of an operation in an action: the address of an expression or statement, and a number
+/// Identifies an operation in an action: the address of an expression or statement, and a number
 /// that distinguishes the operations there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Place {
@@ -49,7 +49,7 @@ enum Place {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Operand {
     Known(Value),
-    /// The result of the operation with that number.
+    /// The result of the operation with this index.
     Result(usize),
     Tuple(Vec<Operand>),
     Inl(Box<Operand>),
@@ -57,45 +57,47 @@ enum Operand {
 }
 
 impl Operand {
-    /// Whether it contains the result of one of these operations.
-    fn contains(&self, numbers: &BTreeSet<usize>) -> bool {
+    /// Returns whether the operand contains the result of an operation whose index is in `numbers`.
+    fn uses_any_result(&self, numbers: &BTreeSet<usize>) -> bool {
         match self {
             Self::Known(_) => false,
             Self::Result(number) => numbers.contains(number),
-            Self::Tuple(parts) => parts.iter().any(|part| part.contains(numbers)),
-            Self::Inl(inner) | Self::Inr(inner) => inner.contains(numbers),
+            Self::Tuple(parts) => parts.iter().any(|part| part.uses_any_result(numbers)),
+            Self::Inl(inner) | Self::Inr(inner) => inner.uses_any_result(numbers),
         }
     }
 }
 
-/// The responses of the processes of a system.
+/// Computes the responses of a system's processes to messages.
 pub struct Responses<'s> {
     system: Arc<System>,
     known: Known<'s>,
 }
 
 impl<'s> Responses<'s> {
-    /// The responses of a program, which was compiled from this system and these sources.
+    /// Prepares to compute the responses of `program`, which was compiled from `system` and
+    /// `sources`.
     pub fn new(program: &Program, system: System, sources: &'s SourceMap) -> Self {
         let known = Known::new(program, &system, sources);
         Self { system: Arc::new(system), known }
     }
 
-    /// The response of the process at a location to a message. `None` if the process spawns others,
-    /// or the response has too many operations.
-    pub fn of(&self, at: Loc, message: &Message) -> Option<Response> {
+    /// Returns the response of the process at location `at` to `message`. Returns `None` if the
+    /// process spawns others, or the response has too many operations.
+    pub fn response_to(&self, at: Loc, message: &Message) -> Option<Response> {
         let root = &self.system[self.system.root];
-        let Some(action) = root.on(MessageId(message.index?)) else {
+        let Some(action) = root.action_for_message(MessageId(message.index?)) else {
             return Some(Response(Vec::new()));
         };
-        Residue::new(&self.system, &self.known, at).of(action, message)
+        Residue::new(&self.system, &self.known, at).into_response(action, message)
     }
 
-    /// Whether the response of the process at a location to a message can depend on the body.
-    pub fn look_at(&self, at: Loc, message: MessageId) -> bool {
-        let action = self.system[self.system.root].on(message);
+    /// Returns whether the response of the process at location `at` to `message` can depend on the
+    /// message's body.
+    pub fn depends_on_body(&self, at: Loc, message: MessageId) -> bool {
+        let action = self.system[self.system.root].action_for_message(message);
         action.is_some_and(|action| {
-            Residue::new(&self.system, &self.known, at).looks_at_message(action)
+            Residue::new(&self.system, &self.known, at).depends_on_message(action)
         })
     }
 }

@@ -27,10 +27,10 @@ struct Declared {
     naturals: Option<String>,
 }
 
-/// The messages of a system for which no parameters are known. A header that depends on them is
-/// replaced by the name of its message.
+/// Returns the message table of `system` when its parameters are not known. A header that depends
+/// on parameters is replaced by the name of its message.
 pub fn table(system: &System) -> Table {
-    let header = |message: &evc_ir::Message| match message.header.literal() {
+    let header = |message: &evc_ir::Message| match message.header.literal_tokens() {
         Some(tokens) => Header::new(tokens.iter().map(|token| &**token)),
         None => Header::new([&*message.name]),
     };
@@ -58,8 +58,8 @@ impl Messages {
         let declared = system.messages.iter().zip(headers).map(|(message, header)| Declared {
             header: header.clone(),
             ty: message.ty.clone(),
-            text: types.text(&message.ty),
-            carries: types.holds_messages(&message.ty),
+            text: types.describe_type(&message.ty),
+            carries: types.may_contain_messages(&message.ty),
             is_action: message.direction == Direction::Action,
             has_range: message.has_range,
             is_deadline: message.is_deadline,
@@ -69,17 +69,18 @@ impl Messages {
         let declared: Vec<_> = declared.collect();
         let has_signed_values = declared.iter().any(|message| mentions_signed(&message.text));
         let boot = Header::boot();
-        let authenticates = system.authenticates();
+        let authenticates = system.uses_authentication();
         let type_names = TypeNames::default();
         Self { declared, types, boot, authenticates, has_signed_values, labels: None, type_names }
     }
 
-    /// The same messages, for a client of programs that have Rust types for the type parameters of
-    /// the system. Unless such a type is a [payload](evc_runtime::payload), a message with a value
-    /// of it cannot be made. It is decoded only to be shown, and has to fill the input.
+    /// Adapts the schema for a client of programs that have Rust types for the system's type
+    /// parameters. Unless such a type is a [payload](evc_runtime::payload), a message with a value
+    /// of it cannot be created. Such a value is decoded only for display, and must take up the rest
+    /// of the input.
     #[must_use]
     pub fn with_rust_types(self, system: &System, labels: &str, type_names: TypeNames) -> Self {
-        let types = self.types.in_rust(system, labels);
+        let types = self.types.with_rust_types(system, labels);
         Self { types, labels: Some(labels.to_owned()), type_names, ..self }
     }
 
@@ -89,7 +90,7 @@ impl Messages {
         let mut attempt = input.clone();
         match self.types.decode(ty, &mut attempt) {
             // A signature cannot be verified without the value.
-            Ok(body) if !attempt.has_signed() || self.types.has(&body, ty) => {
+            Ok(body) if !attempt.has_signed() || self.types.has_type(&body, ty) => {
                 *input = attempt;
                 Ok(body)
             }
@@ -97,29 +98,31 @@ impl Messages {
         }
     }
 
-    fn declared(&self, msg: &Message) -> Option<&Declared> {
+    fn declaration_of(&self, msg: &Message) -> Option<&Declared> {
         self.declared.get(msg.index? as usize)
     }
 
-    /// Whether the body of every message in a value has the type that its header requires. Messages
-    /// with unknown headers are accepted: they may be for other receivers.
-    fn carries_well(&self, value: &Value) -> bool {
-        let all = |values: &[Value]| values.iter().all(|value| self.carries_well(value));
+    /// Returns whether every message nested in `value` has a body of the type that its header
+    /// requires. Messages with unknown headers are accepted, because they may be for other
+    /// receivers.
+    fn are_nested_messages_valid(&self, value: &Value) -> bool {
+        let all =
+            |values: &[Value]| values.iter().all(|value| self.are_nested_messages_valid(value));
         match value {
             Value::Msg(msg) => {
                 let declared = self.declared.iter().find(|declared| declared.header == msg.header);
-                declared.is_none_or(|declared| self.types.has(&msg.body, &declared.ty))
-                    && self.carries_well(&msg.body)
+                declared.is_none_or(|declared| self.types.has_type(&msg.body, &declared.ty))
+                    && self.are_nested_messages_valid(&msg.body)
             }
             Value::Tuple(values) | Value::List(values) | Value::Bag(values) => all(values),
             Value::Record(record) => all(record.values()),
             Value::Inl(value) | Value::Inr(value) | Value::Data(_, value) => {
-                self.carries_well(value)
+                self.are_nested_messages_valid(value)
             }
-            Value::Signed(signed) => self.carries_well(signed.content()),
-            Value::Map(entries) => entries
-                .iter()
-                .all(|(key, value)| self.carries_well(key) && self.carries_well(value)),
+            Value::Signed(signed) => self.are_nested_messages_valid(signed.content()),
+            Value::Map(entries) => entries.iter().all(|(key, value)| {
+                self.are_nested_messages_valid(key) && self.are_nested_messages_valid(value)
+            }),
             _ => true,
         }
     }
@@ -160,7 +163,7 @@ impl Schema for Messages {
     }
 
     fn header<'a>(&'a self, msg: &'a Message) -> &'a Header {
-        self.declared(msg).map_or(&self.boot, |declared| &declared.header)
+        self.declaration_of(msg).map_or(&self.boot, |declared| &declared.header)
     }
 
     fn body(&self, msg: &Message) -> Value {
@@ -168,15 +171,15 @@ impl Schema for Messages {
     }
 
     fn is_action(&self, msg: &Message) -> bool {
-        self.declared(msg).is_some_and(|declared| declared.is_action)
+        self.declaration_of(msg).is_some_and(|declared| declared.is_action)
     }
 
     fn is_deadline(&self, msg: &Message) -> bool {
-        self.declared(msg).is_some_and(|declared| declared.is_deadline)
+        self.declaration_of(msg).is_some_and(|declared| declared.is_deadline)
     }
 
     fn has_range(&self, msg: &Message) -> bool {
-        self.declared(msg).is_some_and(|declared| declared.has_range)
+        self.declaration_of(msg).is_some_and(|declared| declared.has_range)
     }
 
     fn authentic(&self, msg: &Message) -> bool {
@@ -200,8 +203,10 @@ impl Schema for Messages {
         let Some((index, declared)) = found else {
             return Err(SchemaError::UnknownHeader(header.clone()));
         };
-        let body = self.types.fitted(body, &declared.ty);
-        let Some(body) = body.filter(|body| !declared.carries || self.carries_well(body)) else {
+        let body = self.types.coerce_to_type(body, &declared.ty);
+        let Some(body) =
+            body.filter(|body| !declared.carries || self.are_nested_messages_valid(body))
+        else {
             let header = header.clone();
             let expected = declared.ty.to_string();
             return Err(SchemaError::BodyType { header, expected });
@@ -210,7 +215,7 @@ impl Schema for Messages {
     }
 
     fn encode(&self, msg: &Message, out: &mut Vec<u8>) {
-        if let (Some(index), Some(declared)) = (msg.index, self.declared(msg)) {
+        if let (Some(index), Some(declared)) = (msg.index, self.declaration_of(msg)) {
             wire::put_variant(index, out);
             self.types.encode(&msg.body, &declared.ty, out);
         }
@@ -220,11 +225,12 @@ impl Schema for Messages {
         let index = input.take_variant()?;
         let declared = self.declared.get(index as usize);
         let declared = declared.ok_or(WireError::UnknownMessage(index))?;
-        let body = match self.labels.is_some() && self.types.holds_rust_types(&declared.ty) {
-            true => self.decode_with_bytes(&declared.ty, input)?,
-            false => self.types.decode(&declared.ty, input)?,
+        let body = if self.labels.is_some() && self.types.may_contain_rust_types(&declared.ty) {
+            self.decode_with_bytes(&declared.ty, input)?
+        } else {
+            self.types.decode(&declared.ty, input)?
         };
-        if declared.carries && !self.carries_well(&body) {
+        if declared.carries && !self.are_nested_messages_valid(&body) {
             return Err(WireError::CarriedMessage);
         }
         Ok(Message { index: Some(index), body, authentic: false })

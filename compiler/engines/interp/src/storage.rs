@@ -8,12 +8,12 @@ use crate::execution::instance::Instance;
 use crate::execution::instance::group::Group;
 use crate::stored::Stored;
 
-/// Appends the variables and groups of a machine.
+/// Appends the encoded variables and spawned machines of `instance` to `out`.
 pub(crate) fn save(stored: &Stored, instance: &Instance, out: &mut Vec<u8>) {
-    for (value, ty) in instance.vars.iter().zip(stored.types_of(instance.kind)) {
+    for (value, ty) in instance.vars.iter().zip(stored.variable_types(instance.kind)) {
         stored.types.encode(value, ty, out);
     }
-    let groups = instance.groups.iter().zip(stored.groups_of(instance.kind));
+    let groups = instance.groups.iter().zip(stored.groups_in_use(instance.kind));
     for (group, _) in groups.filter(|(_, has_machines)| **has_machines) {
         wire::put_len(group.children().count(), out);
         for child in group.children() {
@@ -25,7 +25,8 @@ pub(crate) fn save(stored: &Stored, instance: &Instance, out: &mut Vec<u8>) {
     }
 }
 
-/// Reads the variables and groups of a machine into a new one of the same kind.
+/// Decodes variables and spawned machines from `input` into `instance`, a new machine of the kind
+/// that was saved.
 ///
 /// # Errors
 /// If the bytes are not those of such a machine.
@@ -35,10 +36,10 @@ pub(crate) fn load(
     instance: &mut Instance,
     input: &mut Reader<'_>,
 ) -> Result<(), WireError> {
-    let types = stored.types_of(instance.kind).iter();
+    let types = stored.variable_types(instance.kind).iter();
     instance.vars = types.map(|ty| stored.types.decode(ty, input)).collect::<Result<_, _>>()?;
     instance.groups = compiled.kind(instance.kind).groups.iter().map(Group::new).collect();
-    let groups = instance.groups.iter_mut().zip(stored.groups_of(instance.kind));
+    let groups = instance.groups.iter_mut().zip(stored.groups_in_use(instance.kind));
     for (group, _) in groups.filter(|(_, has_machines)| **has_machines) {
         for _ in 0..input.take_len()? {
             let number = input.take_variant()?;
@@ -48,7 +49,7 @@ pub(crate) fn load(
             load(stored, compiled, &mut child, input)?;
             group.spawn(child);
         }
-        group.keep();
+        group.commit();
     }
     Ok(())
 }

@@ -23,19 +23,24 @@ impl Stored {
         let vars = machines.map(|machine| machine.vars.iter().map(|var| var.ty.clone()).collect());
         let groups = system.machines.iter().map(|machine| {
             let ids = (0..machine.groups.len() as u32).map(GroupId);
-            ids.map(|id| !machine.spawns(Some(id)).is_empty()).collect()
+            ids.map(|id| !machine.spawned_machines(Some(id)).is_empty()).collect()
         });
         let vars = vars.collect();
         let groups = groups.collect();
-        Self { storage: Storage::of(system, sources), types: Types::new(system), vars, groups }
+        Self {
+            storage: Storage::describe(system, sources),
+            types: Types::new(system),
+            vars,
+            groups,
+        }
     }
 
-    /// Whether each group of a kind can have machines.
-    pub fn groups_of(&self, kind: usize) -> &[bool] {
+    /// Returns, for each group of machine `kind`, whether it can contain machines.
+    pub fn groups_in_use(&self, kind: usize) -> &[bool] {
         self.groups.get(kind).expect("every kind of machine has a list of groups")
     }
 
-    pub fn types_of(&self, kind: usize) -> &[Ty] {
+    pub fn variable_types(&self, kind: usize) -> &[Ty] {
         self.vars.get(kind).expect("every kind of machine has a list of variables")
     }
 }

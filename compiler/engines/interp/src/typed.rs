@@ -12,7 +12,7 @@ use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Bytes, Datum, Digest, Map, Signed, Tok, Value};
 use smol_str::SmolStr;
 
-/// The declared types of a system. Those that are no data types are opaque.
+/// The declared types of a system. All but the data types are opaque.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Types {
     /// The constructors of the data types, each with the type of its argument.
@@ -21,15 +21,16 @@ pub(crate) struct Types {
     fields: Arc<BTreeMap<Vec<SmolStr>, Fields>>,
     /// The type parameters.
     parameters: Arc<[SmolStr]>,
-    /// The type parameters for which the other program has Rust types. No value here has such a
-    /// type, and a decoder takes all remaining bytes for one.
+    /// The type parameters for which the other program has Rust types. The interpreter has no
+    /// values of such a type, and decodes one by taking all remaining bytes.
     in_rust: Arc<BTreeSet<SmolStr>>,
-    /// The type parameters for which it has payloads instead.
+    /// The type parameters for which the other program has payload types instead.
     payloads: Arc<BTreeMap<SmolStr, Payload>>,
 }
 
-/// The labels in the text of a tuple of them.
-fn labels(tuple: &str) -> impl Iterator<Item = &str> {
+/// Splits the text of a `tuple` of type labels at its top-level commas. For example, `(A, B<C, D>)`
+/// gives `A` and `B<C, D>`.
+fn split_labels(tuple: &str) -> impl Iterator<Item = &str> {
     let inner = tuple.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')).unwrap_or(tuple);
     let mut depth = 0_usize;
     let labels = inner.split(move |sign| {
@@ -43,7 +44,8 @@ fn labels(tuple: &str) -> impl Iterator<Item = &str> {
     labels.map(str::trim).filter(|label| !label.is_empty())
 }
 
-/// All remaining bytes as a value, to be shown: a string with a character for each.
+/// Consumes all remaining bytes of `input`, and returns them for display as a string with one
+/// character per byte.
 pub(crate) fn remaining_bytes(input: &mut Reader<'_>) -> Result<Value, WireError> {
     Ok(Bytes::copy_from_slice(input.take_bytes(input.remaining())?).to_value())
 }
@@ -61,19 +63,19 @@ impl Types {
         let vars = system.machines.iter().flat_map(|machine| &machine.vars).map(|var| &var.ty);
         let mut fields = BTreeMap::new();
         for ty in messages.chain(vars) {
-            types.each_part(ty, &mut |part| {
-                fields.extend(part.fields().map(|names| (names.to_vec(), Fields::new(names))));
+            types.for_each_nested_type(ty, &mut |part| {
+                fields.extend(part.field_names().map(|names| (names.to_vec(), Fields::new(names))));
             });
         }
         Self { fields: Arc::new(fields), ..types }
     }
 
-    /// The same types, for a program that has Rust types for the type parameters of the system.
-    /// `tuple` has the labels of those in messages.
-    pub fn in_rust(self, system: &System, tuple: &str) -> Self {
+    /// Adapts the types to a program that has Rust types for the system's type parameters. `tuple`
+    /// lists the labels of the type parameters that occur in messages.
+    pub fn with_rust_types(self, system: &System, tuple: &str) -> Self {
         let mut sent = BTreeSet::new();
         for message in &system.messages {
-            self.each_part(&message.ty, &mut |ty| {
+            self.for_each_nested_type(&message.ty, &mut |ty| {
                 if let Ty::Named(name) = ty {
                     sent.insert(name.clone());
                 }
@@ -81,83 +83,96 @@ impl Types {
         }
         let sent: Vec<_> = self.parameters.iter().filter(|name| sent.contains(*name)).collect();
         // Another version may have other type parameters.
-        let fits = sent.len() == labels(tuple).count();
-        let labelled = sent.into_iter().zip(labels(tuple)).filter(|_| fits);
-        let payloads: BTreeMap<_, _> = labelled
-            .filter_map(|(name, label)| Some((name.clone(), Payload::labelled(label)?)))
-            .collect();
+        let payloads: BTreeMap<_, _> = if sent.len() == split_labels(tuple).count() {
+            sent.into_iter()
+                .zip(split_labels(tuple))
+                .filter_map(|(name, label)| Some((name.clone(), Payload::labelled(label)?)))
+                .collect()
+        } else {
+            BTreeMap::new()
+        };
         let in_rust = self.parameters.iter().filter(|name| !payloads.contains_key(*name)).cloned();
         Self { in_rust: Arc::new(in_rust.collect()), payloads: Arc::new(payloads), ..self }
     }
 
-    /// Whether the other program has no Rust types but payloads.
+    /// Returns whether all Rust types of the other program are payloads.
     pub fn has_only_payloads(&self) -> bool {
         self.in_rust.is_empty()
     }
 
     /// The codecs of the type parameters.
     pub fn codecs(&self) -> Vec<Codec> {
-        // No message has a value of a Rust type that is no payload.
-        let codec = |name: &SmolStr| self.codec(name).unwrap_or_else(|| Codec::of::<Value>(name));
+        // No message has a value of a Rust type that is not a payload.
+        let codec =
+            |name: &SmolStr| self.payload_codec(name).unwrap_or_else(|| Codec::of::<Value>(name));
         self.parameters.iter().map(codec).collect()
     }
 
-    /// The codec of a type parameter that is a payload.
-    fn codec(&self, name: &str) -> Option<Codec> {
+    /// Returns the codec of the type parameter `name`, if it is a payload.
+    fn payload_codec(&self, name: &str) -> Option<Codec> {
         self.payloads.get(name).map(|payload| payload.codec(name))
     }
 
-    /// Whether values of a type may contain those of Rust types.
-    pub fn holds_rust_types(&self, ty: &Ty) -> bool {
+    /// Returns whether values of `ty` may contain values of Rust types.
+    pub fn may_contain_rust_types(&self, ty: &Ty) -> bool {
         let mut holds = false;
-        self.each_part(ty, &mut |ty| {
+        self.for_each_nested_type(ty, &mut |ty| {
             holds |= matches!(ty, Ty::Named(name) if self.in_rust.contains(name));
         });
         holds
     }
 
-    /// The fields of a record type.
-    fn fields(&self, ty: &Ty) -> Option<Fields> {
-        let names = ty.fields()?;
+    /// Returns the shared field names of `ty`, if it is a record type.
+    fn record_fields(&self, ty: &Ty) -> Option<Fields> {
+        let names = ty.field_names()?;
         Some(self.fields.get(names).cloned().unwrap_or_else(|| Fields::new(names)))
     }
 
-    /// Converts a value from outside to the type `ty`; `None` if it does not fit. A text may give
-    /// the fields of a record in any order, a constructor for a function, and a string for a
-    /// payload.
-    pub fn fitted(&self, value: &Value, ty: &Ty) -> Option<Value> {
-        if self.has(value, ty) {
+    /// Converts an external `value` to type `ty`, or returns `None` if it does not fit. The value
+    /// may have the fields of a record in any order, a constructor in place of a function, and a
+    /// string in place of a payload.
+    pub fn coerce_to_type(&self, value: &Value, ty: &Ty) -> Option<Value> {
+        if self.has_type(value, ty) {
             return Some(value.clone());
         }
-        Some(self.in_order(value, ty)).filter(|value| self.has(value, ty))
+        Some(self.normalise_for_type(value, ty)).filter(|value| self.has_type(value, ty))
     }
 
-    /// A value with the fields of its records in the order of its type.
-    fn in_order(&self, value: &Value, ty: &Ty) -> Value {
+    /// Returns `value` with record fields in the order of `ty`, and with functions and payloads
+    /// converted from their textual forms. Parts that do not fit are left unchanged.
+    fn normalise_for_type(&self, value: &Value, ty: &Ty) -> Value {
         let all = |values: &[Value], ty| {
-            values.iter().map(|element| self.in_order(element, ty)).collect()
+            values.iter().map(|element| self.normalise_for_type(element, ty)).collect()
         };
         match (value, ty) {
             (Value::Record(record), Ty::Record(names, types))
                 if let Some(values) = record.in_order(names) =>
             {
                 let values = values.into_iter().zip(types.iter());
-                let values = values.map(|(field, ty)| self.in_order(field, ty));
-                Value::product(self.fields(ty).as_ref(), values)
+                let values = values.map(|(field, ty)| self.normalise_for_type(field, ty));
+                Value::product(self.record_fields(ty).as_ref(), values)
             }
             (Value::Tuple(parts), Ty::Tuple(types)) if parts.len() == types.len() => Value::tuple(
-                parts.iter().zip(types.iter()).map(|(part, ty)| self.in_order(part, ty)),
+                parts.iter().zip(types.iter()).map(|(part, ty)| self.normalise_for_type(part, ty)),
             ),
             (Value::List(elements), Ty::List(ty)) => Value::List(all(elements, ty)),
             (Value::Bag(elements), Ty::Bag(ty)) => Value::Bag(all(elements, ty)),
             (Value::Map(entries), Ty::Map(key, item)) => {
-                let entry = |(k, v)| (self.in_order(k, key), self.in_order(v, item));
+                let entry =
+                    |(k, v)| (self.normalise_for_type(k, key), self.normalise_for_type(v, item));
                 Value::Map(entries.iter().map(entry).collect())
             }
-            (Value::Inl(inner), Ty::Sum(ty, _)) => Value::Inl(self.in_order(inner, ty).into()),
-            (Value::Inr(inner), Ty::Sum(_, ty)) => Value::Inr(self.in_order(inner, ty).into()),
-            (Value::Signed(signed), Ty::Signed(ty)) if !self.has(signed.content(), ty) => {
-                Value::Signed(Signed::new(*signed.signer(), self.in_order(signed.content(), ty)))
+            (Value::Inl(inner), Ty::Sum(ty, _)) => {
+                Value::Inl(self.normalise_for_type(inner, ty).into())
+            }
+            (Value::Inr(inner), Ty::Sum(_, ty)) => {
+                Value::Inr(self.normalise_for_type(inner, ty).into())
+            }
+            (Value::Signed(signed), Ty::Signed(ty)) if !self.has_type(signed.content(), ty) => {
+                Value::Signed(Signed::new(
+                    *signed.signer(),
+                    self.normalise_for_type(signed.content(), ty),
+                ))
             }
             (_, Ty::Function(..)) if let Some(function) = evc_runtime::text::function(value) => {
                 Value::Function(function)
@@ -168,7 +183,9 @@ impl Types {
             (Value::Data(tag, inner), Ty::Named(name)) => {
                 let mut constructors = self.data.get(name).into_iter().flatten();
                 match constructors.find(|(name, _)| name == tag.as_str()) {
-                    Some((_, ty)) => Value::Data(tag.clone(), self.in_order(inner, ty).into()),
+                    Some((_, ty)) => {
+                        Value::Data(tag.clone(), self.normalise_for_type(inner, ty).into())
+                    }
                     None => value.clone(),
                 }
             }
@@ -176,11 +193,11 @@ impl Types {
         }
     }
 
-    /// The text of a type, including the constructors of all data types in it. Nodes with equal
+    /// Returns `ty` as text, including the constructors of all data types in it. Nodes with equal
     /// texts can exchange values of the type.
-    pub fn text(&self, ty: &Ty) -> String {
+    pub fn describe_type(&self, ty: &Ty) -> String {
         let mut text = ty.to_string();
-        self.each_part(ty, &mut |ty| {
+        self.for_each_nested_type(ty, &mut |ty| {
             if let Ty::Named(name) = ty
                 && let Some(constructors) = self.data.get(name)
             {
@@ -194,14 +211,15 @@ impl Types {
     }
 
     /// Whether values of a type may contain messages.
-    pub fn holds_messages(&self, ty: &Ty) -> bool {
+    pub fn may_contain_messages(&self, ty: &Ty) -> bool {
         let mut holds = false;
-        self.each_part(ty, &mut |ty| holds |= *ty == Ty::Msg);
+        self.for_each_nested_type(ty, &mut |ty| holds |= *ty == Ty::Msg);
         holds
     }
 
-    /// Calls `f` on a type and all types that its values may contain; once on each data type.
-    fn each_part(&self, ty: &Ty, f: &mut dyn FnMut(&Ty)) {
+    /// Calls `f` on `ty` and on every type that its values may contain. Each data type is visited
+    /// once.
+    fn for_each_nested_type(&self, ty: &Ty, f: &mut dyn FnMut(&Ty)) {
         let mut seen = Vec::new();
         let mut next = vec![ty];
         while let Some(ty) = next.pop() {
@@ -217,9 +235,9 @@ impl Types {
         }
     }
 
-    /// Whether a value has a type. Argument and result types of functions are not checked, and
-    /// neither are values of types that a configuration sets.
-    pub fn has(&self, value: &Value, ty: &Ty) -> bool {
+    /// Returns whether `value` has type `ty`. Argument and result types of functions are not
+    /// checked, and neither are values of types that a configuration sets.
+    pub fn has_type(&self, value: &Value, ty: &Ty) -> bool {
         match (value, ty) {
             (Value::Unit, Ty::Unit)
             | (Value::Bool(_), Ty::Bool)
@@ -233,7 +251,7 @@ impl Types {
             | (Value::Function(_), Ty::Function(..)) => true,
             (Value::Tuple(parts), Ty::Tuple(types)) => {
                 parts.len() == types.len()
-                    && parts.iter().zip(types.iter()).all(|(part, ty)| self.has(part, ty))
+                    && parts.iter().zip(types.iter()).all(|(part, ty)| self.has_type(part, ty))
             }
             (Value::Record(record), Ty::Record(fields, types)) => {
                 record.has_fields(fields)
@@ -241,25 +259,25 @@ impl Types {
                         .values()
                         .iter()
                         .zip(types.iter())
-                        .all(|(field, ty)| self.has(field, ty))
+                        .all(|(field, ty)| self.has_type(field, ty))
             }
             (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
-                elements.iter().all(|element| self.has(element, ty))
+                elements.iter().all(|element| self.has_type(element, ty))
             }
             (Value::Map(entries), Ty::Map(key, value)) => {
-                entries.iter().all(|(k, v)| self.has(k, key) && self.has(v, value))
+                entries.iter().all(|(k, v)| self.has_type(k, key) && self.has_type(v, value))
             }
             (Value::Inl(inner), Ty::Sum(ty, _)) | (Value::Inr(inner), Ty::Sum(_, ty)) => {
-                self.has(inner, ty)
+                self.has_type(inner, ty)
             }
-            (Value::Signed(signed), Ty::Signed(ty)) => self.has(signed.content(), ty),
+            (Value::Signed(signed), Ty::Signed(ty)) => self.has_type(signed.content(), ty),
             (value, Ty::Named(name)) => match (self.data.get(name), value) {
                 (Some(constructors), Value::Data(tag, inner)) => {
                     let found = constructors.iter().find(|(name, _)| name == tag.as_str());
-                    found.is_some_and(|(_, ty)| self.has(inner, ty))
+                    found.is_some_and(|(_, ty)| self.has_type(inner, ty))
                 }
                 (Some(_), _) => false,
-                (None, _) if let Some(codec) = self.codec(name) => {
+                (None, _) if let Some(codec) = self.payload_codec(name) => {
                     codec.encode(value, &mut Vec::new()).is_some()
                 }
                 (None, _) => !self.in_rust.contains(name),
@@ -290,14 +308,16 @@ impl Types {
             }
             (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
                 wire::put_len(elements.len(), out);
-                elements.iter().for_each(|element| self.encode(element, ty, out));
+                for element in elements.iter() {
+                    self.encode(element, ty, out);
+                }
             }
             (Value::Map(entries), Ty::Map(key, value)) => {
                 wire::put_len(entries.len(), out);
-                entries.iter().for_each(|(k, v)| {
+                for (k, v) in entries {
                     self.encode(k, key, out);
                     self.encode(v, value, out);
-                });
+                }
             }
             (Value::Digest(digest), Ty::Digest) => digest.encode(out),
             (Value::Signed(signed), Ty::Signed(ty)) => {
@@ -319,7 +339,7 @@ impl Types {
                     self.encode(inner, ty, out);
                 }
             }
-            (value, Ty::Named(name)) if let Some(codec) = self.codec(name) => {
+            (value, Ty::Named(name)) if let Some(codec) = self.payload_codec(name) => {
                 codec.encode(value, out).expect("a value in a message is of its type");
             }
             // The encoding of these values includes their structure.
@@ -334,7 +354,7 @@ impl Types {
     /// If the bytes are not an encoding of such a value.
     pub fn decode(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Value, WireError> {
         Ok(match ty {
-            // Functions have no encoding: lowering refuses messages that contain them.
+            // Functions have no encoding: lowering rejects messages that contain them.
             Ty::Function(..) => return Err(WireError::UnknownVariant(0)),
             Ty::Unit => Value::Unit,
             Ty::Bool => Value::Bool(input.take_bool()?),
@@ -346,10 +366,10 @@ impl Types {
             Ty::Tuple(types) | Ty::Record(_, types) => {
                 let parts: Result<Vec<_>, _> =
                     types.iter().map(|ty| self.decode(ty, input)).collect();
-                Value::product(self.fields(ty).as_ref(), parts?)
+                Value::product(self.record_fields(ty).as_ref(), parts?)
             }
-            Ty::List(ty) => Value::List(self.elements(ty, input)?),
-            Ty::Bag(ty) => Value::Bag(self.elements(ty, input)?),
+            Ty::List(ty) => Value::List(self.decode_elements(ty, input)?),
+            Ty::Bag(ty) => Value::Bag(self.decode_elements(ty, input)?),
             Ty::Map(key, value) => {
                 let mut entries = Map::EMPTY;
                 for _ in 0..input.take_len()? {
@@ -378,7 +398,7 @@ impl Types {
                 0 => return Err(WireError::Truncated),
                 _ => remaining_bytes(input)?,
             },
-            Ty::Named(name) if let Some(codec) = self.codec(name) => codec.decode(input)?,
+            Ty::Named(name) if let Some(codec) = self.payload_codec(name) => codec.decode(input)?,
             Ty::Named(_) => Value::decode(input)?,
             Ty::Msg => match Value::decode(input)? {
                 // Messages from outside are not authentic, whatever they claim.
@@ -391,7 +411,8 @@ impl Types {
         })
     }
 
-    fn elements(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Arc<[Value]>, WireError> {
+    /// Decodes a length, and then that many elements of type `ty`.
+    fn decode_elements(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Arc<[Value]>, WireError> {
         let length = input.take_len()?;
         if length > input.remaining() {
             // Either the elements have no bytes, or the length is wrong.

@@ -1,9 +1,9 @@
 //! Converts between the evaluator's values ([`Meaning`](crate::meaning::Meaning)) and values from
 //! outside.
 //!
-//! Both directions follow the type. Values cross only in parameters and message bodies, whose types
-//! have no variables. Values of a type parameter, and those of an implementation of sets or maps,
-//! are converted without type information.
+//! Both directions are guided by the type. Values are converted only for parameters and message
+//! bodies, whose types have no variables. Values of a type parameter, and values of a set or map
+//! implementation, are converted without type information.
 
 use std::sync::Arc;
 
@@ -17,7 +17,8 @@ use crate::equality::structure;
 use crate::meaning::{self, Meaning, Message, Operator, Signature};
 
 impl Signature {
-    /// The type of the value.
+    /// Returns the function type, or for an equality decider, the type of the values that it
+    /// compares.
     pub fn ty(self) -> TyId {
         match self {
             Self::Arrow(ty) | Self::Decider(ty) | Self::Decided(ty) => ty,
@@ -25,12 +26,12 @@ impl Signature {
     }
 }
 
-/// Converts a value, if it has that type. The results of a function can only be checked each time
-/// it is applied.
-pub(crate) fn enter(reference: &Reference, value: &Value, ty: TyId) -> Option<Meaning> {
+/// Converts an external `value` to the evaluator's representation, or returns `None` if it does not
+/// have type `ty`. A function's results can only be checked each time it is applied.
+pub(crate) fn import_value(reference: &Reference, value: &Value, ty: TyId) -> Option<Meaning> {
     let types = &reference.program.hir.types;
     let all = |values: &[Value], ty| -> Option<Vec<Meaning>> {
-        values.iter().map(|value| enter(reference, value, ty)).collect()
+        values.iter().map(|value| import_value(reference, value, ty)).collect()
     };
     let View::Con(con, args) = types.view(ty) else { return None };
     Some(match (con, args, value) {
@@ -45,65 +46,67 @@ pub(crate) fn enter(reference: &Reference, value: &Value, ty: TyId) -> Option<Me
         (Con::List, [element], Value::List(values)) => Meaning::list(all(values, *element)?),
         (Con::Bag, [element], Value::Bag(values)) => Meaning::Bag(all(values, *element)?.into()),
         (Con::Sum, [ty, _], Value::Inl(value)) => {
-            Meaning::Inl(enter(reference, value, *ty)?.into())
+            Meaning::Inl(import_value(reference, value, *ty)?.into())
         }
         (Con::Sum, [_, ty], Value::Inr(value)) => {
-            Meaning::Inr(enter(reference, value, *ty)?.into())
+            Meaning::Inr(import_value(reference, value, *ty)?.into())
         }
-        (Con::Arrow, _, value) => enter_function(value, Signature::Arrow(ty))?,
-        (Con::Deq, [ty], value) => enter_function(value, Signature::Decider(*ty))?,
+        (Con::Arrow, _, value) => import_function(value, Signature::Arrow(ty))?,
+        (Con::Deq, [ty], value) => import_function(value, Signature::Decider(*ty))?,
         (Con::Product, _, Value::Tuple(values)) => {
-            let components = types.components(ty);
+            let components = types.product_components(ty);
             let (last, firsts) = components.split_last()?;
             let (before, rest) = values.split_at_checked(firsts.len())?;
             let mut parts = Vec::new();
             for (value, ty) in before.iter().zip(firsts) {
-                parts.push(enter(reference, value, *ty)?);
+                parts.push(import_value(reference, value, *ty)?);
             }
             parts.push(match rest {
-                [only] => enter(reference, only, *last)?,
+                [only] => import_value(reference, only, *last)?,
                 [] => return None,
-                rest => enter(reference, &Value::tuple(rest.iter().cloned()), *last)?,
+                rest => import_value(reference, &Value::tuple(rest.iter().cloned()), *last)?,
             });
             Meaning::tuple(parts)
         }
         (Con::Record(fields), types, Value::Record(record)) => {
             let values = record.in_order(fields)?.into_iter().zip(types);
-            let values = values.map(|(value, ty)| enter(reference, value, *ty));
+            let values = values.map(|(value, ty)| import_value(reference, value, *ty));
             Meaning::Record(reference.fields(ty), values.collect::<Option<_>>()?)
         }
         (Con::Msg, _, Value::Msg(msg)) => {
             // A message with an undeclared header may have any body; no class recognises it.
             // Parameters come before headers, which may depend on them.
             if reference.headers().contains(&msg.header) {
-                reference.declared(msg)?;
+                reference.find_declaration(msg)?;
             }
             Meaning::Msg(Arc::new(Message { content: (**msg).clone(), delay_span: None }))
         }
         // The only implementations that a configuration can name are those of the library.
-        (Con::MapSig, _, Value::Tuple(_)) => library(reference, "ordered-map")?,
-        (Con::SetSig, _, Value::Tuple(_)) => library(reference, "ordered-set")?,
+        (Con::MapSig, _, Value::Tuple(_)) => library_definition(reference, "ordered-map")?,
+        (Con::SetSig, _, Value::Tuple(_)) => library_definition(reference, "ordered-set")?,
         (Con::Named(id, _), args, value) => {
-            enter_declared(reference, &reference.program.hir[*id].kind, args, value)?
+            import_declared(reference, &reference.program.hir[*id].kind, args, value)?
         }
         _ => return None,
     })
 }
 
-/// The library's definition of a name.
-fn library(reference: &Reference, name: &str) -> Option<Meaning> {
+/// Returns the value of the library definition called `name`.
+fn library_definition(reference: &Reference, name: &str) -> Option<Meaning> {
     let hir = &reference.program.hir;
     let id = hir.defs.iter().take(hir.library).position(|def| def.name == name)?;
-    reference.global(DefId(id as u32)).ok()
+    reference.global_value(DefId(id as u32)).ok()
 }
 
-pub(crate) fn enter_function(value: &Value, signature: Signature) -> Option<Meaning> {
+/// Wraps an external function so that the evaluator can apply it. Returns `None` if `value` is not
+/// a function.
+pub(crate) fn import_function(value: &Value, signature: Signature) -> Option<Meaning> {
     let function = evc_runtime::text::function(value)?;
     Some(Meaning::Operator(Operator::Given(function, signature), [].into()))
 }
 
-/// Converts a value of a declared type.
-fn enter_declared(
+/// Converts an external `value` of the declared type `kind`, whose type arguments are `args`.
+fn import_declared(
     reference: &Reference,
     kind: &TypeDefKind,
     args: &[TyId],
@@ -112,19 +115,19 @@ fn enter_declared(
     match (kind, args, value) {
         (TypeDefKind::Data(constructors), _, Value::Data(name, inner)) => {
             let variant = constructors.iter().find(|variant| variant.name == name.as_str())?;
-            Some(Meaning::Data(name.clone(), enter(reference, inner, variant.ty)?.into()))
+            Some(Meaning::Data(name.clone(), import_value(reference, inner, variant.ty)?.into()))
         }
-        (TypeDefKind::Abstract(ty), ..) => enter(reference, value, *ty),
+        (TypeDefKind::Abstract(ty), ..) => import_value(reference, value, *ty),
         (TypeDefKind::Constant { library: Some(_), .. }, [], Value::Digest(_)) => {
             Some(Meaning::Atom(value.clone()))
         }
         (TypeDefKind::Constant { library: Some(_), .. }, [content], Value::Signed(signed)) => {
-            Some(received(signed, enter(reference, signed.content(), *content)?))
+            Some(import_signed(signed, import_value(reference, signed.content(), *content)?))
         }
         (TypeDefKind::Constant { library: Some(_), .. }, [key, item], Value::Map(entries)) => {
             let entries = entries.iter().map(|(k, v)| {
-                let key = enter(reference, k, *key)?;
-                let value = enter(reference, v, *item)?;
+                let key = import_value(reference, k, *key)?;
+                let value = import_value(reference, v, *item)?;
                 Some((structure(&key)?, (key, value)))
             });
             Some(Meaning::Map(entries.collect::<Option<_>>()?))
@@ -135,20 +138,22 @@ fn enter_declared(
             | TypeDefKind::Set { .. }
             | TypeDefKind::Map { .. },
             ..,
-        ) => Some(enter_any(value)),
+        ) => Some(import_untyped(value)),
         _ => None,
     }
 }
 
-/// A signed value from outside, with its converted content.
-fn received(signed: &Signed<Value>, content: Meaning) -> Meaning {
+/// Converts an external signed value whose `content` is already converted. The original is kept, so
+/// that it can be exported unchanged.
+fn import_signed(signed: &Signed<Value>, content: Meaning) -> Meaning {
     let signer = *signed.signer();
     let received = Some(signed.clone());
     Meaning::Signed(Arc::new(meaning::Signed { signer, content, received }))
 }
 
-/// A signed value for outside, with its converted content.
-fn leave_signed(
+/// Converts `signed` to an external value. A value that was received is returned unchanged;
+/// otherwise `content` is called to convert the content.
+fn export_signed(
     signed: &meaning::Signed,
     content: impl FnOnce() -> Option<Value>,
 ) -> Option<Value> {
@@ -158,80 +163,83 @@ fn leave_signed(
     }))
 }
 
-/// Converts a value of an unknown type.
-pub(crate) fn enter_any(value: &Value) -> Meaning {
-    let all = |values: &[Value]| values.iter().map(enter_any).collect::<Vec<_>>();
+/// Converts an external `value` by its shape alone, without a type.
+pub(crate) fn import_untyped(value: &Value) -> Meaning {
+    let all = |values: &[Value]| values.iter().map(import_untyped).collect::<Vec<_>>();
     match value {
         Value::Tuple(values) => Meaning::tuple(all(values)),
         Value::Record(record) => Meaning::Record(record.fields(), all(record.values()).into()),
         Value::List(values) => Meaning::list(all(values)),
         Value::Bag(values) => Meaning::Bag(all(values).into()),
-        Value::Inl(value) => Meaning::Inl(enter_any(value).into()),
-        Value::Inr(value) => Meaning::Inr(enter_any(value).into()),
-        Value::Data(name, value) => Meaning::Data(name.clone(), enter_any(value).into()),
+        Value::Inl(value) => Meaning::Inl(import_untyped(value).into()),
+        Value::Inr(value) => Meaning::Inr(import_untyped(value).into()),
+        Value::Data(name, value) => Meaning::Data(name.clone(), import_untyped(value).into()),
         Value::Map(entries) => {
             let entries = entries.iter();
-            let entries = entries.map(|(k, v)| (k.clone(), (enter_any(k), enter_any(v))));
+            let entries = entries.map(|(k, v)| (k.clone(), (import_untyped(k), import_untyped(v))));
             Meaning::Map(entries.collect())
         }
         Value::Msg(msg) => {
             Meaning::Msg(Arc::new(Message { content: (**msg).clone(), delay_span: None }))
         }
-        Value::Signed(signed) => received(signed, enter_any(signed.content())),
+        Value::Signed(signed) => import_signed(signed, import_untyped(signed.content())),
         atom => Meaning::Atom(atom.clone()),
     }
 }
 
 impl Reference {
-    /// Converts back to a value of that type; `None` for classes and propositions. `span` is the
-    /// place where it is needed.
-    pub(crate) fn leave(&self, meaning: &Meaning, ty: TyId, span: Span) -> Option<Value> {
+    /// Converts `meaning` to an external value of type `ty`, or returns `None` for classes and
+    /// propositions. If the value contains a function, errors in its calls cite `span`.
+    pub(crate) fn export_value(&self, meaning: &Meaning, ty: TyId, span: Span) -> Option<Value> {
         let types = &self.program.hir.types;
         let all = |parts: &[Meaning], ty| -> Option<Vec<Value>> {
-            parts.iter().map(|part| self.leave(part, ty, span)).collect()
+            parts.iter().map(|part| self.export_value(part, ty, span)).collect()
         };
         let View::Con(con, args) = types.view(ty) else { return None };
         Some(match (con, args, meaning) {
             (Con::Arrow | Con::Deq, _, Meaning::Operator(Operator::Given(function, _), _)) => {
                 Value::Function(function.clone())
             }
-            (Con::Arrow, _, function) => self.leave_function(function, Signature::Arrow(ty), span),
+            (Con::Arrow, _, function) => self.export_function(function, Signature::Arrow(ty), span),
             (Con::Deq, [ty], function) => {
-                self.leave_function(function, Signature::Decider(*ty), span)
+                self.export_function(function, Signature::Decider(*ty), span)
             }
             (Con::List, [element], Meaning::List(list)) => {
                 Value::list(all(list.elements(), *element)?)
             }
             (Con::Bag, [element], Meaning::Bag(parts)) => Value::bag(all(parts, *element)?),
             (Con::Sum, [ty, _], Meaning::Inl(part)) => {
-                Value::Inl(self.leave(part, *ty, span)?.into())
+                Value::Inl(self.export_value(part, *ty, span)?.into())
             }
             (Con::Sum, [_, ty], Meaning::Inr(part)) => {
-                Value::Inr(self.leave(part, *ty, span)?.into())
+                Value::Inr(self.export_value(part, *ty, span)?.into())
             }
             (Con::Product, _, Meaning::Tuple(parts)) => {
-                let components = types.components(ty);
+                let components = types.product_components(ty);
                 let (last, firsts) = components.split_last()?;
                 let (before, rest) = parts.split_at_checked(firsts.len())?;
                 let mut values = Vec::new();
                 for (part, ty) in before.iter().zip(firsts) {
-                    values.push(self.leave(part, *ty, span)?);
+                    values.push(self.export_value(part, *ty, span)?);
                 }
-                values.push(self.leave(&Meaning::rest(rest), *last, span)?);
+                values.push(self.export_value(&Meaning::tuple_tail(rest), *last, span)?);
                 Value::tuple(values)
             }
             (Con::Record(_), types, Meaning::Record(fields, parts)) => {
-                let values = parts.iter().zip(types).map(|(part, ty)| self.leave(part, *ty, span));
+                let values =
+                    parts.iter().zip(types).map(|(part, ty)| self.export_value(part, *ty, span));
                 fields.with(values.collect::<Option<Vec<_>>>()?)
             }
             (Con::Named(id, _), args, meaning) => {
-                self.leave_declared(&self.program.hir[*id].kind, args, meaning, span)?
+                self.export_declared(&self.program.hir[*id].kind, args, meaning, span)?
             }
-            (_, _, meaning) => self.leave_any(meaning)?,
+            (_, _, meaning) => self.export_untyped(meaning)?,
         })
     }
 
-    fn leave_declared(
+    /// Converts `meaning` to an external value of the declared type `kind`, whose type arguments
+    /// are `args`.
+    fn export_declared(
         &self,
         kind: &TypeDefKind,
         args: &[TyId],
@@ -241,28 +249,29 @@ impl Reference {
         match (kind, args, meaning) {
             (TypeDefKind::Data(constructors), _, Meaning::Data(name, inner)) => {
                 let variant = constructors.iter().find(|variant| variant.name == name.as_str())?;
-                Some(Value::Data(name.clone(), self.leave(inner, variant.ty, span)?.into()))
+                Some(Value::Data(name.clone(), self.export_value(inner, variant.ty, span)?.into()))
             }
-            (TypeDefKind::Abstract(ty), ..) => self.leave(meaning, *ty, span),
+            (TypeDefKind::Abstract(ty), ..) => self.export_value(meaning, *ty, span),
             (
                 TypeDefKind::Constant { library: Some(_), .. },
                 [content],
                 Meaning::Signed(signed),
-            ) => leave_signed(signed, || self.leave(&signed.content, *content, span)),
+            ) => export_signed(signed, || self.export_value(&signed.content, *content, span)),
             (TypeDefKind::Constant { library: Some(_), .. }, [key, item], Meaning::Map(map)) => {
-                let entries = map
-                    .values()
-                    .map(|(k, v)| Some((self.leave(k, *key, span)?, self.leave(v, *item, span)?)));
+                let entries = map.values().map(|(k, v)| {
+                    Some((self.export_value(k, *key, span)?, self.export_value(v, *item, span)?))
+                });
                 Some(Value::Map(entries.collect::<Option<_>>()?))
             }
-            _ => self.leave_any(meaning),
+            _ => self.export_untyped(meaning),
         }
     }
 
-    /// Converts back a value of an unknown type, or without parts.
-    pub(crate) fn leave_any(&self, meaning: &Meaning) -> Option<Value> {
+    /// Converts `meaning` to an external value by its shape alone. This serves for atoms and for
+    /// values whose type is unknown.
+    pub(crate) fn export_untyped(&self, meaning: &Meaning) -> Option<Value> {
         let all = |parts: &[Meaning]| -> Option<Vec<Value>> {
-            parts.iter().map(|part| self.leave_any(part)).collect()
+            parts.iter().map(|part| self.export_untyped(part)).collect()
         };
         Some(match meaning {
             Meaning::Atom(value) => value.clone(),
@@ -270,15 +279,20 @@ impl Reference {
             Meaning::Record(fields, parts) => fields.with(all(parts)?),
             Meaning::List(list) => Value::list(all(list.elements())?),
             Meaning::Bag(parts) => Value::bag(all(parts)?),
-            Meaning::Inl(part) => Value::Inl(self.leave_any(part)?.into()),
-            Meaning::Inr(part) => Value::Inr(self.leave_any(part)?.into()),
-            Meaning::Data(name, part) => Value::Data(name.clone(), self.leave_any(part)?.into()),
+            Meaning::Inl(part) => Value::Inl(self.export_untyped(part)?.into()),
+            Meaning::Inr(part) => Value::Inr(self.export_untyped(part)?.into()),
+            Meaning::Data(name, part) => {
+                Value::Data(name.clone(), self.export_untyped(part)?.into())
+            }
             Meaning::Map(map) => {
                 let entries = map.values();
-                let entries = entries.map(|(k, v)| Some((self.leave_any(k)?, self.leave_any(v)?)));
+                let entries =
+                    entries.map(|(k, v)| Some((self.export_untyped(k)?, self.export_untyped(v)?)));
                 Value::Map(entries.collect::<Option<_>>()?)
             }
-            Meaning::Signed(signed) => leave_signed(signed, || self.leave_any(&signed.content))?,
+            Meaning::Signed(signed) => {
+                export_signed(signed, || self.export_untyped(&signed.content))?
+            }
             Meaning::Msg(msg) => Value::Msg(Arc::new(msg.content.clone())),
             Meaning::Operator(Operator::Given(function, _), _) => Value::Function(function.clone()),
             Meaning::Closure(_)
@@ -291,36 +305,37 @@ impl Reference {
         })
     }
 
-    /// Wraps a function of the specification for callers outside.
-    fn leave_function(&self, function: &Meaning, signature: Signature, span: Span) -> Value {
+    /// Wraps a function of the specification so that external code can call it.
+    fn export_function(&self, function: &Meaning, signature: Signature, span: Span) -> Value {
         let reference = self.clone();
         let function = function.clone();
         Value::Function(Function::new(move |argument| {
-            reference.called(&function, signature, &argument, span)
+            reference.apply_exported(&function, signature, &argument, span)
         }))
     }
 
-    /// The result of a function of the specification that was called from outside.
-    fn called(
+    /// Applies a function of the specification to an external `argument`, and converts the result
+    /// back to an external value.
+    fn apply_exported(
         &self,
         function: &Meaning,
         signature: Signature,
         argument: &Value,
         span: Span,
     ) -> Result<Value, Fault> {
-        let ill_typed = || self.fault(FaultKind::IllTyped, span);
+        let ill_typed = || self.fault_at(FaultKind::IllTyped, span);
         let (from, to) = match (signature, self.program.hir.types.view(signature.ty())) {
             (Signature::Arrow(_), View::Con(Con::Arrow, [from, to])) => (*from, Some(*to)),
             (Signature::Decider(ty) | Signature::Decided(ty), _) => (ty, None),
             _ => return Err(ill_typed()),
         };
-        let argument = enter(self, argument, from).ok_or_else(ill_typed)?;
+        let argument = import_value(self, argument, from).ok_or_else(ill_typed)?;
         let result = self.apply(function, argument, span)?;
         match (signature, to) {
             (Signature::Decider(ty), _) => {
-                Ok(self.leave_function(&result, Signature::Decided(ty), span))
+                Ok(self.export_function(&result, Signature::Decided(ty), span))
             }
-            (_, Some(to)) => self.leave(&result, to, span).ok_or_else(ill_typed),
+            (_, Some(to)) => self.export_value(&result, to, span).ok_or_else(ill_typed),
             (_, None) => result.as_bool().map(Value::Bool).ok_or_else(ill_typed),
         }
     }

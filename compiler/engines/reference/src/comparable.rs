@@ -1,4 +1,5 @@
-//! Values with their structures, by which they are compared and ordered.
+//! Comparable values. Each value is paired with its structure, a canonical form by which values are
+//! compared and ordered.
 
 use std::cmp::Ordering;
 
@@ -8,7 +9,8 @@ use evc_runtime::{Loc, Value};
 use crate::equality;
 use crate::meaning::Meaning;
 
-/// A value of a specification. Equal values have equal structures.
+/// A comparable value of a specification. Equal values have the same canonical form, called their
+/// structure.
 #[derive(Clone, Debug)]
 pub struct Datum {
     pub(crate) meaning: Meaning,
@@ -46,13 +48,14 @@ impl Datum {
         Self { meaning: Meaning::loc(loc), structure: Value::Loc(loc) }
     }
 
-    /// A value that is different from all that occur; the number distinguishes several.
+    /// Returns a fresh value, which differs from every value that occurs. Different `number`s give
+    /// different fresh values.
     pub fn fresh(number: usize) -> Self {
-        let value = equality::fresh(number);
+        let value = equality::fresh_structure(number);
         Self { meaning: Meaning::Atom(value.clone()), structure: value }
     }
 
-    /// Whether it is [fresh](Self::fresh), so that it may only be compared.
+    /// Returns whether the value is [fresh](Self::fresh). A fresh value may only be compared.
     pub fn is_fresh(&self) -> bool {
         equality::is_fresh(&self.structure)
     }
@@ -69,7 +72,7 @@ impl Datum {
         Self::new(Meaning::Record(fields, values)).expect("the values can be compared")
     }
 
-    /// The values of the fields of a record, or the elements of a list.
+    /// Returns the field values if this is a record, or the elements if it is a list.
     pub fn parts(&self) -> Option<Vec<Self>> {
         let parts = match &self.meaning {
             Meaning::Record(_, values) => values,
@@ -79,7 +82,7 @@ impl Datum {
         parts.iter().cloned().map(Self::new).collect()
     }
 
-    /// The structure that identifies it.
+    /// Returns the canonical form by which the value is compared.
     pub fn structure(&self) -> &Value {
         &self.structure
     }
@@ -93,11 +96,11 @@ impl Datum {
     pub fn components(&self, count: usize) -> Option<Vec<Self>> {
         let Meaning::Tuple(parts) = &self.meaning else { return None };
         let (firsts, rest) = parts.split_at_checked(count.checked_sub(1)?)?;
-        let rest = (!rest.is_empty()).then(|| Meaning::rest(rest))?;
+        let rest = (!rest.is_empty()).then(|| Meaning::tuple_tail(rest))?;
         firsts.iter().cloned().chain([rest]).map(Self::new).collect()
     }
 
-    /// The first component of a tuple, and all remaining ones.
+    /// Splits a tuple into its first component and the rest.
     pub fn pair(&self) -> Option<(Self, Self)> {
         let (first, rest) = self.meaning.as_pair()?;
         Self::new(first).zip(Self::new(rest))

@@ -1,14 +1,14 @@
 //! Constructors: the functions whose arguments can be read off their results.
 //!
-//! A variable under constructors is determined by the value of the whole, as `t` is in
-//! `Role observes (Leader t) @ e`.
+//! If a variable appears only inside constructors, the value of the whole expression determines it.
+//! An example is `t` in `Role observes (Leader t) @ e`.
 
 use evc_hir::ty::TypeDefId;
 use evc_hir::{Builtin, Component, DataFunction, Expr, ExprKind, MessageId, TypeDefKind};
 use evc_runtime::Tok;
 
 use crate::Reference;
-use crate::boundary::enter;
+use crate::boundary::import_value;
 use crate::comparable::Datum;
 use crate::meaning::Meaning;
 
@@ -21,7 +21,7 @@ pub enum Constructor {
     Right,
     /// A constructor of a data type, by its index.
     Data(TypeDefId, u32),
-    /// `.`, with the first element of a list and the others as arguments.
+    /// The list constructor `.`, whose arguments are the head and the tail.
     Cons,
     /// A message, with its body as the argument.
     Message {
@@ -45,9 +45,10 @@ pub struct Instruction<'e> {
 }
 
 impl Constructor {
-    /// The constructor that an expression applies, with its arguments.
+    /// If `expr` applies a constructor, returns the constructor and its arguments. For example,
+    /// `inl x` gives `Left` and `[x]`.
     pub fn of(expr: &Expr) -> Option<(Self, Vec<&Expr>)> {
-        let (head, args) = expr.spine();
+        let (head, args) = expr.head_and_args();
         let constructor = match (&head.kind, args.len()) {
             (ExprKind::Builtin(Builtin::Inl), 1) => Self::Left,
             (ExprKind::Builtin(Builtin::Inr), 1) => Self::Right,
@@ -63,9 +64,10 @@ impl Constructor {
 }
 
 impl<'e> Instruction<'e> {
-    /// The parts of an application of `m'send`, `m''send` or `m'sign`.
-    pub fn of(expr: &'e Expr) -> Option<Self> {
-        let (head, args) = expr.spine();
+    /// Splits `expr` into its parts, if it is a full application of `m'send`, `m''send` or
+    /// `m'sign`.
+    pub fn from_expr(expr: &'e Expr) -> Option<Self> {
+        let (head, args) = expr.head_and_args();
         let ExprKind::Component(id, component) = head.kind else { return None };
         let message = Constructor::Message { id, is_authentic: component == Component::Sign };
         match (component, &args[..]) {
@@ -81,7 +83,8 @@ impl<'e> Instruction<'e> {
 }
 
 impl Reference {
-    /// The result of a constructor; `None` if a [fresh](Datum::fresh) argument does not fit in it.
+    /// Applies `constructor` to `args`. Returns `None` if an argument is [fresh](Datum::fresh) and
+    /// the constructor needs a concrete value there.
     pub fn construct(&self, constructor: Constructor, args: &[Datum]) -> Option<Datum> {
         let args: Vec<Meaning> = args.iter().map(|arg| arg.meaning.clone()).collect();
         Datum::new(match (constructor, &args[..]) {
@@ -94,20 +97,24 @@ impl Reference {
                 Meaning::list([std::slice::from_ref(first), rest.as_list()?.elements()].concat())
             }
             (Constructor::Message { id, is_authentic }, [body]) => {
-                self.message(id, body, is_authentic, None, self.program.hir[id].span).ok()?
+                self.build_message(id, body, is_authentic, None, self.program.hir[id].span).ok()?
             }
             _ => panic!("the type checker counts the arguments of constructors"),
         })
     }
 
-    /// The arguments from which a constructor makes a value; `None` if there are none.
+    /// Returns the arguments from which `constructor` builds `value`, or `None` if it cannot build
+    /// `value`.
     pub fn deconstruct(&self, constructor: Constructor, value: &Datum) -> Option<Vec<Datum>> {
         let count = if constructor == Constructor::Cons { 2 } else { 1 };
-        (0..count).map(|at| Datum::new(self.argument(constructor, at, &value.meaning)?)).collect()
+        (0..count)
+            .map(|at| Datum::new(self.constructor_argument(constructor, at, &value.meaning)?))
+            .collect()
     }
 
-    /// One of these arguments, by its index.
-    pub(crate) fn argument(
+    /// Returns argument number `at` of `constructor` in `value`, or `None` if `constructor` did not
+    /// build `value`.
+    pub(crate) fn constructor_argument(
         &self,
         constructor: Constructor,
         at: usize,
@@ -128,7 +135,7 @@ impl Reference {
                 if msg.content.header == *self.header(id)
                     && msg.content.authentic == is_authentic =>
             {
-                enter(self, &msg.content.body, self.program.hir[id].ty)
+                import_value(self, &msg.content.body, self.program.hir[id].ty)
             }
             _ => None,
         }

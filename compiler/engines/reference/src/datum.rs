@@ -19,13 +19,14 @@ use crate::past::{Here, Past};
 use crate::run::{Output, Run};
 use crate::{Reference, boundary, stack};
 
-/// The least number that stands for unused ones. It is far from those that protocols count to.
+/// The first number that is tried as an unused value. It is far above the numbers that protocols
+/// count to.
 const UNUSED_MIN: i64 = 1_000_000;
 
 /// Why an expression has no value that can be compared.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoDatum {
-    /// Its evaluation faults.
+    /// Its evaluation fails at run time.
     #[error("{0}")]
     Fault(Fault),
     /// It contains a function.
@@ -39,13 +40,13 @@ pub enum NoDatum {
 /// Why the values of a class at an output are unknown.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unseen {
-    /// They depend on earlier outputs.
+    /// The values depend on earlier outputs.
     #[error("it observes a class that remembers outputs, and a search does not record outputs")]
     Remembered,
-    /// The class faults there.
+    /// The class fails at run time at that output.
     #[error("{0}")]
     Fault(Fault),
-    /// They contain functions.
+    /// The values contain functions.
     #[error("it compares functions")]
     Function,
 }
@@ -53,11 +54,11 @@ pub enum Unseen {
 impl Reference {
     /// Runs code that evaluates expressions, on a sufficiently large stack.
     pub fn at_ease<T: Send>(&self, evaluate: impl FnOnce(&Self) -> T + Send) -> T {
-        stack::ample(|| evaluate(self))
+        stack::with_large_stack(|| evaluate(self))
     }
 
-    /// Keeps an expression alive as long as the specification. An expression that is no part of the
-    /// specification can be evaluated only if it is kept in this way.
+    /// Keeps `expr` alive as long as the specification. An expression that is not part of the
+    /// specification must be adopted before it is evaluated.
     pub fn adopt(&self, expr: Expr) -> Arc<Expr> {
         let expr = Arc::new(expr);
         let mut adopted = self.program.adopted.lock().unwrap_or_else(PoisonError::into_inner);
@@ -65,24 +66,24 @@ impl Reference {
         expr
     }
 
-    /// The value of an expression for these values of its variables. It can be a proposition that
-    /// says nothing of events.
+    /// Evaluates `expr` with the given values of its `variables`. `expr` can be a proposition that
+    /// does not refer to events.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///
     /// # Errors
-    /// If it has none.
+    /// If `expr` has no comparable value.
     pub fn evaluate<'d>(
         &self,
         expr: &Expr,
         variables: impl IntoIterator<Item = (LocalId, &'d Datum)>,
     ) -> Result<Datum, NoDatum> {
-        stack::allow(WORK_MAX);
+        stack::set_work_limit(WORK_MAX);
         let bind = |env: Env, (local, value): (_, &Datum)| env.with(local, value.meaning.clone());
         let env = variables.into_iter().fold(Env::default(), bind);
         let meaning = match self.eval(expr, &env).map_err(NoDatum::Fault)? {
             Meaning::Proposition(closure) => {
-                let truth = judge::without_events(self, &closure.code, &closure.env);
+                let truth = judge::decide_without_events(self, &closure.code, &closure.env);
                 return truth.map(Datum::bool).map_err(NoDatum::Undecided);
             }
             meaning => meaning,
@@ -90,27 +91,28 @@ impl Reference {
         Datum::new(meaning).ok_or(NoDatum::Function)
     }
 
-    /// The result of the function of a sequential object for an operation and a state.
+    /// Applies the transition `function` of a sequential object to `operation` and `state`, and
+    /// returns the result and the next state.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///
     /// # Errors
-    /// If it has no value.
+    /// If the function fails, or returns a value that contains a function.
     pub fn perform(
         &self,
         function: &Expr,
         operation: &Datum,
         state: &Datum,
     ) -> Result<Effect<Datum>, NoDatum> {
-        stack::allow(WORK_MAX);
+        stack::set_work_limit(WORK_MAX);
         let meaning = self.eval(function, &Env::default()).map_err(NoDatum::Fault)?;
-        let effect = self.effect(&meaning, operation, state, function.span);
+        let effect = self.apply_operation(&meaning, operation, state, function.span);
         effect.map_err(NoDatum::Fault)?.ok_or(NoDatum::Function)
     }
 
-    /// The result and the next state that a function returns for an operation and a state; `None`
-    /// if they contain functions.
-    pub(crate) fn effect(
+    /// Applies `function` to `operation` and `state`, and returns the result and the next state, or
+    /// `None` if they contain functions.
+    pub(crate) fn apply_operation(
         &self,
         function: &Meaning,
         operation: &Datum,
@@ -122,39 +124,42 @@ impl Reference {
         Ok(pair.and_then(|pair| pair.pair()).map(|(result, state)| Effect { result, state }))
     }
 
-    /// A value of that type as processes have it; `None` if it contains a function.
+    /// Converts `datum` to a run-time value of type `ty`, as processes store it. Returns `None` if
+    /// it contains a function.
     pub fn exported(&self, datum: &Datum, ty: TyId, span: Span) -> Option<Value> {
-        self.leave(&datum.meaning, ty, span)
+        self.export_value(&datum.meaning, ty, span)
     }
 
-    /// A value that a class of that type has produced; `None` if it is not of the type.
+    /// Converts a `value` that a class of type `class` has produced. Returns `None` if the value
+    /// has the wrong type.
     pub fn produced(&self, class: TyId, value: &Value) -> Option<Datum> {
         let View::Con(Con::Class, [ty]) = self.program.hir.types.view(class) else { return None };
         self.datum(*ty, value)
     }
 
-    /// A value of a process as a datum; `None` if it is not of the type, or contains a function.
+    /// Converts a run-time `value` to a `Datum`. Returns `None` if it does not have type `ty`, or
+    /// contains a function.
     pub fn datum(&self, ty: TyId, value: &Value) -> Option<Datum> {
-        Datum::new(boundary::enter(self, value, ty)?)
+        Datum::new(boundary::import_value(self, value, ty)?)
     }
 
-    /// The values that a class produces at an output.
+    /// Returns the values that `class` produces at `output`.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///
     /// # Errors
-    /// If they are unknown.
+    /// If the values cannot be determined; `Unseen` lists the reasons.
     pub fn produced_at(&self, class: &Expr, output: &Output) -> Result<Vec<Datum>, Unseen> {
-        stack::allow(WORK_MAX);
+        stack::set_work_limit(WORK_MAX);
         let Output { to, msg, .. } = output;
         let class = self.eval_class(class, &Env::default()).map_err(Unseen::Fault)?;
-        if self.remembers(&class, *to, &msg.header).map_err(Unseen::Fault)? {
+        if self.depends_on_earlier_outputs(&class, *to, &msg.header).map_err(Unseen::Fault)? {
             return Err(Unseen::Remembered);
         }
-        let mut past = Past::of(*to, vec![msg.clone()]).placed(true);
-        let order = past.order();
+        let mut past = Past::with_events(*to, vec![msg.clone()]).with_outside(true);
+        let order = past.full_order();
         let mut here = Here { reference: self, past: &mut past };
-        let bag = here.class(&class, &order, 0).map_err(Unseen::Fault)?;
+        let bag = here.class_values(&class, &order, 0).map_err(Unseen::Fault)?;
         bag.iter().cloned().map(Datum::new).collect::<Option<_>>().ok_or(Unseen::Function)
     }
 
@@ -164,20 +169,20 @@ impl Reference {
         Some(locations.iter().map(|loc| Datum::loc(*loc)).collect())
     }
 
-    /// Whether `ty` contains `value`, with which a variable of that type is compared. `None` if
-    /// `value` is [fresh](Datum::fresh) and stands for values both inside and outside the type.
+    /// Returns whether a variable of type `ty` can equal `value`. Returns `None` if `value` is
+    /// [fresh](Datum::fresh) and stands for values both inside and outside the type.
     pub fn has_value(&self, ty: TyId, value: &Datum) -> Option<bool> {
-        (!self.is_nat(ty) || !value.is_fresh()).then(|| self.contains(ty, &value.meaning))
+        (!self.is_nat(ty) || !value.is_fresh()).then(|| self.type_contains(ty, &value.meaning))
     }
 
     /// All values of a type, if there are few.
     pub fn all_values(&self, ty: TyId) -> Option<Vec<Datum>> {
-        self.few(ty)?.into_iter().map(Datum::new).collect()
+        self.values_if_few(ty)?.into_iter().map(Datum::new).collect()
     }
 
-    /// All values of a type, if they [can be listed](Self::is_listable).
+    /// Returns all values of `ty`, if they [can be listed](Self::is_listable).
     pub fn listed_values(&self, ty: TyId) -> Option<Vec<Datum>> {
-        self.every_value(ty)?.into_iter().map(Datum::new).collect()
+        self.values_if_listable(ty)?.into_iter().map(Datum::new).collect()
     }
 }
 
@@ -188,14 +193,15 @@ pub struct Universe {
 }
 
 impl Universe {
-    /// The values in these messages and in parameters, and the locations.
+    /// Collects the values in `messages` and in the parameters, and the locations of the
+    /// deployment.
     pub fn new(reference: &Reference, messages: &[Msg]) -> Self {
         let locations = reference.program.locations.get().into_iter().flatten();
         let run = Run::excerpt(locations.map(|loc| (*loc, None)), messages);
-        Self { occurring: Occurring::of(reference, &run) }
+        Self { occurring: Occurring::from_run(reference, &run) }
     }
 
-    /// Adds a value that a class of that type has produced.
+    /// Adds a `value` that a class of type `class` has produced.
     pub fn add(&mut self, reference: &Reference, class: TyId, value: &Datum) {
         let View::Con(Con::Class, [ty]) = reference.program.hir.types.view(class) else {
             panic!("the type checker accepts only classes here");
@@ -203,23 +209,24 @@ impl Universe {
         self.add_value(reference, *ty, value);
     }
 
-    /// Adds a value of that type.
+    /// Adds a `value` of type `ty`.
     pub fn add_value(&mut self, reference: &Reference, ty: TyId, value: &Datum) {
         self.occurring.add(reference, &value.meaning, ty);
     }
 
     /// Adds the body of a message.
     pub fn add_message(&mut self, reference: &Reference, msg: &Msg) {
-        self.occurring.message(reference, msg);
+        self.occurring.add_message(reference, msg);
     }
 
-    /// A value of a type that does not occur, and neither do its parts unless they are of small
-    /// types. The number distinguishes several. `None` if no such value is known.
-    pub fn unused(&self, reference: &Reference, ty: TyId, number: usize) -> Option<Datum> {
+    /// Returns a value of type `ty` that does not occur in the runs, or `None` if no such value is
+    /// known. Its parts do not occur either, unless their types are small. Different `number`s give
+    /// different values.
+    pub fn unused_value(&self, reference: &Reference, ty: TyId, number: usize) -> Option<Datum> {
         let View::Con(con, args) = reference.program.hir.types.view(ty) else { return None };
         let part = |ty: &TyId| match reference.all_values(*ty) {
             Some(all) => all.into_iter().next(),
-            None => self.unused(reference, *ty, number),
+            None => self.unused_value(reference, *ty, number),
         };
         let parts = || args.iter().map(part).collect::<Option<Vec<_>>>();
         let atom: fn(i64) -> Value = match con {
@@ -235,9 +242,10 @@ impl Universe {
         atoms.filter(|atom| !occurring.contains(atom)).nth(number)
     }
 
-    /// The values of a type; `None` if none occurs, or they cannot be compared.
+    /// Returns the values of type `ty` that occur, or `None` if none occurs or they cannot be
+    /// compared.
     pub fn values(&self, reference: &Reference, ty: TyId) -> Option<Vec<Datum>> {
-        let values = self.occurring.values(reference, ty)?;
+        let values = self.occurring.values_of_type(reference, ty)?;
         values.into_iter().map(Datum::new).collect()
     }
 }

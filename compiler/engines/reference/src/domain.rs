@@ -1,4 +1,4 @@
-//! The domains of types: how many values a type has, and which.
+//! Counts and enumerates the values of types.
 
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{LibraryType, TypeDefId, TypeDefKind};
@@ -19,13 +19,14 @@ pub(crate) const LISTED_MAX: usize = 4096;
 const INFINITE: usize = usize::MAX;
 
 impl Reference {
-    /// A lower bound on the number of values of a type. A set of values is certain to miss one only
-    /// if it is smaller than this bound.
+    /// Returns a lower bound on the number of values of `ty`. Only a set that is smaller than this
+    /// bound is certain to lack a value of the type.
     pub fn size(&self, ty: TyId) -> usize {
         self.size_within(ty, &[])
     }
 
-    /// The size of a type that occurs inside the declarations of the types `outer`.
+    /// Returns a lower bound on the number of values of `ty`, which occurs inside the declarations
+    /// of the types `outer`. A recursive type counts as infinite.
     fn size_within(&self, ty: TyId, outer: &[TypeDefId]) -> usize {
         let hir = &self.program.hir;
         let View::Con(con, args) = hir.types.view(ty) else { return 1 };
@@ -48,7 +49,7 @@ impl Reference {
                         .fold(0, usize::saturating_add),
                     (TypeDefKind::Abstract(ty), _) => size(*ty),
                     (TypeDefKind::Constant { library: Some(library), .. }, sizes) => {
-                        size_in_library(*library, sizes)
+                        library_type_size(*library, sizes)
                     }
                     _ => 1,
                 }
@@ -57,32 +58,35 @@ impl Reference {
         }
     }
 
-    /// All values of a type, if there are few and they contain no maps.
-    pub(crate) fn few(&self, ty: TyId) -> Option<Vec<Meaning>> {
-        (self.size(ty) <= FEW_MAX).then(|| self.values(ty, false))?
+    /// Returns all values of `ty`, if there are at most `FEW_MAX` and they contain no maps.
+    pub(crate) fn values_if_few(&self, ty: TyId) -> Option<Vec<Meaning>> {
+        (self.size(ty) <= FEW_MAX).then(|| self.enumerate_values(ty, false))?
     }
 
-    /// All values of a type, if they can be listed.
-    pub(crate) fn every_value(&self, ty: TyId) -> Option<Vec<Meaning>> {
-        (self.size(ty) <= LISTED_MAX).then(|| self.values(ty, true))?
+    /// Returns all values of `ty`, if there are at most `LISTED_MAX` and they can be enumerated.
+    pub(crate) fn values_if_listable(&self, ty: TyId) -> Option<Vec<Meaning>> {
+        (self.size(ty) <= LISTED_MAX).then(|| self.enumerate_values(ty, true))?
     }
 
     /// Whether all values of a type can be listed.
     pub fn is_listable(&self, ty: TyId) -> bool {
-        self.every_value(ty).is_some()
+        self.values_if_listable(ty).is_some()
     }
 
-    /// The values of a type, as far as an extent can tell them from others.
+    /// Returns the extent that covers `ty`: the natural numbers for `Nat`, and all values for any
+    /// other type.
     pub fn extent_of(&self, ty: TyId) -> Extent {
         if self.is_nat(ty) { Extent::Between(Interval::NATURAL) } else { Extent::ALL }
     }
 
-    /// All values of a small type.
-    fn values(&self, ty: TyId, with_maps: bool) -> Option<Vec<Meaning>> {
+    /// Enumerates the values of the small type `ty`, or returns `None` if that is not possible.
+    /// Maps are enumerated only if `with_maps` is set.
+    fn enumerate_values(&self, ty: TyId, with_maps: bool) -> Option<Vec<Meaning>> {
         let View::Con(con, args) = self.program.hir.types.view(ty) else { return None };
-        let values = |ty: &TyId| self.values(*ty, with_maps);
-        let rows =
-            |types: &[TyId]| Some(rows(&types.iter().map(values).collect::<Option<Vec<_>>>()?));
+        let values = |ty: &TyId| self.enumerate_values(*ty, with_maps);
+        let rows = |types: &[TyId]| {
+            Some(cartesian_product(&types.iter().map(values).collect::<Option<Vec<_>>>()?))
+        };
         Some(match (con, args) {
             (Con::Unit, _) => vec![Meaning::UNIT],
             (Con::Bool, _) => [false, true].map(Meaning::bool).into(),
@@ -112,7 +116,7 @@ impl Reference {
                 (TypeDefKind::Constant { library: Some(LibraryType::Map), .. }, [key, item])
                     if with_maps =>
                 {
-                    maps(&values(key)?, &values(item)?)?
+                    all_maps(&values(key)?, &values(item)?)?
                 }
                 _ => return None,
             },
@@ -120,9 +124,9 @@ impl Reference {
         })
     }
 
-    /// Whether `ty` contains `value`, with which a variable of that type is compared. A `Nat` can
-    /// be compared with any `Int`.
-    pub(crate) fn contains(&self, ty: TyId, value: &Meaning) -> bool {
+    /// Returns whether a variable of type `ty` can equal `value`. A `Nat` can be compared with any
+    /// `Int`, but never equals a negative one.
+    pub(crate) fn type_contains(&self, ty: TyId, value: &Meaning) -> bool {
         !self.is_nat(ty) || value.as_int().is_none_or(|value| value >= 0)
     }
 
@@ -131,8 +135,8 @@ impl Reference {
     }
 }
 
-/// All combinations of a value from each column.
-fn rows<T: Clone>(columns: &[Vec<T>]) -> Vec<Vec<T>> {
+/// Returns the Cartesian product of `columns`: every combination of one value from each column.
+fn cartesian_product<T: Clone>(columns: &[Vec<T>]) -> Vec<Vec<T>> {
     columns.iter().fold(vec![Vec::new()], |rows, values| {
         let longer = |row: &Vec<T>| -> Vec<Vec<T>> {
             values.iter().map(|value| [row, std::slice::from_ref(value)].concat()).collect()
@@ -141,8 +145,8 @@ fn rows<T: Clone>(columns: &[Vec<T>]) -> Vec<Vec<T>> {
     })
 }
 
-/// All maps from some keys to some items.
-fn maps(keys: &[Meaning], items: &[Meaning]) -> Option<Vec<Meaning>> {
+/// Returns every map whose keys are a subset of `keys` and whose values are among `items`.
+fn all_maps(keys: &[Meaning], items: &[Meaning]) -> Option<Vec<Meaning>> {
     let mut columns = Vec::new();
     for key in keys {
         let place = structure(key)?;
@@ -150,11 +154,11 @@ fn maps(keys: &[Meaning], items: &[Meaning]) -> Option<Vec<Meaning>> {
         columns.push([None].into_iter().chain(entries).collect());
     }
     let map = |row: Vec<Option<_>>| Meaning::Map(row.into_iter().flatten().collect());
-    Some(rows(&columns).into_iter().map(map).collect())
+    Some(cartesian_product(&columns).into_iter().map(map).collect())
 }
 
-/// The size of a type of the library, from those of its arguments.
-fn size_in_library(ty: LibraryType, arguments: &[usize]) -> usize {
+/// Returns the number of values of the library type `ty`, given the sizes of its type `arguments`.
+fn library_type_size(ty: LibraryType, arguments: &[usize]) -> usize {
     match (ty, arguments) {
         (LibraryType::Map, [keys, values]) => {
             values.saturating_add(1).saturating_pow(u32::try_from(*keys).unwrap_or(u32::MAX))

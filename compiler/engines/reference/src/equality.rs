@@ -14,12 +14,13 @@ use evc_runtime::{Fault, FaultKind, Signed, Tok, Value};
 use crate::meaning::Meaning;
 use crate::{Reference, stack};
 
-/// How the token of a fresh value begins. No token of a text has a backquote.
+/// The prefix of the token that represents a fresh value. No token in a specification contains a
+/// backquote.
 const FRESH: &str = "`any other value ";
 
 impl Reference {
-    /// Whether two values of a type are equal.
-    pub(crate) fn equal(
+    /// Returns whether `a` and `b` are equal as values of type `ty`.
+    pub(crate) fn are_equal(
         &self,
         ty: TyId,
         a: &Meaning,
@@ -27,14 +28,16 @@ impl Reference {
         span: Span,
     ) -> Result<bool, Fault> {
         let types = &self.program.hir.types;
-        let View::Con(con, args) = types.view(ty) else { return self.alike(a, b, span) };
+        let View::Con(con, args) = types.view(ty) else {
+            return self.have_same_structure(a, b, span);
+        };
         match (con, args, a, b) {
             (Con::Product, _, Meaning::Tuple(these), Meaning::Tuple(those)) => {
-                let tys = types.components(ty);
-                let these = split(these, tys.len());
-                let those = split(those, tys.len());
+                let tys = types.product_components(ty);
+                let these = split_components(these, tys.len());
+                let those = split_components(those, tys.len());
                 for ((a, b), ty) in these.iter().zip(&those).zip(tys) {
-                    if !self.equal(ty, a, b, span)? {
+                    if !self.are_equal(ty, a, b, span)? {
                         return Ok(false);
                     }
                 }
@@ -42,7 +45,7 @@ impl Reference {
             }
             (Con::Record(_), types, Meaning::Record(_, these), Meaning::Record(_, those)) => {
                 for ((a, b), ty) in these.iter().zip(those.iter()).zip(types) {
-                    if !self.equal(*ty, a, b, span)? {
+                    if !self.are_equal(*ty, a, b, span)? {
                         return Ok(false);
                     }
                 }
@@ -52,29 +55,32 @@ impl Reference {
                 self.all_equal(*element, these.elements(), those.elements(), span)
             }
             (Con::Bag, [element], Meaning::Bag(these), Meaning::Bag(those)) => {
-                self.same_elements(*element, these, those, span)
+                self.are_equal_bags(*element, these, those, span)
             }
             (Con::Sum, [ty, _], Meaning::Inl(a), Meaning::Inl(b))
-            | (Con::Sum, [_, ty], Meaning::Inr(a), Meaning::Inr(b)) => self.equal(*ty, a, b, span),
+            | (Con::Sum, [_, ty], Meaning::Inr(a), Meaning::Inr(b)) => {
+                self.are_equal(*ty, a, b, span)
+            }
             (Con::Named(..), [content], Meaning::Signed(this), Meaning::Signed(that)) => {
                 Ok(this.signer == that.signer
-                    && self.equal(*content, &this.content, &that.content, span)?)
+                    && self.are_equal(*content, &this.content, &that.content, span)?)
             }
             (Con::Named(id, _), args, a, b) => match (&self.program.hir[*id].kind, args, a, b) {
                 (TypeDefKind::Parameter { decider: Some(decider) }, ..) => {
-                    self.asked(*decider, a, b, span)
+                    self.call_decider(*decider, a, b, span)
                 }
                 (TypeDefKind::Data(all), _, Meaning::Data(name, a), Meaning::Data(other, b))
                     if !self.is_compared_by_structure(ty) =>
                 {
                     let constructor = all.iter().find(|it| it.name == name.as_str());
                     let content = constructor.ok_or_else(|| self.ill_typed(span))?.ty;
-                    let compare = || Ok(name == other && self.equal(content, a, b, span)?);
-                    if !all.iter().any(|it| self.mentions(it.ty, &|inner| inner == *id, None)) {
+                    let compare = || Ok(name == other && self.are_equal(content, a, b, span)?);
+                    if !all.iter().any(|it| self.mentions_type(it.ty, &|inner| inner == *id, None))
+                    {
                         return compare();
                     }
-                    stack::recur(|| stack::go_on(compare))
-                        .unwrap_or_else(|| Err(self.fault(FaultKind::TooDeep, span)))
+                    stack::with_nested_call(|| stack::grow_if_needed(compare))
+                        .unwrap_or_else(|| Err(self.fault_at(FaultKind::TooDeep, span)))
                 }
                 (
                     TypeDefKind::Constant { .. },
@@ -87,35 +93,36 @@ impl Reference {
                     let b: Vec<_> = those.values().map(values).collect();
                     Ok(these.keys().eq(those.keys()) && self.all_equal(*value, &a, &b, span)?)
                 }
-                _ => self.alike(a, b, span),
+                _ => self.have_same_structure(a, b, span),
             },
-            _ => self.alike(a, b, span),
+            _ => self.have_same_structure(a, b, span),
         }
     }
 
-    /// Whether two values of a type are equal exactly if their structures are. Only the decider of
-    /// a type parameter can make a difference, also inside a data type. If the answer is yes, an
+    /// Returns whether equality on `ty` is structural equality. It is unless `ty` contains a type
+    /// parameter with its own decider, possibly inside a data type. With structural equality, an
     /// equation such as `s.role = Leader t` can be solved for `t`.
     pub fn is_compared_by_structure(&self, ty: TyId) -> bool {
-        !self.mentions(ty, &|id| self.has_decider(id), None)
+        !self.mentions_type(ty, &|id| self.has_decider(id), None)
     }
 
     fn has_decider(&self, id: TypeDefId) -> bool {
         matches!(self.program.hir[id].kind, TypeDefKind::Parameter { decider: Some(_) })
     }
 
-    /// Whether a type contains a wanted declared type, also inside data types. The type is a part
-    /// of the data type `within`; only a data type itself and earlier types can occur in it.
-    fn mentions(
+    /// Returns whether `ty` contains a declared type that satisfies `is_wanted`, also looking
+    /// inside data types. `within` is the data type whose declaration contains `ty`. That suffices
+    /// to stop the recursion, because a data type can refer only to itself and to earlier types.
+    fn mentions_type(
         &self,
         ty: TyId,
         is_wanted: &dyn Fn(TypeDefId) -> bool,
         within: Option<TypeDefId>,
     ) -> bool {
         let hir = &self.program.hir;
-        hir.types.any(ty, &|view| {
+        hir.types.any_part(ty, &|view| {
             let View::Con(Con::Named(id, _), _) = view else { return false };
-            let inside = |it: &Constructor| self.mentions(it.ty, is_wanted, Some(*id));
+            let inside = |it: &Constructor| self.mentions_type(it.ty, is_wanted, Some(*id));
             match &hir[*id].kind {
                 _ if is_wanted(*id) => true,
                 TypeDefKind::Data(all) => within != Some(*id) && all.iter().any(inside),
@@ -125,19 +132,27 @@ impl Reference {
     }
 
     /// Whether two values have the same structure.
-    fn alike(&self, a: &Meaning, b: &Meaning, span: Span) -> Result<bool, Fault> {
+    fn have_same_structure(&self, a: &Meaning, b: &Meaning, span: Span) -> Result<bool, Fault> {
         let both = structure(a).zip(structure(b));
         both.map(|(a, b)| a == b).ok_or_else(|| self.ill_typed(span))
     }
 
-    /// The result of the decider of a type parameter.
-    fn asked(&self, decider: ParamId, a: &Meaning, b: &Meaning, span: Span) -> Result<bool, Fault> {
-        let decider = self.param(decider);
+    /// Compares `a` and `b` by calling `decider`, the equality function of a type parameter.
+    fn call_decider(
+        &self,
+        decider: ParamId,
+        a: &Meaning,
+        b: &Meaning,
+        span: Span,
+    ) -> Result<bool, Fault> {
+        let decider = self.param_value(decider);
         let decider = decider.ok_or_else(|| self.ill_typed(span))?;
         let answer = self.apply_all(decider, [a.clone(), b.clone()], span)?;
         answer.as_bool().ok_or_else(|| self.ill_typed(span))
     }
 
+    /// Returns whether two sequences with elements of type `ty` have the same length and are equal
+    /// element by element.
     fn all_equal(
         &self,
         ty: TyId,
@@ -149,7 +164,7 @@ impl Reference {
             return Ok(false);
         }
         for (a, b) in these.iter().zip(those) {
-            if !self.equal(ty, a, b, span)? {
+            if !self.are_equal(ty, a, b, span)? {
                 return Ok(false);
             }
         }
@@ -157,7 +172,7 @@ impl Reference {
     }
 
     /// Whether two bags contain each element equally often.
-    fn same_elements(
+    fn are_equal_bags(
         &self,
         ty: TyId,
         these: &[Meaning],
@@ -168,7 +183,7 @@ impl Reference {
         for a in these {
             let mut found = None;
             for (at, b) in left.iter().enumerate() {
-                if self.equal(ty, a, b, span)? {
+                if self.are_equal(ty, a, b, span)? {
                     found = Some(at);
                     break;
                 }
@@ -182,15 +197,15 @@ impl Reference {
     }
 }
 
-/// Splits a tuple into this number of components, the last of which may be a tuple itself.
-fn split(parts: &[Meaning], count: usize) -> Vec<Meaning> {
+/// Splits the `parts` of a tuple into `count` components, the last of which may be a tuple itself.
+fn split_components(parts: &[Meaning], count: usize) -> Vec<Meaning> {
     let (firsts, rest) = parts.split_at(count.saturating_sub(1).min(parts.len()));
-    firsts.iter().cloned().chain([Meaning::rest(rest)]).collect()
+    firsts.iter().cloned().chain([Meaning::tuple_tail(rest)]).collect()
 }
 
-/// The structure of a value, independent of its type: a bag is represented by its sorted elements,
-/// so that equal values have equal structures. Maps are ordered by it. Functions, classes and
-/// propositions have none.
+/// Returns the structure of `meaning`: a canonical form that does not depend on its type. The
+/// elements of a bag are sorted, so that equal values have equal structures. Maps are ordered by
+/// the structures of their keys. Returns `None` for functions, classes and propositions.
 pub(crate) fn structure(meaning: &Meaning) -> Option<Value> {
     let all = |parts: &[Meaning]| parts.iter().map(structure).collect::<Option<Vec<_>>>();
     Some(match meaning {
@@ -226,8 +241,9 @@ pub(crate) fn structure(meaning: &Meaning) -> Option<Value> {
     })
 }
 
-/// The structure of a fresh value, which equals no other; the number distinguishes several.
-pub(crate) fn fresh(number: usize) -> Value {
+/// Returns the structure of a fresh value, which equals no other value. Different `number`s give
+/// different values.
+pub(crate) fn fresh_structure(number: usize) -> Value {
     Value::Tok(Tok::new(&format!("{FRESH}{number}")))
 }
 

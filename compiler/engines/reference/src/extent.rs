@@ -1,7 +1,8 @@
-//! Extents: sets that contain all values of a variable for which a proposition has a truth value.
+//! Extents: over-approximations of the values of a variable for which a proposition has a given
+//! truth value.
 //!
-//! An extent may contain other values, too. So a quantifier that tries all values of a finite
-//! extent has the result that it has over the whole type.
+//! An extent contains all such values, and possibly others. So a quantifier that tries only the
+//! values of a finite extent gives the same result as over the whole type.
 
 use std::collections::BTreeSet;
 
@@ -10,8 +11,8 @@ use crate::comparable::Datum;
 /// The maximum number of values that are listed for an interval.
 pub const NUMBERS_MAX: usize = 100_000;
 
-/// The integers between two bounds, which belong to it. Without bounds, it stands for all values of
-/// any type.
+/// A range of integers with inclusive bounds. An interval with neither bound stands for all values
+/// of any type.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Interval {
     pub(crate) low: Option<i128>,
@@ -31,17 +32,17 @@ impl Interval {
     /// The natural numbers.
     pub(crate) const NATURAL: Self = Self { low: Some(0), high: None };
 
-    /// The bounds that it has.
+    /// Returns the lower and the upper bound, where they exist.
     pub fn ends(self) -> impl Iterator<Item = Datum> {
-        [self.low, self.high].into_iter().flatten().filter_map(number)
+        [self.low, self.high].into_iter().flatten().filter_map(int_datum)
     }
 
-    /// The interval with a number added to each bound.
+    /// Returns the interval with `by` added to each bound.
     pub(crate) fn shifted(self, by: i128) -> Self {
         Self { low: self.low.map(|low| low + by), high: self.high.map(|high| high + by) }
     }
 
-    /// How many numbers it has, if they are few enough to be listed.
+    /// Returns the number of integers in the interval, if it is at most `NUMBERS_MAX`.
     fn count(self) -> Option<usize> {
         let count = (self.high? - self.low? + 1).max(0);
         usize::try_from(count).ok().filter(|count| *count <= NUMBERS_MAX)
@@ -54,7 +55,7 @@ impl Extent {
     /// No value.
     pub const EMPTY: Self = Self::Values(BTreeSet::new());
 
-    /// All values if a condition is true, and otherwise none.
+    /// Returns the extent of all values if `condition` is true, and the empty extent otherwise.
     pub fn given(condition: bool) -> Self {
         if condition { Self::ALL } else { Self::EMPTY }
     }
@@ -73,7 +74,7 @@ impl Extent {
             Self::Values(values) => Some(values),
             Self::Between(interval) => {
                 interval.count()?;
-                Some((interval.low?..=interval.high?).filter_map(number).collect())
+                Some((interval.low?..=interval.high?).filter_map(int_datum).collect())
             }
         }
     }
@@ -94,7 +95,7 @@ impl Extent {
         }
     }
 
-    /// An extent that contains the common values of two.
+    /// Returns an extent that contains the intersection of `self` and `other`. It may contain more.
     #[must_use]
     pub fn meet(self, other: Self) -> Self {
         match (self, other) {
@@ -107,7 +108,7 @@ impl Extent {
         }
     }
 
-    /// An extent that contains the values of both.
+    /// Returns an extent that contains the union of `self` and `other`. It may contain more.
     #[must_use]
     pub fn join(self, other: Self) -> Self {
         match (self.count(), other.count()) {
@@ -128,7 +129,7 @@ impl Extent {
     }
 }
 
-/// An integer, if it has 64 bits.
-fn number(value: i128) -> Option<Datum> {
+/// Converts `value` to a `Datum`, if it fits in 64 bits.
+fn int_datum(value: i128) -> Option<Datum> {
     i64::try_from(value).ok().map(Datum::int)
 }

@@ -1,4 +1,4 @@
-//! Evaluates the collections of generators.
+//! Evaluates the collections that generators iterate over.
 
 use evc_hir::{Expr, Source};
 use evc_runtime::Fault;
@@ -8,14 +8,15 @@ use crate::equality::structure;
 use crate::meaning::{Env, Meaning};
 
 impl Reference {
-    /// The list of the values that the generator `expr` takes from a collection.
-    pub(crate) fn generated(
+    /// Evaluates `collection` and returns the list of values that the generator `expr` iterates
+    /// over.
+    pub(crate) fn generator_elements(
         &self,
         expr: &Expr,
         collection: &Expr,
         env: &Env,
     ) -> Result<Meaning, Fault> {
-        let source = self.program.hir.source(expr, collection);
+        let source = self.program.hir.generator_source(expr, collection);
         Ok(Meaning::list(match (source, self.eval(collection, env)?) {
             (Source::List, list @ Meaning::List(_)) => return Ok(list),
             (Source::Bag, Meaning::Bag(elements)) => elements.to_vec(),
@@ -32,7 +33,8 @@ impl Reference {
         }))
     }
 
-    /// Whether a list has an element with the structure of a value.
+    /// Evaluates `value` and `list`, and returns whether the list has an element that is
+    /// structurally equal to the value.
     pub(crate) fn is_member(&self, value: &Expr, list: &Expr, env: &Env) -> Result<bool, Fault> {
         let ill_typed = || self.ill_typed(list.span);
         let wanted = structure(&self.eval(value, env)?).ok_or_else(ill_typed)?;

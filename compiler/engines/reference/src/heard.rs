@@ -13,34 +13,36 @@ use evc_runtime::{Fault, Header, Loc};
 use crate::meaning::{Class, Env, Form, Meaning, Part};
 use crate::{Reference, stack};
 
-/// The messages found, and what was visited.
+/// The state of a traversal of classes: the messages found so far, and what has been visited.
 #[derive(Default)]
 struct Heard<'r> {
-    /// The location whose parts are visited, if those of other locations are left out.
+    /// If set, the traversal visits only the classes that run at this location.
     at: Option<(&'r Reference, Loc)>,
-    /// Whether a visited class makes up events for another one.
+    /// Whether a visited class uses `Local` to simulate events for another class.
     simulates: bool,
     messages: BTreeSet<MessageId>,
     /// The visited definitions.
     definitions: BTreeSet<DefId>,
-    /// The visited classes, by their numbers, with their places.
+    /// The span of each visited class, by its ID.
     classes: BTreeMap<u32, Span>,
-    /// The visited definitions, classes and functions, by their addresses and those of their
-    /// environments.
+    /// The visited definitions, classes and functions, each as its address and the address of its
+    /// environment.
     known: BTreeSet<(usize, usize)>,
 }
 
-/// The messages whose base classes some expressions use, directly or through definitions.
+/// Returns the messages whose base classes `exprs` use, directly or through definitions.
 pub(crate) fn named_messages<'e>(
     hir: &Hir,
     exprs: impl IntoIterator<Item = &'e Expr>,
 ) -> BTreeSet<MessageId> {
     let mut heard = Heard::default();
-    exprs.into_iter().for_each(|expr| heard.expr(hir, expr, &Env::default()));
+    for expr in exprs {
+        heard.visit_expr(hir, expr, &Env::default());
+    }
     heard.messages
 }
 
-/// Whether the class of an expression uses any of the definitions `defs`.
+/// Returns whether the class expression `class` uses any of the definitions `defs`.
 pub(crate) fn uses_any(
     reference: &Reference,
     class: &Expr,
@@ -49,10 +51,10 @@ pub(crate) fn uses_any(
 ) -> bool {
     let hir = reference.hir();
     let mut heard = Heard::default();
-    heard.expr(hir, class, env);
-    // Two includes of a file have the same places. So a place only identifies a class that a
-    // function has made, and that is the value of a variable.
-    let has_made = |id: DefId| match reference.global(id) {
+    heard.visit_expr(hir, class, env);
+    // Two includes of a file have the same spans. So a span is used only to identify a class that a
+    // function has created and that is the value of a variable.
+    let has_made = |id: DefId| match reference.global_value(id) {
         Ok(Meaning::Class(class)) => heard.classes.contains_key(&class.id),
         _ => heard.classes.values().any(|place| hir[id].body.span.contains(*place)),
     };
@@ -60,53 +62,58 @@ pub(crate) fn uses_any(
         .any(|id| heard.definitions.contains(id) || !heard.classes.is_empty() && has_made(*id))
 }
 
-/// The places of the classes and definitions that the process of a location can consist of; `None`
-/// if one of them faults, or makes up events for another one.
-pub(crate) fn parts_at(reference: &Reference, loc: Loc) -> Option<Vec<Span>> {
-    stack::ample_at(loc, || {
+/// Returns the spans of the classes and definitions that the process at `loc` can consist of.
+/// Returns `None` if one of them fails to evaluate, or uses `Local` to simulate events.
+pub(crate) fn part_spans_at(reference: &Reference, loc: Loc) -> Option<Vec<Span>> {
+    stack::with_large_stack_at(loc, || {
         let mut heard = Heard { at: Some((reference, loc)), ..Heard::default() };
-        heard.class(reference.hir(), &*reference.main().ok()?);
-        reference.offering().ok()?.iter().for_each(|class| heard.class(reference.hir(), class));
-        (!heard.simulates).then(|| heard.places(reference.hir()))
+        heard.visit_class(reference.hir(), &*reference.main().ok()?);
+        for class in reference.offering_classes().ok()?.iter() {
+            heard.visit_class(reference.hir(), class);
+        }
+        (!heard.simulates).then(|| heard.visited_spans(reference.hir()))
     })
 }
 
-/// The places of the classes and definitions that some classes can consist of, at any location.
-pub(crate) fn places_in<'c>(
+/// Returns the spans of the classes and definitions that `classes` can consist of, at any location.
+pub(crate) fn part_spans_of<'c>(
     reference: &Reference,
     classes: impl Iterator<Item = &'c Part>,
 ) -> Vec<Span> {
     let mut heard = Heard::default();
-    classes.for_each(|class| heard.class(reference.hir(), class));
-    heard.places(reference.hir())
+    for class in classes {
+        heard.visit_class(reference.hir(), class);
+    }
+    heard.visited_spans(reference.hir())
 }
 
 impl Reference {
-    /// Whether a class contains the base class of a message.
-    pub(crate) fn hears(&self, class: &Class, header: &Header) -> bool {
+    /// Returns whether `class` contains the base class of a message with `header`.
+    pub(crate) fn listens_to(&self, class: &Class, header: &Header) -> bool {
         let heard = class.heard.get_or_init(|| {
             let mut heard = Heard::default();
-            heard.class(&self.program.hir, class);
+            heard.visit_class(&self.program.hir, class);
             heard.messages.into_iter().collect()
         });
         heard.iter().any(|message| self.header(*message) == header)
     }
 
-    /// Whether the values of a class at an output with that header depend on earlier outputs.
+    /// Returns whether the values of `class` at an output to `loc` with `header` depend on earlier
+    /// outputs.
     ///
     /// # Errors
-    /// The fault of the class at such an output.
-    pub(crate) fn remembers(
+    /// If the class fails to evaluate at such an output.
+    pub(crate) fn depends_on_earlier_outputs(
         &self,
         class: &Class,
         loc: Loc,
         header: &Header,
     ) -> Result<bool, Fault> {
-        if !self.hears(class, header) {
+        if !self.listens_to(class, header) {
             return Ok(false);
         }
         let any = |parts: &[&Part]| {
-            let all = parts.iter().map(|part| self.remembers(part, loc, header));
+            let all = parts.iter().map(|part| self.depends_on_earlier_outputs(part, loc, header));
             Ok(all.collect::<Result<Vec<_>, Fault>>()?.contains(&true))
         };
         match &class.form {
@@ -117,9 +124,9 @@ impl Reference {
             Form::Parallel(x, y) | Form::Otherwise(x, y) => any(&[x, y]),
             Form::Default(x, _) => any(&[x]),
             Form::At(x, ls) => {
-                Ok(self.is_among(loc, ls, class)? && any(&[&self.there(x, class)?])?)
+                Ok(self.is_among(loc, ls, class)? && any(&[&self.inner_class(x, class)?])?)
             }
-            Form::OnLoc(inner) => any(&[&self.on_loc(inner, class, loc)?]),
+            Form::OnLoc(inner) => any(&[&self.class_for_location(inner, class, loc)?]),
             Form::Feedback(..)
             | Form::State(..)
             | Form::Delegate(..)
@@ -134,42 +141,48 @@ impl Reference {
 }
 
 impl Heard<'_> {
-    fn places(&self, hir: &Hir) -> Vec<Span> {
+    fn visited_spans(&self, hir: &Hir) -> Vec<Span> {
         let bodies = self.definitions.iter().map(|id| hir[*id].body.span);
         bodies.chain(self.classes.values().copied()).collect()
     }
 
-    /// Whether this is the first visit.
-    fn is_new<T>(&mut self, what: &T, env: &Env) -> bool {
+    /// Records a visit of `what` in `env`, and returns whether it is the first.
+    fn mark_visited<T>(&mut self, what: &T, env: &Env) -> bool {
         self.known.insert((from_ref(what).addr(), env.address()))
     }
 
-    fn expr(&mut self, hir: &Hir, expr: &Expr, env: &Env) {
-        expr.each(&mut |part| match &part.kind {
+    /// Records the base classes that `expr` uses, following definitions and the values of
+    /// variables.
+    fn visit_expr(&mut self, hir: &Hir, expr: &Expr, env: &Env) {
+        expr.for_each_subexpr(&mut |part| match &part.kind {
             ExprKind::Component(message, Component::Base | Component::Verify) => {
                 self.messages.insert(*message);
             }
-            ExprKind::Global(id, _) if self.is_new(&hir[*id], &Env::default()) => {
+            ExprKind::Global(id, _) if self.mark_visited(&hir[*id], &Env::default()) => {
                 self.definitions.insert(*id);
-                self.expr(hir, &hir[*id].body, &Env::default());
+                self.visit_expr(hir, &hir[*id].body, &Env::default());
             }
             ExprKind::Simulated(..) => self.simulates = true,
             ExprKind::Local(id, _) => {
-                env.get(*id).into_iter().for_each(|meaning| self.meaning(hir, &meaning));
+                if let Some(meaning) = env.get(*id) {
+                    self.visit_value(hir, &meaning);
+                }
             }
             _ => {}
         });
     }
 
-    /// The value of a variable, if it can be a class or create one.
-    fn meaning(&mut self, hir: &Hir, meaning: &Meaning) {
+    /// Visits the classes and closures in `meaning`, the value of a variable.
+    fn visit_value(&mut self, hir: &Hir, meaning: &Meaning) {
         match meaning {
-            Meaning::Class(class) => self.class(hir, class),
-            Meaning::Closure(closure) if self.is_new(&*closure.code, &closure.env) => {
-                self.expr(hir, &closure.code, &closure.env);
+            Meaning::Class(class) => self.visit_class(hir, class),
+            Meaning::Closure(closure) if self.mark_visited(&*closure.code, &closure.env) => {
+                self.visit_expr(hir, &closure.code, &closure.env);
             }
             Meaning::Tuple(parts) | Meaning::Record(_, parts) => {
-                parts.iter().for_each(|part| self.meaning(hir, part));
+                for part in parts.iter() {
+                    self.visit_value(hir, part);
+                }
             }
             Meaning::List(_)
             | Meaning::Bag(_)
@@ -180,14 +193,17 @@ impl Heard<'_> {
             | Meaning::Data(..)
                 if self.at.is_some() =>
             {
-                contents(meaning).into_iter().for_each(|part| self.meaning(hir, part));
+                for part in contained_values(meaning) {
+                    self.visit_value(hir, part);
+                }
             }
             _ => {}
         }
     }
 
-    fn class(&mut self, hir: &Hir, class: &Class) {
-        if !self.is_new(class, &class.env) {
+    /// Records `class` and, recursively, the classes and base messages that it consists of.
+    fn visit_class(&mut self, hir: &Hir, class: &Class) {
+        if !self.mark_visited(class, &class.env) {
             return;
         }
         self.classes.insert(class.id, class.span);
@@ -200,45 +216,50 @@ impl Heard<'_> {
             Form::Compose(_, inputs)
             | Form::Feedback(_, inputs, _)
             | Form::ComposeBags(_, inputs) => {
-                inputs.iter().for_each(|input| self.class(hir, input));
+                for input in inputs {
+                    self.visit_class(hir, input);
+                }
             }
             Form::State(_, state) => {
-                state.pairs.iter().for_each(|(_, input)| self.class(hir, input));
+                for (_, input) in &state.pairs {
+                    self.visit_class(hir, input);
+                }
             }
             Form::Parallel(x, y) | Form::Until(x, y) | Form::Otherwise(x, y) => {
-                self.class(hir, x);
-                self.class(hir, y);
+                self.visit_class(hir, x);
+                self.visit_class(hir, y);
             }
             Form::Once(x) | Form::Prior(x) | Form::Skip(x) | Form::Default(x, _) => {
-                self.class(hir, x)
+                self.visit_class(hir, x)
             }
             Form::At(there, locations) => match self.at {
                 Some((reference, loc))
                     if reference.is_among(loc, locations, class) == Ok(false) => {}
-                Some((reference, _)) if let Ok(inner) = reference.there(there, class) => {
-                    self.class(hir, &inner);
+                Some((reference, _)) if let Ok(inner) = reference.inner_class(there, class) => {
+                    self.visit_class(hir, &inner);
                 }
-                _ => self.expr(hir, &there.class, env),
+                _ => self.visit_expr(hir, &there.class, env),
             },
             Form::Simulated(there, ..) => {
                 self.simulates = true;
-                self.expr(hir, &there.class, env);
+                self.visit_expr(hir, &there.class, env);
             }
-            Form::OnLoc(inner) => self.expr(hir, &inner.function, env),
+            Form::OnLoc(inner) => self.visit_expr(hir, &inner.function, env),
             Form::Delegate(x, function) => {
-                self.class(hir, x);
-                self.expr(hir, function, env);
+                self.visit_class(hir, x);
+                self.visit_expr(hir, function, env);
             }
             Form::Recursive(function, value) => {
-                self.expr(hir, &function.code, &function.env);
-                self.meaning(hir, value);
+                self.visit_expr(hir, &function.code, &function.env);
+                self.visit_value(hir, value);
             }
         }
     }
 }
 
-/// The values in a collection, in a constructor, or in the arguments of an operator.
-fn contents(meaning: &Meaning) -> Vec<&Meaning> {
+/// Returns the values directly inside `meaning`: the elements of a collection, or the arguments of
+/// a constructor or an operator.
+fn contained_values(meaning: &Meaning) -> Vec<&Meaning> {
     match meaning {
         Meaning::List(list) => list.elements().iter().collect(),
         Meaning::Bag(parts) | Meaning::Operator(_, parts) => parts.iter().collect(),

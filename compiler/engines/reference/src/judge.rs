@@ -5,12 +5,13 @@
 //! observes classes at the events of a [`Run`], each class in one pass over the history of a
 //! location.
 //!
-//! - `property` has the statement of each kind of property, and `supposition` the hypotheses that
-//!   all kinds share. `proposition` decides propositions, and `linearizable` decides the library's
-//!   proposition of that name.
+//! - `property` defines what each kind of property means, and `supposition` checks the hypotheses
+//!   that all kinds share. `proposition` decides propositions, and `linearizable` decides the
+//!   library's proposition of that name.
 //! - `claims` lists the claims, with their names, kinds and texts.
 //! - `false_part` finds the part of a violated claim that is false.
-//! - `prefix` decides whether a violation in a cut run is final. Only a final violation counts.
+//! - `prefix` decides whether a violation in a truncated run is final, that is, whether it remains
+//!   however the run continues. Only a final violation counts.
 //! - `range` determines the values over which a quantifier ranges. If the proposition itself bounds
 //!   a variable, as `X observes n @ e => …` and `0 <= n /\ n < 9 => …` do, `candidates` finds its
 //!   values, with `query`, `conditions` and `path`; `unknown` does so for a search.
@@ -48,7 +49,7 @@ use std::ptr::from_ref;
 use std::sync::{Arc, PoisonError};
 
 use evc_base::Span;
-use evc_hir::semantics::{linearizability, parameters, without_conclusion};
+use evc_hir::semantics::{linearizable_arguments, parameters_used_by, without_conclusion};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{DefId, Expr, ExprKind, LocalId, ParamId, Property, PropertyId};
 use evc_runtime::{Fault, Header, Value};
@@ -73,10 +74,10 @@ pub use verdict::{
     FalsePart, Obstacle, Place, Sample, Shown, Sighting, Supposition, Vacuity, Verdict, Violation,
 };
 
-/// How many expressions are evaluated for one property at most.
+/// The maximum number of expressions that are evaluated for one property.
 pub(crate) const WORK_MAX: u64 = 50_000_000;
 
-/// The minimal cost of computing a class at an event.
+/// The minimum cost of computing a class at one event, counted in evaluated expressions.
 const WORK_OF_CLASS: u64 = 20;
 
 /// A property, guarantee or named proposition of a specification.
@@ -115,13 +116,13 @@ pub enum NoClaim {
 
 /// The verdicts on the claims of a run.
 pub struct Judged {
-    /// One for each claim.
+    /// One verdict for each claim.
     pub verdicts: Vec<Verdict>,
-    /// The number of expressions that were evaluated for them.
+    /// The number of expressions that were evaluated for all claims.
     pub work: u64,
 }
 
-/// How claims are judged.
+/// The work limit and the strategy for judging claims.
 #[derive(Clone, Copy)]
 pub(crate) struct Effort {
     /// The maximum number of expressions per claim.
@@ -140,33 +141,35 @@ impl Reference {
     /// # Panics
     /// If a claim comes from another specification.
     pub fn judge(&self, run: &Run, claims: &[Claim]) -> Vec<Verdict> {
-        self.judge_by(run, claims, Effort::USUAL).verdicts
+        self.judge_with_effort(run, claims, Effort::USUAL).verdicts
     }
 
-    /// The verdicts on some claims, with the work that they took.
+    /// Checks `claims` on a finished `run`, and also returns the work that this took.
     pub fn judge_measured(&self, run: &Run, claims: &[Claim]) -> Judged {
-        self.judge_by(run, claims, Effort::USUAL)
+        self.judge_with_effort(run, claims, Effort::USUAL)
     }
 
-    pub(crate) fn judge_by(&self, run: &Run, claims: &[Claim], effort: Effort) -> Judged {
-        // Claims that observe the same outputs share their events.
+    /// Checks `claims` on a finished `run`, with the work limit and the strategy of `effort`.
+    pub(crate) fn judge_with_effort(&self, run: &Run, claims: &[Claim], effort: Effort) -> Judged {
+        // Group the claims by the outputs that they observe, so that each group shares one set of
+        // output events.
         let mut alike: BTreeMap<BTreeSet<Header>, Vec<Claim>> = BTreeMap::new();
         for claim in claims {
             let mut outputs = self.observed_headers(*claim);
-            outputs.retain(|header| run.sends_outside(header));
+            outputs.retain(|header| run.has_output_with(header));
             alike.entry(outputs).or_default().push(*claim);
         }
         let mut verdicts = BTreeMap::new();
         let mut work = 0;
         for (headers, claims) in alike {
             let outputs = (!headers.is_empty()).then(|| run.with_outputs(&headers));
-            stack::ample(|| {
+            stack::with_large_stack(|| {
                 let mut judge = Judge::new(self, outputs.as_ref().unwrap_or(run));
                 judge.tries_all = effort.tries_all;
                 for claim in claims {
-                    stack::allow(effort.work_max);
-                    verdicts.insert(claim, judge.claim(claim));
-                    work += effort.work_max - stack::allowed();
+                    stack::set_work_limit(effort.work_max);
+                    verdicts.insert(claim, judge.judge_claim(claim));
+                    work += effort.work_max - stack::remaining_work();
                 }
             });
         }
@@ -214,7 +217,7 @@ enum Trouble {
 
 impl From<Fault> for Trouble {
     fn from(fault: Fault) -> Self {
-        if stack::is_spent() { Self::Spent } else { Self::Fault(fault) }
+        if stack::is_out_of_work() { Self::Spent } else { Self::Fault(fault) }
     }
 }
 
@@ -242,7 +245,7 @@ impl From<Trouble> for Obstacle {
 
 type Decided<T = Truth> = Result<T, Trouble>;
 
-/// The values of a class at the events of a life, up to the first fault.
+/// The values of a class at each event of one life of a location, up to the first run-time error.
 #[derive(Debug, Default)]
 struct Seen {
     bags: Vec<Bag>,
@@ -252,22 +255,27 @@ struct Seen {
 /// Identifies a class expression with the values of its variables.
 type ClassKey = (usize, Vec<Option<Value>>);
 
-/// Whether an assumption is true, the samples on which that depends, and its violation.
+/// The result of checking an assumption: its truth value, the samples that this depends on, and its
+/// violation.
 type Assumed = (Truth, BTreeMap<String, usize>, Violation);
 
-/// Decides a proposition that says nothing of events.
+/// Decides the proposition `expr`, which does not refer to events.
 ///
 /// # Errors
 /// If it cannot be decided.
-pub(crate) fn without_events(
+pub(crate) fn decide_without_events(
     reference: &Reference,
     expr: &Expr,
     env: &Env,
 ) -> Result<bool, Obstacle> {
     let run = Run::default();
     let mut judge = Judge::new(reference, &run);
-    let truth = judge.truth(expr, env)?;
-    if truth.certain { Ok(truth.holds) } else { Err(Obstacle::Sample(judge.sampled(truth))) }
+    let truth = judge.truth_value(expr, env)?;
+    if truth.certain {
+        Ok(truth.holds)
+    } else {
+        Err(Obstacle::Sample(judge.relevant_samples(truth)))
+    }
 }
 
 /// Checks the claims of a specification on one run.
@@ -276,14 +284,14 @@ struct Judge<'a> {
     run: &'a Run,
     /// All events.
     events: Arc<[Meaning]>,
-    /// The events of each life.
+    /// The event history of each life of a location.
     pasts: Vec<Past>,
-    /// The values of every requested class, by its number and the life.
+    /// The cached values of each requested class, by class ID and index of the life.
     seen: BTreeMap<(u32, usize), Arc<Seen>>,
-    /// The classes of expressions.
+    /// The cached class of each class expression.
     classes: BTreeMap<ClassKey, Part>,
-    /// The numbers of the classes that produce nothing at the events of an older version, each with
-    /// whether its boot event is an exception.
+    /// The IDs of the classes that an upgrade has changed, which produce nothing at the events of
+    /// an older version. The flag says whether the boot event is an exception.
     changed: BTreeMap<u32, bool>,
     /// The local variables in each class expression, by the expression's address.
     locals: BTreeMap<usize, Arc<[LocalId]>>,
@@ -297,7 +305,7 @@ struct Judge<'a> {
     occurring: Option<Arc<Occurring>>,
     /// The types for which this claim was checked only for values that occur in the run.
     samples: BTreeMap<String, usize>,
-    /// The variables of `forall` for which the last proposition was false.
+    /// The values of the `forall` variables for which the last proposition was false.
     counterexample: Vec<(LocalId, Meaning)>,
     /// The calls for which the last `linearizable` was false.
     conflict: Violation,
@@ -307,15 +315,15 @@ struct Judge<'a> {
     assumed: BTreeMap<DefId, Assumed>,
     /// Whether the run is an excerpt: only the values of the observed classes are known.
     is_excerpt: bool,
-    /// The moment that a property is judged in, if nothing else of the run is known.
+    /// The global state in which a property is judged, if nothing else of the run is known.
     states: Option<property::Moment>,
 }
 
 impl<'a> Judge<'a> {
     fn new(reference: &'a Reference, run: &'a Run) -> Self {
         let past = |life: &Life| {
-            let past = Past::of(life.loc, life.received.clone());
-            past.placed(life.is_outside).upgraded(life.takeover.clone())
+            let past = Past::with_events(life.loc, life.received.clone());
+            past.with_outside(life.is_outside).with_takeover(life.takeover.clone())
         };
         let events = run.events().iter().enumerate();
         Self {
@@ -341,7 +349,8 @@ impl<'a> Judge<'a> {
         }
     }
 
-    fn claim(&mut self, claim: Claim) -> Verdict {
+    /// Returns the verdict on `claim`, after clearing what was recorded for the previous claim.
+    fn judge_claim(&mut self, claim: Claim) -> Verdict {
         self.samples.clear();
         self.conflict = Violation::default();
         self.has_answers = false;
@@ -352,44 +361,45 @@ impl<'a> Judge<'a> {
             _ => self.reference.proposition(claim),
         };
         let verdict = match claim {
-            Claim::Property(id) => self.property(&hir[id]),
+            Claim::Property(id) => self.judge_property(&hir[id]),
             Claim::Guarantee(_) | Claim::Definition(_) => {
                 let expr =
                     self.reference.proposition(claim).expect("a claim of this specification");
-                self.proposition(expr, self.reference.assumptions(claim))
+                self.judge_proposition(expr, self.reference.assumptions(claim))
             }
-            Claim::Refinement(at) => self.refinement(self.reference.refinement(at)),
+            Claim::Refinement(at) => self.judge_refinement(self.reference.refinement(at)),
         };
         verdict.unwrap_or_else(|trouble| Verdict::NotEvaluated(trouble.into()))
     }
 
-    /// A proposition, under the constraints of parameters and some assumptions.
-    fn proposition(&mut self, expr: &Expr, assumptions: &[Expr]) -> Decided<Verdict> {
+    /// Returns the verdict on the proposition `expr`. The verdict is vacuous if one of
+    /// `assumptions`, or a constraint on a parameter, does not hold.
+    fn judge_proposition(&mut self, expr: &Expr, assumptions: &[Expr]) -> Decided<Verdict> {
         for part in assumptions.iter().chain([expr]) {
-            for id in self.depended(part).iter() {
-                if let Some(vacuity) = self.constraint(*id)? {
+            for id in self.parameter_dependencies(part).iter() {
+                if let Some(vacuity) = self.check_constraint(*id)? {
                     return Ok(Verdict::Vacuous(vacuity));
                 }
             }
         }
-        let assumed = match self.all_assumed(assumptions)? {
+        let assumed = match self.check_assumptions(assumptions)? {
             Ok(truth) => truth,
             Err(vacuity) => return Ok(Verdict::Vacuous(vacuity)),
         };
-        let mut truth = self.truth(expr, &Env::default())?;
+        let mut truth = self.truth_value(expr, &Env::default())?;
         // Only a violation depends on the truth of the assumptions.
         truth.certain &= truth.holds || assumed.certain;
         Ok(match truth {
             Truth { holds: true, .. } if self.is_vacuous(expr)? => {
-                Verdict::Vacuous(Vacuity::Nothing(self.sampled(truth)))
+                Verdict::Vacuous(Vacuity::Nothing(self.relevant_samples(truth)))
             }
-            Truth { holds: true, .. } => Verdict::Held(self.sampled(truth)),
+            Truth { holds: true, .. } => Verdict::Held(self.relevant_samples(truth)),
             Truth { certain: false, .. } => {
-                Verdict::NotEvaluated(Obstacle::Sample(self.sampled(truth)))
+                Verdict::NotEvaluated(Obstacle::Sample(self.relevant_samples(truth)))
             }
             _ if self.is_final(false, expr, &Env::default())? => {
                 let quantified = self.counterexample.clone();
-                let mut violation = self.violation();
+                let mut violation = self.take_violation();
                 let stated = match expr.kind {
                     ExprKind::Global(id, _) => &self.reference.hir()[id].body,
                     _ => expr,
@@ -398,16 +408,16 @@ impl<'a> Judge<'a> {
                 self.add_false_part(&mut violation, stated, conclusion(stated), assignment);
                 Verdict::Violated(violation)
             }
-            _ => Verdict::NotEvaluated(Obstacle::Unfinished(self.run.pending())),
+            _ => Verdict::NotEvaluated(Obstacle::Unfinished(self.run.pending_messages())),
         })
     }
 
-    /// Whether a proposition says nothing of the run: it is even true with `false` as conclusion.
-    /// If that check takes too much work, or needs values that do not occur, the proposition does
-    /// not count as vacuous.
+    /// Returns whether the proposition `expr` holds vacuously, that is, even with `false` as its
+    /// conclusion. If that check takes too much work, or needs values that do not occur in the run,
+    /// `expr` does not count as vacuous.
     fn is_vacuous(&mut self, expr: &Expr) -> Decided<bool> {
         let Program { hir, hypotheses, .. } = &*self.reference.program;
-        if linearizability(hir, expr).is_some() {
+        if linearizable_arguments(hir, expr).is_some() {
             return Ok(!self.has_answers);
         }
         let mut known = hypotheses.lock().unwrap_or_else(PoisonError::into_inner);
@@ -417,7 +427,7 @@ impl<'a> Judge<'a> {
             .clone();
         drop(known);
         let samples = self.samples.clone();
-        let truth = self.truth(&bare, &Env::default());
+        let truth = self.truth_value(&bare, &Env::default());
         self.samples = samples;
         match truth {
             Err(Trouble::Spent | Trouble::Type(_) | Trouble::Open(_)) => Ok(false),
@@ -426,61 +436,74 @@ impl<'a> Judge<'a> {
     }
 
     /// The parameters that a proposition depends on.
-    fn depended(&self, expr: &Expr) -> Arc<[ParamId]> {
+    fn parameter_dependencies(&self, expr: &Expr) -> Arc<[ParamId]> {
         let Program { hir, depended, .. } = &*self.reference.program;
         let mut known = depended.lock().unwrap_or_else(PoisonError::into_inner);
         let entry = known.entry(std::ptr::from_ref(expr).addr());
-        entry.or_insert_with(|| parameters(hir, [expr]).into()).clone()
+        entry.or_insert_with(|| parameters_used_by(hir, [expr]).into()).clone()
     }
 
-    /// The samples on which a result depends.
-    fn sampled(&self, truth: Truth) -> Vec<Sample> {
-        let samples = self.samples.iter().filter(|_| !truth.certain);
-        samples.map(|(ty, values)| Sample { ty: ty.clone(), values: *values }).collect()
+    /// Returns the sampled types on which `truth` depends. A certain result depends on none.
+    fn relevant_samples(&self, truth: Truth) -> Vec<Sample> {
+        if truth.certain {
+            return Vec::new();
+        }
+        self.samples.iter().map(|(ty, values)| Sample { ty: ty.clone(), values: *values }).collect()
     }
 
-    /// The violation of the last proposition.
-    fn violation(&mut self) -> Violation {
+    /// Takes the counterexample that was recorded for the last false proposition, and returns it as
+    /// a `Violation`.
+    fn take_violation(&mut self) -> Violation {
         let mut violation = std::mem::take(&mut self.conflict);
         let variables = std::mem::take(&mut self.counterexample);
-        violation.variables.extend(variables.iter().map(|(id, value)| self.variable(*id, value)));
+        violation
+            .variables
+            .extend(variables.iter().map(|(id, value)| self.show_variable(*id, value)));
         violation
     }
 
-    fn variable(&self, id: LocalId, value: &Meaning) -> (String, Shown) {
+    /// Returns the name of the variable `id` and its `value`, as a report shows them.
+    fn show_variable(&self, id: LocalId, value: &Meaning) -> (String, Shown) {
         let local = &self.reference.program.hir[id];
-        (local.name.to_string(), self.shown(value, local.scheme.ty, local.span))
+        (local.name.to_string(), self.show_value(value, local.scheme.ty, local.span))
     }
 
-    /// A value of that type, for display. `span` is the place where the claim names it.
-    fn shown(&self, value: &Meaning, ty: TyId, span: Span) -> Shown {
+    /// Converts `value`, of type `ty`, to the form that reports show. `span` is where the claim
+    /// names the value.
+    fn show_value(&self, value: &Meaning, ty: TyId, span: Span) -> Shown {
         match value {
-            Meaning::Event(at, _) => Shown::Event(self.place(*at)),
-            value => self.reference.leave(value, ty, span).map_or(Shown::Opaque, Shown::Value),
+            Meaning::Event(at, _) => Shown::Event(self.event_place(*at)),
+            value => {
+                self.reference.export_value(value, ty, span).map_or(Shown::Opaque, Shown::Value)
+            }
         }
     }
 
-    /// A value that a class has at an event.
-    fn sighting(&self, at: usize, name: &str, value: &Meaning, class: &Expr) -> Sighting {
+    /// Returns a report entry which says that `class`, called `name`, produced `value` at event
+    /// `at`.
+    fn make_sighting(&self, at: usize, name: &str, value: &Meaning, class: &Expr) -> Sighting {
         let ty = match self.reference.program.hir.types.view(class.ty) {
             View::Con(Con::Class, [element]) => *element,
             _ => class.ty,
         };
-        let event = self.place(at);
-        let value = self.shown(value, ty, class.span);
+        let event = self.event_place(at);
+        let value = self.show_value(value, ty, class.span);
         Sighting { event, name: name.to_owned(), value }
     }
 
-    fn place(&self, at: usize) -> Place {
+    /// Returns the position of event `at` in the run, as reports identify it.
+    fn event_place(&self, at: usize) -> Place {
         let happened = self.run.event(at);
         let Happened { event, step, loc, send, .. } = *happened;
         Place { event, step, loc, send }
     }
 
-    /// The class of an expression: the same one for equal values of its variables.
-    fn class(&mut self, expr: &Expr, env: &Env) -> Decided<Part> {
+    /// Evaluates the class expression `expr`. Equal values of its variables give the same cached
+    /// class.
+    fn cached_class(&mut self, expr: &Expr, env: &Env) -> Decided<Part> {
         let address = from_ref(expr).addr();
-        let locals = self.locals.entry(address).or_insert_with(|| path::locals(expr)).clone();
+        let locals =
+            self.locals.entry(address).or_insert_with(|| path::mentioned_locals(expr)).clone();
         let mut values = Vec::new();
         for id in &*locals {
             let value = env.get(*id);
@@ -499,6 +522,8 @@ impl<'a> Judge<'a> {
         Ok(class)
     }
 
+    /// Evaluates the class expression `expr`, and records whether it uses a definition that an
+    /// upgrade has changed.
     fn new_class(&mut self, expr: &Expr, env: &Env) -> Decided<Part> {
         let class = self.reference.eval_class(expr, env)?;
         let changed = self.run.changed();
@@ -508,14 +533,14 @@ impl<'a> Judge<'a> {
         Ok(class)
     }
 
-    /// `X(e)`
-    fn observed(&mut self, class: &Part, at: usize) -> Decided<Bag> {
-        stack::spend(1);
-        if stack::is_spent() {
+    /// Returns `X(e)`: the bag that `class` produces at event `at`.
+    fn values_at_event(&mut self, class: &Part, at: usize) -> Decided<Bag> {
+        stack::spend_work(1);
+        if stack::is_out_of_work() {
             return Err(Trouble::Spent);
         }
         let happened = self.run.event(at);
-        let seen = self.history(class, happened.life)?;
+        let seen = self.values_in_life(class, happened.life)?;
         match (seen.bags.get(happened.place), &seen.fault) {
             (Some(bag), _) => Ok(bag.clone()),
             (None, Some(fault)) => Err(fault.clone().into()),
@@ -524,15 +549,15 @@ impl<'a> Judge<'a> {
     }
 
     /// Drops the stored values of a class, to free memory.
-    fn forget(&mut self, class: &Part) {
+    fn drop_cached_values(&mut self, class: &Part) {
         for life in 0..self.run.lives().len() {
             self.seen.remove(&(class.id, life));
         }
     }
 
-    /// The values of a class in a life. No equation refers to more than the preceding event, so one
-    /// pass computes them all.
-    fn history(&mut self, class: &Part, life: usize) -> Decided<Arc<Seen>> {
+    /// Returns the values of `class` at every event of life number `life`, and caches them. No
+    /// equation looks further back than the preceding event, so one pass computes them all.
+    fn values_in_life(&mut self, class: &Part, life: usize) -> Decided<Arc<Seen>> {
         let key = (class.id, life);
         if let Some(seen) = self.seen.get(&key) {
             return Ok(seen.clone());
@@ -543,12 +568,12 @@ impl<'a> Judge<'a> {
         let mut seen = Seen::default();
         if let Some(past) = self.pasts.get_mut(life) {
             for header in self.run.unordered_outputs(past.loc).into_iter().flatten() {
-                if self.reference.remembers(class, past.loc, header)? {
+                if self.reference.depends_on_earlier_outputs(class, past.loc, header)? {
                     return Err(Gap::Time.into());
                 }
             }
-            past.forget();
-            let order = past.order();
+            past.clear_memo();
+            let order = past.full_order();
             let count = past.len();
             let first = match &past.takeover {
                 _ if past.is_outside || !self.changed.contains_key(&class.id) => 0,
@@ -560,9 +585,9 @@ impl<'a> Judge<'a> {
             let silent = usize::from(counts_boot)..first;
             let mut here = Here { reference: self.reference, past };
             for e in 0..count {
-                stack::spend(WORK_OF_CLASS);
-                match here.class(class, &order, e) {
-                    _ if stack::is_spent() => return Err(Trouble::Spent),
+                stack::spend_work(WORK_OF_CLASS);
+                match here.class_values(class, &order, e) {
+                    _ if stack::is_out_of_work() => return Err(Trouble::Spent),
                     Ok(_) if silent.contains(&e) => seen.bags.push([].into()),
                     Ok(bag) => seen.bags.push(bag),
                     Err(fault) => {

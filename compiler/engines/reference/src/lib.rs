@@ -1,36 +1,41 @@
-//! The definition of evml: evaluates event classes by their equations.
+//! The reference interpreter, which defines evml: it evaluates event classes by their equations.
 //!
 //! A class of type `T` assigns a finite bag of values of type `T` to every event. This crate
 //! computes those bags as the language defines them, from the typed tree and a recorded
 //! [`EventOrdering`]: by recursion over the earlier events of a location, with memoization and
-//! without state variables. It is deliberately slow and simple, and shares no code with the
-//! compiler after the typed tree, so that a bug there becomes visible as a disagreement.
+//! without state variables. It shares no code with the compiler after the typed tree, so that a bug
+//! there becomes visible as a disagreement.
 //!
-//! Reading order: [`ordering`] defines what the equations range over; `class` contains the
-//! equations, and `halting` defines when a class has halted; `eval` and `operate` evaluate the
-//! expressions in them to the values of `meaning`, with the primitives of `library`; [`process`]
-//! and [`schema`] let simulators run it like any other engine, [`watch`] evaluates single classes,
-//! [`observing`] does both at once, and [`probing`] also notes the calls that a proof asks about.
+//! The evaluator of classes follows the equations directly and favours simplicity over speed. The
+//! [`judge`], which checks claims on a finished run, is larger and is optimised: it derives bounds
+//! for quantified variables and indexes events by value, so that it need not try every combination.
+//!
+//! Reading order: [`ordering`] defines what the equations range over. `class` contains the
+//! equations, and `halting` defines when a class has halted. `eval` and `operate` evaluate the
+//! expressions in the equations to the values of `meaning`, with the primitives of `library`.
+//! [`process`] and [`schema`] let simulators run this interpreter like any other engine, [`watch`]
+//! evaluates single classes, [`observing`] does both at once, and [`probing`] also records the
+//! calls that a proof asks about.
 //!
 //! Five decisions make the equations a definition of *runs*:
 //!
-//! - **Faults.** An event at which a partial operation has no value has no effect: its message is
-//!   dropped, and it is no predecessor of any later event. The equations range over the events
-//!   that did not fault. A fault names the innermost expression under evaluation that is not
-//!   written in the library.
-//! - **When a fault happens.** Every class that the main class is made of is evaluated at every
+//! - **Run-time errors** (`Fault`). An event at which a partial operation has no value has no
+//!   effect: its message is dropped, and it is not a predecessor of any later event. The equations
+//!   range over the events that did not fail. The error names the innermost expression under
+//!   evaluation that is not written in the library.
+//! - **When an error happens.** Every class that the main class is made of is evaluated at every
 //!   event until it halts, inputs before the classes that use them, as if each were a process that
-//!   is stepped: a transition of a state faults at the event it handles, even if nothing looks at
-//!   that state there. Where several parts of one event have no value, the first in that order is
-//!   reported, and negative delays after everything else; the language leaves that choice open, and
-//!   other engines may report another of them.
+//!   is stepped. So a state's transition fails at the event it handles, even if nothing reads that
+//!   state there. If several parts of one event fail, the first in that order is reported, and
+//!   negative delays come last. The language leaves that choice open, and other engines may report
+//!   another of these errors.
 //! - **Expressions.** Arguments are evaluated before the functions applied to them; `&`, `or`, `if`
 //!   and `case` evaluate only what they need; definitions without arguments are evaluated once.
-//!   Recursive functions that are applied within each other more than 10,000 times are a fault.
-//!   Tail calls are not within each other, and more than 100,000 in a row are a fault.
+//!   More than 10,000 nested calls of recursive functions are a run-time error. Tail calls do not
+//!   nest, but more than 100,000 in a row are also an error.
 //! - **Signatures.** A message has a flag that says whether it is authentic, which only `m'sign`
 //!   and `m'bsign` can set. Messages from outside the system are not authentic.
-//! - **Propositions.** No run evaluates them: the definition of a proposition denotes the
+//! - **Propositions.** No run evaluates propositions: the definition of a proposition denotes the
 //!   proposition itself. [`judge`] decides them, and the properties of a specification, over a
 //!   finished [`run`].
 
@@ -101,7 +106,7 @@ pub enum Unusable {
     /// It declares no main class.
     #[error("there is no `main` to run")]
     NoMain,
-    /// A parameter has no value, or one that is not of its type.
+    /// A parameter has no value, or its value has the wrong type.
     #[error("the value of parameter `{param}` is not of type `{expected}`")]
     IllTyped {
         /// The parameter's name.
@@ -109,12 +114,12 @@ pub enum Unusable {
         /// Its type, as evml text.
         expected: String,
     },
-    /// The header of a message, which is computed from parameters, has no value.
+    /// A message header that is computed from parameters fails to evaluate.
     #[error("the header of the message `{message}` cannot be computed: {fault}")]
     Header {
         /// The message's name.
         message: String,
-        /// Why.
+        /// The run-time error.
         fault: Fault,
     },
 }
@@ -124,7 +129,7 @@ pub enum Unusable {
 pub struct Instruction {
     /// How long to wait before sending, in milliseconds.
     pub delay_ms: u64,
-    /// Where it goes.
+    /// The destination.
     pub to: Loc,
     /// The index of the declared message.
     pub message: MessageId,
@@ -134,7 +139,7 @@ pub struct Instruction {
 
 /// A specification with values for its parameters. Clones share it.
 ///
-/// As with [`Fixed`] data, any two are equal: there is only one within a run.
+/// As with [`Fixed`] data, any two `Reference`s compare equal, because a run has only one.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Reference {
     program: Fixed<Program>,
@@ -153,26 +158,27 @@ struct Program {
     main: OnceLock<Result<Arc<Class>, Fault>>,
     /// The classes that offer actions.
     offering: OnceLock<Result<Arc<[Part]>, Fault>>,
-    /// The expressions that outlive the traversal of their tree, by address.
+    /// Copies of the expressions that closures and classes keep, by the address of the original.
     shared: Mutex<BTreeMap<usize, Arc<Expr>>>,
-    /// The number of class expressions so far; they are numbered.
+    /// The number of classes created so far, which is the ID of the next class.
     classes: AtomicU32,
-    /// Expressions that are no part of the specification, but are evaluated with it.
+    /// Extra expressions that are not part of the specification, but are evaluated with it.
     adopted: Mutex<Vec<Arc<Expr>>>,
-    /// The locations of the deployment, if they are known. There are no others.
+    /// All locations of the deployment, if they are known.
     locations: OnceLock<Vec<Loc>>,
-    /// Propositions with `false` as their conclusions, by the addresses of the original ones.
+    /// For vacuity checks: each proposition with its conclusion replaced by `false`, by the address
+    /// of the original.
     hypotheses: Mutex<BTreeMap<usize, Arc<Expr>>>,
     /// The parameters on which each checked proposition depends, by the proposition's address.
     depended: Mutex<BTreeMap<usize, Arc<[ParamId]>>>,
-    /// The probes with their notes, if there are any.
+    /// The probes and the notes that they have recorded, if probing is on.
     log: OnceLock<probing::Log>,
 }
 
 impl Reference {
-    /// Creates the evaluator of a specification without errors, with a value for each parameter, in
-    /// order. `sources` contains the specification's texts; faults name a text by the last part of
-    /// its path.
+    /// Creates the evaluator of an error-free specification, with one value for each parameter, in
+    /// order. `sources` contains the source files; run-time errors name a file by the last
+    /// component of its path.
     ///
     /// # Errors
     /// If there is no main class, a parameter has no value of its type, or a header has no value.
@@ -184,20 +190,20 @@ impl Reference {
         Self::with_values(hir, sources, &given)?.with_headers()
     }
 
-    /// The specification in a deployment with these locations. Without them, claims about all
-    /// locations are checked only for those that occur.
+    /// Sets the locations of the deployment. If they are not set, claims about all locations are
+    /// checked only for the locations that occur in the run.
     #[must_use]
     pub fn at(self, locations: impl IntoIterator<Item = Loc>) -> Self {
         self.program.locations.get_or_init(|| locations.into_iter().collect());
         self
     }
 
-    /// A copy without probes that has evaluated nothing yet. The work of an evaluation depends on
-    /// the definitions that were evaluated before, so a thread that counts work needs a copy.
+    /// Returns a copy with empty caches and no probes. The cost of an evaluation depends on which
+    /// definitions are already cached, so a thread that counts work needs its own copy.
     #[must_use]
     pub fn unshared(&self) -> Self {
         let Program { hir, sources, params, headers, locations, .. } = &*self.program;
-        let copy = Self::of(hir, sources, params.clone());
+        let copy = Self::with_empty_caches(hir, sources, params.clone());
         if let Some(headers) = headers.get() {
             copy.program.headers.get_or_init(|| headers.clone());
         }
@@ -212,7 +218,7 @@ impl Reference {
         &self.program.hir
     }
 
-    /// The specification with the headers of messages, which may depend on parameters.
+    /// Computes and stores the message headers, which may depend on parameters.
     fn with_headers(self) -> Result<Self, Unusable> {
         let messages = self.program.hir.messages.iter();
         let headers = messages.map(|message| self.compute_header(message));
@@ -221,19 +227,24 @@ impl Reference {
         Ok(self)
     }
 
-    /// The specification without the headers of messages.
+    /// Creates an evaluator with the parameter values `params`, but does not compute the message
+    /// headers.
     fn with_values(
         hir: &Hir,
         sources: &SourceMap,
         params: &[Option<Value>],
     ) -> Result<Self, Unusable> {
-        let reference = Self::of(hir, sources, OnceLock::new());
-        let meanings = reference.parameters(params)?;
+        let reference = Self::with_empty_caches(hir, sources, OnceLock::new());
+        let meanings = reference.import_parameters(params)?;
         reference.program.params.get_or_init(|| meanings);
         Ok(reference)
     }
 
-    fn of(hir: &Hir, sources: &SourceMap, params: OnceLock<Vec<Option<Meaning>>>) -> Self {
+    fn with_empty_caches(
+        hir: &Hir,
+        sources: &SourceMap,
+        params: OnceLock<Vec<Option<Meaning>>>,
+    ) -> Self {
         let program = Program {
             sources: sources.clone(),
             params,
@@ -253,7 +264,12 @@ impl Reference {
         Self { program: Fixed::new(program) }
     }
 
-    fn parameters(&self, values: &[Option<Value>]) -> Result<Vec<Option<Meaning>>, Unusable> {
+    /// Converts the parameter `values` to the evaluator's representation and checks their types. A
+    /// `None` leaves its parameter without a value.
+    fn import_parameters(
+        &self,
+        values: &[Option<Value>],
+    ) -> Result<Vec<Option<Meaning>>, Unusable> {
         let hir = &self.program.hir;
         let enter = |(index, param): (usize, &hir::Param)| {
             let value = match values.get(index) {
@@ -261,7 +277,7 @@ impl Reference {
                 Some(Some(value)) => Some(value),
                 None => None,
             };
-            let meaning = value.and_then(|value| boundary::enter(self, value, param.ty));
+            let meaning = value.and_then(|value| boundary::import_value(self, value, param.ty));
             meaning.map(Some).ok_or_else(|| Unusable::IllTyped {
                 param: param.name.to_string(),
                 expected: hir.types.show(param.ty),
@@ -270,6 +286,7 @@ impl Reference {
         hir.params.iter().enumerate().map(enter).collect()
     }
 
+    /// Evaluates the header of `message`, which is a literal or an expression over parameters.
     fn compute_header(&self, message: &hir::Message) -> Result<Header, Unusable> {
         let expr = match &message.header {
             hir::Header::Literal(tokens) => {
@@ -277,27 +294,28 @@ impl Reference {
             }
             hir::Header::Computed(expr) => expr,
         };
-        let meaning = stack::ample(|| self.eval(expr, &Env::default()));
+        let meaning = stack::with_large_stack(|| self.eval(expr, &Env::default()));
         let header = meaning
             .and_then(|meaning| meaning.as_header().ok_or_else(|| self.ill_typed(expr.span)));
         header.map_err(|fault| Unusable::Header { message: message.name.to_string(), fault })
     }
 
-    /// Evaluates classes over an ordering, and stores results from event to event.
+    /// Returns an evaluator for the events of `ordering`, which keeps its results from one event to
+    /// the next.
     pub fn over<'o>(&self, ordering: &'o EventOrdering) -> Evaluation<'o> {
         let pasts = BTreeMap::new();
         let outcomes = BTreeMap::new();
         Evaluation { reference: self.clone(), ordering, pasts, outcomes }
     }
 
-    /// The values of the main class at an event of an ordering, in order. For many events of one
-    /// ordering, use [`Reference::over`].
+    /// Returns the values of the main class at `event`, in order. For many events of one ordering,
+    /// use [`Reference::over`].
     ///
     /// # Errors
-    /// The fault of the event, which then has no effect.
+    /// If the event fails at run time. It then has no effect.
     ///
     /// # Panics
-    /// If the event is not one of the ordering.
+    /// If `event` is not in `ordering`.
     pub fn main_at(
         &self,
         ordering: &EventOrdering,
@@ -321,21 +339,23 @@ impl Reference {
         self.headers().get(id.0 as usize).expect("an id comes from its own tree")
     }
 
-    /// A parameter.
-    fn param(&self, id: hir::ParamId) -> Option<Meaning> {
+    /// Returns the value of parameter `id`, if it has one.
+    fn param_value(&self, id: hir::ParamId) -> Option<Meaning> {
         self.program.params.get()?.get(id.0 as usize).cloned().flatten()
     }
 
-    /// The declaration of a message: the first with its header and the type of its body.
-    fn declared(&self, msg: &Msg) -> Option<MessageId> {
+    /// Returns the first message declaration that matches both the header of `msg` and the type of
+    /// its body.
+    fn find_declaration(&self, msg: &Msg) -> Option<MessageId> {
         let ids = (0..).map(MessageId);
         let mut alike = ids.zip(self.headers()).filter(|(_, header)| **header == msg.header);
-        let fits =
-            |id: MessageId| boundary::enter(self, &msg.body, self.program.hir[id].ty).is_some();
+        let fits = |id: MessageId| {
+            boundary::import_value(self, &msg.body, self.program.hir[id].ty).is_some()
+        };
         alike.find(|(id, _)| fits(*id)).map(|(id, _)| id)
     }
 
-    /// The main class.
+    /// Returns the main class, which is evaluated on first use.
     fn main(&self) -> Result<Arc<Class>, Fault> {
         let hir = &self.program.hir;
         let main = hir.main.as_ref().expect("a specification without one is not usable");
@@ -343,55 +363,57 @@ impl Reference {
         self.program.main.get_or_init(evaluate).clone()
     }
 
-    fn fault(&self, kind: FaultKind, span: Span) -> Fault {
+    fn fault_at(&self, kind: FaultKind, span: Span) -> Fault {
         Fault::new(kind, self.site(span))
     }
 
-    /// Whether a place is in the library.
+    /// Returns whether `span` is in the standard library.
     pub fn is_library(&self, span: Span) -> bool {
         self.program.sources.is_library(span)
     }
 
-    /// A place as messages cite it. For a place in the library, they cite the call in the
-    /// specification.
+    /// Returns the file, line and column that error messages cite for `span`. For a span in the
+    /// library, they cite the call in the specification.
     pub fn site(&self, span: Span) -> Site {
-        let cited = self.program.sources.cited(self.own_place(span));
+        let cited = self.program.sources.cited(self.span_in_specification(span));
         cited.map_or(Site::UNKNOWN, |(file, at)| Site::of(file, at.line, at.column))
     }
 
-    /// A place, or if it is in the library, the place where the specification calls it.
-    fn own_place(&self, span: Span) -> Span {
-        match self.program.sources.is_library(span) {
-            true => stack::entered().unwrap_or(span),
-            false => span,
+    /// Returns `span`, or, if it is in the library, the span of the specification's call into the
+    /// library.
+    fn span_in_specification(&self, span: Span) -> Span {
+        if self.program.sources.is_library(span) {
+            stack::current_user_span().unwrap_or(span)
+        } else {
+            span
         }
     }
 }
 
-/// The classes of a specification over one ordering.
+/// An evaluation of the classes of a specification over one event ordering.
 #[derive(Debug)]
 pub struct Evaluation<'o> {
     reference: Reference,
     ordering: &'o EventOrdering,
-    /// The events evaluated so far that did not fault, by location.
+    /// The events evaluated so far that did not fail, by location.
     pasts: BTreeMap<Loc, Past>,
     /// The result of every event evaluated so far.
     outcomes: BTreeMap<EventId, Result<Vec<Instruction>, Fault>>,
 }
 
 impl Evaluation<'_> {
-    /// The values of the main class at an event, in order.
+    /// Returns the values of the main class at `event`, in order.
     ///
     /// # Errors
-    /// The fault of the event, which then has no effect.
+    /// If the event fails at run time. It then has no effect.
     ///
     /// # Panics
-    /// If the event is not one of the ordering.
+    /// If `event` is not in the ordering.
     pub fn main_at(&mut self, event: EventId) -> Result<Vec<Instruction>, Fault> {
         let mut pending: Vec<&Event> = Vec::new();
         let mut next = Some(event);
-        // The earlier events have to be evaluated first, oldest first, because those that fault do
-        // not count.
+        // Evaluate the earlier events first, oldest first, because events that fail are left out of
+        // the history.
         while let Some(id) = next.filter(|id| !self.outcomes.contains_key(id)) {
             let event = self.ordering.event(id);
             pending.push(event);

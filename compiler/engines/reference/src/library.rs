@@ -1,7 +1,7 @@
-//! The primitives of the library, which its texts declare as constants.
+//! Evaluates the library's primitives, which its source files declare as constants.
 //!
-//! None recurses over a list. Folds from the end of a list evaluate every step, but a step that
-//! faults is only a fault if its result is used, as the library documents.
+//! No primitive recurses over a list. Right folds evaluate every step, but a failing step is a
+//! run-time error only if its result is used, as the library documents.
 
 use std::sync::Arc;
 
@@ -13,27 +13,27 @@ use crate::meaning::{List, Meaning, Operator, Primitive};
 use crate::probing::Note;
 use crate::{Reference, stack};
 
-/// The text of the fault if a process signs for another location. Propositions may speak about the
+/// The error message for a process that signs for another location. Propositions may refer to the
 /// signatures of any location.
 const SIGNS_FOR_ANOTHER: &str = "a process can sign only for itself";
 
 type Evaluated = Result<Meaning, Fault>;
 
 impl Reference {
-    /// A primitive applied to arguments; a partial application if there are too few.
-    pub(crate) fn primitive(
+    /// Applies `primitive` to `args`. Returns a partial application if there are too few arguments.
+    pub(crate) fn apply_primitive(
         &self,
         primitive: Primitive,
         args: Vec<Meaning>,
         span: Span,
     ) -> Evaluated {
-        // A proposition is decided on a whole run.
+        // `linearizable` stays unevaluated, because a proposition is decided on a whole run.
         if args.len() < primitive.arity() || primitive == Primitive::Linearizable {
             return Ok(Meaning::Operator(Operator::Primitive(primitive), args.into()));
         }
         match (primitive, &args[..]) {
             (Primitive::Fault, [Meaning::Atom(Value::Str(text))]) => {
-                Err(self.fault(FaultKind::Raised(text.to_string()), span))
+                Err(self.fault_at(FaultKind::Raised(text.to_string()), span))
             }
             (Primitive::ListAccum, [f, state, Meaning::List(list)]) => {
                 let elements = list.elements();
@@ -45,24 +45,26 @@ impl Reference {
                 })
             }
             (Primitive::Reduce, [f, last, Meaning::List(list)]) => {
-                self.fold_back(list, last, &|x, _, rest| {
+                self.fold_right(list, last, &|x, _, rest| {
                     self.apply_all(f.clone(), [x.clone(), rest], span)
                 })
             }
             (Primitive::ListInd, [Meaning::List(list), last, f]) => {
-                self.fold_back(list, last, &|x, others, rest| {
+                self.fold_right(list, last, &|x, others, rest| {
                     let args = [x.clone(), Meaning::List(others), rest];
                     self.apply_all(f.clone(), args, span)
                 })
             }
             (Primitive::ListWalk, [f, state, Meaning::List(list)]) => {
-                self.walk(f, state, list, span)
+                self.eval_list_walk(f, state, list, span)
             }
-            (Primitive::Length, [Meaning::List(list)]) => self.count(list.elements().len(), span),
+            (Primitive::Length, [Meaning::List(list)]) => {
+                self.count_to_int(list.elements().len(), span)
+            }
             (Primitive::Nth, [Meaning::Atom(Value::Int(index)), Meaning::List(list)]) => {
                 let index = usize::try_from(*index).ok();
                 let found = index.and_then(|index| list.elements().get(index));
-                Ok(Meaning::found(found.cloned()))
+                Ok(Meaning::from_option(found.cloned()))
             }
             (
                 Primitive::FromUpto,
@@ -78,13 +80,12 @@ impl Reference {
                 same.map(Meaning::bool).ok_or_else(|| self.ill_typed(span))
             }
             (Primitive::Sign, [Meaning::Atom(Value::Loc(signer)), content]) => {
-                match stack::own_location().is_some_and(|own| own != *signer) {
-                    true => Err(self.fault(FaultKind::Raised(SIGNS_FOR_ANOTHER.into()), span)),
-                    false => {
-                        let signed = Meaning::signed(*signer, content.clone());
-                        self.note(|| self.leave_any(&signed).map(Note::Sign));
-                        Ok(signed)
-                    }
+                if stack::own_location().is_some_and(|own| own != *signer) {
+                    Err(self.fault_at(FaultKind::Raised(SIGNS_FOR_ANOTHER.into()), span))
+                } else {
+                    let signed = Meaning::signed(*signer, content.clone());
+                    self.record_note(|| self.export_untyped(&signed).map(Note::Sign));
+                    Ok(signed)
                 }
             }
             (Primitive::Signer, [Meaning::Signed(signed)]) => Ok(Meaning::loc(signed.signer)),
@@ -93,16 +94,16 @@ impl Reference {
                 let value = structure(value).ok_or_else(|| self.ill_typed(span))?;
                 Ok(Meaning::Atom(Value::Digest(Digest::of(&value))))
             }
-            _ => self.map_primitive(primitive, &args, span),
+            _ => self.apply_map_primitive(primitive, &args, span),
         }
     }
 
-    fn map_primitive(&self, primitive: Primitive, args: &[Meaning], span: Span) -> Evaluated {
+    fn apply_map_primitive(&self, primitive: Primitive, args: &[Meaning], span: Span) -> Evaluated {
         let place = |key: &Meaning| structure(key).ok_or_else(|| self.ill_typed(span));
         match (primitive, args) {
             (Primitive::MapEmpty, []) => Ok(Meaning::Map(rpds::RedBlackTreeMap::new_sync())),
             (Primitive::MapFind, [key, Meaning::Map(map)]) => {
-                Ok(Meaning::found(map.get(&place(key)?).map(|(_, value)| value.clone())))
+                Ok(Meaning::from_option(map.get(&place(key)?).map(|(_, value)| value.clone())))
             }
             (Primitive::MapPut, [key, value, Meaning::Map(map)]) => {
                 Ok(Meaning::Map(map.insert(place(key)?, (key.clone(), value.clone()))))
@@ -110,7 +111,7 @@ impl Reference {
             (Primitive::MapRemove, [key, Meaning::Map(map)]) => {
                 Ok(Meaning::Map(map.remove(&place(key)?)))
             }
-            (Primitive::MapSize, [Meaning::Map(map)]) => self.count(map.size(), span),
+            (Primitive::MapSize, [Meaning::Map(map)]) => self.count_to_int(map.size(), span),
             (Primitive::MapEntries, [Meaning::Map(map)]) => {
                 let pairs = map.values();
                 let pairs =
@@ -121,14 +122,16 @@ impl Reference {
         }
     }
 
-    fn count(&self, count: usize, span: Span) -> Evaluated {
-        let count = i64::try_from(count).map_err(|_| self.fault(FaultKind::Overflow, span))?;
+    /// Converts `count` to an integer value, or fails with an overflow.
+    fn count_to_int(&self, count: usize, span: Span) -> Evaluated {
+        let count = i64::try_from(count).map_err(|_| self.fault_at(FaultKind::Overflow, span))?;
         Ok(Meaning::int(count))
     }
 
-    /// A fold from the end of a list: `step` gets an element, the rest of the list, and the result
-    /// for the rest.
-    fn fold_back(
+    /// Folds `list` from the right, starting with `last`. `step` receives an element, the rest of
+    /// the list, and the result for the rest. An error in a step is deferred until its result is
+    /// used.
+    fn fold_right(
         &self,
         list: &List,
         last: &Meaning,
@@ -137,13 +140,14 @@ impl Reference {
         let mut result = Ok(last.clone());
         for (index, element) in list.elements().iter().enumerate().rev() {
             let rest = result.unwrap_or_else(|fault| Meaning::Faulty(Arc::new(fault)));
-            result = step(element, list.behind(index + 1), rest);
+            result = step(element, list.without_first(index + 1), rest);
         }
         result
     }
 
-    /// A left fold whose steps also return lists, which are concatenated.
-    fn walk(&self, f: &Meaning, state: &Meaning, list: &List, span: Span) -> Evaluated {
+    /// Folds `list` from the left with `f`, which returns a new state and a list. Returns the pair
+    /// of the final state and the concatenation of those lists.
+    fn eval_list_walk(&self, f: &Meaning, state: &Meaning, list: &List, span: Span) -> Evaluated {
         let mut state = state.clone();
         let mut written = Vec::new();
         for element in list.elements() {

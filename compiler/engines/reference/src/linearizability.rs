@@ -9,8 +9,9 @@
 //! with the number of calls that are open together.
 //!
 //! A call that is known to get no answer is *abandoned*. It stays open for ever, and need never
-//! take effect. So of two linearizations that are equal otherwise, the one with fewer effects of
-//! abandoned calls explains all that the other does, and only the least are kept.
+//! take effect. So of two otherwise equal linearizations, the one in which fewer abandoned calls
+//! have taken effect explains everything that the other does. Only the minimal linearizations are
+//! kept.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -27,7 +28,7 @@ pub struct History<T> {
     open: BTreeMap<T, T>,
     /// The operation and the result of each call with an answer.
     answered: BTreeMap<T, (T, T)>,
-    /// The operations of abandoned calls, each with these calls.
+    /// The abandoned calls, grouped by operation.
     abandoned: Vec<(T, Vec<T>)>,
     linearizations: Linearizations<T>,
 }
@@ -39,8 +40,8 @@ struct Linearization<T> {
     results: BTreeMap<T, T>,
 }
 
-/// For each operation of abandoned calls, how many of these calls have taken effect. It ends with
-/// its last number that is not 0.
+/// For each operation of abandoned calls, how many of these calls have taken effect. Trailing zeros
+/// are not stored.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Spent(Vec<usize>);
 
@@ -49,30 +50,30 @@ impl Spent {
         self.0.get(operation).copied().unwrap_or(0)
     }
 
-    /// The numbers after one more effect of an operation.
-    fn after(&self, operation: usize) -> Self {
+    /// Returns the counts after one more abandoned call of `operation` has taken effect.
+    fn incremented(&self, operation: usize) -> Self {
         let count = |other| self.count(other) + usize::from(other == operation);
         Self((0..self.0.len().max(operation + 1)).map(count).collect())
     }
 
-    /// Whether none of its numbers is greater than that of `other`.
-    fn is_within(&self, other: &Self) -> bool {
+    /// Returns whether each count is at most the corresponding count in `other`.
+    fn is_at_most(&self, other: &Self) -> bool {
         self.0.len() <= other.0.len() && self.0.iter().zip(&other.0).all(|(a, b)| a <= b)
     }
 }
 
-/// Linearizations, each with the least numbers of abandoned calls that lead to it.
+/// A set of linearizations, each with the minimal counts of abandoned calls that lead to it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Linearizations<T>(BTreeMap<Linearization<T>, Vec<Spent>>);
 
 impl<T: Clone + Ord> Linearizations<T> {
-    /// Adds a linearization, unless it is known with no more abandoned calls. Returns whether it
-    /// was added.
+    /// Adds `linearization`, unless it is already known with counts that are at most `spent`.
+    /// Returns whether it was added.
     fn add(&mut self, linearization: &Linearization<T>, spent: &Spent) -> bool {
         let least = self.0.entry(linearization.clone()).or_default();
-        let is_new = !least.iter().any(|known| known.is_within(spent));
+        let is_new = !least.iter().any(|known| known.is_at_most(spent));
         if is_new {
-            least.retain(|known| !spent.is_within(known));
+            least.retain(|known| !spent.is_at_most(known));
             least.push(spent.clone());
         }
         is_new
@@ -91,11 +92,11 @@ impl<T: Clone + Ord> Linearizations<T> {
 /// Why a history is not linearizable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Conflict<T> {
-    /// The identifier of a request is that of an earlier one with another operation.
+    /// A request reuses the identifier of an earlier request with a different operation.
     Reused,
-    /// No request has the identifier of an answer.
+    /// An answer has an identifier that no request has.
     Unasked,
-    /// The result of an answer is none of these.
+    /// An answer's result is not among these possible results.
     Result(BTreeSet<T>),
 }
 
@@ -119,12 +120,12 @@ pub struct Effect<T> {
     pub state: T,
 }
 
-/// A sequential object: the effect of a call with an identifier and an operation in a state, or
-/// `None` if it is known that the call does not take effect there.
+/// A sequential object. Given a call's identifier, its operation and a state, it returns the
+/// effect, or `None` if the call is known not to take effect in that state.
 pub type Object<'a, T, E> = dyn FnMut(&T, &T, &T) -> Result<Option<Effect<T>>, E> + 'a;
 
 impl<T: Clone + Ord> History<T> {
-    /// The empty history of an object in that state.
+    /// Creates the empty history of an object whose initial state is `state`.
     pub fn new(state: T) -> Self {
         let first = Linearization { state, results: BTreeMap::new() };
         Self {
@@ -135,11 +136,11 @@ impl<T: Clone + Ord> History<T> {
         }
     }
 
-    /// Adds a request. One that is repeated belongs to the same call.
+    /// Adds a request. A repeated request belongs to the same call.
     ///
     /// # Errors
     /// If an earlier request with this identifier has another operation.
-    pub fn request(&mut self, call: T, operation: T) -> Result<(), Conflict<T>> {
+    pub fn add_request(&mut self, call: T, operation: T) -> Result<(), Conflict<T>> {
         let known = match self.answered.get(&call) {
             Some((known, _)) => known,
             None => self.open.entry(call).or_insert_with(|| operation.clone()),
@@ -147,12 +148,12 @@ impl<T: Clone + Ord> History<T> {
         if *known == operation { Ok(()) } else { Err(Conflict::Reused) }
     }
 
-    /// Adds the request of a call that gets no answer. The object must treat such calls alike if
-    /// they have the same operation.
+    /// Adds the request of a call that never gets an answer. The object must treat such calls alike
+    /// if they have the same operation.
     ///
     /// # Errors
-    /// As [`Self::request`].
-    pub fn abandon(&mut self, call: T, operation: T) -> Result<(), Conflict<T>> {
+    /// As [`Self::add_request`].
+    pub fn add_abandoned_request(&mut self, call: T, operation: T) -> Result<(), Conflict<T>> {
         if let Some((known, _)) = self.abandoned.iter().find(|(_, calls)| calls.contains(&call)) {
             return if *known == operation { Ok(()) } else { Err(Conflict::Reused) };
         }
@@ -163,12 +164,13 @@ impl<T: Clone + Ord> History<T> {
         Ok(())
     }
 
-    /// Adds an answer. One that is repeated must have the same result.
+    /// Adds the answer `result` to `call`, and keeps the linearizations that explain it. A repeated
+    /// answer must have the same result.
     ///
     /// # Errors
-    /// If no linearization explains the answer, or it is unknown whether one does. The history
-    /// cannot be used then.
-    pub fn answer<E>(
+    /// If no linearization explains the answer, or that cannot be decided. The history must not be
+    /// used afterwards.
+    pub fn add_answer<E>(
         &mut self,
         call: &T,
         result: &T,
@@ -182,7 +184,8 @@ impl<T: Clone + Ord> History<T> {
             return Err(Stop::Conflict(Conflict::Unasked));
         }
         let mut seen = std::mem::replace(&mut self.linearizations, Linearizations(BTreeMap::new()));
-        // Those with more abandoned calls come last, because many of them are dominated by then.
+        // Linearizations with more abandoned calls come last, because many of them are dominated by
+        // then.
         let mut left: VecDeque<_> = seen.iter().collect();
         let mut others = BTreeSet::new();
         let mut tried = 0;
@@ -192,9 +195,10 @@ impl<T: Clone + Ord> History<T> {
             }
             tried += 1;
             if let Some(expected) = linearization.results.remove(call) {
-                match expected == *result {
-                    true => self.linearizations.add(&linearization, &spent),
-                    false => others.insert(expected),
+                if expected == *result {
+                    self.linearizations.add(&linearization, &spent)
+                } else {
+                    others.insert(expected)
                 };
                 continue;
             }
@@ -214,7 +218,7 @@ impl<T: Clone + Ord> History<T> {
                 let effect = object(next, operation, state).map_err(Stop::Object)?;
                 let Some(effect) = effect.filter(|effect| effect.state != *state) else { continue };
                 let longer = Linearization { state: effect.state, results: results.clone() };
-                let spent = spent.after(number);
+                let spent = spent.incremented(number);
                 if seen.add(&longer, &spent) {
                     left.push_back((longer, spent));
                 }

@@ -22,7 +22,7 @@ pub(crate) enum Meaning {
     /// An atomic value: `()`, a boolean, integer, real, token, location or string, or a function
     /// inside a value of an abstract type.
     Atom(Value),
-    /// A tuple of two components or more, the last of which is no tuple.
+    /// A tuple of two or more components, the last of which is not a tuple.
     Tuple(Bag),
     /// A record with the values of its fields.
     Record(Fields, Bag),
@@ -36,7 +36,8 @@ pub(crate) enum Meaning {
     Inr(Arc<Meaning>),
     /// A data constructor with its argument.
     Data(Tok, Arc<Meaning>),
-    /// A finite map: under the structure of each key, the key and its value.
+    /// A finite map. Each entry holds the key and its value, and is stored under the key's
+    /// canonical form.
     Map(RedBlackTreeMapSync<Value, (Meaning, Meaning)>),
     /// A signed value.
     Signed(Arc<Signed>),
@@ -52,10 +53,11 @@ pub(crate) enum Meaning {
     Event(usize, Loc),
     /// A proposition, which is not evaluated at run time: the expression and its environment.
     Proposition(Arc<Closure>),
-    /// A fault in the rest of a list, which the library folds lazily: it occurs if the value is
-    /// used.
+    /// A deferred run-time error from a right fold, which the library evaluates lazily. It is
+    /// raised if the value is used.
     Faulty(Arc<Fault>),
-    /// The value of a variable that stands for many. To evaluate the variable is a fault.
+    /// A symbolic value that stands for many values. Evaluating a variable that is bound to it is a
+    /// run-time error.
     Placeholder(Placeholder),
 }
 
@@ -64,7 +66,7 @@ pub(crate) enum Meaning {
 pub(crate) enum Placeholder {
     /// Any value of its type.
     Value,
-    /// Any event of a cut run.
+    /// Any event of a truncated run.
     PastEvent,
     /// Any event that a continuation of the run adds.
     FutureEvent,
@@ -82,7 +84,7 @@ pub(crate) struct Signed {
 /// A sequence of values.
 pub(crate) type Bag = Arc<[Meaning]>;
 
-/// A list: a shared sequence without its first elements, so that the tail of a list is not a copy.
+/// A list, stored as a suffix of a shared sequence, so that taking the tail needs no copy.
 #[derive(Clone, Debug)]
 pub(crate) struct List {
     all: Bag,
@@ -95,13 +97,13 @@ impl List {
     }
 
     /// The list without its first `count` elements.
-    pub fn behind(&self, count: usize) -> Self {
+    pub fn without_first(&self, count: usize) -> Self {
         Self { all: self.all.clone(), start: self.all.len().min(self.start + count) }
     }
 
     /// The first element and the others.
     pub fn split_first(&self) -> Option<(&Meaning, Self)> {
-        self.elements().first().map(|first| (first, self.behind(1)))
+        self.elements().first().map(|first| (first, self.without_first(1)))
     }
 }
 
@@ -110,7 +112,7 @@ impl List {
 pub(crate) struct Closure {
     pub code: Arc<Expr>,
     pub env: Env,
-    /// The name of the function, if `letrec` defines it: then its recursion is limited.
+    /// The name of the function, if `letrec` defines it. Its recursion depth is then limited.
     pub recursive: Option<FunctionName>,
 }
 
@@ -121,35 +123,35 @@ pub(crate) enum Operator {
     Builtin(Builtin, TyId),
     /// A primitive of the library.
     Primitive(Primitive),
-    /// A sending component of a message.
+    /// A message's sending function, such as `m'send`.
     Sender(Sender),
-    /// A function of the data constructor of that name.
+    /// The function that builds, tests for or unwraps the data constructor with this name.
     Data(DataFunction, Tok),
     /// An identity at run time: `eqof`, `abs_T`, `rep_T`.
     Identity,
-    /// A function from outside.
+    /// An external function, such as the value of a parameter.
     Given(Function<Value, Value>, Signature),
-    /// The function of a definition whose calls are noted.
+    /// The function of a definition whose calls are recorded by a probe.
     Probed(DefId, Arc<Meaning>),
 }
 
-/// The type of a function from outside.
+/// The type of an external function.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Signature {
-    /// A function of that arrow type.
+    /// A function with this arrow type.
     Arrow(TyId),
-    /// A decider on that type.
+    /// An equality decider for this type.
     Decider(TyId),
-    /// A decider of that type with its first operand.
+    /// An equality decider for this type that has received its first operand.
     Decided(TyId),
 }
 
-/// A component of a message that creates instructions.
+/// A function of a message that creates send instructions, such as `m'send` or `m'broadcast`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Sender {
     pub message: MessageId,
     pub component: Component,
-    /// The place of the delay, for a fault.
+    /// The span of the delay, for reporting a negative delay.
     pub delay_span: Span,
 }
 
@@ -157,14 +159,15 @@ pub(crate) struct Sender {
 #[derive(Debug)]
 pub(crate) struct Message {
     pub content: Msg,
-    /// The place of its delay, if it has one.
+    /// The span of its delay, if it has one.
     pub delay_span: Option<Span>,
 }
 
 impl Meaning {
     pub const UNIT: Self = Self::Atom(Value::Unit);
 
-    /// A tuple, flattened: its last component may be one itself.
+    /// Builds a flat tuple from `parts`. If the last part is itself a tuple, its components are
+    /// spliced in.
     pub fn tuple(mut parts: Vec<Self>) -> Self {
         match parts.pop() {
             Some(Self::Tuple(rest)) => parts.extend(rest.iter().cloned()),
@@ -173,8 +176,9 @@ impl Meaning {
         Self::Tuple(parts.into())
     }
 
-    /// The rest of a tuple: several components, or a single one.
-    pub fn rest(parts: &[Self]) -> Self {
+    /// Returns the trailing components `parts` of a tuple as one value: the component itself if
+    /// there is only one, and otherwise a tuple.
+    pub fn tuple_tail(parts: &[Self]) -> Self {
         match parts {
             [only] => only.clone(),
             parts => Self::Tuple(parts.into()),
@@ -197,13 +201,13 @@ impl Meaning {
         Self::Atom(Value::Bool(value))
     }
 
-    /// A value that its process signs.
+    /// Creates a value with `content` that `signer` has signed.
     pub fn signed(signer: Loc, content: Self) -> Self {
         Self::Signed(Arc::new(Signed { signer, content, received: None }))
     }
 
-    /// `inl value`, or `inr ()` for none.
-    pub fn found(value: Option<Self>) -> Self {
+    /// Converts `Some(value)` to `inl value`, and `None` to `inr ()`.
+    pub fn from_option(value: Option<Self>) -> Self {
         value.map_or_else(|| Self::Inr(Self::UNIT.into()), |value| Self::Inl(value.into()))
     }
 
@@ -222,7 +226,7 @@ impl Meaning {
     /// Splits a tuple into its first component and the rest.
     pub fn as_pair(&self) -> Option<(Self, Self)> {
         let Self::Tuple(parts) = self else { return None };
-        parts.split_first().map(|(first, rest)| (first.clone(), Self::rest(rest)))
+        parts.split_first().map(|(first, rest)| (first.clone(), Self::tuple_tail(rest)))
     }
 
     pub fn as_bag(&self) -> Option<Bag> {
@@ -233,7 +237,7 @@ impl Meaning {
         if let Self::List(list) = self { Some(list) } else { None }
     }
 
-    /// A list of tokens as a header.
+    /// Converts a list of tokens to a message header.
     pub fn as_header(&self) -> Option<Header> {
         let token = |element: &Self| match element {
             Self::Atom(Value::Tok(token)) => Some(token.clone()),
@@ -259,7 +263,7 @@ struct Binding {
 enum Bound {
     /// A variable with this value.
     To(Meaning),
-    /// The recursive function of that expression, which can refer to itself.
+    /// A recursive function defined by this expression, which can refer to itself.
     Recursive(Arc<Expr>),
 }
 
@@ -283,12 +287,12 @@ impl Env {
         None
     }
 
-    /// Its variables.
+    /// Returns the bound variables, innermost first.
     pub fn locals(&self) -> impl Iterator<Item = LocalId> {
         std::iter::successors(self.0.as_ref(), |it| it.outer.0.as_ref()).map(|it| it.local)
     }
 
-    /// Identifies an environment while it exists.
+    /// Returns an address that identifies the environment while it exists.
     pub fn address(&self) -> usize {
         self.0.as_ref().map_or(0, |binding| Arc::as_ptr(binding).addr())
     }
@@ -298,7 +302,8 @@ impl Env {
         self.bind(local, Bound::To(meaning))
     }
 
-    /// Adds a variable for the function of that expression, which may refer to itself.
+    /// Returns the environment with `local` bound to the recursive `function`, which may refer to
+    /// `local`.
     #[must_use]
     pub fn with_recursive(self, local: LocalId, function: Arc<Expr>) -> Self {
         self.bind(local, Bound::Recursive(function))

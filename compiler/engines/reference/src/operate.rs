@@ -6,18 +6,23 @@ use evc_hir::{Builtin, Component, DataFunction, Expr, Operation};
 use evc_runtime::{Fault, FaultKind, Value};
 
 use crate::Reference;
-use crate::boundary::{enter, enter_function};
+use crate::boundary::{import_function, import_value};
 use crate::meaning::{Env, Meaning, Operator, Sender, Signature};
 
 type Evaluated = Result<Meaning, Fault>;
 
 impl Reference {
-    /// An operator applied to arguments; a partial application if there are too few.
-    pub(crate) fn operate(&self, operator: &Operator, args: Vec<Meaning>, span: Span) -> Evaluated {
+    /// Applies `operator` to `args`. Returns a partial application if there are too few arguments.
+    pub(crate) fn apply_operator(
+        &self,
+        operator: &Operator,
+        args: Vec<Meaning>,
+        span: Span,
+    ) -> Evaluated {
         match operator {
-            Operator::Builtin(builtin, ty) => self.builtin(*builtin, *ty, args, span),
-            Operator::Primitive(primitive) => self.primitive(*primitive, args, span),
-            Operator::Sender(sender) => self.send(*sender, args, span),
+            Operator::Builtin(builtin, ty) => self.apply_builtin(*builtin, *ty, args, span),
+            Operator::Primitive(primitive) => self.apply_primitive(*primitive, args, span),
+            Operator::Sender(sender) => self.apply_sender(*sender, args, span),
             Operator::Data(function, name) => match (function, &args[..], args.first()) {
                 (DataFunction::Build, [inner], _) => {
                     Ok(Meaning::Data(name.clone(), inner.clone().into()))
@@ -28,21 +33,21 @@ impl Reference {
                 }
                 (DataFunction::Get, [Meaning::Data(..)], _) => {
                     let kind = FaultKind::WrongConstructor(format!("get_{name}"));
-                    Err(self.fault(kind, span))
+                    Err(self.fault_at(kind, span))
                 }
                 _ => Err(self.ill_typed(span)),
             },
-            Operator::Probed(id, function) => self.probed_call(*id, function, args, span),
+            Operator::Probed(id, function) => self.apply_probed(*id, function, args, span),
             Operator::Identity => args.into_iter().next().ok_or_else(|| self.ill_typed(span)),
             Operator::Given(function, signature) => {
                 let argument = args.first().ok_or_else(|| self.ill_typed(span))?;
-                self.call(function, *signature, argument, span)
+                self.call_external(function, *signature, argument, span)
             }
         }
     }
 
-    /// A function from outside, whose result is checked.
-    fn call(
+    /// Calls the external `function` on `argument`, and checks the type of its result.
+    fn call_external(
         &self,
         function: &evc_runtime::Function<Value, Value>,
         signature: Signature,
@@ -57,11 +62,14 @@ impl Reference {
             },
             Signature::Decider(ty) | Signature::Decided(ty) => ty,
         };
-        let argument = self.leave(argument, from, span).ok_or_else(|| self.ill_typed(span))?;
+        let argument =
+            self.export_value(argument, from, span).ok_or_else(|| self.ill_typed(span))?;
         let result = function.call(argument).map_err(|fault| fault.at(self.site(span)))?;
         let entered = match (signature, types.view(signature.ty())) {
-            (Signature::Arrow(_), View::Con(Con::Arrow, [_, to])) => enter(self, &result, *to),
-            (Signature::Decider(ty), _) => enter_function(&result, Signature::Decided(ty)),
+            (Signature::Arrow(_), View::Con(Con::Arrow, [_, to])) => {
+                import_value(self, &result, *to)
+            }
+            (Signature::Decider(ty), _) => import_function(&result, Signature::Decided(ty)),
             (Signature::Decided(_), _) => match result {
                 Value::Bool(truth) => Some(Meaning::bool(truth)),
                 _ => None,
@@ -71,10 +79,12 @@ impl Reference {
         entered.ok_or_else(|| self.ill_typed(span))
     }
 
+    /// Applies a message's sending function to `args`, and returns the instructions.
+    ///
     /// `m'send l v = (0, (l, (h, v)))` and `m''send d l v = (d, (l, (h, v)))`, where `h` is the
-    /// header of `m`; `m'broadcast ls v` and `m''broadcast d ls v` are the bags of these for the `l
-    /// ∈ ls`; `m'sign` and `m'bsign` create authentic messages.
-    fn send(&self, sender: Sender, mut args: Vec<Meaning>, span: Span) -> Evaluated {
+    /// header of `m`. `m'broadcast ls v` and `m''broadcast d ls v` give a bag with such an
+    /// instruction for each `l ∈ ls`. `m'sign` and `m'bsign` create authentic messages.
+    fn apply_sender(&self, sender: Sender, mut args: Vec<Meaning>, span: Span) -> Evaluated {
         let delayed = matches!(sender.component, Component::SendAfter | Component::BroadcastAfter);
         if args.len() < if delayed { 3 } else { 2 } {
             return Ok(Meaning::Operator(Operator::Sender(sender), args.into()));
@@ -85,7 +95,7 @@ impl Reference {
         let [delay, to, body] = &args[..] else { return Err(self.ill_typed(span)) };
         let authentic = matches!(sender.component, Component::Sign | Component::SignAll);
         let message =
-            self.message(sender.message, body, authentic, Some(sender.delay_span), span)?;
+            self.build_message(sender.message, body, authentic, Some(sender.delay_span), span)?;
         let instruction =
             |to: &Meaning| Meaning::tuple(vec![delay.clone(), to.clone(), message.clone()]);
         match sender.component {
@@ -97,9 +107,9 @@ impl Reference {
         }
     }
 
-    /// An operation of an implementation of sets or maps, which is a tuple of operations in the
-    /// order of the library.
-    pub(crate) fn operation(
+    /// Selects `operation` from a set or map `implementation`, which evaluates to a tuple of
+    /// operations in the library's order.
+    pub(crate) fn select_operation(
         &self,
         implementation: &Expr,
         operation: Operation,
@@ -123,13 +133,19 @@ impl Reference {
         parts.get(place).cloned().ok_or_else(|| self.ill_typed(implementation.span))
     }
 
-    /// A built-in function. Integers have 64 bits, and a result that does not fit is a fault;
-    /// division truncates toward zero.
-    fn builtin(&self, builtin: Builtin, ty: TyId, args: Vec<Meaning>, span: Span) -> Evaluated {
+    /// Applies `builtin` to `args`; `ty` is the type of its first operand. Integers have 64 bits,
+    /// and overflow is a run-time error. Division truncates toward zero.
+    fn apply_builtin(
+        &self,
+        builtin: Builtin,
+        ty: TyId,
+        args: Vec<Meaning>,
+        span: Span,
+    ) -> Evaluated {
         let ill_typed = || self.ill_typed(span);
         match (builtin, &args[..]) {
             (Builtin::Negate, [a]) => {
-                self.checked(a.as_int().ok_or_else(ill_typed)?.checked_neg(), span)
+                self.int_or_overflow(a.as_int().ok_or_else(ill_typed)?.checked_neg(), span)
             }
             (Builtin::Not, [a]) => Ok(Meaning::bool(!a.as_bool().ok_or_else(ill_typed)?)),
             (Builtin::First, [pair]) => Ok(pair.as_pair().ok_or_else(ill_typed)?.0),
@@ -140,14 +156,15 @@ impl Reference {
             (Builtin::IsLeft, [Meaning::Inr(_)]) => Ok(Meaning::bool(false)),
             (Builtin::EqualBy, [decider]) => Ok(decider.clone()),
             (Builtin::Location, [Meaning::Event(_, loc)]) => Ok(Meaning::loc(*loc)),
-            // The causal order is only known for a whole run.
+            // A binary operator with one operand stays partially applied. So does the causal order,
+            // which is only known for a whole run.
             (_, [_]) | (Builtin::Before | Builtin::LocallyBefore, _) => {
                 Ok(Meaning::Operator(Operator::Builtin(builtin, ty), args.into()))
             }
             (Builtin::Equal | Builtin::Decider, [a, b]) => {
-                Ok(Meaning::bool(self.equal(ty, a, b, span)?))
+                Ok(Meaning::bool(self.are_equal(ty, a, b, span)?))
             }
-            (Builtin::Unequal, [a, b]) => Ok(Meaning::bool(!self.equal(ty, a, b, span)?)),
+            (Builtin::Unequal, [a, b]) => Ok(Meaning::bool(!self.are_equal(ty, a, b, span)?)),
             (Builtin::Cons, [first, Meaning::List(rest)]) => {
                 Ok(Meaning::list([std::slice::from_ref(first), rest.elements()].concat()))
             }
@@ -155,20 +172,20 @@ impl Reference {
                 Ok(Meaning::list([a.elements(), b.elements()].concat()))
             }
             (_, [a, b]) => match (a.as_int(), b.as_int()) {
-                (Some(a), Some(b)) => self.arithmetic(builtin, a, b, span),
+                (Some(a), Some(b)) => self.apply_integer_operator(builtin, a, b, span),
                 _ => Err(ill_typed()),
             },
             _ => Err(ill_typed()),
         }
     }
 
-    fn arithmetic(&self, builtin: Builtin, a: i64, b: i64, span: Span) -> Evaluated {
+    fn apply_integer_operator(&self, builtin: Builtin, a: i64, b: i64, span: Span) -> Evaluated {
         match builtin {
-            Builtin::Add => self.checked(a.checked_add(b), span),
-            Builtin::Subtract => self.checked(a.checked_sub(b), span),
-            Builtin::Multiply => self.checked(a.checked_mul(b), span),
-            Builtin::Divide if b == 0 => Err(self.fault(FaultKind::DivisionByZero, span)),
-            Builtin::Divide => self.checked(a.checked_div(b), span),
+            Builtin::Add => self.int_or_overflow(a.checked_add(b), span),
+            Builtin::Subtract => self.int_or_overflow(a.checked_sub(b), span),
+            Builtin::Multiply => self.int_or_overflow(a.checked_mul(b), span),
+            Builtin::Divide if b == 0 => Err(self.fault_at(FaultKind::DivisionByZero, span)),
+            Builtin::Divide => self.int_or_overflow(a.checked_div(b), span),
             Builtin::Less => Ok(Meaning::bool(a < b)),
             Builtin::Greater => Ok(Meaning::bool(a > b)),
             Builtin::AtMost => Ok(Meaning::bool(a <= b)),
@@ -177,7 +194,7 @@ impl Reference {
         }
     }
 
-    fn checked(&self, result: Option<i64>, span: Span) -> Evaluated {
-        result.map(Meaning::int).ok_or_else(|| self.fault(FaultKind::Overflow, span))
+    fn int_or_overflow(&self, result: Option<i64>, span: Span) -> Evaluated {
+        result.map(Meaning::int).ok_or_else(|| self.fault_at(FaultKind::Overflow, span))
     }
 }

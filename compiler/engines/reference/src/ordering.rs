@@ -31,7 +31,7 @@ pub struct Event {
     pub id: EventId,
     /// `loc(e)`: where it happened.
     pub loc: Loc,
-    /// The header of `info(e)`, the message whose receipt it is.
+    /// The header of `info(e)`, the message that the event receives.
     pub header: Header,
     /// The body of `info(e)`.
     pub body: Value,
@@ -44,14 +44,14 @@ pub struct Event {
 }
 
 impl Event {
-    /// `info(e)`
+    /// Returns `info(e)`: the message that the event receives.
     pub fn message(&self) -> Msg {
         let Self { header, body, authentic, .. } = self;
         Msg { header: header.clone(), body: body.clone(), authentic: *authentic }
     }
 }
 
-/// A message that was received before it was sent: the order is not well-founded.
+/// An event receives a message before it was sent, so the order is not well-founded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("event {} happens before the event that causes it", .0.0)]
 pub struct NotCausal(pub EventId);
@@ -66,7 +66,7 @@ impl EventOrdering {
     /// The ordering of a run, whose events are given in order.
     ///
     /// # Errors
-    /// The first event whose cause is not an earlier one.
+    /// If the cause of an event is not an earlier event. The error names the first such event.
     pub fn new(run: impl IntoIterator<Item = Receipt>) -> Result<Self, NotCausal> {
         let mut events: Vec<Event> = Vec::new();
         let mut last = BTreeMap::new();
@@ -87,7 +87,7 @@ impl EventOrdering {
         &self.events
     }
 
-    /// The event of that name.
+    /// Returns the event with this `id`.
     ///
     /// # Panics
     /// If it is not an event of this ordering.

@@ -1,7 +1,8 @@
 //! The partial order of a run that was reconstructed from a log.
 //!
-//! Such a run has its events in one of several orders that fit the log. A verdict must be the same
-//! for all of them, so a comparison of two events has a third result: the log leaves it open.
+//! The events of such a run are listed in one of several orders that fit the log. A verdict must be
+//! the same for all of these orders, so comparing two events has a third result: the log leaves
+//! their order open.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -26,7 +27,7 @@ pub trait PartialOrder: fmt::Debug + Send + Sync {
 pub enum Gap {
     /// The order in time of events at different nodes.
     Time,
-    /// The send that belongs to a receipt.
+    /// Which of several sends caused a receipt.
     Cause,
     /// The order of the events of this node.
     Node(Loc),
@@ -42,7 +43,7 @@ impl fmt::Display for Gap {
     }
 }
 
-/// An event of a run, as far as its order depends on it.
+/// The facts about an event of a run that determine its order.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Point {
     /// The number in the trace of the event, or of the event that sends the output.
@@ -59,7 +60,7 @@ struct Outputs {
     by_sender: BTreeMap<Loc, Vec<Point>>,
     headers: BTreeSet<Header>,
     last: Option<Point>,
-    /// Whether the order of two of them is open.
+    /// Whether the log leaves the order of two of these outputs open.
     has_gap: bool,
 }
 
@@ -76,7 +77,7 @@ impl Partial {
     }
 
     /// Adds the next output of the run.
-    pub fn add(&mut self, to: Loc, point: Point, header: &Header) {
+    pub fn add_output(&mut self, to: Loc, point: Point, header: &Header) {
         let last = self.outputs.get(&to).and_then(|outputs| outputs.last);
         let has_gap = last.is_some_and(|last| !self.is_earlier(last, point));
         let outputs = self.outputs.entry(to).or_default();
@@ -94,13 +95,14 @@ impl Partial {
     /// Whether one event certainly happened at an earlier time than another.
     pub fn is_earlier(&self, one: Point, other: Point) -> bool {
         let send = |point: Point| point.output.map(|(_, send)| send);
-        match one.event == other.event {
-            true => send(one) < send(other),
-            false => self.order.is_earlier(one.event, other.event),
+        if one.event == other.event {
+            send(one) < send(other)
+        } else {
+            self.order.is_earlier(one.event, other.event)
         }
     }
 
-    /// Whether one event causally precedes another.
+    /// Returns whether `one` causally precedes `other`, or the `Gap` if the log leaves that open.
     pub fn is_before(&self, one: Point, other: Point) -> Result<bool, Gap> {
         match (one.output, other.output) {
             (None, None) => self.order.is_before(one.event, other.event).ok_or(Gap::Cause),
@@ -117,8 +119,8 @@ impl Partial {
         }
     }
 
-    /// Whether an event of a node precedes an output: it does if it leads to that output, or to an
-    /// earlier one to the same location.
+    /// Returns whether `event`, at a node, causally precedes `output`. It does if it leads to that
+    /// output, or to an earlier output to the same location `to`.
     fn is_before_output(&self, event: Point, to: Loc, output: Point) -> Result<bool, Gap> {
         let leads_to_last = |sends: &[Point], count: usize| match sends.split_at(count).0.last() {
             None => Some(false),

@@ -1,4 +1,4 @@
-//! The history of one location, with the stored results of classes.
+//! The history of one location, with the memoized results of classes.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,10 +12,10 @@ use crate::meaning::{Bag, Part};
 use crate::upgrade::Takeover;
 use crate::{Instruction, Reference, stack};
 
-/// The events of a location that did not fault, oldest first, identified by position.
+/// The history of a location: its events that did not fail, oldest first, identified by position.
 ///
-/// Classes depend on nothing else of an event ordering. Stored results follow from the events, so
-/// comparisons ignore them.
+/// Classes depend on no other part of an event ordering. Memoized results follow from the events,
+/// so comparisons ignore them.
 #[derive(Clone, Debug)]
 pub(crate) struct Past {
     pub loc: Loc,
@@ -27,26 +27,26 @@ pub(crate) struct Past {
     pub halted: bool,
     /// Whether the location is external: its events are the outputs that were sent there.
     pub is_outside: bool,
-    /// Where this version has taken over from another, if it has.
+    /// The point at which this version took over from another in an upgrade, if it did.
     pub takeover: Option<Takeover>,
-    /// The numbers of the states that ignore all events, and so keep their initial values.
+    /// The IDs of the states that ignore all events, and so keep their initial values.
     pub frozen_states: BTreeSet<u32>,
 }
 
-/// An ordering in which a class runs, restricted to its location: the events from `from` on. Inside
-/// a simulated location, it has only the events of that location.
+/// The events of a location that a class sees: all events from `from` on. Inside a simulated
+/// location, it sees only the events of that location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Order {
     /// The first possible event.
     pub from: usize,
-    /// `loc(e)` of its events.
+    /// The location of the events, `loc(e)`.
     pub loc: Loc,
     /// The simulated locations, outermost first, with the headers of the messages that carry their
     /// events.
     pub inside: Vec<(Header, Loc)>,
 }
 
-/// The stored result of a class, given by its number, at an event of an ordering.
+/// The key of a memoized result: the ID of the class, its ordering, and the kind of result.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Key {
     pub class: u32,
@@ -54,7 +54,7 @@ pub(crate) struct Key {
     pub what: What,
 }
 
-/// The result of a class at an event.
+/// The kinds of result that are memoized for a class at an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum What {
     /// The bag that it produces.
@@ -77,37 +77,38 @@ pub(crate) enum Known {
     Truth(bool),
 }
 
-/// A copy of a class that runs on an ordering of its own. For a delegation, it is the `F x` that a
-/// value `x` started. For a recursive class `F v`, it is the `X[v]` and the `Y[v]` of a value.
+/// A sub-process: a copy of a class that runs on its own ordering. For a delegation, it is the
+/// `F x` that a value `x` started. For a recursive class `F v`, it consists of `X[v]` and `Y[v]`.
 #[derive(Clone, Debug)]
 pub(crate) struct Copy {
     /// The class that produces the values.
     pub class: Part,
     /// The class that starts more copies.
     pub starter: Option<Part>,
-    /// `eo.e'`, where `e'` is the event that started it.
+    /// The ordering that begins at the event `e'` that started the sub-process, `eo.e'`.
     pub order: Arc<Order>,
 }
 
-/// The classes at the events of one location.
+/// Evaluates classes at the events of one location.
 pub(crate) struct Here<'a> {
     pub reference: &'a Reference,
     pub past: &'a mut Past,
 }
 
 impl Here<'_> {
-    /// The values of the main class at the last event, and whether the class halts after it.
-    pub fn receive(&mut self, e: usize) -> Result<(Vec<Instruction>, bool), Fault> {
+    /// Evaluates the latest event `e`. Returns the values of the main class, and whether that class
+    /// halts after `e`.
+    pub fn eval_event(&mut self, e: usize) -> Result<(Vec<Instruction>, bool), Fault> {
         let made = self.main(e)?;
         if !self.past.halted {
-            self.remember_for_offers(e)?;
+            self.update_offer_states(e)?;
         }
-        Ok((made, self.main_halted(e + 1)?))
+        Ok((made, self.has_main_halted(e + 1)?))
     }
 }
 
 impl Past {
-    /// Nothing has happened.
+    /// Creates the empty history of `loc`.
     pub fn new(loc: Loc) -> Self {
         Self {
             loc,
@@ -120,22 +121,23 @@ impl Past {
         }
     }
 
-    /// A history of those received messages.
-    pub fn of(loc: Loc, events: Vec<Msg>) -> Self {
+    /// Creates the history of `loc` with the received messages `events`.
+    pub fn with_events(loc: Loc, events: Vec<Msg>) -> Self {
         Self { events, ..Self::new(loc) }
     }
 
-    /// The history for the location of a client, if `is_outside`.
-    pub fn placed(self, is_outside: bool) -> Self {
+    /// Sets whether this is the history of an external location, such as a client.
+    pub fn with_outside(self, is_outside: bool) -> Self {
         Self { is_outside, ..self }
     }
 
-    /// The history with a takeover from another version.
-    pub fn upgraded(self, takeover: Option<Takeover>) -> Self {
+    /// Sets the point at which this version took over from another.
+    pub fn with_takeover(self, takeover: Option<Takeover>) -> Self {
         Self { takeover, ..self }
     }
 
-    /// The same history, in which the states with these numbers keep their initial values.
+    /// Returns a copy of the history in which the states with the IDs `frozen_states` keep their
+    /// initial values.
     pub fn with_frozen_states(&self, frozen_states: BTreeSet<u32>) -> Self {
         Self { frozen_states, known: BTreeMap::new(), ..self.clone() }
     }
@@ -145,37 +147,36 @@ impl Past {
         self.events.len()
     }
 
-    /// The number of stored results.
-    pub fn size(&self) -> usize {
+    /// Returns the number of keys with memoized results.
+    pub fn memo_size(&self) -> usize {
         self.known.len()
     }
 
-    /// Drops all stored results, which only costs time to recompute them.
-    pub fn forget(&mut self) {
+    /// Drops all memoized results. This only costs the time to recompute them.
+    pub fn clear_memo(&mut self) {
         self.known.clear();
     }
 
     /// The ordering of all events of the location.
-    pub fn order(&self) -> Arc<Order> {
+    pub fn full_order(&self) -> Arc<Order> {
         Arc::new(Order { from: 0, loc: self.loc, inside: Vec::new() })
     }
 
-    /// Adds an event and returns the values of the main class. An event that faults does not count
-    /// as one.
+    /// Adds an event that receives `msg`, and returns the values of the main class.
     ///
     /// # Errors
-    /// Its fault.
+    /// If the event fails at run time. It is then not added.
     pub fn receive(&mut self, reference: &Reference, msg: Msg) -> Result<Vec<Instruction>, Fault> {
-        let (made, halted) = self.event(reference, msg, |here, e| here.receive(e))?;
+        let (made, halted) = self.try_add_event(reference, msg, |here, e| here.eval_event(e))?;
         self.halted = halted;
         Ok(made)
     }
 
-    /// Adds an event, unless `evaluate` faults there.
+    /// Adds an event that receives `msg`, and calls `evaluate` with its position.
     ///
     /// # Errors
-    /// Its fault.
-    pub fn event<T: Send>(
+    /// If `evaluate` fails. The event and its memoized results are then removed.
+    pub fn try_add_event<T: Send>(
         &mut self,
         reference: &Reference,
         msg: Msg,
@@ -183,11 +184,14 @@ impl Past {
     ) -> Result<T, Fault> {
         let e = self.events.len();
         self.events.push(msg);
-        let outcome =
-            stack::ample_at(self.loc, || evaluate(&mut Here { reference, past: self }, e));
+        let outcome = stack::with_large_stack_at(self.loc, || {
+            evaluate(&mut Here { reference, past: self }, e)
+        });
         if outcome.is_err() {
             self.events.pop();
-            self.known.values_mut().for_each(|known| known.retain(|(at, _)| *at != e));
+            for known in self.known.values_mut() {
+                known.retain(|(at, _)| *at != e);
+            }
         }
         outcome
     }
@@ -195,31 +199,35 @@ impl Past {
     /// The actions that may happen at the next event.
     ///
     /// # Errors
-    /// A fault while they are computed.
+    /// If computing the actions fails.
     pub fn offers(&mut self, reference: &Reference) -> Result<Vec<Instruction>, Fault> {
-        stack::ample_at(self.loc, || Here { reference, past: self }.offers())
+        stack::with_large_stack_at(self.loc, || Here { reference, past: self }.offers())
     }
 
-    /// Whether the main class can never produce at this location, so that no process is installed.
-    /// The initial states are evaluated anyway.
+    /// Evaluates the initial states, and returns whether the main class can never produce at this
+    /// location, in which case no process is installed.
     ///
     /// # Errors
-    /// A fault while the locations of classes or the initial states are computed.
-    pub fn install(&mut self, reference: &Reference) -> Result<bool, Fault> {
-        stack::ample_at(self.loc, || {
+    /// If computing the locations of classes or the initial states fails.
+    pub fn install_and_check_absent(&mut self, reference: &Reference) -> Result<bool, Fault> {
+        stack::with_large_stack_at(self.loc, || {
             let mut here = Here { reference, past: self };
-            let absent = here.main_halted(0)?;
-            reference.install(&*reference.main()?, here.past.loc)?;
+            let absent = here.has_main_halted(0)?;
+            reference.check_initial_states(&*reference.main()?, here.past.loc)?;
             if !absent {
-                here.install_for_offers()?;
+                here.check_initial_offer_states()?;
             }
             Ok(absent)
         })
     }
 
-    /// `info(e)`: the message received at an event, if the event belongs to the ordering.
-    pub fn info(&self, order: &Order, e: usize) -> Option<&Msg> {
-        let mut msg = self.events.get(e).filter(|_| order.from <= e)?;
+    /// Returns `info(e)`: the message received at event `e`, if the event belongs to `order`.
+    /// Inside a simulated location, that is the unwrapped inner message.
+    pub fn message_at(&self, order: &Order, e: usize) -> Option<&Msg> {
+        if e < order.from {
+            return None;
+        }
+        let mut msg = self.events.get(e)?;
         for (header, loc) in &order.inside {
             let Value::Tuple(parts) = &msg.body else { return None };
             match &**parts {
@@ -232,19 +240,20 @@ impl Past {
         Some(msg)
     }
 
-    /// `pred(e)`: the last event of an ordering before `e`; `None` if there is none.
-    pub fn pred(&self, order: &Order, e: usize) -> Option<usize> {
-        (order.from..e).rev().find(|e| self.info(order, *e).is_some())
+    /// Returns `pred(e)`: the last event of `order` before `e`, if there is one.
+    pub fn preceding_event(&self, order: &Order, e: usize) -> Option<usize> {
+        (order.from..e).rev().find(|e| self.message_at(order, *e).is_some())
     }
 
-    /// The stored result at an event.
-    pub fn known(&self, e: usize, key: &Key) -> Option<Known> {
+    /// Returns the result that is memoized under `key` for event `e`.
+    pub fn memoized(&self, e: usize, key: &Key) -> Option<Known> {
         let known = self.known.get(key)?.iter().find(|(at, _)| *at == e);
         known.map(|(_, known)| known.clone())
     }
 
-    /// Stores a result at an event. Results of events that faulted are dropped.
-    pub fn remember(&mut self, e: usize, key: Key, known: Known) {
+    /// Memoizes a result for event `e`, unless that event has not happened. Results of events that
+    /// fail are dropped again.
+    pub fn memoize(&mut self, e: usize, key: Key, known: Known) {
         if e < self.events.len() {
             let all = self.known.entry(key).or_default();
             if all.len() > 1 {

@@ -12,8 +12,9 @@ use crate::{Instruction, Reference};
 
 /// A message type for any specification.
 pub trait Carrier: Clone + Eq + Ord + Hash + Debug + Send + 'static {
-    /// The declared message of that index with that body, and whether it is authentic.
-    fn of(index: u32, body: Value, authentic: bool) -> Self;
+    /// Creates the declared message number `index` with `body`. `authentic` says whether it is
+    /// signed.
+    fn from_parts(index: u32, body: Value, authentic: bool) -> Self;
 
     /// The index of the declared message; `None` for the boot message.
     fn index(&self) -> Option<u32>;
@@ -26,7 +27,7 @@ pub trait Carrier: Clone + Eq + Ord + Hash + Debug + Send + 'static {
 }
 
 impl Carrier for evc_runtime::dynamic::Message {
-    fn of(index: u32, body: Value, authentic: bool) -> Self {
+    fn from_parts(index: u32, body: Value, authentic: bool) -> Self {
         Self { index: Some(index), body, authentic }
     }
 
@@ -55,14 +56,14 @@ pub struct ReferenceProcess<M> {
 }
 
 impl<M: Carrier> ReferenceProcess<M> {
-    /// The process for a location; `None` if the specification places none there.
+    /// Creates the process at `loc`, or returns `None` if the specification places no process
+    /// there.
     ///
     /// # Errors
-    /// A fault while the locations of the classes, their initial states or the first offers are
-    /// computed.
+    /// If computing the locations of the classes, their initial states or the first offers fails.
     pub fn at(reference: &Reference, loc: Loc) -> Result<Option<Self>, Fault> {
         let mut past = Past::new(loc);
-        let absent = past.install(reference)?;
+        let absent = past.install_and_check_absent(reference)?;
         let reference = reference.clone();
         let process = (!absent).then_some(Self { reference, past, carrier: PhantomData });
         process.iter().try_for_each(|process| process.offer(&mut Effects::new()))?;
@@ -83,20 +84,20 @@ impl<M: Carrier> Process for ReferenceProcess<M> {
         for Instruction { delay_ms, to, message, content } in
             self.past.receive(&self.reference, content)?
         {
-            fx.send_after(delay_ms, to, M::of(message.0, content.body, content.authentic));
+            fx.send_after(delay_ms, to, M::from_parts(message.0, content.body, content.authentic));
         }
         Ok(())
     }
 
     fn offer(&self, fx: &mut Effects<M>) -> Result<(), Fault> {
-        if self.past.halted || self.reference.offering()?.is_empty() {
+        if self.past.halted || self.reference.offering_classes()?.is_empty() {
             return Ok(());
         }
-        // Computing offers stores results in the past, so it needs a clone.
+        // Computing offers memoizes results in the history, so it works on a clone.
         for Instruction { delay_ms, to, message, content } in
             self.past.clone().offers(&self.reference)?
         {
-            fx.send_after(delay_ms, to, M::of(message.0, content.body, content.authentic));
+            fx.send_after(delay_ms, to, M::from_parts(message.0, content.body, content.authentic));
         }
         Ok(())
     }
@@ -105,7 +106,7 @@ impl<M: Carrier> Process for ReferenceProcess<M> {
         self.past.halted
     }
 
-    /// There are no state variables.
+    /// Returns no variables, because this process stores its history instead.
     fn state(&self) -> Vec<(String, Value)> {
         Vec::new()
     }

@@ -1,6 +1,6 @@
-//! A finished run as the domain of propositions.
+//! A finished run, over which propositions are evaluated.
 //!
-//! Events that faulted and messages to a crashed node do not count as events. A node that recovers
+//! Events that failed and messages to a crashed node do not count as events. A node that recovers
 //! with its initial state is the same location, so its later events follow the earlier ones; but
 //! its classes restart, like its process.
 //!
@@ -38,11 +38,12 @@ pub struct Run {
     traffic: Traffic,
     /// Further messages whose values count as occurring.
     others: Vec<Msg>,
-    /// The liars. Messages to them are no outputs, because claims are about honest locations.
+    /// The Byzantine nodes. Messages to them are not outputs, because claims are about honest
+    /// locations.
     liars: Vec<Loc>,
     /// In an upgrade, the classes that produce nothing at the events of the old version.
     changed: BTreeSet<DefId>,
-    /// Those of them that produce at its boot event.
+    /// The classes in `changed` that do produce at the old version's boot event.
     pub(crate) altered: BTreeSet<DefId>,
     has_delays: bool,
     order: OnceLock<EventOrdering>,
@@ -62,9 +63,9 @@ struct End {
     stopped: BTreeSet<Loc>,
     /// Whether the run stays as it is, or returns to its last state for ever.
     is_known: bool,
-    /// Whether the run has to go on, so that it is only the beginning of complete runs.
+    /// Whether the run is truncated: it must continue, so it is only a prefix of complete runs.
     is_cut: bool,
-    /// The current part of each location's history, if it has begun.
+    /// The index of each location's current life, if one has begun.
     lives: BTreeMap<Loc, usize>,
 }
 
@@ -78,10 +79,11 @@ pub(crate) struct Happened {
     pub loc: Loc,
     /// The index of the event that sent the message.
     cause: Option<u64>,
-    /// Whether a liar has sent the message, and whether the event tells liars something.
+    /// Whether a Byzantine node sent the message, and whether the event reveals something to
+    /// Byzantine nodes.
     is_lie: bool,
     tells_liars: bool,
-    /// The part of the location's history in which its classes run, and the position in it.
+    /// The index of the life that contains the event, and the event's position in that life.
     pub life: usize,
     pub place: usize,
     /// For an output: the index of the send in its event.
@@ -101,7 +103,7 @@ pub struct Output {
     pub is_delayed: bool,
 }
 
-/// The index of the event that sent an output, and that of the send.
+/// The index of the event that sent an output, and the index of the send in that event.
 type Sent = (usize, usize);
 
 /// The history of a location since its process started or restarted.
@@ -112,18 +114,18 @@ pub(crate) struct Life {
     pub received: Vec<Msg>,
     /// Whether the location is external.
     pub is_outside: bool,
-    /// Where this version has taken over, in an upgrade.
+    /// The point at which this version took over, in an upgrade.
     pub takeover: Option<Takeover>,
 }
 
 impl Life {
-    fn at(loc: Loc) -> Self {
+    fn new(loc: Loc) -> Self {
         Self { loc, received: Vec::new(), is_outside: false, takeover: None }
     }
 }
 
 impl Run {
-    /// The run of a trace.
+    /// Builds the run that `trace` records.
     ///
     /// # Errors
     /// If an event comes before the one that causes it.
@@ -131,7 +133,7 @@ impl Run {
         Self::of_upgrade(trace, &Upgrade::default())
     }
 
-    /// The run of a trace in which nodes turn from an older version to this one.
+    /// Builds the run of a `trace` in which nodes are upgraded from an older version to this one.
     ///
     /// # Errors
     /// As for [`Run::of`].
@@ -143,53 +145,55 @@ impl Run {
         let mut incidents = trace.incidents().iter().peekable();
         for record in trace.records() {
             while let Some(incident) = incidents.next_if(|incident| incident.step < record.step) {
-                present.suffer(incident);
+                present.apply_incident(incident);
             }
             if record.cause.is_some_and(|cause| cause.event >= record.event) {
                 return Err(OrderingError::NotCausal(record.event));
             }
             if let Some(states) = upgrade.takeovers.get(&record.event) {
-                let life = run.life(record.loc, &mut present);
+                let life = run.current_life(record.loc, &mut present);
                 let life = run.lives.get_mut(life).expect("it has begun");
                 life.takeover =
                     Some(Takeover { place: life.received.len(), states: states.clone() });
             }
             let is_handled = record.fault.is_none() && !upgrade.unhandled.contains(&record.event);
             if is_handled && !present.crashed.contains(&record.loc) {
-                run.enter(record, &mut present);
+                run.add_record(record, &mut present);
             }
         }
-        incidents.for_each(|incident| present.suffer(incident));
+        for incident in incidents {
+            present.apply_incident(incident);
+        }
         let Present { crashed: stopped, lives, fresh_starts, .. } = present;
         run.fresh_starts = fresh_starts;
         run.end = End { pending: trace.summary().pending, stopped, lives, ..End::default() };
         Ok(run)
     }
 
-    /// The run before any event, in a system with these liars.
+    /// Creates an empty run of a system with the Byzantine nodes `liars`.
     pub(crate) fn without_events(liars: &[Loc]) -> Self {
         Self { liars: liars.to_vec(), ..Self::default() }
     }
 
-    /// The same run, with the locations at which nodes were started. Without this call, only the
-    /// locations with events are known.
+    /// Sets the locations at which nodes were started. Without this call, only the locations with
+    /// events are known.
     #[must_use]
     pub fn among(mut self, nodes: impl IntoIterator<Item = Loc>) -> Self {
         self.end.nodes.extend(nodes);
         self
     }
 
-    /// The same run, in which the values of some messages occur even if these are not received.
+    /// Makes the values in `messages` count as occurring in the run, even if no node receives them.
     #[must_use]
     pub fn knowing(mut self, messages: Vec<Msg>) -> Self {
         self.others = messages;
         self
     }
 
-    /// The same run, which has begun with these messages in flight. Without this call, its
-    /// undelivered messages are unknown.
+    /// Sets the messages that are in flight at the start. Without this call, the run's undelivered
+    /// messages are unknown.
     #[must_use]
-    pub fn beginning_with(mut self, first_messages: Vec<(Loc, Msg)>) -> Self {
+    pub fn with_initial_messages(mut self, first_messages: Vec<(Loc, Msg)>) -> Self {
         self.traffic.first = Some(first_messages);
         self
     }
@@ -199,27 +203,27 @@ impl Run {
         &self.traffic
     }
 
-    /// The same run, as the beginning of longer ones if it `is_cut`. A cut run violates a claim
-    /// only if no later event can fulfil the claim.
+    /// Sets whether the run is truncated, that is, only a prefix of longer runs. A truncated run
+    /// violates a claim only if no later event can fulfil the claim.
     #[must_use]
     pub fn with_cut(mut self, is_cut: bool) -> Self {
         self.end.is_cut = is_cut;
         self
     }
 
-    /// The same run, of whose order only a part is known.
+    /// Marks the run as only partially ordered, by `order`.
     #[must_use]
     pub fn partially_ordered(mut self, order: Arc<dyn PartialOrder>) -> Self {
         self.partial = Some(Partial::new(order));
         self
     }
 
-    /// Whether the run is only the beginning of complete runs.
+    /// Returns whether the run is truncated, that is, only a prefix of complete runs.
     pub(crate) fn is_cut(&self) -> bool {
         self.end.is_cut
     }
 
-    /// The same run, marked as ended: it stays as it is, or returns to its last state for ever. The
+    /// Marks the run as ended: it stays as it is, or returns to its last state for ever. The
     /// messages in flight never arrive, because the nodes `stopped` have stopped.
     #[must_use]
     pub fn ended(mut self, stopped: impl IntoIterator<Item = Loc>) -> Self {
@@ -235,13 +239,13 @@ impl Run {
     }
 
     /// The number of messages that are in flight at the end.
-    pub(crate) fn pending(&self) -> u64 {
+    pub(crate) fn pending_messages(&self) -> u64 {
         self.end.pending
     }
 
-    /// The nodes that still run at the end, each with the messages that its process has received. A
-    /// location is not a node if no process was started there.
-    pub(crate) fn at_the_end(&self) -> Vec<(Loc, &[Msg])> {
+    /// Returns the nodes that still run at the end, each with the messages that its process has
+    /// received. A location is not a node if no process was started there.
+    pub(crate) fn nodes_running_at_end(&self) -> Vec<(Loc, &[Msg])> {
         let End { stopped, lives, .. } = &self.end;
         let all = self.nodes();
         let received = |loc: &Loc| {
@@ -262,12 +266,12 @@ impl Run {
         self.end.nodes.iter().copied().chain(inside).collect()
     }
 
-    /// Whether a location is a liar.
+    /// Returns whether `loc` is a Byzantine node.
     pub(crate) fn is_liar(&self, loc: Loc) -> bool {
         self.liars.contains(&loc)
     }
 
-    /// The indexes of the events of a node, in order. An output is none.
+    /// Returns the indices of the events of `node`, in order, without outputs.
     pub(crate) fn events_of(&self, node: Loc) -> impl Iterator<Item = usize> {
         let all = self.places.get(&node).into_iter().flatten().copied();
         all.filter(|at| self.event(*at).send.is_none())
@@ -278,24 +282,24 @@ impl Run {
         self.fresh_starts.get(&node).into_iter().flatten().copied()
     }
 
-    /// The last event since the process of a location started or restarted, by index.
-    pub(crate) fn last_at(&self, loc: Loc) -> Option<usize> {
+    /// Returns the index of the last event at `loc` since its process started or restarted.
+    pub(crate) fn last_event_at(&self, loc: Loc) -> Option<usize> {
         let last = self.places.get(&loc)?.last()?;
         let life = self.end.lives.get(&loc)?;
         (self.event(*last).life == *life).then_some(*last)
     }
 
-    /// A run with events at these locations and with these messages, of which nothing else is
-    /// known. Each event is at the end of its own history, and causes the next one. For outputs, it
-    /// is known whether they have a delay.
+    /// Creates a skeleton run, in which only the locations of `events` and the occurring `messages`
+    /// are known. Each event has its own life, and causes the next event. An event with
+    /// `Some(is_delayed)` is an output.
     pub(crate) fn excerpt(
         events: impl Iterator<Item = (Loc, Option<bool>)>,
         messages: &[Msg],
     ) -> Self {
         let mut run = Self { others: messages.to_vec(), ..Self::default() };
         for (at, (loc, output)) in events.enumerate() {
-            run.lives.push(Life::at(loc));
-            run.happen(Happened {
+            run.lives.push(Life::new(loc));
+            run.push_event(Happened {
                 event: at as u64,
                 step: at as u64,
                 loc,
@@ -311,12 +315,12 @@ impl Run {
         run
     }
 
-    /// Whether there are outputs with that header.
-    pub(crate) fn sends_outside(&self, header: &Header) -> bool {
+    /// Returns whether the run has an output with `header`.
+    pub(crate) fn has_output_with(&self, header: &Header) -> bool {
         self.outputs.iter().any(|(_, output)| output.msg.header == *header)
     }
 
-    /// The same run with an event for each output with one of those headers.
+    /// Returns a copy of the run with an added event for each output whose header is in `headers`.
     pub(crate) fn with_outputs(&self, headers: &BTreeSet<Header>) -> Self {
         let outputs =
             self.outputs.iter().filter(|(_, output)| headers.contains(&output.msg.header));
@@ -330,23 +334,24 @@ impl Run {
         run.altered.clone_from(&self.altered);
         run.outputs.clone_from(&self.outputs);
         run.partial = self.partial.as_ref().map(|partial| Partial::new(partial.order.clone()));
-        // Maps the events of this run to the other one, with the lives of external locations.
+        // `places` maps this run's events to their indices in the copy, and `outside` maps each
+        // external location to its life.
         let mut places = Vec::new();
         let mut outside = BTreeMap::new();
         for (at, event) in self.events.iter().enumerate() {
             let cause = event.cause.and_then(|cause| places.get(cause as usize)).copied();
             places.push(run.events.len() as u64);
-            run.happen(Happened { cause, ..event.clone() });
+            run.push_event(Happened { cause, ..event.clone() });
             while let Some((sent, output)) = outputs.next_if(|(sent, _)| sent.0 == at) {
                 let Output { to, msg, is_delayed } = output;
                 let life = *outside.entry(*to).or_insert_with(|| {
-                    run.lives.push(Life { is_outside: true, ..Life::at(*to) });
+                    run.lives.push(Life { is_outside: true, ..Life::new(*to) });
                     run.lives.len() - 1
                 });
                 let Some(Life { received, .. }) = run.lives.get_mut(life) else { continue };
                 let place = received.len();
                 received.push(msg.clone());
-                run.happen(Happened {
+                run.push_event(Happened {
                     loc: *to,
                     cause: places.last().copied(),
                     is_lie: false,
@@ -357,30 +362,33 @@ impl Run {
                     is_delayed: *is_delayed,
                     ..*event
                 });
-                let point = run.point(run.events.len() - 1);
-                run.partial.iter_mut().for_each(|partial| partial.add(*to, point, &msg.header));
+                let point = run.order_point(run.events.len() - 1);
+                if let Some(partial) = &mut run.partial {
+                    partial.add_output(*to, point, &msg.header);
+                }
             }
         }
         run
     }
 
-    fn happen(&mut self, event: Happened) {
+    fn push_event(&mut self, event: Happened) {
         self.has_delays |= event.is_delayed;
         self.places.entry(event.loc).or_default().push(self.events.len());
         self.events.push(event);
     }
 
-    /// The current life of a location, which begins if there is none.
-    fn life(&mut self, loc: Loc, present: &mut Present) -> usize {
+    /// Returns the index of the current life of `loc`, and starts a new life if there is none.
+    fn current_life(&mut self, loc: Loc, present: &mut Present) -> usize {
         *present.lives.entry(loc).or_insert_with(|| {
-            self.lives.push(Life::at(loc));
+            self.lives.push(Life::new(loc));
             self.lives.len() - 1
         })
     }
 
-    fn enter(&mut self, record: &Record, present: &mut Present) {
+    /// Adds the event that `record` describes, with its received message and its outputs.
+    fn add_record(&mut self, record: &Record, present: &mut Present) {
         let loc = record.loc;
-        let life = self.life(loc, present);
+        let life = self.current_life(loc, present);
         let Some(Life { received, .. }) = self.lives.get_mut(life) else { return };
         let event = record.event;
         let step = record.step;
@@ -392,7 +400,7 @@ impl Run {
         let at = self.events.len();
         present.numbers.insert(event, at as u64);
         let tells = |send: &SendRecord| ordering::tells_liars(&self.liars, send.to, &send.value);
-        self.happen(Happened {
+        self.push_event(Happened {
             event,
             step,
             loc,
@@ -404,7 +412,7 @@ impl Run {
             send: None,
             is_delayed: false,
         });
-        self.traffic.record(record, &self.liars);
+        self.traffic.record_event(record, &self.liars);
         let is_output = |send: &SendRecord| send.external && !self.liars.contains(&send.to);
         let external = record.sends.iter().enumerate().filter(|(_, send)| is_output(send));
         self.outputs.extend(external.map(|(number, send)| {
@@ -423,29 +431,30 @@ impl Run {
         self.events.get(at).expect("an event is asked for in its own run")
     }
 
-    /// Whether an output has a delay.
+    /// Returns whether any output has a delay.
     pub(crate) fn has_delays(&self) -> bool {
         self.has_delays
     }
 
     /// Whether the order of two events, given by index, is unknown: both are outputs to one
     /// location, and the one sent first has a delay.
-    pub(crate) fn is_open(&self, one: usize, other: usize) -> bool {
+    pub(crate) fn is_order_unknown(&self, one: usize, other: usize) -> bool {
         let first = self.event(one.min(other));
         let second = self.event(one.max(other));
         first.is_delayed && second.send.is_some() && first.loc == second.loc && one != other
     }
 
     /// The node at which an event happens, or which sends an output.
-    pub(crate) fn node(&self, at: usize) -> Loc {
+    pub(crate) fn node_of_event(&self, at: usize) -> Loc {
         let event = self.event(at);
         let sender = event.send.and(event.cause);
         sender.map_or(event.loc, |sender| self.event(sender as usize).loc)
     }
 
-    fn point(&self, at: usize) -> Point {
+    /// Returns event `at` in the form that the partial order compares.
+    fn order_point(&self, at: usize) -> Point {
         let Happened { event, loc, send, .. } = *self.event(at);
-        Point { event, node: self.node(at), output: send.map(|send| (loc, send)) }
+        Point { event, node: self.node_of_event(at), output: send.map(|send| (loc, send)) }
     }
 
     /// Whether only a part of the order is known.
@@ -453,19 +462,21 @@ impl Run {
         self.partial.is_some()
     }
 
-    /// Whether one event certainly happened at an earlier time than another, delays apart.
+    /// Returns whether event `one` certainly happened at an earlier time than event `other`,
+    /// ignoring delays.
     pub(crate) fn is_earlier(&self, one: usize, other: usize) -> bool {
         match &self.partial {
-            Some(partial) => partial.is_earlier(self.point(one), self.point(other)),
+            Some(partial) => partial.is_earlier(self.order_point(one), self.order_point(other)),
             None => one < other,
         }
     }
 
-    /// Whether one event causally precedes another, delays apart.
+    /// Returns whether event `one` causally precedes event `other`, ignoring delays. Fails if a log
+    /// leaves that open.
     pub(crate) fn is_before(&self, one: usize, other: usize) -> Result<bool, Gap> {
         match &self.partial {
-            Some(partial) => partial.is_before(self.point(one), self.point(other)),
-            None => Ok(self.order().before(one as u64, other as u64)),
+            Some(partial) => partial.is_before(self.order_point(one), self.order_point(other)),
+            None => Ok(self.causal_order().before(one as u64, other as u64)),
         }
     }
 
@@ -475,7 +486,7 @@ impl Run {
     }
 
     /// The indexes of the events at each location, in order.
-    pub(crate) fn locations(&self) -> impl Iterator<Item = &[usize]> {
+    pub(crate) fn events_by_location(&self) -> impl Iterator<Item = &[usize]> {
         self.places.values().map(Vec::as_slice)
     }
 
@@ -496,7 +507,7 @@ impl Run {
     }
 
     /// The causal order of the events, computed on first use.
-    pub(crate) fn order(&self) -> &EventOrdering {
+    pub(crate) fn causal_order(&self) -> &EventOrdering {
         self.order.get_or_init(|| {
             let events = self.events.iter().map(|event| {
                 let Happened { loc, cause, is_lie, tells_liars, .. } = *event;
@@ -507,7 +518,7 @@ impl Run {
     }
 }
 
-/// The state while a trace is read.
+/// The current state of the nodes while a trace is read.
 #[derive(Default)]
 struct Present {
     crashed: BTreeSet<Loc>,
@@ -519,7 +530,8 @@ struct Present {
 }
 
 impl Present {
-    fn suffer(&mut self, incident: &Incident) {
+    /// Updates the state for a crash or a recovery. Other incidents have no effect.
+    fn apply_incident(&mut self, incident: &Incident) {
         match incident.happening {
             Happening::Crashed(loc) => {
                 self.crashed.insert(loc);

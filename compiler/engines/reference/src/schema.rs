@@ -1,4 +1,4 @@
-//! The schema of the reference evaluator.
+//! The message schema of the reference interpreter.
 
 use evc_runtime::dynamic::Message;
 use evc_runtime::schema::fingerprint;
@@ -6,13 +6,13 @@ use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Header, Schema, SchemaError, Value};
 
 use crate::Reference;
-use crate::boundary::enter;
+use crate::boundary::import_value;
 
 /// The messages of a specification, according to its declarations.
 ///
 /// The wire form of a body contains its own type information ([`Datum`] of [`Value`]), because the
 /// types of parameters may be unknown here. So the fingerprint always differs from that of other
-/// engines, and their nodes refuse each other.
+/// engines, and their nodes reject each other.
 #[derive(Clone, Debug)]
 pub struct Messages {
     reference: Reference,
@@ -24,15 +24,15 @@ impl Messages {
         Self { reference, boot: Header::boot() }
     }
 
-    /// Whether a body has the type of a declared message.
-    fn is_body(&self, index: usize, body: &Value) -> bool {
+    /// Returns whether `body` has the type of the declared message number `index`.
+    fn has_body_type(&self, index: usize, body: &Value) -> bool {
         let hir = &self.reference.program.hir;
         let declared = hir.messages.get(index);
-        declared.is_some_and(|message| enter(&self.reference, body, message.ty).is_some())
+        declared.is_some_and(|message| import_value(&self.reference, body, message.ty).is_some())
     }
 
     /// The type of a declared message's body, as evml text.
-    fn shown(&self, index: usize) -> String {
+    fn body_type_text(&self, index: usize) -> String {
         let hir = &self.reference.program.hir;
         hir.messages.get(index).map(|message| hir.types.show(message.ty)).unwrap_or_default()
     }
@@ -56,7 +56,7 @@ impl Schema for Messages {
 
     fn has_range(&self, msg: &Message) -> bool {
         let hir = &self.reference.program.hir;
-        msg.index.is_some_and(|index| hir.has_range(evc_hir::MessageId(index)))
+        msg.index.is_some_and(|index| hir.has_delay_range(evc_hir::MessageId(index)))
     }
 
     fn is_deadline(&self, msg: &Message) -> bool {
@@ -79,13 +79,14 @@ impl Schema for Messages {
         let Some(first) = alike.first() else {
             return Err(SchemaError::UnknownHeader(header.clone()));
         };
-        match alike.iter().find(|index| self.is_body(**index, body)) {
+        match alike.iter().find(|index| self.has_body_type(**index, body)) {
             Some(index) => {
                 Ok(Message { index: Some(*index as u32), body: body.clone(), authentic: false })
             }
-            None => {
-                Err(SchemaError::BodyType { header: header.clone(), expected: self.shown(*first) })
-            }
+            None => Err(SchemaError::BodyType {
+                header: header.clone(),
+                expected: self.body_type_text(*first),
+            }),
         }
     }
 
@@ -104,7 +105,7 @@ impl Schema for Messages {
         }
         let authentic = bool::decode(input)?;
         let body = Value::decode(input)?;
-        if !self.is_body(index as usize, &body) {
+        if !self.has_body_type(index as usize, &body) {
             return Err(WireError::UnknownVariant(index));
         }
         Ok(Message { index: Some(index), body, authentic })
@@ -113,7 +114,8 @@ impl Schema for Messages {
     fn fingerprint(&self) -> u128 {
         let form = Header::new(["evc", "values that say what they are"]);
         let headers = self.reference.headers();
-        let types: Vec<String> = (0..headers.len()).map(|index| self.shown(index)).collect();
+        let types: Vec<String> =
+            (0..headers.len()).map(|index| self.body_type_text(index)).collect();
         let messages = headers.iter().zip(types.iter().map(String::as_str));
         fingerprint([(&form, "")].into_iter().chain(messages))
     }

@@ -1,9 +1,9 @@
-//! Limits on recursion and work, and the place where the library was called.
+//! Limits recursion and work, and tracks where the specification called the library.
 //!
 //! The evaluator recurses where the specification does. It runs on its own stacks, and switches to
-//! a new stack when the current one is full. As in all engines, applications of recursive functions
-//! can nest up to [`CALLS_MAX`] times; more are a fault, so that no specification exhausts the
-//! memory. Outside of runs, the work can also be limited.
+//! a new stack when the current one is full. As in all engines, calls of recursive functions can
+//! nest up to [`CALLS_MAX`] times; deeper nesting is a run-time error, so that no specification
+//! exhausts the memory. Outside of runs, the work can also be limited.
 
 use std::cell::Cell;
 
@@ -16,11 +16,11 @@ use evc_runtime::stack::Floor;
 /// approach this limit.
 const LEVELS_MAX: u32 = 1_000_000;
 
-/// How many nested evaluations fit on the stack of a caller from outside.
+/// How many nested evaluations fit on the stack of an external caller.
 const LEVELS_HERE: u32 = 64;
 
-/// The state of the evaluation. Functions from outside call back without it, so it cannot be an
-/// argument.
+/// The state of the evaluation. It is thread-local, not an argument, because external functions
+/// call back without it.
 #[derive(Clone, Copy)]
 struct Depth {
     /// The number of nested evaluations.
@@ -52,20 +52,20 @@ thread_local! {
     static DEPTH: Cell<Depth> = const { Cell::new(Depth::NONE) };
 }
 
-fn change(change: impl FnOnce(&mut Depth)) {
+fn update_depth(change: impl FnOnce(&mut Depth)) {
     let mut depth = DEPTH.get();
     change(&mut depth);
     DEPTH.set(depth);
 }
 
 /// Runs an evaluation on a sufficiently large stack.
-pub(crate) fn ample<T: Send>(evaluate: impl FnOnce() -> T + Send) -> T {
-    elsewhere(Depth::NONE, evaluate)
+pub(crate) fn with_large_stack<T: Send>(evaluate: impl FnOnce() -> T + Send) -> T {
+    run_on_new_stack(Depth::NONE, evaluate)
 }
 
-/// Runs the computation of the process of a location on a large stack.
-pub(crate) fn ample_at<T: Send>(own: Loc, evaluate: impl FnOnce() -> T + Send) -> T {
-    elsewhere(Depth { own: Some(own), ..Depth::NONE }, evaluate)
+/// Runs `evaluate` on a large stack, as the process at location `own`.
+pub(crate) fn with_large_stack_at<T: Send>(own: Loc, evaluate: impl FnOnce() -> T + Send) -> T {
+    run_on_new_stack(Depth { own: Some(own), ..Depth::NONE }, evaluate)
 }
 
 /// The location of the process under evaluation.
@@ -73,9 +73,11 @@ pub(crate) fn own_location() -> Option<Loc> {
     DEPTH.get().own
 }
 
-fn elsewhere<T: Send>(depth: Depth, evaluate: impl FnOnce() -> T + Send) -> T {
+/// Runs `evaluate` on a large stack with the evaluation state `depth`, and then restores the
+/// previous state.
+fn run_on_new_stack<T: Send>(depth: Depth, evaluate: impl FnOnce() -> T + Send) -> T {
     evc_runtime::stack::elsewhere(|floor| {
-        // The thread may be the caller's.
+        // Save and restore the state, because this may be the caller's thread.
         let outside = DEPTH.replace(Depth { floor, ..depth });
         let result = evaluate();
         DEPTH.set(outside);
@@ -83,8 +85,8 @@ fn elsewhere<T: Send>(depth: Depth, evaluate: impl FnOnce() -> T + Send) -> T {
     })
 }
 
-/// Continues an evaluation, on another stack if this one is full.
-pub(crate) fn go_on<T: Send>(evaluate: impl FnOnce() -> T + Send) -> T {
+/// Runs `evaluate` as part of the current evaluation, on a new stack if the current stack is full.
+pub(crate) fn grow_if_needed<T: Send>(evaluate: impl FnOnce() -> T + Send) -> T {
     let depth = DEPTH.get();
     let is_full = match depth.floor {
         Floor::UNKNOWN => depth.levels.is_multiple_of(LEVELS_HERE),
@@ -93,64 +95,66 @@ pub(crate) fn go_on<T: Send>(evaluate: impl FnOnce() -> T + Send) -> T {
     if !is_full {
         return evaluate();
     }
-    let (result, work) = elsewhere(depth, || (evaluate(), DEPTH.get().work));
-    change(|depth| depth.work = work);
+    let (result, work) = run_on_new_stack(depth, || (evaluate(), DEPTH.get().work));
+    update_depth(|depth| depth.work = work);
     result
 }
 
-/// Applies a recursive function; `None` if the nesting is too deep.
-pub(crate) fn recur<T>(apply: impl FnOnce() -> T) -> Option<T> {
+/// Runs `apply` as one more nested call of a recursive function. Returns `None` if the nesting is
+/// too deep.
+pub(crate) fn with_nested_call<T>(apply: impl FnOnce() -> T) -> Option<T> {
     if DEPTH.get().calls == CALLS_MAX {
         return None;
     }
-    change(|depth| depth.calls += 1);
+    update_depth(|depth| depth.calls += 1);
     let result = apply();
-    change(|depth| depth.calls -= 1);
+    update_depth(|depth| depth.calls -= 1);
     Some(result)
 }
 
-/// Limits the number of expressions that this thread may evaluate. Further evaluations fault.
-pub(crate) fn allow(work: u64) {
-    change(|depth| depth.work = work);
+/// Sets the number of expressions that this thread may still evaluate. Evaluations beyond it fail.
+pub(crate) fn set_work_limit(work: u64) {
+    update_depth(|depth| depth.work = work);
 }
 
 /// The number of expressions that this thread may still evaluate.
-pub(crate) fn allowed() -> u64 {
+pub(crate) fn remaining_work() -> u64 {
     DEPTH.get().work
 }
 
-/// Counts as the evaluation of this number of expressions.
-pub(crate) fn spend(work: u64) {
-    change(|depth| depth.work = depth.work.saturating_sub(work));
+/// Deducts `work` expressions from this thread's remaining work.
+pub(crate) fn spend_work(work: u64) {
+    update_depth(|depth| depth.work = depth.work.saturating_sub(work));
 }
 
-/// Whether the limit of this thread is reached.
-pub(crate) fn is_spent() -> bool {
+/// Returns whether this thread has reached its work limit.
+pub(crate) fn is_out_of_work() -> bool {
     DEPTH.get().work == 0
 }
 
-/// The innermost expression under evaluation outside the library.
-pub(crate) fn entered() -> Option<Span> {
+/// Returns the span of the innermost expression under evaluation that is outside the library.
+pub(crate) fn current_user_span() -> Option<Span> {
     DEPTH.get().entered
 }
 
-/// Applies a function at a place outside the library.
-pub(crate) fn applied_at<T>(place: Span, apply: impl FnOnce() -> T) -> T {
-    let outside = entered();
-    change(|depth| depth.entered = Some(place));
+/// Runs `apply` with `place` recorded as the innermost span outside the library.
+pub(crate) fn with_user_span<T>(place: Span, apply: impl FnOnce() -> T) -> T {
+    let outside = current_user_span();
+    update_depth(|depth| depth.entered = Some(place));
     let result = apply();
-    change(|depth| depth.entered = outside);
+    update_depth(|depth| depth.entered = outside);
     result
 }
 
-/// One level of evaluation; ends when it is dropped.
+/// A guard for one level of nested evaluation. The level ends when the guard is dropped.
 pub(crate) struct Level {
-    /// The previous value of [`entered`].
+    /// The previous value of [`current_user_span`].
     outside: Option<Span>,
 }
 
 impl Level {
-    /// Enters a level, if that is allowed.
+    /// Enters a level and spends one unit of work. Returns `None` if the depth or work limit is
+    /// reached.
     pub fn enter() -> Option<Self> {
         let depth = DEPTH.get();
         (depth.levels < LEVELS_MAX && depth.work > 0).then(|| {
@@ -159,17 +163,18 @@ impl Level {
         })
     }
 
-    /// Enters the level of an expression outside the library.
-    pub fn at(place: Span) -> Option<Self> {
+    /// Enters a level for the expression at `place`, which is outside the library. Returns `None`
+    /// if the depth or work limit is reached.
+    pub fn enter_at(place: Span) -> Option<Self> {
         let level = Self::enter()?;
-        change(|depth| depth.entered = Some(place));
+        update_depth(|depth| depth.entered = Some(place));
         Some(level)
     }
 }
 
 impl Drop for Level {
     fn drop(&mut self) {
-        change(|depth| {
+        update_depth(|depth| {
             depth.levels -= 1;
             depth.entered = self.outside;
         });

@@ -1,8 +1,9 @@
-//! Defines the undelivered messages of a run by its events.
+//! Derives the undelivered messages of a run from its events.
 //!
-//! They begin as the first messages. An event removes one copy of its own message, if there is one,
-//! and then adds what it sends to honest nodes. The network plays no part: a message that is lost
-//! stays undelivered, and a duplicate arrives without having been sent.
+//! At the start, the undelivered messages are the initial ones. An event removes one copy of the
+//! message that it receives, if there is one, and then adds what it sends to honest nodes. The
+//! network plays no part: a message that is lost stays undelivered, and a duplicate arrives without
+//! having been sent.
 
 use std::collections::BTreeSet;
 
@@ -10,7 +11,7 @@ use evc_runtime::trace::Record;
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Value};
 
-/// A message to a node. A signature does not distinguish two such messages.
+/// A message to a node. It has no signature, so signed and unsigned copies are equal.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Addressed {
     /// The receiver.
@@ -37,16 +38,16 @@ pub(crate) struct Traffic {
     exchanges: Vec<Exchange>,
 }
 
-/// The undelivered messages with some headers from a step on, sorted.
+/// A sorted snapshot of the undelivered messages that have certain headers.
 pub(crate) struct Undelivered {
-    /// The step of the event that has led to them; `None` before any event.
+    /// The step from which the snapshot is valid, or `None` before any event.
     pub(crate) since: Option<u64>,
     pub(crate) messages: Vec<Addressed>,
 }
 
 impl Traffic {
-    /// Adds the messages of an event.
-    pub(crate) fn record(&mut self, event: &Record, liars: &[Loc]) {
+    /// Records the message that `event` receives and the messages that it sends to honest nodes.
+    pub(crate) fn record_event(&mut self, event: &Record, liars: &[Loc]) {
         let mut sent = Vec::new();
         for send in &event.sends {
             if !send.external && !send.unknown && !liars.contains(&send.to) {
@@ -59,9 +60,10 @@ impl Traffic {
         self.exchanges.push(Exchange { step: event.step, received, sent });
     }
 
-    /// Returns the undelivered messages with some headers at the start, and after each event that
-    /// has received or sent one. Returns `None` if the first messages are unknown.
-    pub(crate) fn undelivered<'t>(
+    /// Returns snapshots of the undelivered messages with one of `headers`: at the start, and after
+    /// each event that receives or sends such a message. Returns `None` if the initial messages are
+    /// unknown.
+    pub(crate) fn undelivered_snapshots<'t>(
         &'t self,
         headers: &'t BTreeSet<Header>,
     ) -> Option<impl Iterator<Item = Undelivered> + 't> {

@@ -16,17 +16,17 @@ use crate::root::Root;
 use crate::rust::{self, Arguments, Mistake};
 use crate::{dropped, library};
 
-/// Loads, parses and analyses a specification with all that it includes. The path may name a
-/// specification inside a Rust file, as `src/main.rs` and `src/main.rs:lock` do.
+/// Loads, parses and analyses the specification at `path` and everything that it includes. The path
+/// may name a specification inside a Rust file, as `src/main.rs` and `src/main.rs:lock` do.
 ///
 /// # Errors
 /// If the text cannot be loaded. An included text that cannot be loaded is a diagnostic.
 pub fn analyse(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    Ok(analyse_root(loader, load(loader, path)?, None, needed))
+    Ok(analyse_root(loader, load_root(loader, path)?, None, needed_library_part))
 }
 
-/// Like [`analyse`], for a call of `event_class!` in the Rust file `name`. The paths of `loader`
-/// are relative to the folder of the package.
+/// Like [`analyse`], but for the `arguments` of an `event_class!` invocation in the Rust file
+/// `name`. The paths of `loader` are relative to the package's directory.
 ///
 /// # Errors
 /// If the arguments stand for no text of evml.
@@ -35,11 +35,12 @@ pub fn analyse_call(
     name: &str,
     arguments: &Arguments,
 ) -> Result<Analysis, Vec<Mistake>> {
-    Ok(analyse_root(loader, rust::load_call(loader, name, arguments)?, None, needed))
+    Ok(analyse_root(loader, rust::load_call(loader, name, arguments)?, None, needed_library_part))
 }
 
-/// Like [`analyse`], with the name and the text of a proof. Its declarations follow `main`, and it
-/// is the last of the included files, after the proofs that it includes.
+/// Like [`analyse`], but also analyses the proof file `name` with the contents `text`. The proof's
+/// declarations follow `main`. It is the last of the included files, after the proofs that it
+/// includes.
 ///
 /// # Errors
 /// As [`analyse`].
@@ -50,12 +51,12 @@ pub fn analyse_with_proof(
     text: &str,
 ) -> Result<Analysis, LoadError> {
     let proof = Source { name, text };
-    Ok(analyse_root(loader, load(loader, path)?, Some(proof), needed))
+    Ok(analyse_root(loader, load_root(loader, path)?, Some(proof), needed_library_part))
 }
 
-/// Like [`analyse`], but also for a proof file, which is analysed with the specification beside it.
-/// The result then has the proof as its own text, and the specification as an included one. Its
-/// only warnings are those of [`is_proof_warning`].
+/// Like [`analyse`], but `path` may also be a proof file, which is analysed with the specification
+/// beside it. The result then has the proof as its main file and the specification as an included
+/// file, and its only warnings are those of [`is_proof_warning`].
 ///
 /// # Errors
 /// As [`analyse`], also for the specification of a proof.
@@ -64,41 +65,42 @@ pub fn analyse_file(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadErr
         return analyse(loader, path);
     };
     let text = loader.load(path)?;
-    let root = load(loader, &specification)?;
+    let root = load_root(loader, &specification)?;
     Ok(analyse_proof(loader, root, Source { name: path, text: &text }))
 }
 
-/// Like [`analyse_file`], but reads every file as evml. An editor needs this, because it takes the
-/// offsets in a text for offsets in the file that it changes.
+/// Like [`analyse_file`], but reads every file as evml and never extracts a specification from
+/// Rust. An editor needs this, because it uses offsets in the analysed source as offsets in the
+/// edited file.
 ///
 /// # Errors
 /// As [`analyse_file`].
 pub fn analyse_text(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
     let Some(stem) = path.strip_suffix(".proof") else {
-        return Ok(analyse_root(loader, Root::load(loader, path)?, None, needed));
+        return Ok(analyse_root(loader, Root::load(loader, path)?, None, needed_library_part));
     };
     let text = loader.load(path)?;
     let root = Root::load(loader, &format!("{stem}.evml"))?;
     Ok(analyse_proof(loader, root, Source { name: path, text: &text }))
 }
 
-/// Analyses a proof with its specification, and makes the proof the own text of the result.
+/// Analyses `proof` with its specification `root`, and makes the proof the main file of the result.
 fn analyse_proof(loader: &dyn Loader, root: Root, proof: Source<'_>) -> Analysis {
     let text = proof.text;
-    let mut analysis = analyse_root(loader, root, Some(proof), needed);
+    let mut analysis = analyse_root(loader, root, Some(proof), needed_library_part);
     let proof = analysis.included.pop().expect("the proof is the last of the included files");
     analysis.included.insert(0, std::mem::replace(&mut analysis.file, proof));
     let parsed = |file: &FileId| evc_syntax::parse(*file, &analysis.sources.source(*file).text).0;
     let included: Vec<Program> = analysis.included.iter().map(parsed).collect();
-    analysis.fields = Fields::of(&included);
+    analysis.fields = Fields::from_programs(&included);
     (analysis.program, _) = evc_syntax::parse_including(&analysis.fields, proof, text);
     let Analysis { diagnostics, sources, .. } = &mut analysis;
     diagnostics.retain(|found| found.is_error() || is_proof_warning(sources, found));
     analysis
 }
 
-/// Whether a diagnostic is a warning about the meaning of a proof file. The other warnings are
-/// about what runs, so they do not apply to a proof.
+/// Returns whether `found` is a warning that applies to a proof file, which only the warning about
+/// a shadowed constructor does. The other warnings are about code that runs.
 pub fn is_proof_warning(sources: &SourceMap, found: &Diagnostic) -> bool {
     found.code == codes::HIDDEN_CONSTRUCTOR
         && sources.source(found.primary.span.file).name.ends_with(".proof")
@@ -109,26 +111,37 @@ pub fn is_proof_warning(sources: &SourceMap, found: &Diagnostic) -> bool {
 /// # Errors
 /// As [`analyse`].
 pub fn analyse_with_whole_library(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    Ok(analyse_root(loader, load(loader, path)?, None, |first, _, _| library::whole(first)))
+    Ok(analyse_root(loader, load_root(loader, path)?, None, |first, _, _| {
+        library::parse_whole_library(first)
+    }))
 }
 
-/// A text that is not loaded.
+/// The name and contents of a source file that the caller supplies instead of the loader.
 struct Source<'s> {
     name: &'s str,
     text: &'s str,
 }
 
-fn needed(first: FileId, programs: &[&Program], more: &[&'static str]) -> library::Part {
-    library::needed(first, programs.iter().copied(), more)
+/// Returns the part of the library that `programs` and the names in `more` need.
+fn needed_library_part(
+    first: FileId,
+    programs: &[&Program],
+    more: &[&'static str],
+) -> library::Part {
+    library::parse_needed_part(first, programs.iter().copied(), more)
 }
 
-fn load(loader: &dyn Loader, path: &str) -> Result<Root, LoadError> {
-    match rust::Address::of(path) {
-        Some(address) => rust::load(loader, address),
+/// Loads the specification at `path`, which is an evml file or names a specification inside a Rust
+/// file.
+fn load_root(loader: &dyn Loader, path: &str) -> Result<Root, LoadError> {
+    match rust::Address::parse(path) {
+        Some(address) => rust::load_from_address(loader, address),
         None => Root::load(loader, path),
     }
 }
 
+/// Parses and analyses the loaded specification `root` with its includes and the optional `proof`.
+/// `library` selects the part of the library that is analysed with it.
 fn analyse_root(
     loader: &dyn Loader,
     root: Root,
@@ -136,16 +149,16 @@ fn analyse_root(
     library: fn(FileId, &[&Program], &[&'static str]) -> library::Part,
 ) -> Analysis {
     let Root { mut sources, file, refusals } = root;
-    let first = library::add(&mut sources);
-    let (mut program, mut included) = include::parse(loader, &mut sources, file);
+    let first = library::add_to_sources(&mut sources);
+    let (mut program, mut included) = include::parse_with_includes(loader, &mut sources, file);
     let mut reader =
         Reader { loader, sources: &mut sources, included: &mut included, proofs: Vec::new() };
     if let Some(Source { name, text }) = proof {
         let proof = reader.sources.add(name, text);
-        reader.append(proof, &mut program, file);
+        reader.append_proof(proof, &mut program, file);
     }
     let Reader { proofs, .. } = reader;
-    let spared = included.spare_imports(&sources, [file]);
+    let spared = included.exempt_from_imports(&sources, [file]);
     let mut diagnostics = included.diagnostics;
     let programs = std::iter::once(&program).chain(included.texts.programs()).chain(&proofs);
     let programs: Vec<&Program> = programs.collect();
@@ -156,7 +169,7 @@ fn analyse_root(
     };
     let (mut hir, mut found) = analysed(&[]);
     if found.iter().any(Diagnostic::is_error) {
-        let mentioned = |file: &FileId| library::mentioned(&sources.source(*file).text);
+        let mentioned = |file: &FileId| library::mentioned_names(&sources.source(*file).text);
         let more: Vec<&str> = spared.iter().flat_map(mentioned).collect();
         if !more.is_empty() {
             (hir, found) = analysed(&more);
@@ -164,7 +177,7 @@ fn analyse_root(
     }
     diagnostics.extend(found);
     if !diagnostics.iter().any(Diagnostic::is_error) {
-        diagnostics.extend(evc_sema::wf::check(&program, &hir));
+        diagnostics.extend(evc_sema::wf::collect_warnings(&program, &hir));
     }
     if !refusals.is_empty() {
         diagnostics = refusals;
@@ -174,14 +187,16 @@ fn analyse_root(
     Analysis { sources, file, included, fields, program, hir, diagnostics }
 }
 
-/// All diagnostics of a specification that is checked but not run: those of `analysis` and, if
-/// there is a main class, those of lowering. Constructs that this version cannot run are only
-/// warnings, and a missing `main` is accepted, because the text may be meant for inclusion.
+/// Returns all diagnostics of a specification that is checked but not run: those of `analysis` and,
+/// if there is a main class, those of lowering. Constructs that this version cannot run are only
+/// warnings. A missing `main` is accepted, because the file may be meant for inclusion.
 pub fn check(analysis: &Analysis) -> Vec<Diagnostic> {
     let mut found = analysis.diagnostics.clone();
-    if analysis.is_sound() && analysis.program.main.is_some() {
+    if analysis.has_no_errors() && analysis.program.main.is_some() {
         let lowered = lower(analysis);
-        found.extend(lowered.iter().flat_map(|system| dropped::check(&analysis.hir, system)));
+        found.extend(
+            lowered.iter().flat_map(|system| dropped::warn_of_dropped_state(&analysis.hir, system)),
+        );
         let lowering = lowered.err().into_iter().flatten();
         let lowering = lowering.filter(|finding| finding.code != codes::CANNOT_RUN);
         found.extend(lowering.map(|finding| match finding.code {
@@ -200,8 +215,8 @@ pub fn check(analysis: &Analysis) -> Vec<Diagnostic> {
     found
 }
 
-/// The warnings of a specification that is about to be run. Reasons why it cannot run are left out,
-/// because lowering reports them as errors.
+/// Returns the warnings to show for a specification that is about to be run. It leaves out the
+/// reasons why the specification cannot run, because lowering reports those as errors.
 pub fn warnings_to_run(analysis: &Analysis) -> Vec<Diagnostic> {
     let found = analysis.diagnostics.iter();
     found.filter(|finding| finding.code != codes::CANNOT_RUN).cloned().collect()

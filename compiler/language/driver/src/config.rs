@@ -1,4 +1,4 @@
-//! Configurations, checked against their specification.
+//! Reads configurations and checks them against their specification.
 //!
 //! There are two formats, TOML and that of EventML's tools; the extension of the file name selects
 //! one. Both are read into the same [`Document`] and then checked, so they
@@ -27,10 +27,10 @@ use evc_hir::ty::TyId;
 
 use check::Checker;
 pub use evc_config::{Byzantine, Format};
-pub use evc_spec::{Configuration, Initial, Override, Value, key, string};
+pub use evc_spec::{Configuration, Initial, Override, Value, toml_key, toml_string};
 
-/// Reads and checks a configuration of a specification without errors, and adds it to `sources`
-/// under `name`, whose extension determines the format.
+/// Parses the configuration `text` and checks it against `hir`, which must have no errors. Adds the
+/// text to `sources` under `name`, whose extension determines the format.
 pub fn read(
     sources: &mut SourceMap,
     hir: &Hir,
@@ -40,8 +40,8 @@ pub fn read(
     read_with(sources, hir, name, text, &[])
 }
 
-/// Like [`read`], with other values for some parameters. Of two overrides with one name, the later
-/// one counts.
+/// Like [`read`], but `overrides` replace the values of some parameters. If two overrides have the
+/// same name, the later one wins.
 pub fn read_with(
     sources: &mut SourceMap,
     hir: &Hir,
@@ -50,7 +50,7 @@ pub fn read_with(
     overrides: &[Override],
 ) -> (Configuration, Vec<Diagnostic>) {
     let file = sources.add(name, text);
-    let (document, mut found) = match Format::of(name) {
+    let (document, mut found) = match Format::from_file_name(name) {
         Format::Toml => evc_config::read(Reader::Compiler, file, text),
         Format::Emlc => {
             let (document, found) = emlc::read(file, text);
@@ -59,24 +59,30 @@ pub fn read_with(
     };
     let mut checker = Checker::new(hir, file);
     if found.iter().any(Diagnostic::is_error)
-        && let Some(mistake) = other_format(Format::of(name), file, text)
+        && let Some(mistake) = diagnose_wrong_format(Format::from_file_name(name), file, text)
     {
         return (checker.configuration, vec![mistake]);
     }
     checker.configuration.overrides = overrides.to_vec();
     if let Some(mut document) = document {
-        overrides.iter().for_each(|given| replace(&mut document, given, sources));
-        checker.document(&document);
+        for given in overrides {
+            apply_override(&mut document, given, sources);
+        }
+        checker.check_document(&document);
     }
     found.append(&mut checker.found);
     found.sort_by_key(|diagnostic| diagnostic.primary.span);
     (checker.configuration, found)
 }
 
-/// Gives a parameter the value of an override. The parameter keeps its position, so that the later
-/// values use the new one.
-fn replace(document: &mut Document, Override { name, value }: &Override, sources: &mut SourceMap) {
-    let text = whole(sources, &format!("--with {name}"), value);
+/// Replaces the value of a parameter in `document` by an override, or adds the parameter. An
+/// existing parameter keeps its position, so that later values use the new value.
+fn apply_override(
+    document: &mut Document,
+    Override { name, value }: &Override,
+    sources: &mut SourceMap,
+) {
+    let text = add_expression_source(sources, &format!("--with {name}"), value);
     let name = Word { text: name.clone(), span: text.span() };
     let given = Given::Any(text);
     match document.parameters.iter_mut().find(|parameter| parameter.name.text == name.text) {
@@ -85,13 +91,14 @@ fn replace(document: &mut Document, Override { name, value }: &Override, sources
     }
 }
 
-/// Adds an expression to `sources`, as a file of its own.
-fn whole(sources: &mut SourceMap, name: &str, text: &str) -> Text {
+/// Adds the expression `text` to `sources` as a separate file called `name`.
+fn add_expression_source(sources: &mut SourceMap, name: &str, text: &str) -> Text {
     Text::new(sources.add(name, text), text.to_owned(), (0..=text.len()).collect(), 0)
 }
 
-/// The error for a text whose format does not match the extension of its file.
-fn other_format(format: Format, file: FileId, text: &str) -> Option<Diagnostic> {
+/// Returns an error if `text`, which should have the given `format`, has a section heading of the
+/// other configuration format.
+fn diagnose_wrong_format(format: Format, file: FileId, text: &str) -> Option<Diagnostic> {
     let (heading, ending) = match format {
         Format::Toml => ("%locations", "emlc"),
         Format::Emlc => ("[locations]", "toml"),
@@ -114,8 +121,8 @@ pub fn check(sources: &mut SourceMap, hir: &Hir, name: &str, text: &str) -> Vec<
     read(sources, hir, name, text).1
 }
 
-/// Reads a message file (`configuration.md` of the manual) for a configuration that has no errors,
-/// and adds it to `sources` under `name`.
+/// Parses a message file (`configuration.md` of the manual) and checks it against `configuration`,
+/// which must have no errors. Adds `text` to `sources` under `name`.
 pub fn read_messages(
     sources: &mut SourceMap,
     configuration: &Configuration,
@@ -124,15 +131,15 @@ pub fn read_messages(
 ) -> (Vec<Initial>, Vec<Diagnostic>) {
     let file = sources.add(name, text);
     let (document, mut found) = emlc::read_messages(file, text);
-    let mut checker = Checker::of(configuration, file);
-    checker.message_file(&document);
+    let mut checker = Checker::from_configuration(configuration, file);
+    checker.check_message_file(&document);
     found.append(&mut checker.found);
     found.sort_by_key(|diagnostic| diagnostic.primary.span);
     (checker.configuration.messages, found)
 }
 
-/// Checks an expression that may use the configuration's locations and must have the type
-/// `expected`, a type in the configuration's tree. Adds the expression to `sources` under `name`.
+/// Type-checks the expression `text` against `expected`, a type in the configuration's tree. The
+/// expression may use the configuration's locations. Adds it to `sources` under `name`.
 pub fn check_value(
     sources: &mut SourceMap,
     configuration: &Configuration,
@@ -140,8 +147,8 @@ pub fn check_value(
     text: &str,
     expected: TyId,
 ) -> (Value, Vec<Diagnostic>) {
-    let text = whole(sources, name, text);
-    let mut checker = Checker::of(configuration, text.span().file);
-    let value = checker.value(&text, expected, &[]);
+    let text = add_expression_source(sources, name, text);
+    let mut checker = Checker::from_configuration(configuration, text.span().file);
+    let value = checker.check_value_expr(&text, expected, &[]);
     (value, checker.found)
 }

@@ -1,4 +1,5 @@
-//! The documentation of the standard library: each name with its type and its comment.
+//! Builds the documentation of the standard library, which lists each name with its type and its
+//! comment.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -8,23 +9,23 @@ use evc_sema::{Includes, Library, Others, analyse_with};
 use evc_syntax::ast::{Item, ItemKind, Name, PatternKind, Program};
 use smol_str::SmolStr;
 
-/// One name of the library.
+/// The documentation of one value or type of the library.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
     /// The name.
     pub name: SmolStr,
-    /// The type of a value, or the declaration of a type.
+    /// The signature `name : type` of a value, or the source text of a type's declaration.
     pub text: String,
-    /// Its comment.
+    /// The doc comment of the declaration.
     pub doc: String,
 }
 
 /// A file of the library with its definitions, in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct File {
-    /// Its name.
+    /// The name of the file.
     pub name: &'static str,
-    /// Its definitions.
+    /// The documented declarations of the file, in source order.
     pub entries: Vec<Entry>,
 }
 
@@ -39,7 +40,7 @@ pub struct UnknownName {
 }
 
 impl UnknownName {
-    /// A hint for the user.
+    /// Returns the help text for the error, which suggests the similar name if there is one.
     pub fn help(&self) -> String {
         match &self.similar {
             Some(similar) => format!("did you mean `{similar}`?"),
@@ -48,8 +49,8 @@ impl UnknownName {
     }
 }
 
-/// The whole library.
-pub fn library() -> Vec<File> {
+/// Parses and analyses the whole library, and returns the documentation of each of its files.
+pub fn document_library() -> Vec<File> {
     let mut sources = SourceMap::new();
     let root = sources.add("", "");
     let (program, _) = evc_syntax::parse(root, "");
@@ -67,7 +68,7 @@ pub fn library() -> Vec<File> {
     let types: BTreeMap<Span, String> =
         constants.chain(defs).map(|(span, scheme)| (span, hir.types.show(scheme.ty))).collect();
     let entry = |item: &Item| {
-        let name = declared(item)?;
+        let name = importable_name(item)?;
         let text = match types.get(&name.span) {
             Some(ty) => format!("{} : {ty}", name.text),
             None => sources.text(item.span).to_owned(),
@@ -82,8 +83,8 @@ pub fn library() -> Vec<File> {
     files.iter().map(read).collect()
 }
 
-/// The name that a declaration defines, if specifications can import it.
-fn declared(item: &Item) -> Option<&Name> {
+/// Returns the name that `item` defines, if specifications can import it.
+fn importable_name(item: &Item) -> Option<&Name> {
     match &item.kind {
         ItemKind::Let(binding)
         | ItemKind::LetRec(binding)
@@ -101,20 +102,20 @@ fn declared(item: &Item) -> Option<&Name> {
     }
 }
 
-/// The entries with the given names, or whose names contain them; the whole library if there are
-/// none.
+/// Keeps only the entries of `files` that `names` select, or all entries if `names` is empty. A
+/// word that is not itself a library name selects every name that contains it.
 ///
 /// # Errors
 /// The first name that the library does not have.
-pub fn only(files: Vec<File>, names: &[String]) -> Result<Vec<File>, UnknownName> {
+pub fn filter_by_names(files: Vec<File>, names: &[String]) -> Result<Vec<File>, UnknownName> {
     let known: Vec<SmolStr> =
         files.iter().flat_map(|file| &file.entries).map(|entry| entry.name.clone()).collect();
     let is_known = |name: &String| known.iter().any(|known| known == name);
-    // A word that is no name of the library stands for the names that contain it.
+    // A word that is not a name of the library selects the names that contain it.
     let fits =
         |name: &String, entry: &SmolStr| entry == name || !is_known(name) && entry.contains(name);
     if let Some(written) = names.iter().find(|name| !known.iter().any(|entry| fits(name, entry))) {
-        let similar = evc_sema::similar(written, known.iter()).cloned();
+        let similar = evc_sema::closest_name(written, known.iter()).cloned();
         return Err(UnknownName { written: written.clone(), similar });
     }
     if names.is_empty() {
@@ -127,8 +128,8 @@ pub fn only(files: Vec<File>, names: &[String]) -> Result<Vec<File>, UnknownName
     Ok(kept.filter(|file| !file.entries.is_empty()).collect())
 }
 
-/// The documentation as text for a terminal.
-pub fn text(files: &[File]) -> String {
+/// Formats the documentation of `files` as plain text for a terminal.
+pub fn format_as_text(files: &[File]) -> String {
     let mut out = String::new();
     for (at, file) in files.iter().enumerate() {
         let _ = writeln!(out, "{}{}", if at == 0 { "" } else { "\n" }, file.name);
@@ -142,8 +143,8 @@ pub fn text(files: &[File]) -> String {
     out
 }
 
-/// The documentation as Markdown.
-pub fn markdown(files: &[File]) -> String {
+/// Formats the documentation of `files` as Markdown.
+pub fn format_as_markdown(files: &[File]) -> String {
     let mut out = String::from("# The standard library\n");
     for file in files {
         let _ = writeln!(out, "\n## `{}`", file.name);

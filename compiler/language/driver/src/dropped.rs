@@ -5,13 +5,14 @@ use evc_hir::ty::{Con, View};
 use evc_hir::{DefKind, ExprKind, Hir};
 use evc_ir::System;
 
-/// A warning for each process of `main` whose state changes, but is dropped because no message and
-/// no action depends on it. One whose state a claim reads may exist only for that claim.
-pub(crate) fn check(hir: &Hir, system: &System) -> Vec<Diagnostic> {
+/// Returns a warning for each process of `main` whose state changes but is optimised away in
+/// `system`, because no message and no action depends on it. A process whose state a claim reads is
+/// exempt, since it may exist only for that claim.
+pub(crate) fn warn_of_dropped_state(hir: &Hir, system: &System) -> Vec<Diagnostic> {
     let properties = hir.properties.iter().map(|property| &property.body);
     let guarantees = hir.guarantees.iter().map(|guarantee| &guarantee.proposition);
-    let claimed = hir.definitions_in(properties.chain(guarantees));
-    let running = hir.definitions_in(&hir.main);
+    let claimed = hir.definitions_used_by(properties.chain(guarantees));
+    let running = hir.definitions_used_by(&hir.main);
     let mut found = Vec::new();
     for process in running.iter().map(|id| &hir[*id]) {
         if process.kind != DefKind::Process
@@ -20,12 +21,12 @@ pub(crate) fn check(hir: &Hir, system: &System) -> Vec<Diagnostic> {
         {
             continue;
         }
-        // The classes for its state have the place of its name.
+        // The state classes of a process share the source location of its name.
         let memory = hir
             .defs
             .iter()
             .find(|def| def.kind == DefKind::ProcessState && def.span == process.span);
-        let (state, _) = memory.expect("a process has a memory").body.under_lambdas();
+        let (state, _) = memory.expect("a process has a memory").body.strip_lambdas();
         let changes = matches!(&state.kind, ExprKind::State(_, _, pairs, _) if !pairs.is_empty())
             && !matches!(hir.types.view(hir.value_type(state)), View::Con(Con::Unit, _));
         let mut variables = system.machines.iter().flat_map(|machine| &machine.vars);

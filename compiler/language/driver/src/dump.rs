@@ -1,29 +1,29 @@
-//! The result of each phase as text, for `evc dump` and for fixtures.
+//! Formats the result of each compiler phase as text, for `evc dump` and for test fixtures.
 
 use evc_ir::System;
 use evc_spec::Analysis;
 
-/// The tokens, one per line with its place.
+/// Formats the tokens of the analysed file, one per line with its source location.
 pub fn tokens(analysis: &Analysis) -> String {
     evc_syntax::dump_tokens(&analysis.sources, analysis.file)
 }
 
-/// The syntax tree.
+/// Formats the syntax tree of the analysed file.
 pub fn ast(analysis: &Analysis) -> String {
     evc_syntax::dump_ast(&analysis.program)
 }
 
-/// The inferred type of each declaration.
+/// Formats each declaration of the analysed file with its inferred type.
 pub fn types(analysis: &Analysis) -> String {
     evc_sema::dump::types(&analysis.hir, analysis.file)
 }
 
-/// The logical statements of the properties of a specification without errors.
+/// Formats the logical statement of each property. The specification must have no errors.
 pub fn semantics(analysis: &Analysis) -> String {
-    evc_hir::semantics::statements(&analysis.program, &analysis.hir)
+    evc_hir::semantics::format_statements(&analysis.program, &analysis.hir)
 }
 
-/// The message automata.
+/// Formats the message automata of `system` as IR text.
 pub fn ir(system: &System) -> String {
-    evc_ir::text::print(system)
+    evc_ir::text::print_system(system)
 }

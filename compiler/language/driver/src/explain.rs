@@ -1,10 +1,10 @@
-//! The pages of the diagnostic codes.
+//! The explanation pages for the diagnostic codes.
 //!
-//! A diagnostic says what is wrong at one place. The page of its code explains why this is an error
-//! and how it usually happens, and shows a wrong text and a corrected one. The pages are Markdown
-//! files in the folder `explain` of this package, and are compiled in. Tests compile their
-//! examples: the wrong text must give exactly the code of the page, the corrected one no
-//! diagnostic.
+//! A diagnostic says what is wrong at one source location. The page for its code explains why this
+//! is an error and how it usually happens, and shows a wrong example and a corrected one. The pages
+//! are Markdown files in the directory `explain` of this package, and are compiled in. Tests
+//! compile their examples: the wrong example must produce exactly the page's code, and the
+//! corrected one no diagnostic.
 
 #[cfg(test)]
 mod tests;
@@ -107,18 +107,18 @@ const PAGES: &[(Code, &str)] = &[
     (codes::NO_CLIENT, include_str!("../explain/EV0413.md")),
 ];
 
-/// The error for a text that is no diagnostic code.
+/// The error for a string that is not a diagnostic code.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("there is no diagnostic code `{}`", .written.escape_debug())]
 pub struct UnknownCode {
-    /// The text as written.
+    /// The string that the user gave.
     pub written: String,
-    /// The code with the nearest number, if the text is a number.
+    /// The code with the nearest number, if the string is a number.
     pub nearest: Option<Code>,
 }
 
 impl UnknownCode {
-    /// A hint for the user.
+    /// Returns the help text for the error, which names the nearest code if there is one.
     pub fn help(&self) -> String {
         let list = "`evc explain` lists all codes";
         match self.nearest {
@@ -128,24 +128,26 @@ impl UnknownCode {
     }
 }
 
-/// The page of a code, in Markdown. The code may be written as `EV0101`, `ev0101` or `101`.
+/// Returns the Markdown explanation of the diagnostic code `written`, which may be given as
+/// `EV0101`, `ev0101` or `101`.
 ///
 /// # Errors
 /// If the text is no code, or no code has this number.
-pub fn page(written: &str) -> Result<&'static str, UnknownCode> {
+pub fn explanation_page(written: &str) -> Result<&'static str, UnknownCode> {
     let unknown = |nearest| UnknownCode { written: written.to_owned(), nearest };
-    let wanted = read(written).ok_or_else(|| unknown(None))?;
-    let found = PAGES.iter().find(|(code, _)| number(*code) == Some(wanted));
-    found.map(|(_, page)| *page).ok_or_else(|| unknown(nearest(wanted)))
+    let wanted = parse_code_number(written).ok_or_else(|| unknown(None))?;
+    let found = PAGES.iter().find(|(code, _)| code_number(*code) == Some(wanted));
+    found.map(|(_, page)| *page).ok_or_else(|| unknown(nearest_code(wanted)))
 }
 
-/// All codes with their meanings, one per line, in ascending order.
-pub fn list() -> String {
+/// Formats all diagnostic codes with their meanings, one per line, in ascending order.
+pub fn list_codes() -> String {
     codes::ALL.iter().map(|(code, meaning)| format!("{code}  {meaning}\n")).collect()
 }
 
-/// The number of a written code. A number that is too large becomes the largest one.
-fn read(written: &str) -> Option<u64> {
+/// Parses a code such as `EV0101` or `101` to its number. A number that overflows becomes
+/// `u64::MAX`.
+fn parse_code_number(written: &str) -> Option<u64> {
     let written = written.trim();
     let prefix = written.get(..2).filter(|prefix| prefix.eq_ignore_ascii_case("ev"));
     let digits = written.get(prefix.map_or(0, str::len)..)?;
@@ -153,13 +155,13 @@ fn read(written: &str) -> Option<u64> {
     is_number.then(|| digits.parse().unwrap_or(u64::MAX))
 }
 
-/// The number that a code is printed with.
-fn number(code: Code) -> Option<u64> {
-    read(&code.to_string())
+/// Returns the number in `code`, such as 101 for `EV0101`.
+fn code_number(code: Code) -> Option<u64> {
+    parse_code_number(&code.to_string())
 }
 
-/// The code with the nearest number; of two, the smaller one.
-fn nearest(wanted: u64) -> Option<Code> {
+/// Returns the code whose number is nearest to `wanted`. A tie goes to the smaller code.
+fn nearest_code(wanted: u64) -> Option<Code> {
     let codes = codes::ALL.iter().map(|(code, _)| *code);
-    codes.min_by_key(|code| number(*code).map(|number| number.abs_diff(wanted)))
+    codes.min_by_key(|code| code_number(*code).map(|number| number.abs_diff(wanted)))
 }

@@ -1,20 +1,21 @@
-//! The files around a specification: folders with configurations, logs and traces.
+//! Reads the files that accompany a specification: directories with configurations, logs and
+//! traces.
 
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 
-use crate::loader::{Disk, LoadError, Loader, Memory, normalized, saved};
+use crate::loader::{Disk, LoadError, Loader, Memory, decode_file, normalise_path};
 
-/// A file system that can be read: the [`Disk`], or texts in [`Memory`].
+/// A read-only file system: the [`Disk`], or files in [`Memory`].
 pub trait Files: Loader + Send + Sync {
-    /// The bytes of a file of any size.
+    /// Reads the whole file at `path` as bytes, with no limit on its size.
     ///
     /// # Errors
     /// If there is no such file, or it cannot be read.
     fn bytes(&self, path: &Path) -> io::Result<Vec<u8>>;
 
-    /// A reader for a file that may be too large for memory.
+    /// Opens the file at `path` for buffered reading, since it may be too large for memory.
     ///
     /// # Errors
     /// As [`Self::bytes`].
@@ -25,27 +26,29 @@ pub trait Files: Loader + Send + Sync {
     /// Whether a path names a regular file, which can be read more than once.
     fn is_file(&self, path: &Path) -> bool;
 
-    /// Whether a path names a folder.
+    /// Whether `path` names a directory.
     fn is_folder(&self, path: &Path) -> bool;
 
-    /// The paths of the entries of a folder, in any order. Each begins with `folder`.
+    /// Returns the paths of the entries of the directory `folder`, in any order. Each begins with
+    /// `folder`.
     ///
     /// # Errors
     /// If there is no such folder, or it cannot be read.
     fn entries(&self, folder: &Path) -> io::Result<Vec<PathBuf>>;
 
-    /// A path without `.`, `..` and links.
+    /// Returns the canonical form of `path`, without `.`, `..` and symbolic links.
     ///
     /// # Errors
     /// If the path cannot be followed.
     fn canonical(&self, path: &Path) -> io::Result<PathBuf>;
 
-    /// The text of a file of any size, in any encoding that editors save.
+    /// Reads the whole file at `path` as text, with no limit on its size, in any encoding that
+    /// editors save.
     ///
     /// # Errors
     /// If the file cannot be read, or contains no text.
     fn text(&self, path: &Path) -> Result<String, LoadError> {
-        saved(&path.to_string_lossy(), self.bytes(path)).map(|saved| saved.text)
+        decode_file(&path.to_string_lossy(), self.bytes(path)).map(|saved| saved.text)
     }
 }
 
@@ -59,9 +62,10 @@ impl Files for Disk {
     }
 
     fn reader(&self, path: &Path) -> io::Result<Box<dyn BufRead>> {
-        match path == Path::new("-") {
-            true => Ok(Box::new(io::stdin().lock())),
-            false => Ok(Box::new(BufReader::new(File::open(path)?))),
+        if path == Path::new("-") {
+            Ok(Box::new(io::stdin().lock()))
+        } else {
+            Ok(Box::new(BufReader::new(File::open(path)?)))
         }
     }
 
@@ -96,7 +100,7 @@ impl Files for Memory {
     }
 
     fn entries(&self, folder: &Path) -> io::Result<Vec<PathBuf>> {
-        let prefix = normalized(folder);
+        let prefix = normalise_path(folder);
         let entry =
             |path: &Path| Some(folder.join(path.strip_prefix(&prefix).ok()?.iter().next()?));
         let mut entries: Vec<_> = self.paths().filter_map(entry).collect();
@@ -105,6 +109,6 @@ impl Files for Memory {
     }
 
     fn canonical(&self, path: &Path) -> io::Result<PathBuf> {
-        Ok(normalized(path))
+        Ok(normalise_path(path))
     }
 }

@@ -1,4 +1,4 @@
-//! Finding and reading the texts that a specification includes.
+//! Finds, reads and parses the files that a specification includes.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::{Path, PathBuf};
@@ -8,37 +8,39 @@ use evc_sema::{Includes, NotIncluded};
 use evc_spec::BLOCK_FOLDER;
 use evc_stdlib::BLOCKS;
 use evc_syntax::ast::{self, ItemKind, Program};
-use evc_syntax::{Fields, format_including, parse_including, tight_cons};
+use evc_syntax::{Fields, find_tight_cons, format_including, parse_including};
 
 use crate::library;
-use crate::loader::{Loader, normalized};
+use crate::loader::{Loader, normalise_path};
 
 /// The extensions that are tried for an included file, in order.
 const ENDINGS: &[&str] = &[".evml", ".esh", ".eml"];
 
-/// The spellings of other systems. The message about a missing file does not list them.
+/// The capitalised extensions that other systems use. They are tried too, but the error for a
+/// missing file does not list them.
 const OTHER_ENDINGS: &[&str] = &[".EVML", ".ESH", ".EML", ".Evml", ".Esh", ".Eml"];
 
-/// The name of a Rust file follows these words, if the file names others but is in no package.
+/// The error message for a Rust file that refers to other files but is in no package. The name of
+/// the Rust file is appended.
 pub const NO_PACKAGE: &str = "paths are relative to the folder of the package, but no `Cargo.toml` with `[package]` is above";
 
-/// The texts that a specification includes.
+/// The files that a specification includes, directly or indirectly.
 #[derive(Debug, Default)]
 pub struct Included {
-    /// Their trees, and what each `include` refers to.
+    /// The syntax trees of the files, and which file each `include` refers to.
     pub texts: Includes,
     /// The included files, in the order in which they were read.
     pub files: Vec<FileId>,
-    /// The fields of their record types.
+    /// The field names of the record types in the included files.
     pub fields: Fields,
-    /// The parser's diagnostics for them, and for the specification.
+    /// The parser's diagnostics for the included files and for the specification.
     pub diagnostics: Vec<Diagnostic>,
 }
 
 impl Included {
-    /// Lets the included texts and some others use the library without imports, except those of
-    /// EventML. Returns the texts that may.
-    pub fn spare_imports(
+    /// Allows the included files and `others` to use the library without imports, unless they are
+    /// EventML files. Returns the files that are allowed to.
+    pub fn exempt_from_imports(
         &mut self,
         sources: &SourceMap,
         others: impl IntoIterator<Item = FileId>,
@@ -46,18 +48,24 @@ impl Included {
         let mut spared: BTreeSet<_> =
             others.into_iter().chain(self.files.iter().copied()).collect();
         spared.retain(|file| library::needs_no_imports(&sources.source(*file).name));
-        spared.iter().for_each(|file| self.texts.spare_imports(*file));
+        for file in &spared {
+            self.texts.exempt_from_imports(*file);
+        }
         spared
     }
 }
 
-/// Parses a file, and all that it includes or refines.
+/// Parses `file` and every file that it includes or refines.
 ///
-/// Only the tree of a text says what it includes, but the fields of its includes decide what its
-/// dots mean. So a text is parsed again if its includes have records.
-pub fn parse(loader: &dyn Loader, sources: &mut SourceMap, file: FileId) -> (Program, Included) {
+/// Only the syntax tree of a file says what it includes, but the record fields of its includes
+/// decide whether a dot is a field access. So a file is parsed again if its includes have records.
+pub fn parse_with_includes(
+    loader: &dyn Loader,
+    sources: &mut SourceMap,
+    file: FileId,
+) -> (Program, Included) {
     let (mut program, mut diagnostics) = evc_syntax::parse(file, &sources.source(file).text);
-    let mut included = load(loader, sources, &program);
+    let mut included = load_includes(loader, sources, &program);
     if !included.fields.is_empty() {
         (program, diagnostics) =
             parse_including(&included.fields, file, &sources.source(file).text);
@@ -66,12 +74,13 @@ pub fn parse(loader: &dyn Loader, sources: &mut SourceMap, file: FileId) -> (Pro
     (program, included)
 }
 
-/// The fields that the includes of a program declare, directly or indirectly.
-fn fields(texts: &Includes, program: &Program) -> Fields {
+/// Returns the record fields that are declared in the files that `program` includes, directly or
+/// indirectly.
+fn included_fields(texts: &Includes, program: &Program) -> Fields {
     let mut found: BTreeMap<FileId, &Program> = BTreeMap::new();
     let mut left = vec![program];
     while let Some(program) = left.pop() {
-        for name in names(program) {
+        for name in include_names(program) {
             if let Some(Ok(file)) = texts.find(name.span.file, &name.text)
                 && let Some(text) = texts.program(*file)
                 && found.insert(*file, text).is_none()
@@ -80,11 +89,11 @@ fn fields(texts: &Includes, program: &Program) -> Fields {
             }
         }
     }
-    Fields::of(found.into_values())
+    Fields::from_programs(found.into_values())
 }
 
-/// Formats the text of a file, which may use the fields of its includes, or of its specification if
-/// it is a proof.
+/// Formats the source text of `file`. Loads its includes, or its specification if it is a proof,
+/// because their record fields affect how dots are parsed.
 ///
 /// # Errors
 /// If it has errors, or if the meaning of a dot depends on a file that cannot be read.
@@ -96,10 +105,10 @@ pub fn format(
     if let Some(stem) = sources.source(file).name.strip_suffix(".proof") {
         return format_proof(loader, sources, file, &format!("{stem}.evml"));
     }
-    let (program, included) = parse(loader, &mut sources.clone(), file);
+    let (program, included) = parse_with_includes(loader, &mut sources.clone(), file);
     let is_read = |name: &&ast::Name| matches!(included.texts.find(file, &name.text), Some(Ok(_)));
-    if let Some(missing) = names(&program).find(|name| !is_read(name))
-        && let Some(dot) = tight_cons(&program)
+    if let Some(missing) = include_names(&program).find(|name| !is_read(name))
+        && let Some(dot) = find_tight_cons(&program)
     {
         let message = format!("the included file `{}` cannot be read", missing.text);
         let error = Diagnostic::error(codes::INCLUDE_NOT_FOUND, missing.span, message)
@@ -113,7 +122,7 @@ pub fn format(
     format_including(&included.fields, file, &sources.source(file).text)
 }
 
-/// Formats the proof of the specification at a path.
+/// Formats the proof `file`, using the record fields of its specification at `path`.
 fn format_proof(
     loader: &dyn Loader,
     sources: &SourceMap,
@@ -122,7 +131,7 @@ fn format_proof(
 ) -> Result<String, Vec<Diagnostic>> {
     let text = &sources.source(file).text;
     let Ok(specification) = loader.load(path) else {
-        let Some(dot) = tight_cons(&evc_syntax::parse(file, text).0) else {
+        let Some(dot) = find_tight_cons(&evc_syntax::parse(file, text).0) else {
             return evc_syntax::format(file, text);
         };
         let message = format!("this `.` may select a field of `{path}`, which cannot be read");
@@ -132,86 +141,94 @@ fn format_proof(
     };
     let mut sources = sources.clone();
     let specification = sources.add(path, specification);
-    let (program, included) = parse(loader, &mut sources, specification);
-    format_including(&Fields::of(included.texts.programs().chain([&program])), file, text)
+    let (program, included) = parse_with_includes(loader, &mut sources, specification);
+    format_including(
+        &Fields::from_programs(included.texts.programs().chain([&program])),
+        file,
+        text,
+    )
 }
 
-/// Reads all files that a program includes, directly or indirectly, each once.
-pub fn load(loader: &dyn Loader, sources: &mut SourceMap, program: &Program) -> Included {
+/// Reads and parses every file that `program` includes or refines, directly or indirectly. Each
+/// file is read once.
+pub fn load_includes(loader: &dyn Loader, sources: &mut SourceMap, program: &Program) -> Included {
     let mut included = Included::default();
     let mut known = BTreeMap::new();
     let mut places = Vec::new();
-    let mut left: VecDeque<ast::Name> = refined(program).chain(names(program)).cloned().collect();
+    let mut left: VecDeque<ast::Name> =
+        refined_names(program).chain(include_names(program)).cloned().collect();
     if let Some(root) = left.front().map(|name| name.span.file) {
-        known.insert(normalized(Path::new(&sources.source(root).name)), root);
+        known.insert(normalise_path(Path::new(&sources.source(root).name)), root);
     }
     while let Some(name) = left.pop_front() {
         let by = name.span.file;
-        let found = find(loader, sources, &mut known, &name);
+        let found = locate_and_read_include(loader, sources, &mut known, &name);
         if let Ok((file, true)) = found {
-            let program = included.parse(sources, &Fields::default(), file, name.span);
+            let program =
+                included.parse_included_file(sources, &Fields::default(), file, name.span);
             included.files.push(file);
             places.push((file, name.span));
-            left.extend(names(&program).cloned());
-            included.texts.add(file, program);
+            left.extend(include_names(&program).cloned());
+            included.texts.add_program(file, program);
         }
-        included.texts.name(by, name.text, found.map(|(file, _)| file));
+        included.texts.record_resolution(by, name.text, found.map(|(file, _)| file));
     }
     for (file, place) in places {
         let text = included.texts.program(file).expect("a file that was read has a tree");
-        let fields = fields(&included.texts, text);
+        let fields = included_fields(&included.texts, text);
         if !fields.is_empty() {
             included.diagnostics.retain(|finding| finding.primary.span.file != file);
-            let again = included.parse(sources, &fields, file, place);
-            included.texts.add(file, again);
+            let again = included.parse_included_file(sources, &fields, file, place);
+            included.texts.add_program(file, again);
         }
     }
-    included.fields = fields(&included.texts, program);
+    included.fields = included_fields(&included.texts, program);
     included
 }
 
-/// The names that a program includes.
-fn names(program: &Program) -> impl Iterator<Item = &ast::Name> {
+/// Returns the file name in each `include` declaration of `program`.
+fn include_names(program: &Program) -> impl Iterator<Item = &ast::Name> {
     program.items.iter().filter_map(|item| match &item.kind {
         ItemKind::Include { file, .. } => Some(file),
         _ => None,
     })
 }
 
-/// The names that a program refines. The refinements of an included program are judged only for
-/// that program.
-fn refined(program: &Program) -> impl Iterator<Item = &ast::Name> {
+/// Returns the file name in each `refines` declaration of `program`. The refinements of an included
+/// file are checked only when that file is analysed on its own.
+fn refined_names(program: &Program) -> impl Iterator<Item = &ast::Name> {
     program.items.iter().filter_map(|item| match &item.kind {
         ItemKind::Refines { file, .. } => Some(file),
         _ => None,
     })
 }
 
-/// The file that an `include` refers to, and whether it was read for the first time.
-fn find(
+/// Finds the file that `include name` refers to, and adds it to `sources` unless it is in `known`.
+/// Returns its ID and whether it was newly read.
+fn locate_and_read_include(
     loader: &dyn Loader,
     sources: &mut SourceMap,
     known: &mut BTreeMap<PathBuf, FileId>,
     name: &ast::Name,
 ) -> Result<(FileId, bool), NotIncluded> {
     let including = sources.source(name.span.file);
-    let included = ast::Included::of(&name.text);
+    let included = ast::Included::parse(&name.text);
     let folder = match including.embedding() {
         Some(_) if matches!(included, ast::Included::Standard(_)) => "",
         Some(embedding) => embedding
             .folder
             .as_deref()
             .ok_or_else(|| NotIncluded::Unreadable(format!("{NO_PACKAGE} `{}`", including.name)))?,
-        None => folder(&including.name),
+        None => directory_of(&including.name),
     };
     let mut tried = Vec::new();
-    for Candidate { path, is_usual } in candidates(folder, &included) {
-        let key = normalized(Path::new(&path));
+    for Candidate { path, is_usual } in candidate_paths(folder, &included) {
+        let key = normalise_path(Path::new(&path));
         if let Some(file) = known.get(&key) {
             return Ok((*file, false));
         }
         let text = match &included {
-            ast::Included::Standard(name) => Ok(block(name)?.to_owned()),
+            ast::Included::Standard(name) => Ok(building_block_source(name)?.to_owned()),
             ast::Included::Name(_) | ast::Included::Path(_) => loader.load(&path),
         };
         match text {
@@ -230,12 +247,13 @@ fn find(
 /// A path at which an included file may be.
 struct Candidate {
     path: String,
-    /// Whether the message about a missing file lists it.
+    /// Whether the error for a missing file lists this path.
     is_usual: bool,
 }
 
-/// The paths that are tried for a file that a text in a folder includes, in order.
-fn candidates(folder: &str, included: &ast::Included) -> Vec<Candidate> {
+/// Returns the paths to try, in order, for the file `included` when the including file is in the
+/// directory `folder`.
+fn candidate_paths(folder: &str, included: &ast::Included) -> Vec<Candidate> {
     let usual = |path| Candidate { path, is_usual: true };
     match included {
         ast::Included::Standard(name) => vec![usual(format!("{BLOCK_FOLDER}{name}.evml"))],
@@ -247,7 +265,7 @@ fn candidates(folder: &str, included: &ast::Included) -> Vec<Candidate> {
         ast::Included::Name(name) if !name.starts_with(char::is_alphabetic) => Vec::new(),
         ast::Included::Name(name) => {
             let beside = |ending: &&str| format!("{folder}{name}{ending}");
-            // A specification with configurations is in a folder of its own.
+            // A specification with configurations is in its own directory.
             let own_folder = format!("{folder}../{name}/{name}.evml");
             let others = OTHER_ENDINGS.iter().map(beside);
             let others = others.map(|path| Candidate { path, is_usual: false });
@@ -256,22 +274,24 @@ fn candidates(folder: &str, included: &ast::Included) -> Vec<Candidate> {
     }
 }
 
-/// The text of the building block with a name.
-fn block(name: &str) -> Result<&'static str, NotIncluded> {
+/// Returns the source text of the building block `name`, or an error that lists all blocks.
+fn building_block_source(name: &str) -> Result<&'static str, NotIncluded> {
     let names = || BLOCKS.iter().map(|(name, _)| (*name).to_owned()).collect();
     let found = BLOCKS.iter().find(|(known, _)| *known == name);
     found.map(|(_, text)| *text).ok_or_else(|| NotIncluded::NoBlock(names()))
 }
 
-/// The folder of a file, with a trailing separator. For a text from standard input it is the
-/// current directory.
-pub fn folder(path: &str) -> &str {
+/// Returns the directory of the file `path`, with a trailing separator. It is empty, which means
+/// the current directory, for a bare file name or standard input.
+pub fn directory_of(path: &str) -> &str {
     let end = path.rfind(['/', '\\']).map_or(0, |at| at + 1);
     path.get(..end).unwrap_or("")
 }
 
 impl Included {
-    fn parse(
+    /// Parses the included `file` with the record `fields` of its own includes, and labels its
+    /// diagnostics with the location of the `include`.
+    fn parse_included_file(
         &mut self,
         sources: &SourceMap,
         fields: &Fields,

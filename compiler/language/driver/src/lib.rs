@@ -2,7 +2,7 @@
 //!
 //! Start with [`compile`](mod@compile), which calls the phases in order. [`loader`] is the only
 //! module that reads files, [`config`] reads configurations, [`render`] prints diagnostics,
-//! [`report`] gives them to miette, [`dump`] prints the result of each phase, and [`toplevel`]
+//! [`report`] adapts them for miette, [`dump`] prints the result of each phase, and [`toplevel`]
 //! analyses what a user enters after loading a specification. [`rust`] translates a specification
 //! inside a Rust file, for the macro and for the commands.
 
@@ -32,8 +32,8 @@ pub use compile::{
     analyse_with_whole_library, check, is_proof_warning, warnings_to_run,
 };
 pub use evc_spec::{
-    Analysis, FewerPasses, Silent, as_written, constructors, kept_records, lower, lower_observed,
-    runnable, runnable_by_definition,
+    Analysis, FewerPasses, Silent, check_runnable, check_runnable_by_reference, constructor_names,
+    kept_records, lower, lower_keeping_functions, lower_observed,
 };
 pub use files::Files;
 pub use include::format;

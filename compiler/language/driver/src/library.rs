@@ -3,8 +3,9 @@
 //! Parsing the whole library takes longer than parsing a small program. So the library is only
 //! split into declarations, each with the names that it mentions. Only the imported declarations
 //! are parsed, with everything that they mention in turn. Of the others, only the names are known,
-//! for hints. If a text uses a name without importing it, the names that it mentions count as
-//! imported. So a text with all its imports has the same tree however large the library grows.
+//! for hints. If a file uses a name without importing it, the library names that the file mentions
+//! count as imported. So a file with all its imports has the same tree however large the library
+//! grows.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -16,12 +17,12 @@ use evc_stdlib::LIBRARY;
 use evc_syntax::ast::{ItemKind, Program};
 
 /// The library, split once per process.
-static OUTLINE: LazyLock<Outline> = LazyLock::new(Outline::read);
+static OUTLINE: LazyLock<Outline> = LazyLock::new(Outline::from_library);
 
 /// The declarations of the library.
 struct Outline {
     declarations: Vec<Declaration>,
-    /// Their indices in the list, by name.
+    /// The index of each declaration in `declarations`, by name.
     named: BTreeMap<&'static str, usize>,
 }
 
@@ -33,7 +34,7 @@ struct Declaration {
     bytes: Range<usize>,
     name: &'static str,
     is_type: bool,
-    /// All names in it.
+    /// The names that occur in the declaration after its own name.
     mentions: Vec<&'static str>,
 }
 
@@ -45,7 +46,7 @@ pub struct Part {
 }
 
 impl Part {
-    /// Converts it to the form that analysis needs.
+    /// Borrows this part as the `Library` that semantic analysis takes.
     pub fn as_library(&self) -> Library<'_> {
         Library {
             files: &self.files,
@@ -55,58 +56,59 @@ impl Part {
     }
 }
 
-/// The names that the library defines, including types, in no particular order.
+/// Returns the names of all values and types that the library defines, in no particular order.
 pub fn library_names() -> impl Iterator<Item = &'static str> {
     OUTLINE.declarations.iter().map(|declaration| declaration.name)
 }
 
-/// The files of the library: the names that diagnostics show, and their texts.
+/// Returns the name, as diagnostics show it, and the source text of each library file.
 pub fn library_files() -> &'static [(&'static str, &'static str)] {
     LIBRARY
 }
 
 /// Adds the files of the library to `sources`, and returns the id of the first one.
-pub fn add(sources: &mut SourceMap) -> FileId {
+pub fn add_to_sources(sources: &mut SourceMap) -> FileId {
     let ids: Vec<_> =
         LIBRARY.iter().map(|(name, text)| sources.add_library(*name, *text)).collect();
     ids.first().copied().expect("the library has files")
 }
 
-/// The whole library. Its files were added to the sources from `first` on.
-pub fn whole(first: FileId) -> Part {
+/// Parses the whole library. `first` is the ID of its first file in the source map.
+pub fn parse_whole_library(first: FileId) -> Part {
     let files = (first.0..).zip(LIBRARY);
     let files = files.map(|(file, (_, text))| evc_syntax::parse(FileId(file), text).0).collect();
     Part { files, other_values: Vec::new(), other_types: Vec::new() }
 }
 
-/// Whether the text with a name sees the library without imports. Those of EventML do not.
+/// Returns whether the file `name` may use the library without imports. EventML files (`.esh`,
+/// `.eml`) may not.
 pub fn needs_no_imports(name: &str) -> bool {
     !name.ends_with(".esh") && !name.ends_with(".eml")
 }
 
-/// The names of the library that occur in a text.
-pub fn mentioned(text: &str) -> impl Iterator<Item = &'static str> {
-    let (tokens, _) = evc_syntax::tokens(FileId(0), text);
+/// Returns the library names that occur as tokens in `text`.
+pub fn mentioned_names(text: &str) -> impl Iterator<Item = &'static str> {
+    let (tokens, _) = evc_syntax::classify_tokens(FileId(0), text);
     let words =
         tokens.into_iter().filter_map(|(span, _)| text.get(span.start as usize..span.end as usize));
     words.filter_map(|word| Some(*OUTLINE.named.get_key_value(word)?.0))
 }
 
-/// The part of the library that some programs import, with some `more` names. Its files were added
-/// from `first` on.
-pub fn needed<'p>(
+/// Parses the part of the library that `programs` import, plus the names in `more`, with all
+/// dependencies. `first` is the ID of the library's first file in the source map.
+pub fn parse_needed_part<'p>(
     first: FileId,
     programs: impl Iterator<Item = &'p Program>,
     more: &[&'static str],
 ) -> Part {
-    let needed = OUTLINE.needed(programs, more);
+    let needed = OUTLINE.needed_declarations(programs, more);
     let mut texts: BTreeMap<usize, String> = BTreeMap::new();
     let mut other_values = Vec::new();
     let mut other_types = Vec::new();
     for (at, declaration) in OUTLINE.declarations.iter().enumerate() {
         if needed.contains(&at) {
             let text = texts.entry(declaration.file).or_default();
-            declaration.write(text);
+            declaration.append_at_original_offset(text);
         } else if declaration.is_type {
             other_types.push(declaration.name);
         } else {
@@ -119,9 +121,9 @@ pub fn needed<'p>(
 }
 
 impl Declaration {
-    /// Appends the declaration to a text, with blanks for everything omitted before it, so that
-    /// every place is the same as in the library's file.
-    fn write(&self, text: &mut String) {
+    /// Appends the declaration's source to `text`, padded with spaces so that it has the same
+    /// offset as in the library file.
+    fn append_at_original_offset(&self, text: &mut String) {
         let whole = LIBRARY.get(self.file).map_or("", |(_, text)| text);
         let blanks = self.bytes.start - text.len();
         text.extend(std::iter::repeat_n(' ', blanks));
@@ -130,18 +132,19 @@ impl Declaration {
 }
 
 impl Outline {
-    fn read() -> Self {
+    /// Splits all library files into declarations and indexes them by name.
+    fn from_library() -> Self {
         let mut declarations = Vec::new();
         for (file, (_, text)) in LIBRARY.iter().enumerate() {
-            split(file, text, &mut declarations);
+            split_into_declarations(file, text, &mut declarations);
         }
         let named = declarations.iter().enumerate().map(|(at, each)| (each.name, at)).collect();
         Self { declarations, named }
     }
 
-    /// The declarations that the programs import or the language itself uses, with everything that
-    /// they depend on.
-    fn needed<'p>(
+    /// Returns the indices of the declarations that `programs` import, that `more` names or that
+    /// the language itself uses, with everything that they depend on.
+    fn needed_declarations<'p>(
         &self,
         programs: impl Iterator<Item = &'p Program>,
         more: &[&'static str],
@@ -170,10 +173,11 @@ impl Outline {
     }
 }
 
-/// Splits a file into its declarations. A line that starts with documentation or, if there is none,
-/// with a reserved word begins a declaration; no other line does.
-fn split(file: usize, text: &'static str, declarations: &mut Vec<Declaration>) {
-    let (tokens, _) = evc_syntax::tokens(FileId(0), text);
+/// Splits the library file `text` into declarations without parsing it, and appends them to
+/// `declarations`. A declaration begins at a line that starts with a doc comment or, if it has
+/// none, with a reserved word.
+fn split_into_declarations(file: usize, text: &'static str, declarations: &mut Vec<Declaration>) {
+    let (tokens, _) = evc_syntax::classify_tokens(FileId(0), text);
     let mut after_doc = false;
     for (span, sort) in tokens {
         let start = span.start as usize;

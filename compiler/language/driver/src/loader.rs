@@ -1,4 +1,4 @@
-//! Where source texts come from.
+//! Loads source files from the disk or from memory.
 
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -6,9 +6,9 @@ use std::path::{Component, Path, PathBuf};
 
 use evc_runtime::encoding::{NotText, Saved, decode};
 
-/// Loads the text at a path.
+/// A source of files, such as the disk, from which specifications are loaded by path.
 pub trait Loader {
-    /// The whole text.
+    /// Returns the whole text of the file at `path`.
     ///
     /// # Errors
     /// If there is no file ([`LoadError::is_not_found`]), or it cannot be read, has an unknown
@@ -16,7 +16,7 @@ pub trait Loader {
     fn load(&self, path: &str) -> Result<String, LoadError>;
 }
 
-/// Why a text cannot be loaded.
+/// Why a source file cannot be loaded.
 #[derive(Debug, thiserror::Error)]
 pub enum LoadError {
     /// An I/O error.
@@ -27,12 +27,12 @@ pub enum LoadError {
         /// The operating system's error.
         source: std::io::Error,
     },
-    /// The file is not a text.
+    /// The file's contents are not valid text.
     #[error("cannot read `{path}`: {source}")]
     NotText {
         /// The path as it was given.
         path: String,
-        /// The place of the first invalid byte.
+        /// The position of the first invalid byte.
         source: NotText,
     },
     /// The file is larger than a source file may be.
@@ -53,24 +53,27 @@ impl LoadError {
     }
 }
 
-/// The largest size of a source file, in MiB. The compiler needs about 200 times as much memory.
+/// The maximum size of a source file, in MiB. The compiler needs about 200 times as much memory.
 const MIB_MAX: u64 = 16;
 
-/// Reads a file that is not a specification. Its size is not limited.
+/// Reads and decodes the text file at `path`. It is for files other than specifications, so its
+/// size is not limited.
 ///
 /// # Errors
 /// As [`Loader::load`].
 pub fn read(path: &Path) -> Result<String, LoadError> {
-    saved(&path.to_string_lossy(), std::fs::read(path)).map(|saved| saved.text)
+    decode_file(&path.to_string_lossy(), std::fs::read(path)).map(|saved| saved.text)
 }
 
-/// Decodes the bytes of a file.
-pub(crate) fn saved(path: &str, bytes: std::io::Result<Vec<u8>>) -> Result<Saved, LoadError> {
+/// Decodes `bytes`, the result of reading the file `path`, as text, and converts failures to a
+/// `LoadError`.
+pub(crate) fn decode_file(path: &str, bytes: std::io::Result<Vec<u8>>) -> Result<Saved, LoadError> {
     let bytes = bytes.map_err(|source| LoadError::Io { path: path.to_owned(), source })?;
     decode(bytes).map_err(|source| LoadError::NotText { path: path.to_owned(), source })
 }
 
-/// Reads a source text. It stops at the first byte above the limit, because a pipe may never end.
+/// Reads and decodes a source file from `input`. Stops at the first byte beyond the size limit,
+/// because a pipe may never end.
 fn read_source(path: &str, input: std::io::Result<impl Read>) -> Result<Saved, LoadError> {
     let bytes_max = MIB_MAX << 20;
     let mut bytes = Vec::new();
@@ -78,7 +81,7 @@ fn read_source(path: &str, input: std::io::Result<impl Read>) -> Result<Saved, L
     if bytes.len() as u64 > bytes_max {
         return Err(LoadError::TooLarge { path: path.to_owned() });
     }
-    saved(path, read.map(|_| bytes))
+    decode_file(path, read.map(|_| bytes))
 }
 
 /// The file system; the path `-` is standard input.
@@ -86,7 +89,8 @@ fn read_source(path: &str, input: std::io::Result<impl Read>) -> Result<Saved, L
 pub struct Disk;
 
 impl Disk {
-    /// Loads a text, and returns it with its encoding.
+    /// Loads the source file at `path`, or standard input for `-`, and returns its text with its
+    /// encoding.
     ///
     /// # Errors
     /// As [`Loader::load`].
@@ -105,24 +109,24 @@ impl Loader for Disk {
     }
 }
 
-/// Texts kept in memory, for editors, browsers and tests. `a/../b` is the same path as `b`.
+/// Files kept in memory, for editors, browsers and tests. `a/../b` is the same path as `b`.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
     texts: BTreeMap<PathBuf, String>,
 }
 
 impl Memory {
-    /// Stores a text at a path, replacing the previous one.
+    /// Stores `text` as the file at `path`, replacing any previous contents.
     pub fn insert(&mut self, path: impl Into<String>, text: impl Into<String>) {
-        self.texts.insert(normalized(Path::new(&path.into())), text.into());
+        self.texts.insert(normalise_path(Path::new(&path.into())), text.into());
     }
 
-    /// The text at a path.
+    /// Returns the contents of the file at `path`.
     pub(crate) fn get(&self, path: &Path) -> Option<&str> {
-        self.texts.get(&normalized(path)).map(String::as_str)
+        self.texts.get(&normalise_path(path)).map(String::as_str)
     }
 
-    /// The paths of all texts, sorted.
+    /// Returns the paths of all files, sorted.
     pub(crate) fn paths(&self) -> impl Iterator<Item = &Path> {
         self.texts.keys().map(PathBuf::as_path)
     }
@@ -131,7 +135,9 @@ impl Memory {
 impl<P: Into<String>, T: Into<String>> FromIterator<(P, T)> for Memory {
     fn from_iter<I: IntoIterator<Item = (P, T)>>(texts: I) -> Self {
         let mut memory = Self::default();
-        texts.into_iter().for_each(|(path, text)| memory.insert(path, text));
+        for (path, text) in texts {
+            memory.insert(path, text);
+        }
         memory
     }
 }
@@ -145,8 +151,9 @@ impl Loader for Memory {
     }
 }
 
-/// A path without `.`, in which `..` can only come first.
-pub(crate) fn normalized(path: &Path) -> PathBuf {
+/// Removes `.` and resolves `..` in `path` without accessing the file system, so that `..` remains
+/// only at the start. For example, `a/./../b` becomes `b`.
+pub(crate) fn normalise_path(path: &Path) -> PathBuf {
     let mut normal = PathBuf::new();
     for component in path.components() {
         match component {

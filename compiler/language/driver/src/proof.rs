@@ -1,4 +1,4 @@
-//! Reads the text of a proof as a continuation of its specification.
+//! Reads a proof file and appends its declarations to its specification.
 
 use std::path::Path;
 
@@ -11,11 +11,13 @@ use crate::include::Included;
 use crate::loader::Loader;
 use crate::rust::{self, Address, Located};
 
-/// The declarations that each proof may use, whose meaning comes from `evc_prove` and `evc_deduce`.
+/// The predefined declarations that every proof may use. `evc_prove` and `evc_deduce` give them
+/// their meaning.
 const VOCABULARY: &str = include_str!("proof.evml");
 
-/// The words of the vocabulary that a declaration of the same name overrides. Texts that are older
-/// than these words may have such a declaration. A type goes together with the words that need it.
+/// The predefined proof names that a user's declaration of the same name overrides, so that
+/// specifications that already use such a name stay valid. Each is listed with the names that
+/// depend on it and are removed with it.
 const WEAK_WORDS: &[(&str, &[&str])] = &[
     ("was-spawned", &[]),
     ("was-spawned-twice", &[]),
@@ -51,7 +53,7 @@ const SUBSET_WORDS: [&str; 3] = ["is-subset", "subset-has", "subset-size"];
 /// Returns the path of the proof of a specification: `ring.proof` for `ring.evml`, and
 /// `main.lock.proof` for `main.rs:lock`.
 pub fn proof_path(specification: &str) -> String {
-    let path = match Address::of(specification) {
+    let path = match Address::parse(specification) {
         Some(Address { file, choice: Some(name) }) => {
             Path::new(file).with_extension(format!("{name}.proof"))
         }
@@ -60,7 +62,8 @@ pub fn proof_path(specification: &str) -> String {
     path.display().to_string()
 }
 
-/// Finds the specification whose proof has this path. It returns `None` for any other file.
+/// Returns the path of the specification that the proof file `path` belongs to, or `None` if `path`
+/// is not a proof file.
 pub fn specification_of_proof(loader: &dyn Loader, path: &str) -> Option<String> {
     let stem = path.strip_suffix(".proof")?;
     let evml = format!("{stem}.evml");
@@ -68,7 +71,7 @@ pub fn specification_of_proof(loader: &dyn Loader, path: &str) -> Option<String>
     let chosen = stem.rsplit_once('.').map(|(stem, name)| format!("{stem}.rs:{name}"));
     let exists = |path: &str| !loader.load(path).is_err_and(|error| error.is_not_found());
     for candidate in [only].into_iter().chain(chosen) {
-        let Some(address) = Address::of(&candidate) else { continue };
+        let Some(address) = Address::parse(&candidate) else { continue };
         if !exists(address.file) || exists(&evml) {
             continue;
         }
@@ -86,24 +89,32 @@ pub fn specification_of_proof(loader: &dyn Loader, path: &str) -> Option<String>
 pub(crate) struct Reader<'r> {
     pub(crate) loader: &'r dyn Loader,
     pub(crate) sources: &'r mut SourceMap,
-    /// The included texts. Each gets the declarations of its proof, if that is included, too.
+    /// The included files. An included file receives the declarations of its proof if that proof is
+    /// included too.
     pub(crate) included: &'r mut Included,
     /// The declarations of all proofs so far.
     pub(crate) proofs: Vec<Program>,
 }
 
 impl Reader<'_> {
-    /// Appends the vocabulary and the proof in a file to the specification of the file `subject`.
-    pub(crate) fn append(&mut self, file: FileId, specification: &mut Program, subject: FileId) {
+    /// Parses the proof `file` and appends it, after the predefined proof declarations, to
+    /// `specification`, the syntax tree of the file `subject`. Reports declarations that would
+    /// change the system.
+    pub(crate) fn append_proof(
+        &mut self,
+        file: FileId,
+        specification: &mut Program,
+        subject: FileId,
+    ) {
         let vocabulary = self.sources.add_library("proof.evml", VOCABULARY);
         let (mut whole, _) = evc_syntax::parse(vocabulary, VOCABULARY);
-        let fields = Fields::of(self.included.texts.programs().chain([&*specification]));
+        let fields = Fields::from_programs(self.included.texts.programs().chain([&*specification]));
         let text = &self.sources.source(file).text;
         let (proof, found) = evc_syntax::parse_including(&fields, file, text);
         for (word, dependents) in WEAK_WORDS {
-            if specification.parts().chain(proof.parts()).any(|part| declares(part, word)) {
+            if specification.parts().chain(proof.parts()).any(|part| declares_name(part, word)) {
                 for word in [word].into_iter().chain(*dependents) {
-                    whole.items.retain(|item| !declares(Part::Item(item), word));
+                    whole.items.retain(|item| !declares_name(Part::Item(item), word));
                 }
             }
         }
@@ -112,7 +123,7 @@ impl Reader<'_> {
         for item in proof.items.into_iter().chain(proof.properties) {
             match &item.kind {
                 ItemKind::Include { file: name, alias: None, args } if args.is_empty() => {
-                    let refusal = self.include(name, subject).err();
+                    let refusal = self.include_proof(name, subject).err();
                     self.included.diagnostics.extend(refusal.map(|refusal| *refusal));
                 }
                 ItemKind::Message { .. }
@@ -137,14 +148,17 @@ impl Reader<'_> {
         self.proofs.push(whole);
     }
 
-    /// Appends its proof to the text that the file `by` includes under a name.
-    fn include(&mut self, name: &Name, by: FileId) -> Result<(), Box<Diagnostic>> {
+    /// Handles `include name` in a proof: loads the proof of the specification that the file `by`
+    /// includes as `name`, and appends it to that specification.
+    fn include_proof(&mut self, name: &Name, by: FileId) -> Result<(), Box<Diagnostic>> {
         let error = |message: String, help: &str| {
             Diagnostic::error(codes::INCLUDE_NOT_FOUND, name.span, message).help(help)
         };
         let Some(&Ok(subject)) = self.included.texts.find(by, &name.text) else {
             let message = format!("the specification does not include `{}`", name.text);
-            return Err(error(message, "name a text that follows `include` there").into());
+            return Err(
+                error(message, "write a name that the specification has after `include`").into()
+            );
         };
         let path = Path::new(&self.sources.source(subject).name).with_extension("proof");
         let path = path.display().to_string();
@@ -153,28 +167,29 @@ impl Reader<'_> {
             return Err(error(message, "remove this line").into());
         }
         let text = self.loader.load(&path).map_err(|cause| {
-            error(cause.to_string(), "write that proof beside the included text")
+            error(cause.to_string(), "create that proof file beside the included specification")
         })?;
         let file = self.sources.add(path, text);
         let tree = self.included.texts.program(subject).expect("a file that was read has a tree");
         let mut specification = Program::clone(tree);
-        self.append(file, &mut specification, subject);
-        self.included.texts.add(subject, specification);
+        self.append_proof(file, &mut specification, subject);
+        self.included.texts.add_program(subject, specification);
         Ok(())
     }
 }
 
-/// Whether a part of a text declares a name, outside of expressions.
-fn declares(part: Part<'_>, word: &str) -> bool {
+/// Returns whether the syntax node `part` declares the name `word`, without looking inside
+/// expressions.
+fn declares_name(part: Part<'_>, word: &str) -> bool {
     match part {
         Part::Name(name) | Part::Pattern(Pattern { kind: PatternKind::Var(name), .. }) => {
             name.text == word
         }
-        Part::Binding(binding) => declares(Part::Pattern(&binding.target), word),
+        Part::Binding(binding) => declares_name(Part::Pattern(&binding.target), word),
         Part::Expr(_) => false,
         _ => {
             let mut found = false;
-            part.each_child(&mut |child| found |= declares(child, word));
+            part.for_each_child(&mut |child| found |= declares_name(child, word));
             found
         }
     }

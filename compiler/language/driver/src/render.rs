@@ -7,7 +7,7 @@ use evc_base::{Diagnostic, FileId, Label, Position, Severity, SourceMap};
 
 use crate::rust::respelled;
 
-/// The greatest length of a line of source text that is shown.
+/// The maximum length in bytes of a source line that is shown in an excerpt.
 const LINE_BYTES_MAX: usize = 2000;
 
 /// The output format of diagnostics.
@@ -26,13 +26,14 @@ pub fn render(
     format: Format,
     color: bool,
 ) -> String {
-    let rendered = |found| one(sources, &respelled(sources, found), format, color);
+    let rendered = |found| render_one(sources, &respelled(sources, found), format, color);
     diagnostics.iter().map(rendered).collect()
 }
 
-fn one(sources: &SourceMap, diagnostic: &Diagnostic, format: Format, color: bool) -> String {
+/// Renders a single `diagnostic` in the given `format`.
+fn render_one(sources: &SourceMap, diagnostic: &Diagnostic, format: Format, color: bool) -> String {
     match format {
-        Format::Human => human(sources, diagnostic, color),
+        Format::Human => render_with_excerpt(sources, diagnostic, color),
         Format::Short => {
             let span = diagnostic.primary.span;
             let name = &sources.source(span.file).name;
@@ -45,14 +46,16 @@ fn one(sources: &SourceMap, diagnostic: &Diagnostic, format: Format, color: bool
     }
 }
 
-fn human(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {
+/// Renders `diagnostic` with source excerpts, labels, notes and help. The excerpts are omitted if a
+/// line is too long.
+fn render_with_excerpt(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {
     let severity = match diagnostic.severity {
         Severity::Error => cs::Severity::Error,
         Severity::Warning => cs::Severity::Warning,
         Severity::Note => cs::Severity::Note,
     };
     let label = |style, label: &Label| {
-        let range = sources.written_bytes(label.span);
+        let range = sources.original_byte_range(label.span);
         cs::Label::new(style, label.span.file, range).with_message(&label.text)
     };
     let labels = std::iter::once(label(cs::LabelStyle::Primary, &diagnostic.primary))
@@ -85,14 +88,15 @@ fn human(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {
             let lines: Vec<_> = text.trim_end().lines().map(str::trim_end).collect();
             format!("{}\n\n", lines.join("\n"))
         }
-        // The renderer refuses places outside the text; the diagnostic must still be shown.
-        Err(_) => one(sources, diagnostic, Format::Short, color),
+        // The renderer rejects spans outside the source text, but the diagnostic must still be
+        // shown.
+        Err(_) => render_one(sources, diagnostic, Format::Short, color),
     }
 }
 
 /// Whether a label begins in a line that would fill the screen.
 fn has_long_line(sources: &SourceMap, label: &cs::Label<FileId>) -> bool {
-    let source = sources.source(label.file_id).written();
+    let source = sources.source(label.file_id).original_file();
     let line = source.position(label.range.start as u32).line as usize - 1;
     source.line_bounds(line).is_some_and(|bounds| bounds.len() > LINE_BYTES_MAX)
 }
@@ -113,15 +117,15 @@ where
     }
 
     fn source(&'a self, id: FileId) -> Result<&'a str, Error> {
-        Ok(&self.0.source(id).written().text)
+        Ok(&self.0.source(id).original_file().text)
     }
 
     fn line_index(&'a self, id: FileId, byte: usize) -> Result<usize, Error> {
-        Ok(self.0.source(id).written().position(byte as u32).line as usize - 1)
+        Ok(self.0.source(id).original_file().position(byte as u32).line as usize - 1)
     }
 
     fn line_range(&'a self, id: FileId, line: usize) -> Result<std::ops::Range<usize>, Error> {
-        let source = self.0.source(id).written();
+        let source = self.0.source(id).original_file();
         let bounds = source.line_bounds(line);
         bounds.ok_or(Error::LineTooLarge { given: line, max: source.line_count() - 1 })
     }

@@ -8,7 +8,7 @@ use miette::{LabeledSpan, NamedSource, SourceCode};
 use crate::LoadError;
 use crate::rust::respelled;
 
-/// A diagnostic together with the text that it refers to.
+/// A diagnostic together with the source file that it refers to, in the form that miette can print.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .diagnostic.message)]
 pub struct Finding {
@@ -17,14 +17,14 @@ pub struct Finding {
 }
 
 impl Finding {
-    /// A diagnostic about one of these texts.
+    /// Pairs `diagnostic` with its source file from `sources`.
     pub fn new(diagnostic: Diagnostic, sources: &SourceMap) -> Self {
         let mut diagnostic = respelled(sources, &diagnostic).into_owned();
         for label in diagnostic.labels.iter_mut().chain([&mut diagnostic.primary]) {
-            let bytes = sources.written_bytes(label.span);
+            let bytes = sources.original_byte_range(label.span);
             label.span = Span::new(label.span.file, bytes.start as u32, bytes.end as u32);
         }
-        let source = sources.source(diagnostic.primary.span.file).written();
+        let source = sources.source(diagnostic.primary.span.file).original_file();
         let text = NamedSource::new(&source.name, source.text.clone());
         Self { diagnostic, text }
     }
@@ -43,7 +43,7 @@ impl miette::Diagnostic for Finding {
         })
     }
 
-    /// The notes, such as the expected and the found type, and then the fix.
+    /// Returns the notes, such as the expected and the actual type, followed by the help text.
     fn help(&self) -> Option<Box<dyn Display + '_>> {
         let Diagnostic { notes, help, .. } = &self.diagnostic;
         let lines: Vec<&str> = notes.iter().chain(help).map(String::as_str).collect();
@@ -54,7 +54,8 @@ impl miette::Diagnostic for Finding {
         Some(&self.text)
     }
 
-    /// The labels in the file of the primary one: miette shows one file for each diagnostic.
+    /// Returns the labels that are in the same file as the primary label, because miette shows only
+    /// one file per diagnostic.
     fn labels(&self) -> Option<Box<dyn Iterator<Item = LabeledSpan> + '_>> {
         let Diagnostic { primary, labels, .. } = &self.diagnostic;
         let text = |label: &Label| Some(label.text.clone()).filter(|text| !text.is_empty());

@@ -5,18 +5,19 @@ use evc_spec::Analysis;
 use crate::loader::Memory;
 use crate::rust::{self, Address};
 
-/// Lists the paths and the texts of the files that an analysis has read. The first path is the one
+/// Returns the path and contents of each file that `analysis` has read. The first path is the one
 /// to analyse.
-pub fn texts(analysis: &Analysis) -> Vec<(String, String)> {
+pub fn capture_files(analysis: &Analysis) -> Vec<(String, String)> {
     let files = std::iter::once(&analysis.file).chain(&analysis.included);
     let sources = files.map(|file| analysis.sources.source(*file));
-    let texts = sources.map(|source| (source.path().to_owned(), source.written().text.clone()));
-    // Of a manifest, only its place matters.
-    let manifest = rust::manifest(analysis).map(|path| (path, "[package]".to_owned()));
+    let texts =
+        sources.map(|source| (source.path().to_owned(), source.original_file().text.clone()));
+    // Only the location of a manifest matters, not its contents.
+    let manifest = rust::manifest_path(analysis).map(|path| (path, "[package]".to_owned()));
     texts.chain(manifest).collect()
 }
 
-/// Puts such [`texts`] into a loader.
-pub fn memory(texts: &[(String, String)]) -> Memory {
+/// Builds an in-memory loader from the files that [`capture_files`] returned.
+pub fn loader_from_files(texts: &[(String, String)]) -> Memory {
     texts.iter().map(|(path, text)| (Address::file_of(path), text)).collect()
 }

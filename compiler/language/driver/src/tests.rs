@@ -29,7 +29,7 @@ class Reply = (\\l.\\who. {answer'send who 1}) o ask'base ;;
 #[test]
 fn a_sound_specification() {
     let analysis = analysed("dir/echo.evml", &format!("{ECHO}main Reply @ nodes"));
-    assert!(analysis.is_sound());
+    assert!(analysis.has_no_errors());
     assert_eq!(analysis.diagnostics, []);
     let system = lower(&analysis).unwrap();
     assert_eq!((system.name.as_str(), system.file.as_str()), ("echo", "echo.evml"));
@@ -46,7 +46,7 @@ fn the_file_is_cited_without_its_directories() {
 #[test]
 fn missing_main() {
     let analysis = analysed("echo.evml", &format!("{ECHO}\n\n"));
-    assert!(analysis.is_sound(), "a library has no `main`");
+    assert!(analysis.has_no_errors(), "a library has no `main`");
     let found = lower(&analysis).unwrap_err();
     let human = render(&analysis.sources, &found, Format::Human, false);
     expect![[r#"
@@ -79,7 +79,7 @@ fn missing_main() {
 fn findings_of_all_phases_come_in_the_order_of_the_text() {
     let analysis =
         analysed("a.evml", "let f = zzz ;;\nlet g = 1 + ;;\nlet h = true + 1 ;;\nlet i = é ;;");
-    assert!(!analysis.is_sound());
+    assert!(!analysis.has_no_errors());
     expect![[r#"
         a.evml:1:9: error[EV0101]: unknown name `zzz`
         a.evml:2:11: error[EV0012]: the operator `+` has no right operand
@@ -138,7 +138,7 @@ fn included(files: &[(&str, &str)]) -> String {
     }
     let (path, _) = files.first().unwrap();
     let analysis = analyse(&loader, path).unwrap();
-    let read: Vec<_> = analysis.files().collect();
+    let read: Vec<_> = analysis.file_paths().collect();
     let found = render(&analysis.sources, &analysis.diagnostics, Format::Human, false);
     format!("{}\n{found}", read.join(" "))
 }
@@ -237,7 +237,7 @@ main (\\slf. \\who. {answer'send who (any(who))}) o ask'base
 #[test]
 fn what_keeps_a_specification_from_being_run_is_an_error_only_then() {
     let analysis = analysed("hole.evml", HOLE);
-    assert!(analysis.is_sound());
+    assert!(analysis.has_no_errors());
     let checked = check(&analysis);
     expect![[r#"
         hole.evml:3:36: warning[EV0309]: `any` has no value at run time
@@ -278,7 +278,7 @@ fn signing(main: &str) -> String {
          class Help l = (\\slf. \\_. {{help l 1}}) o ask'base ;;\nmain {main}"
     );
     let analysis = analysed("s.evml", &text);
-    assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{:#?}", analysis.diagnostics);
     let found = check(&analysis).into_iter().filter(Diagnostic::is_error);
     let found = found.map(|found| {
         let at = analysis.sources.text(found.primary.span);

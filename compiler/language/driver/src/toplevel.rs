@@ -1,5 +1,5 @@
-//! Analyses what a user enters after loading a specification: each expression or declaration is
-//! treated as if it stood at the end of the text.
+//! Analyses what a user enters after loading a specification. Each expression or declaration is
+//! treated as if it appeared at the end of the specification.
 //!
 //! Declarations remain in scope for later entries. An entry may use the whole library, and the
 //! locations and parameters of the configuration, if there is one. Nothing is evaluated here.
@@ -30,16 +30,16 @@ pub struct Toplevel<'l> {
     program: Program,
     /// The declarations entered so far.
     typed: Vec<Item>,
-    /// The values of the type parameters.
+    /// The types that the configuration gives for the type parameters.
     types: Vec<(SmolStr, ast::Type)>,
     /// The number of parameters of the specification.
     params: usize,
-    /// Whether a configuration gives them values.
+    /// Whether a configuration gives values to the specification's parameters.
     is_configured: bool,
     locations: Vec<SmolStr>,
     library: library::Part,
     names: Vec<SmolStr>,
-    /// The fields that included texts declare.
+    /// The record fields that the included files declare.
     fields: Fields,
 }
 
@@ -57,14 +57,15 @@ pub struct Typed<'t> {
 }
 
 impl<'t> Typed<'t> {
-    /// A text that is parsed as a whole.
+    /// Creates an entry that is parsed in full and begins at the input line `line`.
     pub fn whole(text: &'t str, line: u32) -> Self {
         Self { text, line, start: 0, end: text.len() }
     }
 
-    /// The text as diagnostics show it, after empty lines for the earlier input, and the text to
-    /// parse, in which everything outside the byte range is blank.
-    fn source(&self) -> (String, String) {
+    /// Returns two versions of the entry, both preceded by one empty line for each earlier input
+    /// line: the text that diagnostics show, and the text to parse, which is blank outside the byte
+    /// range.
+    fn shown_and_parsed_text(&self) -> (String, String) {
         let lines = "\n".repeat(self.line.saturating_sub(1) as usize);
         let read = self.text.get(self.start..self.end).unwrap_or_default();
         let blanks = " ".repeat(self.start);
@@ -75,9 +76,9 @@ impl<'t> Typed<'t> {
 /// The result of an entry, with its diagnostics.
 #[derive(Debug)]
 pub struct Answer<T> {
-    /// The texts that diagnostics and trees refer to.
+    /// The source files that the diagnostics and the trees refer to.
     pub sources: SourceMap,
-    /// All diagnostics of the entry, in the order of their places.
+    /// All diagnostics of the entry, ordered by source location.
     pub diagnostics: Vec<Diagnostic>,
     /// The result; `None` if a diagnostic is an error.
     pub result: Option<T>,
@@ -103,27 +104,28 @@ pub struct Question {
     pub locations: Vec<(ParamId, SmolStr)>,
     /// The number of parameters that belong to the specification; they come first.
     params: usize,
-    /// Whether a configuration gives them values.
+    /// Whether a configuration gives values to the specification's parameters.
     is_configured: bool,
 }
 
 impl Question {
-    /// The type of the expression, as evml text.
-    pub fn ty(&self) -> String {
+    /// Returns the type of the expression in evml syntax.
+    pub fn format_type(&self) -> String {
         self.hir.types.show(self.hir[self.asked].scheme.ty)
     }
 
-    /// An error for each parameter without a value that the evaluation needs.
-    pub fn valueless(&self) -> Vec<Diagnostic> {
-        valueless::find(self)
+    /// Returns an error for each parameter that evaluating the expression needs but that has no
+    /// value.
+    pub fn unset_parameter_errors(&self) -> Vec<Diagnostic> {
+        valueless::find_unset_parameters(self)
     }
 }
 
 impl<'l> Toplevel<'l> {
-    /// Starts after a specification without errors that `loader` has loaded.
+    /// Creates a session for the error-free specification `analysis`, which `loader` has loaded.
     pub fn new(loader: &'l dyn Loader, analysis: &Analysis) -> Self {
         let mut sources = analysis.sources.clone();
-        let library = library::whole(library::add(&mut sources));
+        let library = library::parse_whole_library(library::add_to_sources(&mut sources));
         let mut toplevel = Self {
             loader,
             sources,
@@ -137,7 +139,7 @@ impl<'l> Toplevel<'l> {
             names: Vec::new(),
             fields: analysis.fields.clone(),
         };
-        toplevel.look_around();
+        toplevel.refresh_scope();
         toplevel
     }
 
@@ -153,14 +155,14 @@ impl<'l> Toplevel<'l> {
         let locations =
             configuration.places.locations.iter().map(|location| (&*location.name).into());
         self.locations = locations.collect();
-        self.look_around();
+        self.refresh_scope();
     }
 
     /// Brings a location into scope.
     pub fn add_location(&mut self, name: &str) {
         if !self.locations.iter().any(|known| known == name) {
             self.locations.push(name.into());
-            self.look_around();
+            self.refresh_scope();
         }
     }
 
@@ -183,20 +185,21 @@ impl<'l> Toplevel<'l> {
         })
     }
 
-    /// Analyses expressions and declarations, which `;;` separates. Declarations without errors
-    /// remain in scope.
-    pub fn enter(&mut self, typed: &Typed<'_>) -> Vec<Answer<Meaning>> {
-        let (mut sources, file, read) = self.open(typed);
+    /// Analyses the expressions and declarations in `typed`, which `;;` separates, and returns one
+    /// answer for each. Declarations without errors remain in scope.
+    pub fn analyse_entries(&mut self, typed: &Typed<'_>) -> Vec<Answer<Meaning>> {
+        let (mut sources, file, read) = self.sources_with_entry(typed);
         let mut answers = Vec::new();
         let mut declared = 0;
         for (entry, found) in parse_entries(&self.items(), &self.fields, file, &read) {
             answers.push(match entry {
                 Entry::Expr(expr) => {
-                    let answer = self.ask(sources.clone(), file, found, Asked::Expr(&expr));
+                    let answer =
+                        self.analyse_query(sources.clone(), file, found, Asked::Expr(&expr));
                     answer.map(|question| Meaning::Expr(question.into()))
                 }
                 Entry::Program(program) => {
-                    let answer = self.declare(&sources, file, found, program);
+                    let answer = self.add_declarations(&sources, file, found, program);
                     if answer.result.is_some() {
                         sources = answer.sources.clone();
                     }
@@ -212,39 +215,41 @@ impl<'l> Toplevel<'l> {
         answers
     }
 
-    /// Analyses an expression.
-    pub fn expr(&self, typed: &Typed<'_>) -> Answer<Question> {
-        let (sources, file, read) = self.open(typed);
-        let (expr, found) = self.only_expr(file, &read, typed);
-        self.ask(sources, file, found, Asked::Expr(&expr))
+    /// Parses and type-checks `typed` as a single expression.
+    pub fn analyse_expr(&self, typed: &Typed<'_>) -> Answer<Question> {
+        let (sources, file, read) = self.sources_with_entry(typed);
+        let (expr, found) = self.parse_single_expr(file, &read, typed);
+        self.analyse_query(sources, file, found, Asked::Expr(&expr))
     }
 
-    /// The main class of the specification; `None` if it has none.
+    /// Analyses the specification's main class as an expression to evaluate. Returns `None` if
+    /// there is no main class.
     pub fn main(&self) -> Option<Answer<Question>> {
         let main = self.program.main.as_ref()?;
-        Some(self.ask(self.sources.clone(), main.span.file, Vec::new(), Asked::Main))
+        Some(self.analyse_query(self.sources.clone(), main.span.file, Vec::new(), Asked::Main))
     }
 
-    /// Analyses a message: its name or header, followed by the body, which is `()` if omitted.
-    pub fn message(&self, typed: &Typed<'_>) -> Answer<Question> {
-        let (sources, file, read) = self.open(typed);
-        let (tokens, _) = evc_syntax::tokens(file, &read);
+    /// Parses and type-checks `typed` as a message: its name or header, followed by the body, which
+    /// is `()` if omitted.
+    pub fn analyse_message(&self, typed: &Typed<'_>) -> Answer<Question> {
+        let (sources, file, read) = self.sources_with_entry(typed);
+        let (tokens, _) = evc_syntax::classify_tokens(file, &read);
         let nothing = (Span::new(file, read.len() as u32, read.len() as u32), "");
         let (head, kind) = tokens.first().copied().unwrap_or(nothing);
         let (before, after) = read.split_at_checked(head.end as usize).unwrap_or((&read, ""));
         let (body, found) = if tokens.len() > 1 {
-            self.only_expr(file, &format!("{}{after}", blank(before)), typed)
+            self.parse_single_expr(file, &format!("{}{after}", blank_out(before)), typed)
         } else {
             (ast::Expr { kind: ast::ExprKind::Unit, span: head }, Vec::new())
         };
         match kind {
             "name" | "word" => {
                 let name = ast::Name { text: sources.text(head).into(), span: head };
-                self.ask(sources, file, found, Asked::Named(&name, &body))
+                self.analyse_query(sources, file, found, Asked::Named(&name, &body))
             }
             "token-list" => {
-                let header = self.only_expr(file, before, typed).0;
-                self.ask(sources, file, found, Asked::Headed(&header, &body))
+                let header = self.parse_single_expr(file, before, typed).0;
+                self.analyse_query(sources, file, found, Asked::Headed(&header, &body))
             }
             _ => {
                 let wrong = Diagnostic::error(codes::SYNTAX, head, "this is not a message");
@@ -255,22 +260,22 @@ impl<'l> Toplevel<'l> {
         }
     }
 
-    /// All declarations that precede the next entry.
+    /// Returns the declarations of the specification, followed by those entered so far.
     pub fn items(&self) -> Vec<Item> {
         self.program.items.iter().chain(&self.typed).cloned().collect()
     }
 
-    /// Adds an entered text to the sources. Returns the sources, the id of the text, and the text
-    /// to parse.
-    fn open(&self, typed: &Typed<'_>) -> (SourceMap, FileId, String) {
-        let (shown, read) = typed.source();
+    /// Adds the entry `typed` to a copy of the sources. Returns that copy, the entry's file ID and
+    /// the text to parse.
+    fn sources_with_entry(&self, typed: &Typed<'_>) -> (SourceMap, FileId, String) {
+        let (shown, read) = typed.shown_and_parsed_text();
         let mut sources = self.sources.clone();
         let file = sources.add(TYPED, shown);
         (sources, file, read)
     }
 
-    /// Parses a text that must be a single expression.
-    fn only_expr(
+    /// Parses `text`, and reports a syntax error unless it is a single expression.
+    fn parse_single_expr(
         &self,
         file: FileId,
         text: &str,
@@ -293,8 +298,9 @@ impl<'l> Toplevel<'l> {
         }
     }
 
-    /// Analyses an expression to evaluate.
-    fn ask(
+    /// Type-checks the query `asked` after all declarations so far, unless its parser diagnostics
+    /// `found` contain an error.
+    fn analyse_query(
         &self,
         mut sources: SourceMap,
         file: FileId,
@@ -303,7 +309,8 @@ impl<'l> Toplevel<'l> {
     ) -> Answer<Question> {
         let mut result = None;
         if !found.iter().any(Diagnostic::is_error) {
-            let (continued, more) = self.analyse(&mut sources, file, &self.typed, Some(asked));
+            let (continued, more) =
+                self.analyse_session(&mut sources, file, &self.typed, Some(asked));
             found.extend(more);
             result = continued.asked.map(|asked| {
                 let Continued { hir, locations, .. } = continued;
@@ -314,8 +321,9 @@ impl<'l> Toplevel<'l> {
         Answer::new(sources, found, result)
     }
 
-    /// Analyses declarations, and keeps them if they have no errors.
-    fn declare(
+    /// Analyses the entered declarations `program`, and keeps them in scope if they have no errors.
+    /// The result lists their names and types.
+    fn add_declarations(
         &mut self,
         sources: &SourceMap,
         file: FileId,
@@ -323,12 +331,12 @@ impl<'l> Toplevel<'l> {
         program: Program,
     ) -> Answer<String> {
         let mut sources = sources.clone();
-        found.extend(misplaced(&program));
+        found.extend(misplaced_declaration_errors(&program));
         let mut lines = None;
         if !found.iter().any(Diagnostic::is_error) {
             let typed: Vec<Item> = self.typed.iter().cloned().chain(program.items).collect();
             let before = sources.clone();
-            let (continued, more) = self.analyse(&mut sources, file, &typed, None);
+            let (continued, more) = self.analyse_session(&mut sources, file, &typed, None);
             found.extend(more);
             if !found.iter().any(Diagnostic::is_error) {
                 (self.typed, self.sources, self.names) = (typed, before, continued.names);
@@ -338,16 +346,17 @@ impl<'l> Toplevel<'l> {
         Answer::new(sources, found, lines)
     }
 
-    /// Updates the names and fields in scope.
-    fn look_around(&mut self) {
+    /// Recomputes the value names and record fields that are in scope.
+    fn refresh_scope(&mut self) {
         let mut sources = self.sources.clone();
-        self.names = self.analyse(&mut sources, FileId(0), &self.typed, None).0.names;
+        self.names = self.analyse_session(&mut sources, FileId(0), &self.typed, None).0.names;
         let all = Program { items: self.items(), ..self.program.clone() };
-        self.fields = include::load(self.loader, &mut sources, &all).fields;
+        self.fields = include::load_includes(self.loader, &mut sources, &all).fields;
     }
 
-    /// Analyses everything together. Of the diagnostics of earlier texts, only errors are kept.
-    fn analyse(
+    /// Analyses the specification, the entered `items` and the query `asked` together. Of the
+    /// diagnostics outside `file`, only errors are kept.
+    fn analyse_session(
         &self,
         sources: &mut SourceMap,
         file: FileId,
@@ -355,10 +364,10 @@ impl<'l> Toplevel<'l> {
         asked: Option<Asked<'_>>,
     ) -> (Continued, Vec<Diagnostic>) {
         let all = Program { items: [&self.program.items, items].concat(), ..self.program.clone() };
-        let mut included = include::load(self.loader, sources, &all);
+        let mut included = include::load_includes(self.loader, sources, &all);
         let own = all.items.iter().chain(&all.properties).map(|item| item.span.file);
         let main = all.main.iter().map(|main| main.span.file);
-        included.spare_imports(sources, own.chain(main).chain([file]));
+        included.exempt_from_imports(sources, own.chain(main).chain([file]));
         let others = Others { library: self.library.as_library(), includes: &included.texts };
         let types = &self.types[..];
         let locations = &self.locations[..];
@@ -374,7 +383,7 @@ impl<'l> Toplevel<'l> {
 impl<T> Answer<T> {
     fn new(sources: SourceMap, mut diagnostics: Vec<Diagnostic>, result: Option<T>) -> Self {
         diagnostics.sort_by_key(|finding| finding.primary.span);
-        let result = result.filter(|_| !diagnostics.iter().any(Diagnostic::is_error));
+        let result = if diagnostics.iter().any(Diagnostic::is_error) { None } else { result };
         Self { sources, diagnostics, result }
     }
 
@@ -384,8 +393,9 @@ impl<T> Answer<T> {
     }
 }
 
-/// Errors for declarations that only the specification itself may contain.
-fn misplaced(program: &Program) -> Vec<Diagnostic> {
+/// Returns an error if the entered `program` has a main class or a specification name, which only
+/// the specification's file may contain.
+fn misplaced_declaration_errors(program: &Program) -> Vec<Diagnostic> {
     let main = program.main.as_ref().map(|main| (main.span, "main class"));
     let name = program.name.as_ref().map(|name| (name.span, "name"));
     let wrong = |(span, what)| {
@@ -396,8 +406,8 @@ fn misplaced(program: &Program) -> Vec<Diagnostic> {
     main.into_iter().chain(name).map(wrong).collect()
 }
 
-/// Replaces each byte of a text by a blank, except line breaks.
-fn blank(text: &str) -> String {
+/// Replaces each byte of `text` by a space, except line breaks.
+fn blank_out(text: &str) -> String {
     text.bytes().map(|byte| if byte == b'\n' { '\n' } else { ' ' }).collect()
 }
 

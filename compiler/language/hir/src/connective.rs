@@ -15,7 +15,7 @@ pub enum Connective {
     Iff,
 }
 
-/// The spelling of a conjunction or disjunction. It decides the type, but not the truth value.
+/// The syntax of a conjunction or disjunction. It determines the type, but not the truth value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Spelling {
     /// `&` and `or`, of type `Bool`. The second operand is evaluated only if the first one does not
@@ -31,7 +31,7 @@ impl Connective {
     /// `or`
     pub const BOOLEAN_OR: Self = Self::Or(Spelling::Boolean);
 
-    /// Whether it connects booleans, and so has a value at run time.
+    /// Returns whether the operands are booleans, so that the connective has a value at run time.
     pub fn is_boolean(self) -> bool {
         matches!(self, Self::BOOLEAN_AND | Self::BOOLEAN_OR)
     }

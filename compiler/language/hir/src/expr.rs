@@ -1,4 +1,4 @@
-//! Expressions and patterns, with their types and places.
+//! Expressions and patterns, with their types and source locations.
 
 use evc_base::Span;
 use evc_syntax::ast::{ClassForm, Quantifier, StateKind};
@@ -8,14 +8,14 @@ use crate::connective::Connective;
 use crate::ids::{ConstantId, DefId, LocalId, MessageId, ParamId};
 use crate::ty::{TyId, TypeDefId};
 
-/// A pattern with its type and place.
+/// A pattern with its type and source location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Pat {
     /// Its form.
     pub kind: PatKind,
-    /// The type of what it takes apart.
+    /// The type of the values that it matches.
     pub ty: TyId,
-    /// Its place.
+    /// Its source location.
     pub span: Span,
 }
 
@@ -24,15 +24,15 @@ pub struct Pat {
 pub enum PatKind {
     /// Matches anything.
     Wild,
-    /// Names what it matches.
+    /// Binds the matched value to a variable.
     Var(LocalId),
     /// Matches `()`.
     Unit,
-    /// Takes a product apart; the last pattern takes all remaining components.
+    /// Destructures a product. The last pattern matches all remaining components.
     Tuple(Vec<Pat>),
-    /// Takes some fields of a record.
+    /// Destructures some fields of a record.
     Record(Vec<(SmolStr, Pat)>),
-    /// Matches one integer; like all following forms, only in `case`.
+    /// Matches one integer. This form and all following forms occur only in `case`.
     Int(i64),
     /// Matches `true` or `false`.
     Bool(bool),
@@ -44,45 +44,46 @@ pub enum PatKind {
     Inl(Box<Pat>),
     /// Matches `inr p`.
     Inr(Box<Pat>),
-    /// Matches a data constructor, by its place among those of its type.
+    /// Matches a data constructor, identified by its type and its index in that type.
     Constructor(TypeDefId, u32, Box<Pat>),
     /// Matches the empty list.
     Nil,
-    /// Matches a list with a first element.
+    /// Matches the head and the tail of a non-empty list.
     Cons(Box<Pat>, Box<Pat>),
 }
 
-/// An expression with its type and place.
+/// An expression with its type and source location.
 ///
-/// Equality and order are those of copies: they also compare places and the ids of types.
+/// Equality and order also compare source locations and type ids, so only exact copies are equal.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Expr {
     /// Its form.
     pub kind: ExprKind,
     /// Its type.
     pub ty: TyId,
-    /// Its place.
+    /// Its source location.
     pub span: Span,
 }
 
-/// The components of a message declaration that are values.
+/// The values that a message declaration introduces, such as `m'base` and `m'send`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Component {
     /// `m'base`: the class of its bodies.
     Base,
-    /// `m'send`: location, body to instruction.
+    /// `m'send`: builds a send instruction from a location and a body.
     Send,
-    /// `m''send`: delay in milliseconds, location, body to instruction.
+    /// `m''send`: builds a send instruction from a delay in milliseconds, a location and a body.
     SendAfter,
-    /// `m'broadcast`: locations, body to a bag of instructions.
+    /// `m'broadcast`: builds a bag of send instructions from locations and a body.
     Broadcast,
-    /// `m''broadcast`: delay in milliseconds, locations, body to a bag of instructions.
+    /// `m''broadcast`: builds a bag of send instructions from a delay in milliseconds, locations
+    /// and a body.
     BroadcastAfter,
     /// `m'verify`: the class of its bodies in authentic messages.
     Verify,
-    /// `m'sign`: location, body to an authentic instruction.
+    /// `m'sign`: builds an authentic send instruction from a location and a body.
     Sign,
-    /// `m'bsign`: locations, body to a bag of authentic instructions.
+    /// `m'bsign`: builds a bag of authentic send instructions from locations and a body.
     SignAll,
 }
 
@@ -143,9 +144,9 @@ pub enum Builtin {
     Cons,
     /// `++`
     Append,
-    /// `(op =)`: the decider of the type it has here
+    /// `(op =)`: the equality decider for the type at which it is used
     Decider,
-    /// `eqof`: the function of a decider
+    /// `eqof`: the equality function of a decider
     EqualBy,
     /// `not`, of propositions
     Negation,
@@ -162,9 +163,10 @@ pub enum Builtin {
 pub enum DataFunction {
     /// `C`: builds a value.
     Build,
-    /// `is_C`: whether a value was built by it.
+    /// `is_C`: tests whether `C` built a value.
     Test,
-    /// `get_C`: its argument; a fault if another constructor built the value.
+    /// `get_C`: returns the argument of `C`, and fails at run time if another constructor built the
+    /// value.
     Get,
 }
 
@@ -205,15 +207,18 @@ pub enum Operation {
 }
 
 /// The forms of expression.
+///
+/// The macros after this type name groups of forms. A new form breaks every exhaustive `match`,
+/// unless it joins a group. So check each use of a group before you add a form to it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ExprKind {
-    /// A local variable, with the instances of its generic types.
+    /// A local variable, with the type arguments for its generic variables.
     Local(LocalId, Vec<TyId>),
-    /// A top-level definition, with the instances of its generic types.
+    /// A top-level definition, with the type arguments for its generic variables.
     Global(DefId, Vec<TyId>),
     /// A value parameter.
     Param(ParamId),
-    /// A constant, with the instances of its generic types.
+    /// A constant, with the type arguments for its generic variables.
     Constant(ConstantId, Vec<TyId>),
     /// A built-in function.
     Builtin(Builtin),
@@ -243,9 +248,9 @@ pub enum ExprKind {
     Tuple(Vec<Expr>),
     /// A record: the values of its fields, in the order of its type.
     Record(Vec<Expr>),
-    /// `{r with f := a}`: a record with other values in some fields.
+    /// `{r with f := a}`: a copy of a record with new values in some fields.
     Update(Box<Expr>, Vec<(SmolStr, Expr)>),
-    /// `r.f`: a field of a record, or of the content of a signed one.
+    /// `r.f`: a field of a record or of a signed record.
     Access(Box<Expr>, SmolStr),
     /// The list of the values that a generator takes from a [`Source`](crate::Source).
     Elements(Box<Expr>),
@@ -266,15 +271,15 @@ pub enum ExprKind {
     Lambda(Box<Pat>, Box<Expr>),
     /// A local definition.
     Let(Box<Pat>, Box<Expr>, Box<Expr>),
-    /// A local recursive function, which its value and the body may use.
+    /// A local recursive function, which is in scope in its own value and in the body.
     LetRec(LocalId, Box<Expr>, Box<Expr>),
     /// A conditional; only the chosen branch is evaluated.
     If(Box<Expr>, Box<Expr>, Box<Expr>),
-    /// A choice by patterns; the first match is chosen, and there always is one.
+    /// A `case` expression. The first arm that matches is chosen, and the arms are exhaustive.
     Case(Box<Expr>, Vec<(Pat, Expr)>),
     /// `f o (X1, …, Xn)`, with `Prior(self)` if it is the last component.
     Compose(Box<Expr>, Vec<Expr>, Option<SelfReference>),
-    /// `F O (X1, …, Xn)`: the function gets the bags.
+    /// `F O (X1, …, Xn)`: the function receives the whole bag of each class.
     ComposeBags(Box<Expr>, Vec<Expr>),
     /// `State (i, t1, X1, …)` or `Memory (i, t1, X1, …)`, with its reset if it is volatile.
     State(StateKind, Box<Expr>, Vec<(Expr, Expr)>, Option<Box<Reset>>),
@@ -316,36 +321,120 @@ pub enum ExprKind {
     Error,
 }
 
+/// Expands to a pattern for a literal: `()`, a boolean, a number, a string or a token. Its value is
+/// in the expression itself.
+#[macro_export]
+macro_rules! literal {
+    () => {
+        $crate::ExprKind::Int(_)
+            | $crate::ExprKind::Real(_)
+            | $crate::ExprKind::Bool(_)
+            | $crate::ExprKind::Unit
+            | $crate::ExprKind::Str(_)
+            | $crate::ExprKind::Tok(_)
+    };
+}
+
+/// Expands to a pattern for a name that is built in or comes from a top-level declaration. It has
+/// no subexpressions, and its meaning depends on no local variable.
+#[macro_export]
+macro_rules! global_name {
+    () => {
+        $crate::ExprKind::Global(..)
+            | $crate::ExprKind::Param(_)
+            | $crate::ExprKind::Constant(..)
+            | $crate::ExprKind::Builtin(_)
+            | $crate::ExprKind::Component(..)
+            | $crate::ExprKind::Data(..)
+            | $crate::ExprKind::Abstract(..)
+    };
+}
+
+/// Expands to a pattern for a tuple, a record, a list or a bag that is written part by part. Its
+/// value consists of the values of its subexpressions.
+#[macro_export]
+macro_rules! aggregate {
+    () => {
+        $crate::ExprKind::Tuple(_)
+            | $crate::ExprKind::Record(_)
+            | $crate::ExprKind::List(_)
+            | $crate::ExprKind::Bag(_)
+    };
+}
+
+/// Expands to a pattern for a conversion, which presents the contents of its only operand as a
+/// list, a bag or an `Int`.
+#[macro_export]
+macro_rules! conversion {
+    () => {
+        $crate::ExprKind::Elements(_) | $crate::ExprKind::ToBag(_) | $crate::ExprKind::ToInt(_)
+    };
+}
+
+/// Expands to a pattern for a combinator of event classes, including `Null`. Its value is always a
+/// class. A base class is a name instead, and `classrec` defines a function.
+#[macro_export]
+macro_rules! class_combinator {
+    () => {
+        $crate::ExprKind::Compose(..)
+            | $crate::ExprKind::ComposeBags(..)
+            | $crate::ExprKind::State(..)
+            | $crate::ExprKind::Parallel(..)
+            | $crate::ExprKind::At(..)
+            | $crate::ExprKind::Delegate(..)
+            | $crate::ExprKind::Until(..)
+            | $crate::ExprKind::Default(..)
+            | $crate::ExprKind::Otherwise(..)
+            | $crate::ExprKind::Form(..)
+            | $crate::ExprKind::Null
+            | $crate::ExprKind::Simulated(..)
+    };
+}
+
+/// Expands to a pattern for a form from which propositions are built: a boolean as a proposition, a
+/// connective, a quantifier or an observation. A connective may also join booleans.
+#[macro_export]
+macro_rules! logical_form {
+    () => {
+        $crate::ExprKind::Holds(_)
+            | $crate::ExprKind::Logic(..)
+            | $crate::ExprKind::Quantified(..)
+            | $crate::ExprKind::Observes(..)
+    };
+}
+
 /// `Prior(self)` as the last component of a composition.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct SelfReference {
     /// The value before the first one: a function from the location to a bag.
     pub default: Option<Box<Expr>>,
-    /// Its place.
+    /// Its source location.
     pub span: Span,
 }
 
-/// The effect of a restart on a volatile state. It precedes the event, so the transitions and the
-/// `Memory` get its result.
+/// The effect of a restart on a volatile state. The reset precedes the event, so the transitions
+/// and the `Memory` see the state after the reset.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Reset {
     /// The base class of the input for a restart.
     pub restart: Expr,
     /// The volatile fields; `None` if the whole state is volatile.
     pub fields: Option<Vec<SmolStr>>,
-    /// The function of the location and the state that gives these parts their first values.
+    /// The function that takes the location and the state, and resets the volatile parts to their
+    /// initial values.
     pub function: Expr,
-    /// Whether the layout of stored states counts the reset as one more transition. It does unless
-    /// the class of a transition reads the restart. Data folders depend on this rule.
+    /// Whether the layout of stored states counts the reset as an extra transition. This is true
+    /// unless the class of a transition reads the restart. Existing data directories depend on this
+    /// rule.
     pub counts_in_layout: bool,
 }
 
 impl Reset {
-    /// The input for a restart.
+    /// Returns the input message that signals a restart.
     ///
     /// # Panics
-    /// If [`Self::restart`] is no base class.
-    pub fn message(&self) -> MessageId {
+    /// If [`Self::restart`] is not a base class.
+    pub fn restart_message(&self) -> MessageId {
         let ExprKind::Component(id, _) = self.restart.kind else { panic!("it is a base class") };
         id
     }
@@ -354,15 +443,15 @@ impl Reset {
 /// The name that `letrec` gives a function.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum FunctionName {
-    /// That of a definition.
+    /// The name of a top-level definition.
     Global(DefId),
-    /// That of a local function.
+    /// The name of a local function.
     Local(LocalId),
 }
 
 impl FunctionName {
-    /// Whether an expression is this name.
-    pub fn is(self, expr: &Expr) -> bool {
+    /// Returns whether `expr` is a reference to this function.
+    pub fn is_named_by(self, expr: &Expr) -> bool {
         match expr.kind {
             ExprKind::Global(id, _) => self == Self::Global(id),
             ExprKind::Local(id, _) => self == Self::Local(id),
@@ -370,11 +459,11 @@ impl FunctionName {
         }
     }
 
-    /// Whether this name occurs in an expression. A `letrec` is recursive only if its name occurs
+    /// Returns whether this name occurs in `expr`. A `letrec` is recursive only if its name occurs
     /// in its function; otherwise it means the same as a `let`.
     pub fn occurs_in(self, expr: &Expr) -> bool {
-        let mut found = self.is(expr);
-        expr.each_child(&mut |child| found = found || self.occurs_in(child));
+        let mut found = self.is_named_by(expr);
+        expr.for_each_child(&mut |child| found = found || self.occurs_in(child));
         found
     }
 }

@@ -1,5 +1,5 @@
-//! Instances of generic definitions. A claim needs them, because the type of a variable says over
-//! which values it ranges.
+//! Instantiates generic definitions. Claims need this, because the type of a quantified variable
+//! determines the values that it ranges over.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::mem::take;
@@ -7,8 +7,8 @@ use std::mem::take;
 use crate::ty::{GenericId, TyId, View};
 use crate::{DefId, DefKind, Expr, ExprKind, Hir, LocalId, PatKind};
 
-/// The maximum number of parts that a definition may have for its uses to be replaced by instances.
-/// Without a limit, definitions that use each other could grow exponentially.
+/// The maximum number of subexpressions that a definition may have for its uses to be replaced by
+/// instances. Without a limit, definitions that use each other could grow exponentially.
 const PARTS_MAX: usize = 10_000;
 
 impl Hir {
@@ -46,38 +46,41 @@ impl Hir {
         self.properties = properties;
     }
 
-    /// Whether an expression of moderate size quantifies over or observes a generic type.
+    /// Returns whether `expr` quantifies over or observes a generic type, and has at most
+    /// `PARTS_MAX` subexpressions.
     fn has_generic_proposition(&self, expr: &Expr) -> bool {
         let is_open = |view: View<'_>| matches!(view, View::Generic(_));
         let mut parts = 0;
         let mut found = false;
-        expr.each(&mut |part| {
+        expr.for_each_subexpr(&mut |part| {
             parts += 1;
             found |= match &part.kind {
                 ExprKind::Quantified(_, ids, _) => {
-                    ids.iter().any(|id| self.types.any(self[*id].scheme.ty, &is_open))
+                    ids.iter().any(|id| self.types.any_part(self[*id].scheme.ty, &is_open))
                 }
-                ExprKind::Observes(_, value, _) => self.types.any(value.ty, &is_open),
+                ExprKind::Observes(_, value, _) => self.types.any_part(value.ty, &is_open),
                 _ => false,
             };
         });
         found && parts <= PARTS_MAX
     }
 
-    /// Replaces the uses of some definitions by their instances.
+    /// Replaces each use of one of `defs` in `expr` by the definition's body, instantiated at the
+    /// types of that use.
     fn instantiate_uses(&mut self, defs: &BTreeSet<DefId>, expr: &mut Expr) {
-        expr.each_mut(&mut |part| {
+        expr.for_each_subexpr_mut(&mut |part| {
             if matches!(part.kind, ExprKind::Global(id, _) if defs.contains(&id)) {
-                *part = self.with_instance(part);
+                *part = self.instantiate_head(part);
             }
         });
     }
 
-    /// An application in which a generic definition at the head is replaced by its instance.
-    pub fn with_instance(&mut self, expr: &Expr) -> Expr {
+    /// If the head of the application `expr` is a generic definition other than a `letrec`,
+    /// replaces the head by its instantiated body. Otherwise returns a copy of `expr`.
+    pub fn instantiate_head(&mut self, expr: &Expr) -> Expr {
         match &expr.kind {
             ExprKind::Apply(function, arg) => Expr {
-                kind: ExprKind::Apply(self.with_instance(function).into(), arg.clone()),
+                kind: ExprKind::Apply(self.instantiate_head(function).into(), arg.clone()),
                 ..*expr
             },
             ExprKind::Global(id, types)
@@ -95,7 +98,8 @@ impl Hir {
     }
 }
 
-/// Replaces the local variables of an expression by copies that have the types of an instance.
+/// Replaces the local variables of `expr` by fresh copies, and applies the substitution `types` to
+/// their types.
 fn copy_locals(hir: &mut Hir, expr: &mut Expr, types: &BTreeMap<GenericId, TyId>) {
     let mut copies = BTreeMap::new();
     let mut replace = |id: &mut LocalId| {
@@ -106,8 +110,8 @@ fn copy_locals(hir: &mut Hir, expr: &mut Expr, types: &BTreeMap<GenericId, TyId>
             LocalId(hir.locals.len() as u32 - 1)
         });
     };
-    expr.each_mut(&mut |part| {
-        part.each_pattern_mut(&mut |pat| {
+    expr.for_each_subexpr_mut(&mut |part| {
+        part.for_each_pattern_mut(&mut |pat| {
             if let PatKind::Var(id) = &mut pat.kind {
                 replace(id);
             }

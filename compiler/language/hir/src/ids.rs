@@ -1,4 +1,4 @@
-//! The numbers by which trees refer to declarations.
+//! The ids by which trees refer to declarations.
 
 macro_rules! ids {
     ($($(#[$doc:meta])* $name:ident;)*) => {$(

@@ -1,8 +1,8 @@
 //! The typed, resolved tree.
 //!
 //! Names are resolved to ids, operators are applications, functions of several arguments are nested
-//! lambdas, and every expression has its type in [`Hir::types`]. Syntactic sugar is gone. Event
-//! classes are still there, because the reference evaluator reads their equations from this tree.
+//! lambdas, and every expression has its type in [`Hir::types`]. Syntactic sugar is expanded. Event
+//! classes remain, because the reference interpreter reads their equations from this tree.
 
 mod connective;
 mod expr;
@@ -38,7 +38,7 @@ pub use crate::ty::TypeDefId;
 use crate::ty::{Con, Record, Scheme, TyId, Types, View};
 pub use crate::walk::BinderRef;
 
-/// A whole specification, with all that it includes.
+/// A whole specification, together with the specifications that it includes.
 ///
 /// Declarations of included specifications are in the same lists as the specification's own: value
 /// parameters have become definitions of their arguments, type parameters are replaced by their
@@ -53,14 +53,14 @@ pub struct Hir {
     pub params: Vec<Param>,
     /// The declared types.
     pub type_defs: Vec<TypeDef>,
-    /// The abbreviations of types, in order: first those of the library.
+    /// The type abbreviations in order of declaration, starting with the library's.
     pub abbreviations: Vec<Abbreviation>,
-    /// The constants: those of the library are its primitives, which engines know by name; others
-    /// have no value.
+    /// The constants. The library's constants are primitives that engines implement by name; other
+    /// constants have no value.
     pub constants: Vec<Constant>,
     /// The messages.
     pub messages: Vec<Message>,
-    /// The top-level definitions, in order: first those of the library.
+    /// The top-level definitions in order of declaration, starting with the library's.
     pub defs: Vec<Def>,
     /// How many of the definitions belong to the library.
     pub library: usize,
@@ -78,29 +78,30 @@ pub struct Hir {
     pub predicates: Vec<Expr>,
     /// The main class.
     pub main: Option<Expr>,
-    /// When actions may happen, in order.
+    /// The `enable` declarations, which say when actions may happen, in source order.
     pub enables: Vec<Enable>,
-    /// How parts get their values from another version, in order.
+    /// The `carry` declarations, which say how states are migrated from another version, in source
+    /// order.
     pub carries: Vec<Carry>,
     /// The specifications that this one refines, in order.
     pub refinements: Vec<Refinement>,
-    /// The meaning of every name in the texts of the specification and its includes, in no
-    /// particular order. Engines do not need it; editors do.
+    /// What each name refers to in the source files of the specification and its includes, in no
+    /// particular order. Only editors need this list.
     pub uses: Vec<Use>,
 }
 
 impl Hir {
-    /// Whether an `enable` says when an action may happen.
-    pub fn is_enabled(&self, action: MessageId) -> bool {
+    /// Returns whether `action` has an `enable` declaration.
+    pub fn has_enable(&self, action: MessageId) -> bool {
         self.enables.iter().any(|enable| enable.action == action)
     }
 
-    /// Whether an `enable` of the action has a range, `after t..u`.
-    pub fn has_range(&self, action: MessageId) -> bool {
+    /// Returns whether an `enable` of `action` has a range of delays, `after t..u`.
+    pub fn has_delay_range(&self, action: MessageId) -> bool {
         self.enables.iter().any(|enable| enable.action == action && enable.after.len() > 1)
     }
 
-    /// Whether an action is a deadline: its only `enable` has `within`.
+    /// Returns whether `action` is a deadline, which means that its only `enable` has `within`.
     pub fn is_deadline(&self, action: MessageId) -> bool {
         self.enables.iter().any(|enable| enable.action == action && enable.is_deadline)
     }
@@ -110,16 +111,19 @@ impl Hir {
         self.enables.iter().any(|enable| enable.is_deadline)
     }
 
-    /// Whether `Local` occurs in the main class or in a definition.
-    pub fn has_local(&self) -> bool {
+    /// Returns whether the class `Local(X, l, h)` occurs in the main class or in a definition
+    /// outside the library.
+    pub fn uses_local_class(&self) -> bool {
         let mut found = false;
         for expr in self.defs.iter().skip(self.library).map(|def| &def.body).chain(&self.main) {
-            expr.each(&mut |part| found |= matches!(part.kind, ExprKind::Simulated(..)));
+            expr.for_each_subexpr(&mut |part| {
+                found |= matches!(part.kind, ExprKind::Simulated(..))
+            });
         }
         found
     }
 
-    /// Which type of the library a type is, with its arguments.
+    /// If `ty` is a library type such as `Map`, returns that type and its type arguments.
     pub fn library_type(&self, ty: TyId) -> Option<(LibraryType, &[TyId])> {
         let View::Con(Con::Named(id, _), args) = self.types.view(ty) else { return None };
         let TypeDefKind::Constant { library, .. } = self.type_defs.get(id.0 as usize)?.kind else {
@@ -128,49 +132,50 @@ impl Hir {
         Some((library?, args))
     }
 
-    /// The fields that a dot can select from a value of a type: those of a record, or of the
-    /// content of a signed record.
-    pub fn fields(&self, ty: TyId) -> Option<Record<'_>> {
+    /// Returns the fields that `r.f` can select when `r` has type `ty`. The type may be a record or
+    /// a signed record.
+    pub fn selectable_fields(&self, ty: TyId) -> Option<Record<'_>> {
         match self.library_type(ty) {
-            Some((LibraryType::Signed, [content])) => self.types.record(*content),
-            _ => self.types.record(ty),
+            Some((LibraryType::Signed, [content])) => self.types.as_record(*content),
+            _ => self.types.as_record(ty),
         }
     }
 
-    /// The place of a field among the [fields](Self::fields) of a type.
+    /// Returns the index of `field` among the [fields](Self::selectable_fields) of `ty`.
     ///
     /// # Panics
     /// If the type has no such field: a tree without errors uses only fields that exist.
-    pub fn position(&self, ty: TyId, field: &str) -> usize {
-        let position = self.fields(ty).and_then(|record| record.position(field));
+    pub fn field_index(&self, ty: TyId, field: &str) -> usize {
+        let position = self.selectable_fields(ty).and_then(|record| record.field_index(field));
         position.expect("the type checker accepts only fields that exist")
     }
 
-    /// The value of a field, given one value for each field of the record type `ty`.
+    /// Returns the element of `values` that belongs to `field`. `values` has one element for each
+    /// field of the record type `ty`.
     ///
     /// # Panics
-    /// If there is none.
-    pub fn field<'v, T>(&self, ty: TyId, field: &str, values: &'v [T]) -> &'v T {
-        values.get(self.position(ty, field)).expect("a record has a value for each field")
+    /// If `ty` has no such field, or `values` is too short.
+    pub fn field_value<'v, T>(&self, ty: TyId, field: &str, values: &'v [T]) -> &'v T {
+        values.get(self.field_index(ty, field)).expect("a record has a value for each field")
     }
 
-    /// Like [`Self::field`], but mutable.
+    /// Like [`Self::field_value`], but mutable.
     ///
     /// # Panics
-    /// If there is none.
-    pub fn field_mut<'v, T>(&self, ty: TyId, field: &str, values: &'v mut [T]) -> &'v mut T {
-        values.get_mut(self.position(ty, field)).expect("a record has a value for each field")
+    /// If `ty` has no such field, or `values` is too short.
+    pub fn field_value_mut<'v, T>(&self, ty: TyId, field: &str, values: &'v mut [T]) -> &'v mut T {
+        values.get_mut(self.field_index(ty, field)).expect("a record has a value for each field")
     }
 
-    /// The definitions that some expressions use, directly or indirectly.
-    pub fn definitions_in<'h>(
+    /// Returns the definitions that `exprs` use, directly or indirectly.
+    pub fn definitions_used_by<'h>(
         &'h self,
         exprs: impl IntoIterator<Item = &'h Expr>,
     ) -> BTreeSet<DefId> {
         let mut found = BTreeSet::new();
         let mut left: Vec<&Expr> = exprs.into_iter().collect();
         while let Some(expr) = left.pop() {
-            expr.each(&mut |part| {
+            expr.for_each_subexpr(&mut |part| {
                 if let ExprKind::Global(id, _) = part.kind
                     && found.insert(id)
                 {
@@ -181,7 +186,7 @@ impl Hir {
         found
     }
 
-    /// The names of the parameters, and then those of the type parameters.
+    /// Returns the names of the value parameters, followed by the names of the type parameters.
     pub fn parameter_names(&self) -> Vec<&str> {
         let defs = self.type_defs.iter();
         let types = defs.filter(|def| matches!(def.kind, TypeDefKind::Parameter { .. }));
@@ -190,20 +195,20 @@ impl Hir {
     }
 }
 
-/// An occurrence of a name in a text, including its declaration.
+/// An occurrence of a name in a source file. The name's declaration is an occurrence too.
 #[derive(Clone, Copy, Debug)]
 pub struct Use {
-    /// Its place.
+    /// The source location of the occurrence.
     pub span: Span,
     /// The declaration that it refers to.
     pub referent: Referent,
-    /// Its declaration, if it is in a text.
+    /// The location of the declaration, if the name is declared in a source file.
     pub place: Option<Span>,
-    /// Its type here, if it is a value.
+    /// The type at this occurrence, if the name denotes a value.
     pub ty: Option<TyId>,
 }
 
-/// The meaning of a name.
+/// What a name refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Referent {
     /// A local variable.
@@ -224,17 +229,17 @@ pub enum Referent {
     Operation,
     /// A type, or a function of an abstract type.
     Type,
-    /// A parameter of an included text, where it gets its argument.
+    /// A parameter of an included specification, at the point where it receives its argument.
     Argument,
     /// A field of a record.
     Field,
     /// A property.
     Property,
-    /// An included text.
+    /// An included specification.
     Include,
     /// A name that the language defines.
     Builtin,
-    /// A name whose declaration has an error, or follows later.
+    /// A name whose declaration has an error, or comes later in the file.
     Unread,
 }
 
@@ -276,15 +281,15 @@ pub struct Param {
     pub span: Span,
 }
 
-/// `type T = U`. Types do not mention abbreviations, but each use of one without variables is the
-/// same node of [`Types`].
+/// A type abbreviation, `type T = U`. Abbreviations are expanded in types, but all uses of an
+/// abbreviation without type variables share one node of [`Types`].
 #[derive(Clone, Debug)]
 pub struct Abbreviation {
     /// Its name.
     pub name: SmolStr,
     /// The type that it stands for.
     pub scheme: Scheme,
-    /// The `include` of its text, if it is in an included one.
+    /// The include that declares it, if it is not the specification itself.
     pub include: Option<IncludeId>,
     /// Its documentation comment.
     pub doc: Option<String>,
@@ -312,26 +317,27 @@ pub struct TypeDef {
 pub enum TypeDefKind {
     /// `parameter T : Type`, possibly with the decider that `=` uses.
     Parameter {
-        /// The parameter with the decider; without one, the type has no equality.
+        /// The parameter that decides equality. Without a decider, the type has no equality.
         decider: Option<ParamId>,
     },
     /// `constant T : Type`, possibly with a decider.
     Constant {
         /// The constant that decides its equality.
         decider: Option<ConstantId>,
-        /// Which type of the library it is.
+        /// The library type that it denotes, if any.
         library: Option<LibraryType>,
     },
     /// `data D = C1 of T1 | …`; it has no equality.
     Data(Vec<Constructor>),
-    /// `abstype T = U with …`: `U` as another type, which has no equality.
+    /// `abstype T = U with …`: a distinct type that is represented by `U` and has no equality.
     Abstract(TyId),
-    /// `S'set` of `[set] S : T`: the sets of the implementation, without equality.
+    /// `S'set` of `[set] S : T`: the set type that the implementation provides. It has no equality.
     Set {
         /// The implementation, of type `T set-sig`.
         implementation: Box<Expr>,
     },
-    /// `M'map` of `[map] M : K, V`: the maps of the implementation, without equality.
+    /// `M'map` of `[map] M : K, V`: the map type that the implementation provides. It has no
+    /// equality.
     Map {
         /// The implementation, of type `(K, V) map-sig`.
         implementation: Box<Expr>,
@@ -347,7 +353,7 @@ pub struct Constructor {
     pub name: SmolStr,
     /// The type of its argument.
     pub ty: TyId,
-    /// Whether it is declared without `of`. Its argument is then `()`, which a text may leave out.
+    /// Whether it is declared without `of`. Its argument is then `()`, which may be omitted.
     pub is_constant: bool,
     /// Where its name is declared.
     pub span: Span,
@@ -376,11 +382,12 @@ pub struct Message {
     /// Its direction in the whole system: a message that one specification sends and another
     /// receives is internal.
     pub direction: Direction,
-    /// The texts that declare it as an input. `None` is the specification itself.
+    /// The specifications that declare it as an input. `None` is the including specification
+    /// itself.
     pub input_of: Vec<Option<IncludeId>>,
     /// Its header.
     pub header: Header,
-    /// Its fairness, if it is an action that has to happen in the end.
+    /// Its fairness, if it is an action that must eventually happen.
     pub fairness: Option<Fairness>,
     /// The type of its body.
     pub ty: TyId,
@@ -396,14 +403,14 @@ impl Message {
     /// The header of the input that a node receives when it has restarted with its state.
     pub const RESTARTED: [&str; 2] = ["evc", "restarted"];
 
-    /// Whether it is an action that eventually happens if it stays enabled. A strongly fair one
-    /// does, too.
+    /// Returns whether the message is a weakly or strongly fair action. Either kind eventually
+    /// happens if it stays enabled.
     pub fn is_fair(&self) -> bool {
         self.fairness.is_some()
     }
 }
 
-/// `enable a after t from X`: the action `a` may happen with each value that `X` has.
+/// `enable a after t from X`: the action `a` may happen with each value that `X` produces.
 ///
 /// Its meaning is an axiom: if `a'base` observes `v` at an event, then one of the classes that
 /// enable `a` observes `v` at that event. These classes depend only on earlier events.
@@ -413,10 +420,11 @@ pub struct Enable {
     pub action: MessageId,
     /// The class of the values with which it may happen, of type `T Class` for `action a : T`.
     pub class: Expr,
-    /// The paces in milliseconds, each an `Int`: none, one, or both ends of `after t..u`. Each
-    /// value is offered once for each pace.
+    /// The delays in milliseconds, each an `Int`: none, one, or both ends of `after t..u`. Each
+    /// value is offered once for each delay.
     pub after: Vec<Expr>,
-    /// Whether its one pace follows `within`: the action may be early, but is never late.
+    /// Whether its single delay is written with `within`, so that the action may be early but never
+    /// late.
     pub is_deadline: bool,
     /// The class as formatted evml text.
     pub text: String,
@@ -424,17 +432,17 @@ pub struct Enable {
     pub include: Option<IncludeId>,
     /// Its documentation comment.
     pub doc: Option<String>,
-    /// Where it names the action.
+    /// The location of the action's name in the declaration.
     pub span: Span,
 }
 
-/// `carry X from Old by f`: if the old version has no part for the state of `X`, this state is
-/// `f slf old`, where `old` is the value of that version's part `Old`.
+/// `carry X from Old by f`: migrates a state from an older version. If the old version stores no
+/// state for `X`, the state becomes `f slf old`, where `old` is the value stored as `Old`.
 #[derive(Clone, Debug)]
 pub struct Carry {
-    /// The class whose state gets a value.
+    /// The class whose state is migrated.
     pub part: Expr,
-    /// The name of the old part.
+    /// The name under which the old version stores the state.
     pub from: String,
     /// The function, of type `Loc -> A -> B` for a class of type `B Class`.
     pub by: Option<Expr>,
@@ -443,7 +451,7 @@ pub struct Carry {
 }
 
 impl Carry {
-    /// The expressions in it.
+    /// Returns the class, followed by the migration function if there is one.
     pub fn exprs(&self) -> impl Iterator<Item = &Expr> {
         std::iter::once(&self.part).chain(&self.by)
     }
@@ -480,7 +488,7 @@ pub struct Refinement {
     pub steps: Vec<Step>,
     /// Its documentation comment.
     pub doc: Option<String>,
-    /// Where it names `F`.
+    /// The location of the name `F` in the declaration.
     pub span: Span,
 }
 
@@ -500,14 +508,14 @@ pub struct Step {
     pub class: Expr,
     /// The class as formatted evml text.
     pub text: String,
-    /// Where it names the action.
+    /// The location of the action's name in the step.
     pub span: Span,
 }
 
 /// The header of a message: a list of tokens.
 #[derive(Clone, Debug)]
 pub enum Header {
-    /// Tokens that are literal in the text.
+    /// Tokens that are written as a literal.
     Literal(Vec<SmolStr>),
     /// An expression of type `Tok List` over the parameters.
     Computed(Box<Expr>),
@@ -543,8 +551,8 @@ pub struct Def {
 }
 
 impl Def {
-    /// The name of its declaration. For a state class of a process, this is the name of the
-    /// process.
+    /// Returns the name in the source declaration. For a state class of a process, this is the name
+    /// of the process.
     pub fn declared_name(&self) -> &str {
         match (self.kind, self.name.rsplit_once('\'')) {
             (DefKind::ProcessState, Some((process, _))) => process,
@@ -562,16 +570,16 @@ pub enum DefKind {
     LetRec,
     /// `class`
     Class,
-    /// `class*`: produces at most one value per event, according to its author.
+    /// `class*`: a class that is declared to produce at most one value per event.
     Single,
     /// `classrec`
     ClassRec,
-    /// `process`: what its handlers send.
+    /// `process`: the class of the messages that its handlers send.
     Process,
     /// `P'memory` or `P'state` of a process `P`.
     ProcessState,
-    /// The value of `let (a, b) = e`, from which the definitions of `a` and `b` are taken. No text
-    /// can name it.
+    /// The value `e` of `let (a, b) = e`, from which the definitions of `a` and `b` are projected.
+    /// A specification cannot refer to it by name.
     Whole,
     /// A parameter of an included specification, defined by its argument.
     Argument,
@@ -582,14 +590,14 @@ pub enum DefKind {
 /// An included specification.
 #[derive(Clone, Debug)]
 pub struct Include {
-    /// The name after `as`, or else that of its specification. Inside an include with `as`, the
-    /// name of that include precedes it.
+    /// The name after `as`, or else the name of the included specification. If it is nested in an
+    /// include with `as`, it is prefixed with that include's name.
     pub name: SmolStr,
     /// The include that contains it, if it is not the specification itself.
     pub parent: Option<IncludeId>,
     /// Its main class, named `<name>_main`.
     pub main: Option<DefId>,
-    /// The place of the `include`.
+    /// The source location of the `include`.
     pub span: Span,
 }
 
@@ -615,8 +623,8 @@ pub struct Property {
     /// For an invariant about the map of all nodes' values, the function that builds this map from
     /// a function of the location and a bag of locations.
     pub tabulation: Option<Expr>,
-    /// The message, if the first binder of a head with `all` is about its undelivered copies. The
-    /// class is then the base class of that message.
+    /// The message `m`, if the head of the property has `all` and its first binder ranges over
+    /// `m'undelivered`. The class is then the base class of `m`.
     pub undelivered: Option<MessageId>,
     /// The binders after the first, in a head with `all`.
     pub further: Vec<Binder>,
@@ -624,10 +632,10 @@ pub struct Property {
     pub with: Option<With>,
     /// The statement, a `Prop`.
     pub body: Expr,
-    /// The assumptions declared so far.
+    /// The assumptions that are declared before the property.
     pub assumptions: Vec<Expr>,
-    /// The class parameters, which are assumed to be single-valued; in an included specification,
-    /// the definitions of their arguments.
+    /// The class parameters, which are assumed to be single-valued. In an included specification,
+    /// these are the definitions of their arguments.
     pub single_valued: Vec<Expr>,
     /// Its patterns and statements as formatted evml text.
     pub text: PropertyText,
@@ -646,10 +654,10 @@ pub struct Binder {
     pub pattern: Pat,
     /// The class.
     pub class: Expr,
-    /// The nodes after `@`, a `Loc Bag` without variables; `None` for all that run the class.
+    /// The nodes after `@`, a `Loc Bag` without variables; `None` for all nodes that run the class.
     pub nodes: Option<Expr>,
-    /// The message, if the binder is about its undelivered copies. The class is then the base class
-    /// of that message.
+    /// The message `m`, if the binder ranges over `m'undelivered`. The class is then the base class
+    /// of `m`.
     pub undelivered: Option<MessageId>,
     /// Its parts as evml text.
     pub text: BinderText,
@@ -671,7 +679,7 @@ pub struct BinderText {
 pub struct Guarantee {
     /// The proposition.
     pub proposition: Expr,
-    /// The assumptions that its text declares above it.
+    /// The assumptions that are declared above it in the same source file.
     pub assumptions: Vec<Expr>,
 }
 

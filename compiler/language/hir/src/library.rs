@@ -1,6 +1,6 @@
 //! The types that the library declares as constants, because engines implement them.
 
-/// One of these types. Their values are compared structurally.
+/// A library type that engines implement. Values of these types are compared structurally.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LibraryType {
     /// `('k, 'v) Map`
@@ -12,8 +12,8 @@ pub enum LibraryType {
 }
 
 impl LibraryType {
-    /// The type of that name.
-    pub fn named(name: &str) -> Option<Self> {
+    /// Returns the library type called `name`, if there is one.
+    pub fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "Map" => Self::Map,
             "Signed" => Self::Signed,
@@ -22,7 +22,7 @@ impl LibraryType {
         })
     }
 
-    /// The number of types that it takes.
+    /// Returns the number of type arguments.
     pub fn arity(self) -> usize {
         match self {
             Self::Map => 2,

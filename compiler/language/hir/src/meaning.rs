@@ -1,14 +1,15 @@
 //! The propositions that the forms of properties stand for (`properties.md` of the manual).
 //!
-//! Each form but `convergence` and the global invariants says: for all events and values that
-//! satisfy some hypotheses, the body holds. The search and the prover translate these hypotheses,
-//! and [`crate::semantics`] prints them. The judge of `evc-reference` must not use them: it
-//! evaluates the forms by its own code, and so checks these definitions.
+//! Every form except `convergence` and the global invariants says that the body holds for all
+//! events and values that satisfy some hypotheses. The search and the prover translate these
+//! hypotheses, and [`crate::semantics`] prints them. The run checker of `evc-reference` must not
+//! use them: it evaluates the forms with its own code, and so checks these definitions
+//! independently.
 
 use crate::ty::{Con, TyId, View};
 use crate::{DefId, DefKind, Expr, ExprKind, Hir, Pat, Property, PropertyKind, StateKind, With};
 
-/// A variable for an event. The variants are in the order of time.
+/// A variable that stands for an event. The variants are in chronological order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Event {
     /// The event of the first value.
@@ -44,7 +45,7 @@ pub enum Hypothesis<'h> {
     Before(Event, Event),
     /// The first event precedes the second at the same location, or is the second.
     BeforeOrSame(Event, Event),
-    /// A proposition of the text holds.
+    /// A proposition written in the specification holds.
     Holds(&'h Expr),
     /// Some events and values satisfy these hypotheses. Their variables are not in scope outside.
     Exists(Vec<Hypothesis<'h>>),
@@ -57,7 +58,7 @@ pub struct Observation<'h> {
     pub class: &'h Expr,
     /// The variable for the value.
     pub value: Value,
-    /// The pattern that takes the value apart, if the text has one.
+    /// The pattern that destructures the value, if the property has one.
     pub pattern: Option<&'h Pat>,
     /// The event.
     pub event: Event,
@@ -66,25 +67,26 @@ pub struct Observation<'h> {
 }
 
 impl Property {
-    /// The hypotheses under which the body has to hold, for all values of [`Self::variables`].
-    /// `None` for a `convergence` and a global invariant, which are about states and not events.
+    /// Returns the hypotheses under which the body must hold, for all values of
+    /// [`Self::variables`]. Returns `None` for a `convergence` or a global invariant, which are
+    /// about states rather than events.
     pub fn hypotheses(&self) -> Option<Vec<Hypothesis<'_>>> {
-        let first = Hypothesis::Observes(self.first_value());
+        let first = Hypothesis::Observes(self.first_observation());
         let mut hypotheses = vec![Hypothesis::Happens(Event::First)];
         match self.kind {
             PropertyKind::Invariant => hypotheses.push(first),
             PropertyKind::Ordering | PropertyKind::Consistency => {
                 hypotheses.push(first);
-                hypotheses.extend(self.later_value());
+                hypotheses.extend(self.later_value_hypotheses());
             }
             PropertyKind::Memory => {
-                hypotheses.extend([self.input(Event::First), first]);
-                hypotheses.extend(self.later_value());
+                hypotheses.extend([self.input_hypothesis(Event::First), first]);
+                hypotheses.extend(self.later_value_hypotheses());
             }
             PropertyKind::Progress => {
                 hypotheses.push(first);
-                hypotheses.extend(self.later_value());
-                hypotheses.push(Hypothesis::Exists(self.progress()));
+                hypotheses.extend(self.later_value_hypotheses());
+                hypotheses.push(Hypothesis::Exists(self.progress_hypotheses()));
             }
             PropertyKind::Convergence
             | PropertyKind::PairInvariant
@@ -95,7 +97,8 @@ impl Property {
         Some(hypotheses)
     }
 
-    fn first_value(&self) -> Observation<'_> {
+    /// Returns the observation that the class has the first value at the first event.
+    fn first_observation(&self) -> Observation<'_> {
         Observation {
             class: &self.class,
             value: Value::First,
@@ -105,13 +108,14 @@ impl Property {
         }
     }
 
-    /// The hypotheses that the class has the second value at a later event of the same location.
-    fn later_value(&self) -> [Hypothesis<'_>; 3] {
+    /// Returns the hypotheses that the class has the second value at a later event of the same
+    /// location.
+    fn later_value_hypotheses(&self) -> [Hypothesis<'_>; 3] {
         let second = Observation {
             value: Value::Second,
             pattern: Some(self.second.as_ref().expect("the grammar requires two patterns")),
             event: Event::Second,
-            ..self.first_value()
+            ..self.first_observation()
         };
         [
             Hypothesis::Happens(Event::Second),
@@ -120,26 +124,26 @@ impl Property {
         ]
     }
 
-    /// The hypothesis that the class after `with` has a value at an event.
-    fn input(&self, event: Event) -> Hypothesis<'_> {
-        let With { class, pattern, .. } = self.required_with();
+    /// Returns the hypothesis that the class after `with` has a value at `event`.
+    fn input_hypothesis(&self, event: Event) -> Hypothesis<'_> {
+        let With { class, pattern, .. } = self.with_clause();
         let pattern = pattern.as_ref();
         let value = Value::Input;
         Hypothesis::Observes(Observation { class, value, pattern, event, is_before: false })
     }
 
-    /// The hypotheses about the event that makes progress.
-    fn progress(&self) -> Vec<Hypothesis<'_>> {
+    /// Returns the hypotheses about the event that makes progress between the first and the second
+    /// event.
+    fn progress_hypotheses(&self) -> Vec<Hypothesis<'_>> {
         use Event::{Between, First, Second};
-        let mut hypotheses = vec![Hypothesis::Happens(Between), self.input(Between)];
+        let mut hypotheses = vec![Hypothesis::Happens(Between), self.input_hypothesis(Between)];
         // A `State` shows the effect of an event at the event itself, a `Memory` only after it.
-        hypotheses.extend(match self.is_state {
-            true => [Hypothesis::Before(First, Between), Hypothesis::BeforeOrSame(Between, Second)],
-            false => {
-                [Hypothesis::Before(Between, Second), Hypothesis::BeforeOrSame(First, Between)]
-            }
+        hypotheses.extend(if self.is_state {
+            [Hypothesis::Before(First, Between), Hypothesis::BeforeOrSame(Between, Second)]
+        } else {
+            [Hypothesis::Before(Between, Second), Hypothesis::BeforeOrSame(First, Between)]
         });
-        if let Some((pattern, condition)) = &self.required_with().condition {
+        if let Some((pattern, condition)) = &self.with_clause().condition {
             let state = Observation {
                 class: &self.class,
                 value: Value::State,
@@ -152,14 +156,16 @@ impl Property {
         hypotheses
     }
 
-    fn required_with(&self) -> &With {
+    /// Returns the `with` clause, which every `progress` and `memory` property has.
+    fn with_clause(&self) -> &With {
         self.with.as_ref().expect("the grammar requires `with` in `progress` and `memory`")
     }
 }
 
 impl Hir {
-    /// The `State` with the transitions of a class, if the class is the memory of a process, or the
-    /// name of a `Memory` that is not generic, applied to its arguments.
+    /// Converts the `Memory` class `class` to the `State` class with the same transitions. Returns
+    /// `None` unless `class` is the memory of a process, or the name of a non-generic `Memory`,
+    /// applied to its arguments.
     pub fn state_of_memory(&self, class: &Expr) -> Option<Expr> {
         let kind = match &class.kind {
             ExprKind::Apply(function, argument) => {
@@ -189,10 +195,10 @@ impl Hir {
         Some(Expr { kind, ty: class.ty, span: class.span })
     }
 
-    /// The type of the values of a class.
+    /// Returns the type of the values that `class` produces.
     ///
     /// # Panics
-    /// If the expression is no class: a tree without errors observes only classes.
+    /// If `class` is not a class. A tree without errors observes only classes.
     pub fn value_type(&self, class: &Expr) -> TyId {
         let View::Con(Con::Class, [ty]) = self.types.view(class.ty) else {
             panic!("the type checker accepts only classes here");

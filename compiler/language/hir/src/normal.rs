@@ -1,11 +1,11 @@
 //! Negation normal form: the rules that move a negation through connectives and `if`.
 //!
-//! The search and the prover have formulas of their own, and build both by these rules.
+//! The search and the prover each have their own type of formula, and both use these rules.
 
 use crate::scope::Scope;
 use crate::{Connective, Expr};
 
-/// The way to write a case distinction. Both ways have the same truth value.
+/// The encoding of a case distinction as a formula. Both encodings are equivalent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Cases {
     /// `(c /\ a) \/ (not c /\ b)`
@@ -18,30 +18,31 @@ pub enum Cases {
 pub trait NormalForm {
     /// The result of the translation.
     type Formula;
-    /// The reason why a proposition has no formula.
+    /// The error for a proposition that cannot be translated.
     type Error;
-    /// The way in which it writes `if` and `<=>`.
+    /// The encoding that the translation uses for `if` and `<=>`.
     const CASES: Cases;
 
-    /// The formula that says that a proposition has this truth value.
+    /// Translates the proposition `expr` if `truth` is true, and its negation otherwise.
     ///
     /// # Errors
     /// If the proposition cannot be translated.
-    fn proposition(
+    fn translate_proposition(
         &mut self,
         expr: &Expr,
         truth: bool,
         scope: &Scope,
     ) -> Result<Self::Formula, Self::Error>;
 
-    /// The conjunction of two formulas if `is_all`, otherwise their disjunction.
+    /// Returns the conjunction of `parts` if `is_all`, and their disjunction otherwise.
     fn join(&mut self, is_all: bool, parts: [Self::Formula; 2]) -> Self::Formula;
 
-    /// The formula that says that a connective of two operands has this truth value.
+    /// Translates `a connective b` if `truth` is true, and its negation otherwise. For example, the
+    /// negation of `a => b` becomes `a /\ not b`.
     ///
     /// # Errors
     /// If an operand cannot be translated.
-    fn logic(
+    fn translate_connective(
         &mut self,
         connective: Connective,
         a: &Expr,
@@ -53,18 +54,21 @@ pub trait NormalForm {
             Connective::And(_) => (truth, truth),
             Connective::Or(_) => (!truth, truth),
             Connective::Implies => (!truth, !truth),
-            Connective::Iff => return self.cases(a, (b, truth), (b, !truth), scope),
+            Connective::Iff => return self.translate_cases(a, (b, truth), (b, !truth), scope),
         };
-        let parts = [self.proposition(a, of_a, scope)?, self.proposition(b, truth, scope)?];
+        let parts = [
+            self.translate_proposition(a, of_a, scope)?,
+            self.translate_proposition(b, truth, scope)?,
+        ];
         Ok(self.join(is_all, parts))
     }
 
-    /// The case distinction on a condition. `yes` and `no` are the propositions for its two values,
-    /// each with the truth value that it must have.
+    /// Translates a case distinction on `condition`. `yes` and `no` are the branches, each with the
+    /// truth value that it must have.
     ///
     /// # Errors
     /// If a part cannot be translated.
-    fn cases(
+    fn translate_cases(
         &mut self,
         condition: &Expr,
         yes: (&Expr, bool),
@@ -73,8 +77,9 @@ pub trait NormalForm {
     ) -> Result<Self::Formula, Self::Error> {
         let is_disjunctive = Self::CASES == Cases::Disjunctive;
         let mut case = |is_met: bool, (branch, truth): (&Expr, bool)| {
-            let condition = self.proposition(condition, is_met == is_disjunctive, scope)?;
-            let branch = self.proposition(branch, truth, scope)?;
+            let condition =
+                self.translate_proposition(condition, is_met == is_disjunctive, scope)?;
+            let branch = self.translate_proposition(branch, truth, scope)?;
             Ok(self.join(is_disjunctive, [condition, branch]))
         };
         let cases = [case(true, yes)?, case(false, no)?];

@@ -1,4 +1,4 @@
-//! Replaces the names in propositions by what they stand for.
+//! Substitutes values for the names in propositions.
 
 #![expect(
     clippy::indexing_slicing,
@@ -10,39 +10,43 @@ use std::collections::BTreeMap;
 use crate::ty::{Con, View};
 use crate::{Builtin, DefKind, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
 
-/// The meaning of local variables: expressions whose own variables are those of quantifiers.
+/// A substitution for local variables. The only free variables in its expressions are quantified
+/// variables.
 pub type Scope = BTreeMap<LocalId, Expr>;
 
-/// The reduct of an application: the body of the function, with its arguments in the scope.
-/// `args` are further arguments, the last one first. `None` if the function is recursive or
+/// Beta-reduces the application of `head` to `args`, which are in reverse order. Returns the body
+/// of the function and a scope that binds its parameters, or `None` if the function is recursive or
 /// built in.
-pub fn reduced(
+pub fn reduce_application(
     hir: &Hir,
     head: &Expr,
     mut args: Vec<Expr>,
     scope: &Scope,
 ) -> Option<(Expr, Scope)> {
-    let continued = |body: &Expr, args: Vec<Expr>, scope: Scope| match args.is_empty() {
-        true => Some((body.clone(), scope)),
-        false => reduced(hir, body, args, &scope),
+    let continued = |body: &Expr, args: Vec<Expr>, scope: Scope| {
+        if args.is_empty() {
+            Some((body.clone(), scope))
+        } else {
+            reduce_application(hir, body, args, &scope)
+        }
     };
     match &head.kind {
         ExprKind::Apply(function, arg) => {
-            args.push(resolved(arg, scope));
-            reduced(hir, function, args, scope)
+            args.push(apply_scope(arg, scope));
+            reduce_application(hir, function, args, scope)
         }
         ExprKind::Global(id, _) if hir[*id].kind != DefKind::LetRec => {
             continued(&hir[*id].body, args, Scope::new())
         }
         ExprKind::Local(id, _) => continued(scope.get(id)?, args, Scope::new()),
         ExprKind::Lambda(pat, body) => {
-            let scope = bound(hir, pat, args.pop()?, scope);
+            let scope = scope_with_pattern(hir, pat, args.pop()?, scope);
             continued(body, args, scope)
         }
         ExprKind::Let(pat, value, body) => {
-            continued(body, args, bound(hir, pat, resolved(value, scope), scope))
+            continued(body, args, scope_with_pattern(hir, pat, apply_scope(value, scope), scope))
         }
-        // `not` and `before` can be arguments, too.
+        // `not` and `before` can be passed as arguments, so a reduction may end in one of them.
         ExprKind::Builtin(Builtin::Negation | Builtin::Before | Builtin::LocallyBefore)
             if !args.is_empty() =>
         {
@@ -62,27 +66,29 @@ pub fn reduced(
     }
 }
 
-/// An expression in which only variables of quantifiers are left.
-pub fn resolved(expr: &Expr, scope: &Scope) -> Expr {
+/// Returns `expr` with `scope` substituted, so that its only free variables are quantified
+/// variables.
+pub fn apply_scope(expr: &Expr, scope: &Scope) -> Expr {
     let mut expr = expr.clone();
     expr.substitute(scope);
     expr
 }
 
-/// The expression that is a variable of the text.
-pub fn name(hir: &Hir, id: LocalId) -> Expr {
+/// Returns an expression that refers to the local variable `id`.
+pub fn local_variable_expr(hir: &Hir, id: LocalId) -> Expr {
     Expr { kind: ExprKind::Local(id, Vec::new()), ty: hir[id].scheme.ty, span: hir[id].span }
 }
 
-/// A scope with the variables of a pattern that matches every value.
-pub fn bound(hir: &Hir, pat: &Pat, value: Expr, scope: &Scope) -> Scope {
+/// Returns a copy of `scope` that also binds the variables of the irrefutable pattern `pat` to the
+/// parts of `value`.
+pub fn scope_with_pattern(hir: &Hir, pat: &Pat, value: Expr, scope: &Scope) -> Scope {
     let mut scope = scope.clone();
-    bind(hir, pat, value, &mut scope);
+    bind_pattern(hir, pat, value, &mut scope);
     scope
 }
 
-/// Adds to a scope the variables of a pattern that matches every value.
-pub fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
+/// Binds the variables of the irrefutable pattern `pat` to the parts of `value` in `scope`.
+pub fn bind_pattern(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
     match (&pat.kind, &value.kind) {
         (PatKind::Wild | PatKind::Unit, _) => {}
         (PatKind::Var(id), _) => {
@@ -91,24 +97,28 @@ pub fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
         (PatKind::Tuple(pats), ExprKind::Tuple(parts)) if pats.len() <= parts.len() => {
             for (at, pat) in pats.iter().enumerate() {
                 let is_last = at + 1 == pats.len() && pats.len() < parts.len();
-                let part = match is_last {
-                    true => {
-                        Expr { kind: ExprKind::Tuple(parts[at..].to_vec()), ty: pat.ty, ..value }
-                    }
-                    false => parts[at].clone(),
+                let part = if is_last {
+                    Expr { kind: ExprKind::Tuple(parts[at..].to_vec()), ty: pat.ty, ..value }
+                } else {
+                    parts[at].clone()
                 };
-                bind(hir, pat, part, scope);
+                bind_pattern(hir, pat, part, scope);
             }
         }
         (PatKind::Record(fields), ExprKind::Record(parts)) => {
             for (field, inner) in fields {
-                bind(hir, inner, parts[hir.position(pat.ty, field)].clone(), scope);
+                bind_pattern(hir, inner, parts[hir.field_index(pat.ty, field)].clone(), scope);
             }
         }
-        _ => pat.each_variable(&mut |id| {
-            let kind =
-                ExprKind::Let(pat.clone().into(), value.clone().into(), name(hir, id).into());
-            scope.insert(id, Expr { kind, ..name(hir, id) });
+        // The value cannot be destructured here, so each variable `x` stands for
+        // `let pat = value in x`.
+        _ => pat.for_each_variable(&mut |id| {
+            let kind = ExprKind::Let(
+                pat.clone().into(),
+                value.clone().into(),
+                local_variable_expr(hir, id).into(),
+            );
+            scope.insert(id, Expr { kind, ..local_variable_expr(hir, id) });
         }),
     }
 }

@@ -4,11 +4,11 @@
 /// other field is no new observation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Selection {
-    /// No part. An observation has the unit in its place.
+    /// No part is read. An observation contains the unit value instead.
     Nothing,
     /// The whole value.
     Whole,
-    /// Some parts of each field of a record.
+    /// One selection for each field of a record.
     Fields(Vec<Selection>),
 }
 
@@ -18,7 +18,9 @@ impl Selection {
         match (self, other) {
             (Self::Whole, _) | (_, Self::Nothing) => {}
             (Self::Fields(fields), Self::Fields(other)) => {
-                fields.iter_mut().zip(other).for_each(|(field, other)| field.extend(other));
+                for (field, other) in fields.iter_mut().zip(other) {
+                    field.extend(other);
+                }
             }
             (this, other) => *this = other,
         }

@@ -28,47 +28,52 @@ use dependencies::Dependencies;
 pub use hypotheses::without_conclusion;
 use statement::Statement;
 
-/// All statements of a specification without errors: its propositions, its properties (unless
-/// `options noprop` is set), its guarantees, and its messages (unless `options noextra` is set).
-pub fn statements(program: &ast::Program, hir: &Hir) -> String {
-    let texts = Texts::read(program);
+/// Prints all statements of an error-free specification: its propositions, its properties (unless
+/// `options noprop` is set), its guarantees, its refinements, and its messages (unless
+/// `options noextra` is set).
+pub fn format_statements(program: &ast::Program, hir: &Hir) -> String {
+    let texts = Texts::from_program(program);
     let view = Semantics { hir, texts: &texts };
-    let mut found: Vec<Statement> = view.definitions();
+    let mut found: Vec<Statement> = view.definition_statements();
     if !texts.options.iter().any(|option| option == "noprop") {
         let claims = hir.properties.iter().filter(|it| it.is_claim());
-        found.extend(claims.map(|property| view.property(property)));
+        found.extend(claims.map(|property| view.property_statement(property)));
     }
-    found.extend(hir.guarantees.iter().map(|claim| view.guarantee(claim)));
-    found.extend(hir.refinements.iter().map(|refinement| view.refinement(refinement)));
+    found.extend(hir.guarantees.iter().map(|claim| view.guarantee_statement(claim)));
+    found.extend(hir.refinements.iter().map(|refinement| view.refinement_statement(refinement)));
     if !texts.options.iter().any(|option| option == "noextra") {
-        found.extend(view.messages());
+        found.extend(view.message_statements());
     }
     found.iter().map(Statement::to_string).collect::<Vec<_>>().join("\n")
 }
 
-/// The statement of the property or proposition that is declared at a place of a specification
-/// without errors.
-pub fn statement(program: &ast::Program, hir: &Hir, declared: Span) -> Option<String> {
-    let texts = Texts::read(program);
+/// Prints the statement of the property or proposition whose name is at `declared`. The
+/// specification must have no errors.
+pub fn format_statement_at(program: &ast::Program, hir: &Hir, declared: Span) -> Option<String> {
+    let texts = Texts::from_program(program);
     let view = Semantics { hir, texts: &texts };
     if let Some(property) = hir.properties.iter().find(|property| property.span == declared)
         && property.is_claim()
     {
-        return Some(view.property(property).to_string());
+        return Some(view.property_statement(property).to_string());
     }
     let at = hir.defs.iter().position(|def| def.span == declared)?;
-    let def = hir.defs.get(at).filter(|def| view.gives_proposition(def))?;
-    view.definition(DefId(at as u32), def).map(|statement| statement.to_string())
+    let def = hir.defs.get(at).filter(|def| view.returns_proposition(def))?;
+    view.definition_statement(DefId(at as u32), def).map(|statement| statement.to_string())
 }
 
-/// The parameters that some propositions mention. The statements assume the constraints of these
+/// Returns the parameters that `claims` depend on. The statements assume the constraints of these
 /// parameters.
-pub fn parameters<'h>(hir: &'h Hir, claims: impl IntoIterator<Item = &'h Expr>) -> Vec<ParamId> {
-    Dependencies::of(hir, claims).params.into_iter().collect()
+pub fn parameters_used_by<'h>(
+    hir: &'h Hir,
+    claims: impl IntoIterator<Item = &'h Expr>,
+) -> Vec<ParamId> {
+    Dependencies::from_exprs(hir, claims).params.into_iter().collect()
 }
 
-/// The name by which a declaration refers to a proposition or a class; `_` for other expressions.
-pub fn name_of<'h>(hir: &'h Hir, expr: &Expr) -> &'h str {
+/// Returns the name of the definition, parameter or constant that `expr` refers to, or `_` for any
+/// other expression.
+pub fn referenced_name<'h>(hir: &'h Hir, expr: &Expr) -> &'h str {
     match &expr.kind {
         ExprKind::Global(id, _) => &hir[*id].name,
         ExprKind::Param(id) => &hir[*id].name,
@@ -77,9 +82,9 @@ pub fn name_of<'h>(hir: &'h Hir, expr: &Expr) -> &'h str {
     }
 }
 
-/// Whether an expression says something of events, directly or through definitions.
+/// Returns whether `expr` mentions events, directly or through definitions.
 pub fn depends_on_events(hir: &Hir, expr: &Expr) -> bool {
-    Dependencies::of(hir, [expr]).events
+    Dependencies::from_exprs(hir, [expr]).events
 }
 
 /// Whether an expression is the library's `linearizable`.
@@ -88,26 +93,30 @@ pub fn is_linearizable(hir: &Hir, expr: &Expr) -> bool {
     hir[id].library && hir[id].name == "linearizable"
 }
 
-/// The arguments of `linearizable`, if a claim says nothing else, perhaps for all values of some
-/// variables.
-pub fn linearizability<'h>(hir: &'h Hir, claim: &'h Expr) -> Option<[&'h Expr; 4]> {
+/// If `claim` is just an application of `linearizable`, possibly under `forall`, returns the four
+/// arguments.
+pub fn linearizable_arguments<'h>(hir: &'h Hir, claim: &'h Expr) -> Option<[&'h Expr; 4]> {
     match &claim.kind {
         ExprKind::Global(id, _) if hir[*id].kind != DefKind::LetRec => {
-            linearizability(hir, &hir[*id].body)
+            linearizable_arguments(hir, &hir[*id].body)
         }
-        ExprKind::Quantified(Quantifier::Forall, _, body) => linearizability(hir, body),
+        ExprKind::Quantified(Quantifier::Forall, _, body) => linearizable_arguments(hir, body),
         _ => {
-            let (head, args) = claim.spine();
-            args.try_into().ok().filter(|_| is_linearizable(hir, head))
+            let (head, args) = claim.head_and_args();
+            if is_linearizable(hir, head) { args.try_into().ok() } else { None }
         }
     }
 }
 
-/// The hypotheses of a property besides its assumptions: the parameters whose constraints hold, and
-/// the single-valued classes.
-pub fn suppositions<'h>(hir: &'h Hir, property: &'h Property) -> (Vec<ParamId>, Vec<&'h Expr>) {
-    let depends = Dependencies::of(hir, property::parts(property));
-    let single = property.single_valued.iter().filter(|class| depends.includes(class)).collect();
+/// Returns what `property` assumes besides its `assume` declarations: the parameters whose
+/// constraints hold, and the classes that are single-valued.
+pub fn implicit_assumptions<'h>(
+    hir: &'h Hir,
+    property: &'h Property,
+) -> (Vec<ParamId>, Vec<&'h Expr>) {
+    let depends = Dependencies::from_exprs(hir, property::property_exprs(property));
+    let single =
+        property.single_valued.iter().filter(|class| depends.includes_parameter(class)).collect();
     (depends.params.into_iter().collect(), single)
 }
 
@@ -115,28 +124,30 @@ pub fn suppositions<'h>(hir: &'h Hir, property: &'h Property) -> (Vec<ParamId>, 
 struct Texts {
     /// The constraints of parameters.
     constraints: BTreeMap<SmolStr, String>,
-    /// The arguments and the body of each definition, by the place of its name.
+    /// The arguments and the body of each definition, keyed by the source location of its name.
     bodies: BTreeMap<Span, (Vec<String>, String)>,
     /// The options that are set.
     options: Vec<SmolStr>,
 }
 
 impl Texts {
-    fn read(program: &ast::Program) -> Self {
+    /// Collects the options and the formatted constraints and definitions of `program`.
+    fn from_program(program: &ast::Program) -> Self {
         let mut print = Fragments::default();
         let mut constraints = BTreeMap::new();
         let mut bodies = BTreeMap::new();
         let mut options = Vec::new();
         for item in &program.items {
-            print.declare(&item.kind);
+            print.declare_operator(&item.kind);
             match &item.kind {
                 ItemKind::Parameter { name, constraint: Some(constraint), .. } => {
-                    constraints.insert(name.text.clone(), print.expr(constraint));
+                    constraints.insert(name.text.clone(), print.format_expr(constraint));
                 }
                 ItemKind::Let(binding) => {
                     if let PatternKind::Var(name) = &binding.target.kind {
-                        let args = binding.args.iter().map(|arg| print.pattern(arg)).collect();
-                        bodies.insert(name.span, (args, print.expr(&binding.body)));
+                        let args =
+                            binding.args.iter().map(|arg| print.format_pattern(arg)).collect();
+                        bodies.insert(name.span, (args, print.format_expr(&binding.body)));
                     }
                 }
                 ItemKind::Options(names) => {
@@ -149,30 +160,32 @@ impl Texts {
     }
 }
 
-/// Everything a statement is made from.
+/// The inputs from which statements are built.
 struct Semantics<'a> {
     hir: &'a Hir,
     texts: &'a Texts,
 }
 
 impl Semantics<'_> {
-    /// The name of a lemma or definition in the logic.
-    fn name(&self, include: Option<IncludeId>, name: &str) -> String {
+    /// Prefixes `name` with the name of `include`, or of the specification if `include` is `None`.
+    /// For example, `safe` in the specification `ring` becomes `ring_safe`.
+    fn qualified_name(&self, include: Option<IncludeId>, name: &str) -> String {
         let own = || self.hir.name.clone();
         let prefix = include.map_or_else(own, |id| Some(self.hir[id].name.clone()));
         prefix.map_or_else(|| name.to_owned(), |prefix| format!("{prefix}_{name}"))
     }
 
-    /// The propositions that the specification's own text defines.
-    fn definitions(&self) -> Vec<Statement> {
+    /// Returns the statements of the propositions that the specification defines, excluding the
+    /// library and includes.
+    fn definition_statements(&self) -> Vec<Statement> {
         let defs = self.hir.defs.iter().enumerate().skip(self.hir.library);
-        defs.filter(|(_, def)| def.include.is_none() && self.gives_proposition(def))
-            .filter_map(|(at, def)| self.definition(DefId(at as u32), def))
+        defs.filter(|(_, def)| def.include.is_none() && self.returns_proposition(def))
+            .filter_map(|(at, def)| self.definition_statement(DefId(at as u32), def))
             .collect()
     }
 
-    /// Whether a definition is a proposition or a function that gives one.
-    fn gives_proposition(&self, def: &Def) -> bool {
+    /// Returns whether `def` is a proposition or a function that returns a proposition.
+    fn returns_proposition(&self, def: &Def) -> bool {
         let mut ty = def.scheme.ty;
         while let View::Con(Con::Arrow, [_, to]) = self.hir.types.view(ty) {
             ty = *to;
@@ -180,22 +193,25 @@ impl Semantics<'_> {
         matches!(self.hir.types.view(ty), View::Con(Con::Prop, _))
     }
 
-    fn definition(&self, id: DefId, def: &Def) -> Option<Statement> {
+    /// Returns the statement of the proposition `def`, or `None` if its source text is not
+    /// available.
+    fn definition_statement(&self, id: DefId, def: &Def) -> Option<Statement> {
         let (args, body) = self.texts.bodies.get(&def.span)?;
-        let name = self.name(None, &def.name);
+        let name = self.qualified_name(None, &def.name);
         let title = format!("definition {name} : {}", self.hir.types.show(def.scheme.ty));
         let mut statement = Statement::new(title);
-        let depends = Dependencies::of(self.hir, [&def.body]);
-        self.context(&mut statement, &depends, "given");
+        let depends = Dependencies::from_exprs(self.hir, [&def.body]);
+        self.write_context(&mut statement, &depends, "given");
         if !args.is_empty() {
-            statement.line(&format!("given {}", self.arguments(id, args)));
+            statement.push_lines(&format!("given {}", self.format_typed_arguments(id, args)));
         }
-        statement.body(body);
+        statement.push_indented(body);
         Some(statement)
     }
 
-    /// The arguments of a definition with their types.
-    fn arguments(&self, id: DefId, args: &[String]) -> String {
+    /// Formats the arguments `args` of the definition `id` with their types, as in
+    /// `(x : Int) (l : Loc)`.
+    fn format_typed_arguments(&self, id: DefId, args: &[String]) -> String {
         let mut ty = self.hir[id].scheme.ty;
         let mut shown = Vec::new();
         for arg in args {
@@ -207,50 +223,55 @@ impl Semantics<'_> {
         shown.join(" ")
     }
 
-    /// A proposition that the specification claims of every event ordering.
-    fn guarantee(&self, guarantee: &Guarantee) -> Statement {
+    /// Returns the statement that the proposition of `guarantee` holds of every event ordering.
+    fn guarantee_statement(&self, guarantee: &Guarantee) -> Statement {
         let (name, include) = match &guarantee.proposition.kind {
             ExprKind::Global(id, _) => (self.hir[*id].name.clone(), self.hir[*id].include),
             _ => ("proposition".into(), None),
         };
-        let mut statement = Statement::new(format!("guarantee {}", self.name(include, &name)));
-        let depends = Dependencies::of(self.hir, guarantee.exprs());
-        self.context(&mut statement, &depends, "forall");
-        let assumed = guarantee.assumptions.iter().map(|expr| name_of(self.hir, expr).to_owned());
-        match guarantee.assumptions.is_empty() {
-            true => statement.body(&name),
-            false => statement.implication(&assumed.collect::<Vec<_>>(), &name),
+        let mut statement =
+            Statement::new(format!("guarantee {}", self.qualified_name(include, &name)));
+        let depends = Dependencies::from_exprs(self.hir, guarantee.exprs());
+        self.write_context(&mut statement, &depends, "forall");
+        let assumed =
+            guarantee.assumptions.iter().map(|expr| referenced_name(self.hir, expr).to_owned());
+        if guarantee.assumptions.is_empty() {
+            statement.push_indented(&name)
+        } else {
+            statement.push_implication(&assumed.collect::<Vec<_>>(), &name)
         }
         statement
     }
 
-    /// The claim that each run is also a run of another specification.
-    fn refinement(&self, refinement: &Refinement) -> Statement {
-        let name = self.name(None, &refinement.name);
+    /// Returns the statement that each run is also a run of the refined specification.
+    fn refinement_statement(&self, refinement: &Refinement) -> Statement {
+        let name = self.qualified_name(None, &refinement.name);
         let mut statement = Statement::new(format!("refinement {name}"));
         let classes = refinement.steps.iter().map(|step| &step.class);
-        let depends = Dependencies::of(self.hir, classes).at_events();
-        self.context(&mut statement, &depends, "forall");
+        let depends = Dependencies::from_exprs(self.hir, classes).with_events();
+        self.write_context(&mut statement, &depends, "forall");
         let other = &refinement.name;
         let place = if refinement.is_distributed() { ", at location e" } else { "" };
         let order = format!("at each event e{place}, in this order:");
-        statement.line(&format!("the run is one of {other}; {order}"));
+        statement.push_lines(&format!("the run is one of {other}; {order}"));
         for step in &refinement.steps {
             let action = &refinement.spec[step.action].name;
-            let observed = statement::after("  (", &format!("{}) observes v @ e", step.text));
-            statement.body(&format!("{action} happens with each v such that\n{observed}"));
+            let observed =
+                statement::prefix_aligned("  (", &format!("{}) observes v @ e", step.text));
+            statement.push_indented(&format!("{action} happens with each v such that\n{observed}"));
         }
         statement
     }
 
-    /// The start of every statement about events: the parameters on which it depends, the types of
-    /// headers and the event ordering.
-    fn context(&self, statement: &mut Statement, depends: &Dependencies, word: &str) {
+    /// Adds the opening lines of `statement`, each starting with `word`. They declare the
+    /// parameters in `depends` and, for a statement about events, the types of headers and the
+    /// event ordering.
+    fn write_context(&self, statement: &mut Statement, depends: &Dependencies, word: &str) {
         let stop = if word == "forall" { "." } else { "" };
         for id in &depends.types {
             let def = &self.hir[*id];
             let line = format!("{word} {} : Type, of values{stop}", def.name);
-            statement.line(&line);
+            statement.push_lines(&line);
         }
         for id in &depends.params {
             let param = &self.hir[*id];
@@ -259,11 +280,11 @@ impl Semantics<'_> {
             if let Some(constraint) = self.texts.constraints.get(&param.name) {
                 line.push_str(&format!(" | ({constraint})"));
             }
-            statement.line(&(line + stop));
+            statement.push_lines(&(line + stop));
         }
         if depends.events {
-            statement.line(&format!("{word} mf : types of headers{stop}"));
-            statement.line(&format!("{word} es : event ordering of mf{stop}"));
+            statement.push_lines(&format!("{word} mf : types of headers{stop}"));
+            statement.push_lines(&format!("{word} es : event ordering of mf{stop}"));
         }
     }
 }

@@ -12,24 +12,25 @@ pub enum Source {
     Bag,
     /// A set: its elements, ascending.
     Set,
-    /// A map: the pairs of a key and its value, ascending by key.
+    /// A map: its key-value pairs, ascending by key.
     Map,
     /// An option `T + Unit`: its value, if it has one.
     Option,
 }
 
 impl Hir {
-    /// The kind of the collection in [`Elements`](crate::ExprKind::Elements), given that expression
-    /// and its collection.
+    /// Returns what kind of collection `collection` is. `elements` is the enclosing
+    /// [`Elements`](crate::ExprKind::Elements) expression.
     ///
     /// # Panics
     /// If `collection` is not a collection: a tree without errors has only collections there.
-    pub fn source(&self, elements: &Expr, collection: &Expr) -> Source {
+    pub fn generator_source(&self, elements: &Expr, collection: &Expr) -> Source {
         match (self.types.view(collection.ty), self.library_type(collection.ty)) {
             (View::Con(Con::List, _), _) => Source::List,
             (View::Con(Con::Bag, _), _) => Source::Bag,
             (View::Con(Con::Sum, _), _) => Source::Option,
-            // A set is a map to `Unit`, and so is a generic map for some of its instances.
+            // A set is a map to `Unit`, but so are some instances of a generic map. Only the
+            // element type distinguishes them.
             (_, Some((LibraryType::Map, [key, _]))) => match self.types.view(elements.ty) {
                 View::Con(Con::List, [element]) if self.types.is_same(*element, *key) => {
                     Source::Set

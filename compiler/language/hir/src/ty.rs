@@ -15,25 +15,25 @@ use smol_str::SmolStr;
 
 pub use records::{NamedRecord, Record};
 
-/// Names a type of a [`Types`] arena.
+/// The id of a type in a [`Types`] arena.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TyId(u32);
 
 impl TyId {
-    /// The id of no type, for a tree whose types must not affect a comparison.
+    /// A placeholder id, for trees that must be compared without regard to their types.
     pub const ERASED: Self = Self(u32::MAX);
 
-    /// Its place in the arena, which is less than the arena's [size](Types::len).
-    pub fn at(self) -> usize {
+    /// Returns the index in the arena, which is less than the arena's [size](Types::len).
+    pub fn index(self) -> usize {
         self.0 as usize
     }
 }
 
-/// Names a generalised type variable; unique in its arena.
+/// The id of a generalised type variable, unique in its arena.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GenericId(u32);
 
-/// Names a declared type: its place in the tree's list of them.
+/// The id of a declared type: its index in `Hir::type_defs`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TypeDefId(pub u32);
 
@@ -62,7 +62,7 @@ pub enum Con {
     Event,
     /// Propositions.
     Prop,
-    /// Types as arguments.
+    /// The type of `::T`, a type passed as an argument.
     Type,
     /// The universal type.
     Top,
@@ -91,7 +91,8 @@ pub enum Con {
 }
 
 impl Con {
-    /// Its name in the language; constructors with special notation have none.
+    /// Returns the constructor's name in the language, or `None` if it has a special notation such
+    /// as `->`.
     pub fn name(&self) -> Option<&str> {
         Some(match self {
             Self::Int => "Int",
@@ -118,8 +119,8 @@ impl Con {
         })
     }
 
-    /// The built-in constructor of that name, with the number of its arguments.
-    pub fn named(name: &str) -> Option<(Self, usize)> {
+    /// Returns the built-in constructor called `name` and its arity.
+    pub fn from_name(name: &str) -> Option<(Self, usize)> {
         BUILT_IN
             .iter()
             .find(|(known, ..)| *known == name)
@@ -127,7 +128,7 @@ impl Con {
     }
 
     /// The names of the built-in constructors.
-    pub fn names() -> impl Iterator<Item = &'static str> {
+    pub fn built_in_names() -> impl Iterator<Item = &'static str> {
         BUILT_IN.iter().map(|(name, ..)| *name)
     }
 }
@@ -166,13 +167,13 @@ struct Args {
 /// A node of the arena.
 #[derive(Clone, Debug)]
 enum Node {
-    /// Not solved yet; `level` is the depth of the binding that introduced it.
+    /// An unsolved variable. `level` is the depth of the binding that introduced it.
     Var { level: u32 },
     /// An explicit variable of the binding at depth `level`. It stands for every type: unification
     /// does not solve it, and its binding is generalised over it. An enclosing binding may contain
     /// the same variable, `outer`; the two are identified if necessary.
     Rigid { level: u32, generic: GenericId, outer: Option<TyId> },
-    /// Solved.
+    /// A variable that was solved with the type `to` at the moment `since`.
     Link { to: TyId, since: Moment },
     /// A variable over which its binding is generalised.
     Generic(GenericId),
@@ -184,11 +185,11 @@ enum Node {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct ConId(u32);
 
-/// A constructor of an arena.
+/// A type constructor that is interned in an arena.
 #[derive(Clone, Debug)]
 struct Known {
     con: Con,
-    /// Its unique node without arguments.
+    /// The shared node for this constructor without arguments, once it has been created.
     atom: Option<TyId>,
 }
 
@@ -197,7 +198,7 @@ struct Known {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment(u32);
 
-/// After everything.
+/// The moment after all others, at which every solution is visible.
 const FOREVER: Moment = Moment(u32::MAX);
 
 /// The form of a type, after following links.
@@ -223,9 +224,9 @@ pub struct Scheme {
 /// Why two types cannot be unified.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Clash {
-    /// They have different constructors; contains the first different parts.
+    /// The types have different constructors. Contains the first pair of parts that differ.
     Mismatch(TyId, TyId),
-    /// One contains the other.
+    /// One type contains the other (the occurs check failed).
     Infinite,
     /// An explicit variable would escape its binding.
     Escape(TyId),
@@ -233,13 +234,13 @@ pub enum Clash {
     TooLarge,
 }
 
-/// The arena.
+/// The arena that stores all types.
 #[derive(Clone, Debug, Default)]
 pub struct Types {
     nodes: Vec<Node>,
-    /// The arguments of all constructors; those of one constructor are contiguous.
+    /// The arguments of all constructors. The arguments of each constructor are contiguous.
     args: Vec<TyId>,
-    /// The constructors so far, and an index of them.
+    /// The interned constructors. `con_ids` maps each constructor to its index here.
     cons: Vec<Known>,
     con_ids: BTreeMap<Con, ConId>,
     /// The number of solved variables.
@@ -247,13 +248,14 @@ pub struct Types {
     generics: u32,
     /// The names of the explicit variables.
     names: BTreeMap<GenericId, SmolStr>,
-    /// The variables for types with equality.
+    /// The type variables that require equality.
     equality: BTreeSet<GenericId>,
     /// The record types that have names, in the order of their declarations.
     named_records: Vec<NamedRecord>,
     /// The overwritten nodes of the current unification, restored if it fails.
     trail: Vec<(TyId, Node)>,
-    /// How many nodes unifications have visited, and how many before the current one.
+    /// The number of nodes that all unifications have visited. `steps_before` is its value at the
+    /// start of the current unification.
     steps: usize,
     steps_before: usize,
 }
@@ -269,7 +271,7 @@ impl Types {
         self.nodes.is_empty()
     }
 
-    fn add(&mut self, node: Node) -> TyId {
+    fn push_node(&mut self, node: Node) -> TyId {
         let id = TyId(self.nodes.len() as u32);
         self.nodes.push(node);
         id
@@ -279,7 +281,7 @@ impl Types {
         self.nodes.get(id.0 as usize).expect("a type id comes from its own arena")
     }
 
-    fn set(&mut self, id: TyId, node: Node) -> Node {
+    fn replace_node(&mut self, id: TyId, node: Node) -> Node {
         let place = self.nodes.get_mut(id.0 as usize).expect("a type id comes from its own arena");
         std::mem::replace(place, node)
     }
@@ -289,38 +291,43 @@ impl Types {
         self.args.get(start..start + args.count as usize).expect("arguments are never removed")
     }
 
-    /// One argument of a constructor, so that a traversal that changes the arena need not copy
-    /// them.
+    /// Returns argument `at` of a constructor. A traversal that changes the arena uses this to
+    /// avoid copying the arguments.
     fn arg(&self, args: Args, at: u32) -> TyId {
         *self.args.get((args.start + at) as usize).expect("arguments are never removed")
     }
 
-    /// A new unsolved variable, introduced at a depth of bindings.
-    pub fn fresh(&mut self, level: u32) -> TyId {
-        self.add(Node::Var { level })
+    /// Creates an unsolved variable at the binding depth `level`.
+    pub fn fresh_variable(&mut self, level: u32) -> TyId {
+        self.push_node(Node::Var { level })
     }
 
-    fn new_generic(&mut self) -> GenericId {
+    fn next_generic_id(&mut self) -> GenericId {
         let generic = GenericId(self.generics);
         self.generics += 1;
         generic
     }
 
-    /// A new explicit variable of the binding at that depth, with its name in the text. A name with
-    /// two quotes requires equality. `outer` is the variable of that name in an enclosing binding.
-    pub fn rigid(&mut self, level: u32, name: SmolStr, outer: Option<TyId>) -> (TyId, GenericId) {
-        let generic = self.new_generic();
+    /// Creates the explicit type variable `name` for the binding at depth `level`. A name with two
+    /// quotes requires equality. `outer` is the variable of that name in an enclosing binding.
+    pub fn new_rigid_variable(
+        &mut self,
+        level: u32,
+        name: SmolStr,
+        outer: Option<TyId>,
+    ) -> (TyId, GenericId) {
+        let generic = self.next_generic_id();
         if name.starts_with("''") {
             self.equality.insert(generic);
         }
         self.names.insert(generic, name);
-        (self.add(Node::Rigid { level, generic, outer }), generic)
+        (self.push_node(Node::Rigid { level, generic, outer }), generic)
     }
 
-    /// A new generic variable of a declared type, such as `'a` in `type 'a T = …`.
-    pub fn generic(&mut self) -> (TyId, GenericId) {
-        let generic = self.new_generic();
-        (self.add(Node::Generic(generic)), generic)
+    /// Creates a generic variable for a declared type, such as `'a` in `type 'a T = …`.
+    pub fn new_generic_variable(&mut self) -> (TyId, GenericId) {
+        let generic = self.next_generic_id();
+        (self.push_node(Node::Generic(generic)), generic)
     }
 
     /// The name of an explicit variable, with its quotes.
@@ -333,45 +340,50 @@ impl Types {
         self.equality.contains(&generic)
     }
 
-    /// Makes a variable require equality.
-    pub fn demand_equality(&mut self, generic: GenericId) {
+    /// Restricts the variable `generic` to types with equality.
+    pub fn require_equality(&mut self, generic: GenericId) {
         self.equality.insert(generic);
     }
 
-    /// The depth of the binding that introduced a variable that is neither solved nor general.
-    pub fn level(&self, ty: TyId) -> Option<u32> {
-        match self.node(self.shallow(ty)) {
+    /// If `ty` is an unsolved variable that is not generalised, returns the depth of the binding
+    /// that introduced it.
+    pub fn variable_level(&self, ty: TyId) -> Option<u32> {
+        match self.node(self.follow_links(ty)) {
             Node::Var { level } => Some(*level),
             _ => None,
         }
     }
 
-    /// A constructor applied to arguments.
+    /// Returns the type that applies the constructor `con` to `args`.
     pub fn con(&mut self, con: Con, args: impl AsRef<[TyId]>) -> TyId {
-        let con = self.con_id(con);
-        self.apply(con, args.as_ref())
+        let con = self.intern_constructor(con);
+        self.apply_constructor(con, args.as_ref())
     }
 
-    /// A constructor without arguments.
+    /// Returns the type of the constructor `con` without arguments, such as `Int`.
     pub fn atom(&mut self, con: Con) -> TyId {
         self.con(con, [])
     }
 
-    fn apply(&mut self, con: ConId, args: &[TyId]) -> TyId {
-        let known = self.known(con).atom.filter(|_| args.is_empty());
-        if let Some(atom) = known {
+    /// Adds the node that applies `con` to `args`. A constructor without arguments has only one
+    /// node, which is reused.
+    fn apply_constructor(&mut self, con: ConId, args: &[TyId]) -> TyId {
+        if let Some(atom) = self.constructor_entry(con).atom
+            && args.is_empty()
+        {
             return atom;
         }
         let start = self.args.len() as u32;
         self.args.extend_from_slice(args);
-        let id = self.add(Node::Con(con, Args { start, count: args.len() as u32 }));
+        let id = self.push_node(Node::Con(con, Args { start, count: args.len() as u32 }));
         if let (Some(known), []) = (self.cons.get_mut(con.0 as usize), args) {
             known.atom = Some(id);
         }
         id
     }
 
-    fn con_id(&mut self, con: Con) -> ConId {
+    /// Returns the id of `con`, and adds it to the arena if it is new.
+    fn intern_constructor(&mut self, con: Con) -> ConId {
         if let Some(id) = self.con_ids.get(&con) {
             return *id;
         }
@@ -381,39 +393,40 @@ impl Types {
         id
     }
 
-    /// The node of a declared type that takes no arguments, if the arena has one.
-    fn declared(&self, id: TypeDefId) -> Option<TyId> {
+    /// Returns the node of the declared type `id`, which takes no arguments, if the arena has that
+    /// node.
+    fn declared_type_node(&self, id: TypeDefId) -> Option<TyId> {
         let is_own = |con: &Con| matches!(con, Con::Named(other, _) if *other == id);
         self.cons.iter().find(|known| is_own(&known.con)).and_then(|known| known.atom)
     }
 
-    /// Replaces a declared type without arguments by `ty`, everywhere. `ty` must not contain the
-    /// declared type.
-    pub fn define(&mut self, id: TypeDefId, ty: TyId) {
-        let declared = self.declared(id);
+    /// Replaces the declared type `id`, which takes no arguments, by `ty` everywhere. `ty` must not
+    /// contain the declared type.
+    pub fn replace_declared_type(&mut self, id: TypeDefId, ty: TyId) {
+        let declared = self.declared_type_node(id);
         if let Some(declared) =
-            declared.filter(|declared| self.shallow(*declared) != self.shallow(ty))
+            declared.filter(|declared| self.follow_links(*declared) != self.follow_links(ty))
         {
             self.solved += 1;
-            self.set(declared, Node::Link { to: ty, since: Moment(self.solved) });
+            self.replace_node(declared, Node::Link { to: ty, since: Moment(self.solved) });
         }
     }
 
-    /// Whether a declared type was replaced.
-    pub fn is_defined(&self, id: TypeDefId) -> bool {
-        self.declared(id).is_some_and(|declared| self.shallow(declared) != declared)
+    /// Returns whether `replace_declared_type` has replaced the declared type `id`.
+    pub fn is_replaced(&self, id: TypeDefId) -> bool {
+        self.declared_type_node(id).is_some_and(|declared| self.follow_links(declared) != declared)
     }
 
-    fn known(&self, con: ConId) -> &Known {
+    fn constructor_entry(&self, con: ConId) -> &Known {
         self.cons.get(con.0 as usize).expect("a constructor comes from its own arena")
     }
 
-    /// `from -> to`
+    /// Returns the function type `from -> to`.
     pub fn arrow(&mut self, from: TyId, to: TyId) -> TyId {
         self.con(Con::Arrow, [from, to])
     }
 
-    /// The product of the components, nested to the right; a single component is returned
+    /// Returns the product of `components`, nested to the right. A single component is returned
     /// unchanged.
     ///
     /// # Panics
@@ -423,23 +436,25 @@ impl Types {
         rest.iter().rev().fold(*last, |tail, head| self.con(Con::Product, [*head, tail]))
     }
 
-    /// `Interface`: an instruction, which is `Int * Loc * Msg`.
-    pub fn interface(&mut self) -> TyId {
+    /// Returns `Interface`, the type of a send instruction, which is `Int * Loc * Msg`.
+    pub fn interface_type(&mut self) -> TyId {
         let components = [self.atom(Con::Int), self.atom(Con::Loc), self.atom(Con::Msg)];
         self.product(&components)
     }
 
-    /// The current point in the sequence of solutions.
-    pub fn now(&self) -> Moment {
+    /// Returns the current moment, so that a type can later be viewed as it is now.
+    pub fn current_moment(&self) -> Moment {
         Moment(self.solved)
     }
 
-    /// Follows the links of a type.
-    pub fn shallow(&self, id: TyId) -> TyId {
-        self.shallow_at(id, FOREVER)
+    /// Follows the links of solved variables from `id`, and returns the first node that is not a
+    /// link.
+    pub fn follow_links(&self, id: TyId) -> TyId {
+        self.follow_links_at(id, FOREVER)
     }
 
-    fn shallow_at(&self, mut id: TyId, moment: Moment) -> TyId {
+    /// Follows the links from `id` that already existed at `moment`.
+    fn follow_links_at(&self, mut id: TyId, moment: Moment) -> TyId {
         while let Node::Link { to, since } = self.node(id)
             && *since <= moment
         {
@@ -448,27 +463,28 @@ impl Types {
         id
     }
 
-    /// The outermost constructor of a type.
+    /// Returns the outermost constructor or variable of the type `id`.
     pub fn view(&self, id: TyId) -> View<'_> {
         self.view_at(id, FOREVER)
     }
 
-    /// The outermost constructor that a type had at an earlier moment.
+    /// Returns the outermost constructor or variable that the type `id` had at `moment`.
     fn view_at(&self, id: TyId, moment: Moment) -> View<'_> {
-        match self.node(self.shallow_at(id, moment)) {
+        match self.node(self.follow_links_at(id, moment)) {
             Node::Var { .. } | Node::Link { .. } => View::Var,
             Node::Generic(generic) | Node::Rigid { generic, .. } => View::Generic(*generic),
-            Node::Con(con, args) => View::Con(&self.known(*con).con, self.args(*args)),
+            Node::Con(con, args) => View::Con(&self.constructor_entry(*con).con, self.args(*args)),
         }
     }
 
-    /// The components of a product, flattened along its right spine; any other type has one
-    /// component, itself.
-    pub fn components(&self, id: TyId) -> Vec<TyId> {
-        self.components_at(id, FOREVER)
+    /// Flattens a product along its right spine: `A * (B * C)` gives `[A, B, C]`. Any other type is
+    /// its own single component.
+    pub fn product_components(&self, id: TyId) -> Vec<TyId> {
+        self.product_components_at(id, FOREVER)
     }
 
-    fn components_at(&self, id: TyId, moment: Moment) -> Vec<TyId> {
+    /// Like `product_components`, but for the type as it was at `moment`.
+    fn product_components_at(&self, id: TyId, moment: Moment) -> Vec<TyId> {
         let mut components = Vec::new();
         let mut rest = id;
         while let View::Con(Con::Product, [head, tail]) = self.view_at(rest, moment) {
@@ -479,18 +495,18 @@ impl Types {
         components
     }
 
-    /// Whether some part of a type satisfies a predicate.
-    pub fn any(&self, ty: TyId, predicate: &dyn Fn(View<'_>) -> bool) -> bool {
+    /// Returns whether `ty` or a type nested in it satisfies `predicate`.
+    pub fn any_part(&self, ty: TyId, predicate: &dyn Fn(View<'_>) -> bool) -> bool {
         let view = self.view(ty);
         predicate(view)
             || match view {
-                View::Con(_, args) => args.iter().any(|arg| self.any(*arg, predicate)),
+                View::Con(_, args) => args.iter().any(|arg| self.any_part(*arg, predicate)),
                 View::Var | View::Generic(_) => false,
             }
     }
 
     /// Whether two types have the same outermost constructor.
-    pub fn is_alike(&self, one: TyId, other: TyId) -> bool {
+    pub fn has_same_constructor(&self, one: TyId, other: TyId) -> bool {
         match (self.view(one), self.view(other)) {
             (View::Con(c, _), View::Con(d, _)) => c == d,
             _ => false,
@@ -502,6 +518,7 @@ impl Types {
         self.is_interface_at(ty, FOREVER)
     }
 
+    /// Returns whether `ty` was `Interface` at `moment`.
     fn is_interface_at(&self, ty: TyId, moment: Moment) -> bool {
         let view = |ty: &TyId| self.view_at(*ty, moment);
         let View::Con(Con::Product, [delay, rest]) = view(&ty) else { return false };

@@ -9,26 +9,16 @@ use evc_base::Span;
 use crate::ty::{GenericId, TyId, Types};
 use crate::{
     Expr, ExprKind, Hir, LocalId, MessageId, ParamId, Pat, PatKind, Property, PropertyId,
-    PropertyKind, With,
+    PropertyKind, With, aggregate, class_combinator, conversion, global_name, literal,
+    logical_form,
 };
 
-/// The pattern of the expressions without subexpressions.
+/// Expands to a pattern that matches every expression without subexpressions.
 macro_rules! leaf {
     () => {
         ExprKind::Local(..)
-            | ExprKind::Global(..)
-            | ExprKind::Param(_)
-            | ExprKind::Constant(..)
-            | ExprKind::Builtin(_)
-            | ExprKind::Component(..)
-            | ExprKind::Data(..)
-            | ExprKind::Abstract(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            | global_name!()
+            | literal!()
             | ExprKind::Type(_)
             | ExprKind::Null
             | ExprKind::Error
@@ -37,7 +27,7 @@ macro_rules! leaf {
 
 impl Expr {
     /// Visits the direct subexpressions from left to right.
-    pub fn each_child<'e>(&'e self, visit: &mut dyn FnMut(&'e Expr)) {
+    pub fn for_each_child<'e>(&'e self, visit: &mut dyn FnMut(&'e Expr)) {
         match &self.kind {
             leaf!() => {}
             ExprKind::Operation(a, _)
@@ -63,9 +53,15 @@ impl Expr {
             | ExprKind::ClassRec(_, a, b)
             | ExprKind::Wait(a, b)
             | ExprKind::Member(a, b)
-            | ExprKind::Logic(_, a, b) => [a, b].into_iter().for_each(|part| visit(part)),
+            | ExprKind::Logic(_, a, b) => {
+                for part in [a, b] {
+                    visit(part);
+                }
+            }
             ExprKind::If(a, b, c) | ExprKind::Simulated(a, b, c) | ExprKind::Observes(a, b, c) => {
-                [a, b, c].into_iter().for_each(|part| visit(part))
+                for part in [a, b, c] {
+                    visit(part);
+                }
             }
             ExprKind::Tuple(parts)
             | ExprKind::Record(parts)
@@ -73,7 +69,9 @@ impl Expr {
             | ExprKind::Bag(parts) => parts.iter().for_each(visit),
             ExprKind::Update(record, fields) => {
                 visit(record);
-                fields.iter().for_each(|(_, value)| visit(value));
+                for (_, value) in fields {
+                    visit(value);
+                }
             }
             ExprKind::ComposeBags(function, inputs) => {
                 visit(function);
@@ -94,12 +92,14 @@ impl Expr {
             }
             ExprKind::Case(value, arms) => {
                 visit(value);
-                arms.iter().for_each(|(_, arm)| visit(arm));
+                for (_, arm) in arms {
+                    visit(arm);
+                }
             }
         }
     }
 
-    /// The direct subexpressions from left to right, mutable.
+    /// Returns mutable references to the direct subexpressions, from left to right.
     fn children_mut(&mut self) -> Vec<&mut Self> {
         match &mut self.kind {
             leaf!() => Vec::new(),
@@ -157,23 +157,25 @@ impl Expr {
         }
     }
 
-    /// Changes the places of this expression and its subexpressions, which were parsed from a part
-    /// of another text.
-    pub fn relocate(&mut self, place: &dyn Fn(Span) -> Span) {
+    /// Maps the spans of this expression and its subexpressions through `place`. This is for
+    /// expressions that were parsed from a fragment of another source text.
+    pub fn map_spans(&mut self, place: &dyn Fn(Span) -> Span) {
         self.span = place(self.span);
         for child in self.children_mut() {
-            child.relocate(place);
+            child.map_spans(place);
         }
     }
 
-    /// Replaces variables by parameters.
-    pub fn apply(&mut self, params: &BTreeMap<LocalId, ParamId>) {
+    /// Replaces each local variable that is a key of `params` by the corresponding value parameter.
+    pub fn replace_locals_by_params(&mut self, params: &BTreeMap<LocalId, ParamId>) {
         if let ExprKind::Local(id, _) = &self.kind
             && let Some(param) = params.get(id)
         {
             self.kind = ExprKind::Param(*param);
         }
-        self.children_mut().into_iter().for_each(|child| child.apply(params));
+        for child in self.children_mut() {
+            child.replace_locals_by_params(params);
+        }
     }
 
     /// Replaces variables by expressions, without substituting inside those expressions.
@@ -184,86 +186,65 @@ impl Expr {
             *self = value.clone();
             return;
         }
-        self.children_mut().into_iter().for_each(|child| child.substitute(by));
+        for child in self.children_mut() {
+            child.substitute(by);
+        }
     }
 
     /// Visits this expression and all subexpressions, parents first.
-    pub fn each<'e>(&'e self, visit: &mut dyn FnMut(&'e Expr)) {
+    pub fn for_each_subexpr<'e>(&'e self, visit: &mut dyn FnMut(&'e Expr)) {
         visit(self);
-        self.each_child(&mut |child| child.each(visit));
+        self.for_each_child(&mut |child| child.for_each_subexpr(visit));
     }
 
-    /// Like [`Self::each`], mutable.
-    pub fn each_mut(&mut self, visit: &mut dyn FnMut(&mut Self)) {
+    /// Like [`Self::for_each_subexpr`], but `visit` may change the expressions.
+    pub fn for_each_subexpr_mut(&mut self, visit: &mut dyn FnMut(&mut Self)) {
         visit(self);
-        self.children_mut().into_iter().for_each(|child| child.each_mut(visit));
+        for child in self.children_mut() {
+            child.for_each_subexpr_mut(visit);
+        }
     }
 
-    /// Visits the patterns of this expression, without those of its subexpressions.
-    pub fn each_pattern_mut(&mut self, visit: &mut dyn FnMut(&mut Pat)) {
+    /// Visits the patterns of this expression and their subpatterns, but not the patterns of its
+    /// subexpressions.
+    pub fn for_each_pattern_mut(&mut self, visit: &mut dyn FnMut(&mut Pat)) {
         match &mut self.kind {
             ExprKind::Lambda(pat, _) | ExprKind::Let(pat, ..) | ExprKind::ClassRec(pat, ..) => {
-                pat.each_mut(visit);
+                pat.for_each_subpattern_mut(visit);
             }
-            ExprKind::Case(_, arms) => arms.iter_mut().for_each(|(pat, _)| pat.each_mut(visit)),
+            ExprKind::Case(_, arms) => {
+                for (pat, _) in arms.iter_mut() {
+                    pat.for_each_subpattern_mut(visit);
+                }
+            }
             ExprKind::Local(..)
-            | ExprKind::Global(..)
-            | ExprKind::Param(_)
-            | ExprKind::Constant(..)
-            | ExprKind::Builtin(_)
-            | ExprKind::Component(..)
-            | ExprKind::Data(..)
-            | ExprKind::Abstract(..)
+            | global_name!()
             | ExprKind::Operation(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            | literal!()
             | ExprKind::Type(_)
-            | ExprKind::Tuple(_)
-            | ExprKind::Record(_)
+            | aggregate!()
             | ExprKind::Update(..)
             | ExprKind::Access(..)
-            | ExprKind::Elements(_)
+            | conversion!()
             | ExprKind::Member(..)
-            | ExprKind::List(_)
-            | ExprKind::Bag(_)
-            | ExprKind::ToBag(_)
-            | ExprKind::ToInt(_)
             | ExprKind::Apply(..)
             | ExprKind::LetRec(..)
             | ExprKind::If(..)
-            | ExprKind::Compose(..)
-            | ExprKind::ComposeBags(..)
-            | ExprKind::State(..)
-            | ExprKind::Parallel(..)
-            | ExprKind::At(..)
-            | ExprKind::Delegate(..)
-            | ExprKind::Until(..)
-            | ExprKind::Default(..)
-            | ExprKind::Otherwise(..)
-            | ExprKind::Form(..)
-            | ExprKind::Null
-            | ExprKind::Simulated(..)
+            | class_combinator!()
             | ExprKind::Msg(..)
             | ExprKind::Wait(..)
             | ExprKind::Any(_)
-            | ExprKind::Holds(_)
-            | ExprKind::Logic(..)
-            | ExprKind::Quantified(..)
-            | ExprKind::Observes(..)
+            | logical_form!()
             | ExprKind::Error => {}
         }
     }
 
-    /// Replaces generic types by their instances, in all subexpressions and patterns.
+    /// Replaces generic type variables according to `by`, in all subexpressions and patterns.
     pub fn instantiate(&mut self, types: &mut Types, by: &BTreeMap<GenericId, TyId>) {
         let mut replace = |ty: &mut TyId| *ty = types.substitute(*ty, by);
-        self.each_mut(&mut |part| {
+        self.for_each_subexpr_mut(&mut |part| {
             replace(&mut part.ty);
-            part.each_pattern_mut(&mut |pat| replace(&mut pat.ty));
+            part.for_each_pattern_mut(&mut |pat| replace(&mut pat.ty));
             match &mut part.kind {
                 ExprKind::Local(_, instances)
                 | ExprKind::Global(_, instances)
@@ -275,111 +256,62 @@ impl Expr {
                 | ExprKind::Data(..)
                 | ExprKind::Abstract(..)
                 | ExprKind::Operation(..)
-                | ExprKind::Int(_)
-                | ExprKind::Real(_)
-                | ExprKind::Bool(_)
-                | ExprKind::Unit
-                | ExprKind::Str(_)
-                | ExprKind::Tok(_)
-                | ExprKind::Tuple(_)
-                | ExprKind::Record(_)
+                | literal!()
+                | aggregate!()
                 | ExprKind::Update(..)
                 | ExprKind::Access(..)
-                | ExprKind::Elements(_)
+                | conversion!()
                 | ExprKind::Member(..)
-                | ExprKind::List(_)
-                | ExprKind::Bag(_)
-                | ExprKind::ToBag(_)
-                | ExprKind::ToInt(_)
                 | ExprKind::Apply(..)
                 | ExprKind::Lambda(..)
                 | ExprKind::Let(..)
                 | ExprKind::LetRec(..)
                 | ExprKind::If(..)
                 | ExprKind::Case(..)
-                | ExprKind::Compose(..)
-                | ExprKind::ComposeBags(..)
-                | ExprKind::State(..)
-                | ExprKind::Parallel(..)
-                | ExprKind::At(..)
-                | ExprKind::Delegate(..)
-                | ExprKind::Until(..)
-                | ExprKind::Default(..)
-                | ExprKind::Otherwise(..)
-                | ExprKind::Form(..)
-                | ExprKind::Null
-                | ExprKind::Simulated(..)
+                | class_combinator!()
                 | ExprKind::ClassRec(..)
                 | ExprKind::Msg(..)
                 | ExprKind::Wait(..)
                 | ExprKind::Any(_)
-                | ExprKind::Holds(_)
-                | ExprKind::Logic(..)
-                | ExprKind::Quantified(..)
-                | ExprKind::Observes(..)
+                | logical_form!()
                 | ExprKind::Error => {}
             }
         });
     }
 
-    /// The variables that it uses and does not bind.
+    /// Returns the local variables that the expression uses but does not bind.
     pub fn free_variables(&self) -> BTreeSet<LocalId> {
         let mut used = BTreeSet::new();
         let mut bound = BTreeSet::new();
         let mut bind = |id| {
             bound.insert(id);
         };
-        self.each(&mut |part| match &part.kind {
+        self.for_each_subexpr(&mut |part| match &part.kind {
             ExprKind::Local(id, _) => {
                 used.insert(*id);
             }
             ExprKind::Lambda(pat, _) | ExprKind::Let(pat, ..) | ExprKind::ClassRec(pat, ..) => {
-                pat.each_variable(&mut bind);
+                pat.for_each_variable(&mut bind);
             }
             ExprKind::Case(_, arms) => {
-                arms.iter().for_each(|(pat, _)| pat.each_variable(&mut bind))
+                for (pat, _) in arms {
+                    pat.for_each_variable(&mut bind);
+                }
             }
             ExprKind::LetRec(id, ..) => bind(*id),
             ExprKind::Quantified(_, variables, _) => variables.iter().copied().for_each(&mut bind),
-            ExprKind::Global(..)
-            | ExprKind::Param(_)
-            | ExprKind::Constant(..)
-            | ExprKind::Builtin(_)
-            | ExprKind::Component(..)
-            | ExprKind::Data(..)
-            | ExprKind::Abstract(..)
+            global_name!()
             | ExprKind::Operation(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            | literal!()
             | ExprKind::Type(_)
-            | ExprKind::Tuple(_)
-            | ExprKind::Record(_)
+            | aggregate!()
             | ExprKind::Update(..)
             | ExprKind::Access(..)
-            | ExprKind::Elements(_)
+            | conversion!()
             | ExprKind::Member(..)
-            | ExprKind::List(_)
-            | ExprKind::Bag(_)
-            | ExprKind::ToBag(_)
-            | ExprKind::ToInt(_)
             | ExprKind::Apply(..)
             | ExprKind::If(..)
-            | ExprKind::Compose(..)
-            | ExprKind::ComposeBags(..)
-            | ExprKind::State(..)
-            | ExprKind::Parallel(..)
-            | ExprKind::At(..)
-            | ExprKind::Delegate(..)
-            | ExprKind::Until(..)
-            | ExprKind::Default(..)
-            | ExprKind::Otherwise(..)
-            | ExprKind::Form(..)
-            | ExprKind::Null
-            | ExprKind::Simulated(..)
+            | class_combinator!()
             | ExprKind::Msg(..)
             | ExprKind::Wait(..)
             | ExprKind::Any(_)
@@ -391,8 +323,8 @@ impl Expr {
         &used - &bound
     }
 
-    /// The body inside all leading lambdas, and their number.
-    pub fn under_lambdas(&self) -> (&Expr, usize) {
+    /// Returns the body inside all leading lambdas, and the number of those lambdas.
+    pub fn strip_lambdas(&self) -> (&Expr, usize) {
         let mut body = self;
         let mut count = 0;
         while let ExprKind::Lambda(_, inner) = &body.kind {
@@ -401,8 +333,8 @@ impl Expr {
         (body, count)
     }
 
-    /// The function of a curried application with its arguments in order.
-    pub fn spine(&self) -> (&Expr, Vec<&Expr>) {
+    /// Splits a curried application into its head and arguments: `f a b` gives `(f, [a, b])`.
+    pub fn head_and_args(&self) -> (&Expr, Vec<&Expr>) {
         let mut head = self;
         let mut args = Vec::new();
         while let ExprKind::Apply(function, argument) = &head.kind {
@@ -424,7 +356,7 @@ pub struct BinderRef<'p> {
     pub class: &'p Expr,
     /// The nodes after `@`.
     pub nodes: Option<&'p Expr>,
-    /// The message, if the binder is about its undelivered copies.
+    /// The message `m`, if the binder ranges over `m'undelivered`.
     pub undelivered: Option<MessageId>,
     /// The pattern as evml text.
     pub pattern_text: &'p str,
@@ -435,7 +367,8 @@ pub struct BinderRef<'p> {
 }
 
 impl Hir {
-    /// Returns the conditions with their names. One of an include `x` has the prefix `x_`.
+    /// Returns the names and ids of all conditions. A condition from the include `x` has the prefix
+    /// `x_`.
     pub fn conditions(&self) -> impl Iterator<Item = (String, PropertyId)> {
         let all = (0..).map(PropertyId).zip(&self.properties).filter(|(_, it)| !it.is_claim());
         all.map(|(id, Property { name, include, .. })| match include {
@@ -444,8 +377,8 @@ impl Hir {
         })
     }
 
-    /// Returns the condition with a name.
-    pub fn condition(&self, name: &str) -> Option<PropertyId> {
+    /// Returns the condition called `name`, if there is one.
+    pub fn find_condition(&self, name: &str) -> Option<PropertyId> {
         self.conditions().find_map(|(own, id)| (own == name).then_some(id))
     }
 }
@@ -479,7 +412,8 @@ impl Property {
         self.binders().filter(|binder| binder.undelivered.is_none())
     }
 
-    /// Whether it claims something. A condition only names some states.
+    /// Returns whether the property makes a claim. A condition does not: it only names a set of
+    /// states.
     pub fn is_claim(&self) -> bool {
         self.kind != PropertyKind::Condition
     }
@@ -489,29 +423,39 @@ impl Property {
         self.binders().map(|binder| binder.class)
     }
 
-    /// Replaces variables by parameters.
-    pub fn apply(&mut self, params: &BTreeMap<LocalId, ParamId>) {
+    /// Replaces each local variable that is a key of `params` by the corresponding value parameter.
+    pub fn replace_locals_by_params(&mut self, params: &BTreeMap<LocalId, ParamId>) {
         let with = self.with.iter_mut().flat_map(|With { class, condition, .. }| {
             [Some(class), condition.as_mut().map(|(_, condition)| condition)]
         });
         let parts = [Some(&mut self.class), Some(&mut self.body)];
-        parts.into_iter().chain(with).flatten().for_each(|part| part.apply(params));
+        for part in parts.into_iter().chain(with).flatten() {
+            part.replace_locals_by_params(params);
+        }
     }
 }
 
 impl Pat {
     /// Visits this pattern and all its parts, parents first.
-    pub fn each_mut(&mut self, visit: &mut dyn FnMut(&mut Self)) {
+    pub fn for_each_subpattern_mut(&mut self, visit: &mut dyn FnMut(&mut Self)) {
         visit(self);
         match &mut self.kind {
-            PatKind::Tuple(parts) => parts.iter_mut().for_each(|part| part.each_mut(visit)),
-            PatKind::Record(fields) => fields.iter_mut().for_each(|(_, part)| part.each_mut(visit)),
+            PatKind::Tuple(parts) => {
+                for part in parts.iter_mut() {
+                    part.for_each_subpattern_mut(visit);
+                }
+            }
+            PatKind::Record(fields) => {
+                for (_, part) in fields.iter_mut() {
+                    part.for_each_subpattern_mut(visit);
+                }
+            }
             PatKind::Inl(inner) | PatKind::Inr(inner) | PatKind::Constructor(_, _, inner) => {
-                inner.each_mut(visit);
+                inner.for_each_subpattern_mut(visit);
             }
             PatKind::Cons(head, tail) => {
-                head.each_mut(visit);
-                tail.each_mut(visit);
+                head.for_each_subpattern_mut(visit);
+                tail.for_each_subpattern_mut(visit);
             }
             PatKind::Wild
             | PatKind::Var(_)
@@ -525,17 +469,25 @@ impl Pat {
     }
 
     /// Visits the variables of a pattern from left to right.
-    pub fn each_variable(&self, visit: &mut dyn FnMut(LocalId)) {
+    pub fn for_each_variable(&self, visit: &mut dyn FnMut(LocalId)) {
         match &self.kind {
             PatKind::Var(id) => visit(*id),
-            PatKind::Tuple(parts) => parts.iter().for_each(|part| part.each_variable(visit)),
-            PatKind::Record(fields) => fields.iter().for_each(|(_, pat)| pat.each_variable(visit)),
+            PatKind::Tuple(parts) => {
+                for part in parts {
+                    part.for_each_variable(visit);
+                }
+            }
+            PatKind::Record(fields) => {
+                for (_, pat) in fields {
+                    pat.for_each_variable(visit);
+                }
+            }
             PatKind::Inl(inner) | PatKind::Inr(inner) | PatKind::Constructor(_, _, inner) => {
-                inner.each_variable(visit);
+                inner.for_each_variable(visit);
             }
             PatKind::Cons(head, tail) => {
-                head.each_variable(visit);
-                tail.each_variable(visit);
+                head.for_each_variable(visit);
+                tail.for_each_variable(visit);
             }
             PatKind::Wild
             | PatKind::Unit

@@ -1,6 +1,5 @@
-//! Expressions: pure, and total except for faults.
-
-mod same;
+//! Expressions of the IR. They have no side effects, and always yield a value unless they fail at
+//! run time.
 
 use evc_base::Span;
 use smol_str::SmolStr;
@@ -8,8 +7,8 @@ use smol_str::SmolStr;
 use crate::ids::{FunctionId, GroupId, LocalId, MessageId, ParamId, VarId};
 use crate::ty::Ty;
 
-/// An expression with its type and its source location. Faults in the expression report this
-/// location.
+/// An expression with its type and its source location. Run-time errors in the expression report
+/// this location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Expr {
     /// Its form.
@@ -18,24 +17,24 @@ pub struct Expr {
     pub ty: Ty,
     /// Its source location.
     pub span: Span,
-    /// For a condition, its relation to the text at its source location.
+    /// If the expression is a condition, how it relates to the source text at `span`.
     pub origin: Origin,
 }
 
-/// The relation of a condition to the text at its source location. It remains true if the form of
-/// the condition is replaced by an equivalent one.
+/// How a condition relates to the source text at its location. The relation remains true if the
+/// condition is replaced by an equivalent one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Origin {
-    /// The condition holds if and only if the text does.
+    /// The condition holds if and only if the condition in the source text holds.
     Written,
-    /// The condition holds if and only if the text does not.
+    /// The condition is the negation of the condition in the source text.
     Negated,
-    /// The compiler has made the condition, and the text says nothing about its value.
+    /// The compiler generated the condition, and the source text says nothing about its value.
     Derived,
 }
 
 impl Origin {
-    /// The origin of the negation, at the same source location.
+    /// Returns the origin that the negated condition has at the same source location.
     #[must_use]
     pub fn negated(self) -> Self {
         match self {
@@ -51,34 +50,35 @@ impl Origin {
 pub enum Unary {
     /// Boolean negation.
     Not,
-    /// Integer negation; faults on overflow.
+    /// Integer negation. Overflow is a run-time error.
     Negate,
-    /// Whether a value of a disjoint union is a left one.
+    /// Tests whether a value of a disjoint union is an `inl`.
     IsLeft,
     /// Whether a list or bag has no elements.
     IsEmpty,
-    /// A list as a bag.
+    /// Converts a list to a bag.
     ToBag,
-    /// A bag as the list of its elements, in the order in which the bag was built.
+    /// Converts a bag to the list of its elements, in the order in which the bag was built.
     ToList,
-    /// The field of a record at this place, from 0. In a normalised system, it may also be a
-    /// component of a tuple.
+    /// Selects the record field with this index, counted from 0. In a normalised system, it may
+    /// also select a component of a tuple.
     Field(u32),
-    /// The argument of the constructor with this number, which the operand is known to have. It
-    /// occurs only in the [places](crate::place) of a system that updates in place.
+    /// Extracts the argument of the constructor with this index; the operand is known to have that
+    /// constructor. The operator occurs only in the [places](crate::place) of a system that updates
+    /// in place.
     Payload(u32),
 }
 
-/// Operators with two operands, both always evaluated, left first.
+/// Operators with two operands. Both operands are always evaluated, the left one first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Binary {
-    /// Sum; faults on overflow.
+    /// Addition. Overflow is a run-time error.
     Add,
-    /// Difference; faults on overflow.
+    /// Subtraction. Overflow is a run-time error.
     Subtract,
-    /// Product; faults on overflow.
+    /// Multiplication. Overflow is a run-time error.
     Multiply,
-    /// Quotient, truncated toward zero; faults on zero divisors and overflow.
+    /// Division, truncated toward zero. A zero divisor and overflow are run-time errors.
     Divide,
     /// Less than, on integers.
     Less,
@@ -88,15 +88,15 @@ pub enum Binary {
     AtMost,
     /// At least, on integers.
     AtLeast,
-    /// Equality on values without functions; bags compare as multisets.
+    /// Equality of values that contain no functions. Bags are compared as multisets.
     Equal,
     /// Inequality; the negation of [`Binary::Equal`].
     Unequal,
-    /// Whether the left operand, a bag, has the right one as an element.
+    /// Tests whether the bag on the left contains the element on the right.
     Contains,
-    /// The left operand before the elements of the right one, a list.
+    /// Prepends the element on the left to the list on the right.
     Cons,
-    /// The elements of one list or bag before those of another.
+    /// Concatenates two lists or two bags.
     Append,
 }
 
@@ -105,35 +105,38 @@ pub enum Binary {
 pub enum Primitive {
     /// The number of elements of a list.
     Length,
-    /// The element of a list at an index from 0, as a left value; `inr ()` if the index is out of
-    /// range.
+    /// Returns `inl` of the list element at an index counted from 0, or `inr ()` if the index is
+    /// out of range.
     Nth,
-    /// The first elements of a list: `take(2, [7; 8; 9])` is `[7; 8]`. Only a system that is
-    /// lowered for Rust has this primitive and the next one.
+    /// The first elements of a list: `take(2, [7; 8; 9])` is `[7; 8]`. `Take` and `Drop` occur only
+    /// in a system that is lowered for Rust.
     Take,
     /// A list without its first elements: `drop(2, [7; 8; 9])` is `[9]`.
     Drop,
     /// The list of the integers from the first argument, inclusive, to the second, exclusive.
     FromUpto,
-    /// Whether two values have the same structure, whatever their type. Bags are multisets.
+    /// Tests two values of any type for structural equality. Bags are compared as multisets.
     Identical,
     /// The empty map.
     MapEmpty,
-    /// The value of a key in a map, as a left value; `inr ()` if the map does not contain the key.
+    /// Returns `inl` of the value that a map has for a key, or `inr ()` if the map does not contain
+    /// the key.
     MapFind,
-    /// A map with a key set to a value.
+    /// Sets a key of a map to a value.
     MapPut,
-    /// A map without a key.
+    /// Removes a key from a map.
     MapRemove,
     /// The number of keys of a map.
     MapSize,
     /// The entries of a map, in ascending order of keys.
     MapEntries,
-    /// Whether two lists are equal, given a decider for their elements.
+    /// Tests whether two lists are equal, given an equality function for their elements.
     SameLists,
-    /// Whether two bags are equal as multisets, given a decider for their elements.
+    /// Tests whether two bags are equal as multisets, given an equality function for their
+    /// elements.
     SameBags,
-    /// A value signed by a location, which is the process's own: lowering ensures this.
+    /// Signs a value with a location. Lowering ensures that this is the location of the process
+    /// itself.
     Sign,
     /// The signer of a value.
     Signer,
@@ -144,7 +147,8 @@ pub enum Primitive {
 }
 
 impl Primitive {
-    /// The primitives whose names no function of a system may have: all but `take` and `drop`.
+    /// All primitives except `take` and `drop`. No function of a system may have one of their
+    /// names.
     pub const ALL: [Self; 16] = [
         Self::Length,
         Self::Nth,
@@ -164,7 +168,8 @@ impl Primitive {
         Self::Digest,
     ];
 
-    /// Its name: the library's, if the library defines it.
+    /// Returns the name of the primitive, which is its name in the library if the library defines
+    /// it.
     pub fn name(self) -> &'static str {
         match self {
             Self::Length => "length",
@@ -188,12 +193,12 @@ impl Primitive {
         }
     }
 
-    /// The primitive with that name.
-    pub fn named(name: &str) -> Option<Self> {
+    /// Returns the primitive in `ALL` that is called `name`.
+    pub fn from_name(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|primitive| primitive.name() == name)
     }
 
-    /// The number of its arguments.
+    /// Returns the number of arguments that the primitive takes.
     pub fn arity(self) -> usize {
         match self {
             Self::MapEmpty => 0,
@@ -206,14 +211,14 @@ impl Primitive {
     }
 }
 
-/// Why an expression never has a value.
+/// The reason why an expression always fails at run time.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reason {
     /// The specification raises an error with this text, an expression of type `String`.
     Raised(Box<Expr>),
-    /// It is a hole in the specification.
+    /// The expression is a hole in the specification.
     Hole,
-    /// The constant of this name is declared with a type only.
+    /// The constant with this name is declared with a type but without a value.
     NoValue(SmolStr),
     /// The function of this name was applied to a value of another constructor.
     WrongConstructor(SmolStr),
@@ -225,11 +230,12 @@ pub enum FoldKind {
     /// From the first element to the last. The state is the result of the previous step.
     Forward,
     /// From the last element to the first. The state is the result for all elements that follow. If
-    /// a step faults, the fold faults only if an earlier element's step reads that state; see
-    /// [`ExprKind::Lazy`].
+    /// a step fails at run time, the fold fails only if an earlier element's step reads that state;
+    /// see [`ExprKind::Lazy`].
     Backward,
-    /// Forward, where each step also produces a list: a step returns a pair of the next state and a
-    /// list, and the fold a pair of the last state and all lists joined.
+    /// A forward fold in which each step also produces a list. A step returns a pair of the next
+    /// state and a list. The fold returns a pair of the last state and the concatenation of all
+    /// these lists.
     Writing,
 }
 
@@ -246,13 +252,17 @@ pub struct Fold {
     pub state: Pat,
     /// Binds the element.
     pub element: Pat,
-    /// Binds the list of all elements after this one; `_` unless the fold goes backward.
+    /// Binds the list of all elements after the current one. It is `_` unless the fold goes
+    /// backward.
     pub tail: Pat,
     /// The next state.
     pub step: Expr,
 }
 
 /// The forms of expression.
+///
+/// The macros after this type name groups of forms. A new form breaks every exhaustive `match`,
+/// unless it joins a group. So check each use of a group before you add a form to it.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ExprKind {
     /// `()`
@@ -277,13 +287,15 @@ pub enum ExprKind {
     Childless(GroupId),
     /// A local variable.
     Local(LocalId),
-    /// The state of a backward fold. Reading it faults if the step that computed it did.
+    /// Reads the state of a backward fold. The read fails at run time if the step that computed the
+    /// state failed.
     Lazy(LocalId),
     /// A parameter of the system.
     Param(ParamId),
     /// A state variable before the event.
     When(VarId),
-    /// A state variable after the event; no update of it may follow.
+    /// The value of a state variable after the event. No update of the variable may follow this
+    /// read.
     After(VarId),
     /// A tuple of at least two components, or a record if the expression has a record type.
     Tuple(Vec<Expr>),
@@ -316,18 +328,79 @@ pub enum ExprKind {
     Binary(Binary, Box<Expr>, Box<Expr>),
     /// A library function with its arguments.
     Primitive(Primitive, Vec<Expr>),
-    /// Maps each element of a list or bag to a list or bag, in order, and joins the results.
+    /// A flat map: maps each element of a list or bag to a list or bag, in order, and concatenates
+    /// the results.
     Each(Pat, Box<Expr>, Box<Expr>),
     /// A fold over a list.
     Fold(Box<Fold>),
-    /// A function of the system with its arguments.
+    /// A call of a function of the system, with its arguments.
     Invoke(FunctionId, Vec<Expr>),
     /// A function as a value.
     Lambda(Pat, Box<Expr>),
-    /// The application of a function value; faults where the function does.
+    /// The application of a function value to an argument. It fails at run time if the function
+    /// does.
     Call(Box<Expr>, Box<Expr>),
-    /// An expression without a value: a fault.
+    /// An expression that always fails at run time.
     Fault(Reason),
+}
+
+/// Expands to a pattern for a literal: `()`, a boolean, a number, a string or a token. Its value is
+/// in the expression itself.
+#[macro_export]
+macro_rules! literal {
+    () => {
+        $crate::ExprKind::Unit
+            | $crate::ExprKind::Bool(_)
+            | $crate::ExprKind::Int(_)
+            | $crate::ExprKind::Real(_)
+            | $crate::ExprKind::Str(_)
+            | $crate::ExprKind::Tok(_)
+    };
+}
+
+/// Expands to a pattern for a read of a variable, of a parameter, or of a fact about the machine or
+/// the event. It has no operands, and takes its value from its context. Of these forms, only
+/// [`ExprKind::Lazy`] can fail.
+#[macro_export]
+macro_rules! read {
+    () => {
+        $crate::ExprKind::SelfLoc
+            | $crate::ExprKind::First
+            | $crate::ExprKind::Authentic
+            | $crate::ExprKind::Childless(_)
+            | $crate::ExprKind::Local(_)
+            | $crate::ExprKind::Lazy(_)
+            | $crate::ExprKind::Param(_)
+            | $crate::ExprKind::When(_)
+            | $crate::ExprKind::After(_)
+    };
+}
+
+/// Expands to a pattern for a constructor. It evaluates all its operands, and builds a value that
+/// contains them. It binds no local, and fails only if an operand does.
+#[macro_export]
+macro_rules! constructor {
+    () => {
+        $crate::ExprKind::Tuple(_)
+            | $crate::ExprKind::List(_)
+            | $crate::ExprKind::Bag(_)
+            | $crate::ExprKind::Inl(_)
+            | $crate::ExprKind::Inr(_)
+            | $crate::ExprKind::Data(..)
+            | $crate::ExprKind::Message(..)
+    };
+}
+
+/// Expands to a pattern for a form with patterns, which bind locals for some of its subexpressions.
+#[macro_export]
+macro_rules! binder {
+    () => {
+        $crate::ExprKind::Let(..)
+            | $crate::ExprKind::Case(..)
+            | $crate::ExprKind::Each(..)
+            | $crate::ExprKind::Fold(_)
+            | $crate::ExprKind::Lambda(..)
+    };
 }
 
 /// An irrefutable pattern.
@@ -357,7 +430,7 @@ pub enum Shape {
 }
 
 impl Shape {
-    /// The patterns in it, in order.
+    /// Returns the patterns inside the shape, in order.
     pub fn pats(&self) -> Vec<&Pat> {
         match self {
             Self::Inl(pat) | Self::Inr(pat) | Self::Data(_, pat) => vec![pat],
@@ -366,7 +439,7 @@ impl Shape {
         }
     }
 
-    /// The patterns in it, mutable.
+    /// Returns mutable references to the patterns inside the shape, in order.
     pub fn pats_mut(&mut self) -> Vec<&mut Pat> {
         match self {
             Self::Inl(pat) | Self::Inr(pat) | Self::Data(_, pat) => vec![pat],
@@ -387,25 +460,18 @@ pub struct Sublist<'e> {
 }
 
 impl Expr {
-    /// An expression of that form and type, from that source location.
+    /// Creates an expression whose origin is `Origin::Derived`.
     pub fn new(kind: ExprKind, ty: Ty, span: Span) -> Self {
         Self { kind, ty, span, origin: Origin::Derived }
     }
 
-    /// Whether it is a literal.
+    /// Returns whether the expression is `()` or a boolean, integer, real, string or token literal.
     pub fn is_literal(&self) -> bool {
-        matches!(
-            self.kind,
-            ExprKind::Unit
-                | ExprKind::Bool(_)
-                | ExprKind::Int(_)
-                | ExprKind::Real(_)
-                | ExprKind::Str(_)
-                | ExprKind::Tok(_)
-        )
+        matches!(self.kind, literal!())
     }
 
-    /// Whether it costs nothing, cannot fault, and is not worth a local.
+    /// Returns whether the expression costs nothing to evaluate and cannot fail, so that it is not
+    /// worth a local. Variables and integer literals are examples.
     pub fn is_atomic(&self) -> bool {
         matches!(
             self.kind,
@@ -422,7 +488,8 @@ impl Expr {
         )
     }
 
-    /// Whether it is [atomic](Self::is_atomic), or a field of a path.
+    /// Returns whether the expression is [atomic](Self::is_atomic), or a chain of field selections
+    /// on an atomic expression, such as `s.a.b`.
     pub fn is_path(&self) -> bool {
         match &self.kind {
             ExprKind::Unary(Unary::Field(_), record) => record.is_path(),
@@ -430,7 +497,7 @@ impl Expr {
         }
     }
 
-    /// Returns its parts if it is a sublist.
+    /// If the expression is `take(count, list)` or `drop(count, list)`, returns its parts.
     pub fn as_sublist(&self) -> Option<Sublist<'_>> {
         let ExprKind::Primitive(primitive @ (Primitive::Take | Primitive::Drop), args) = &self.kind
         else {
@@ -442,13 +509,14 @@ impl Expr {
         Some(Sublist { primitive: *primitive, count, list })
     }
 
-    /// Returns the list or bag whose elements it has: `xs` for `take(n, drop(k, bag-elements xs))`.
+    /// Strips all outer `take`, `drop` and list-bag conversions. For example,
+    /// `take(n, drop(k, bag-elements xs))` gives `xs`.
     pub fn without_sublists(&self) -> &Self {
-        let bare = self.bare();
+        let bare = self.without_conversions();
         bare.as_sublist().map_or(bare, |sublist| sublist.list.without_sublists())
     }
 
-    /// Returns `drop(1, list)` for a list.
+    /// Builds `drop(1, self)`, the tail of this list.
     #[must_use]
     pub fn without_first(self) -> Self {
         let ty = self.ty.clone();
@@ -457,64 +525,73 @@ impl Expr {
         Self::new(ExprKind::Primitive(Primitive::Drop, vec![one, self]), ty, span)
     }
 
-    /// The field of a record at a place, or the component of a tuple.
+    /// Builds the expression that selects field `at` of this record, or component `at` of this
+    /// tuple.
     ///
     /// # Panics
     /// If its type has no such field.
     #[must_use]
-    pub fn field(self, at: usize) -> Self {
+    pub fn select_field(self, at: usize) -> Self {
         let Some(types) = self.ty.components() else { panic!("`{}` has no fields", self.ty) };
         let ty = types.get(at).expect("a field is one of its record").clone();
         let span = self.span;
         Self::new(ExprKind::Unary(Unary::Field(at as u32), self.into()), ty, span)
     }
 
-    /// The argument of its constructor, which has that number and takes that type.
+    /// Builds the expression that extracts this value's constructor argument. The constructor has
+    /// the index `number`, and its argument has the type `ty`.
     #[must_use]
-    pub fn payload(self, number: u32, ty: &Ty) -> Self {
+    pub fn select_payload(self, number: u32, ty: &Ty) -> Self {
         let span = self.span;
         Self::new(ExprKind::Unary(Unary::Payload(number), self.into()), ty.clone(), span)
     }
 
-    /// The value of a key in a map that has this key, and values of that type.
+    /// Builds the expression that reads the value for `key` in this map. The map must contain the
+    /// key, and its values have the type `ty`.
     #[must_use]
-    pub fn entry(self, key: Self, ty: &Ty) -> Self {
+    pub fn select_entry(self, key: Self, ty: &Ty) -> Self {
         let span = self.span;
         let found = ExprKind::Primitive(Primitive::MapFind, vec![key, self]);
-        Self::new(found, Ty::Sum(ty.clone().into(), Ty::Unit.into()), span).payload(0, ty)
+        Self::new(found, Ty::Sum(ty.clone().into(), Ty::Unit.into()), span).select_payload(0, ty)
     }
 
-    /// The expression without its outer conversions between list and bag, which keep the order.
-    pub fn bare(&self) -> &Self {
+    /// Returns the expression without its outer conversions between list and bag. These conversions
+    /// preserve the order of the elements.
+    pub fn without_conversions(&self) -> &Self {
         match &self.kind {
-            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => inner.bare(),
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => inner.without_conversions(),
             _ => self,
         }
     }
 
-    /// The expressions that may give it its value, after definitions and in all branches.
-    pub fn results(&self) -> Vec<&Self> {
+    /// Returns the subexpressions in tail position, looking through `let`, `if` and matches. For
+    /// example, `let x = e in if c then a else b` gives `a` and `b`.
+    pub fn tail_expressions(&self) -> Vec<&Self> {
         match &self.kind {
-            ExprKind::Let(_, _, body) => body.results(),
-            ExprKind::If(_, yes, no) => [yes.results(), no.results()].concat(),
-            ExprKind::Case(_, arms) => arms.iter().flat_map(|(_, arm)| arm.results()).collect(),
+            ExprKind::Let(_, _, body) => body.tail_expressions(),
+            ExprKind::If(_, yes, no) => [yes.tail_expressions(), no.tail_expressions()].concat(),
+            ExprKind::Case(_, arms) => {
+                arms.iter().flat_map(|(_, arm)| arm.tail_expressions()).collect()
+            }
             _ => vec![self],
         }
     }
 
-    /// Whether it is a condition that can hold only at the first event of a machine.
-    pub fn needs_first(&self) -> bool {
+    /// Returns whether the expression is `First`, or a conjunction that begins with it. Such a
+    /// condition can hold only at the first event of a machine.
+    pub fn requires_first_event(&self) -> bool {
         match &self.kind {
             ExprKind::First => true,
-            ExprKind::And(a, _) => a.needs_first(),
+            ExprKind::And(a, _) => a.requires_first_event(),
             _ => false,
         }
     }
 }
 
 impl Binary {
-    /// The result of an arithmetic operator, unless it faults.
-    pub fn calculate(self, a: i64, b: i64) -> Option<i64> {
+    /// Applies an arithmetic operator to `a` and `b`. Returns `None` on overflow or division by
+    /// zero, and for all other operators.
+    pub fn checked_arithmetic(self, a: i64, b: i64) -> Option<i64> {
         match self {
             Self::Add => a.checked_add(b),
             Self::Subtract => a.checked_sub(b),
@@ -524,18 +601,19 @@ impl Binary {
         }
     }
 
-    /// Whether the operator can fault.
+    /// Returns whether the operator can fail at run time.
     pub fn may_fault(self) -> bool {
         matches!(self, Self::Add | Self::Subtract | Self::Multiply | Self::Divide)
     }
 
-    /// Whether the operator compares values.
-    pub fn compares(self) -> bool {
+    /// Returns whether the operator is one of `<`, `>`, `<=`, `>=`, `=` and `<>`.
+    pub fn is_comparison(self) -> bool {
         use Binary::{AtLeast, AtMost, Equal, Greater, Less, Unequal};
         matches!(self, Less | Greater | AtMost | AtLeast | Equal | Unequal)
     }
 
-    /// The operator in evml syntax; `contains` for [`Binary::Contains`], which has none.
+    /// Returns the operator's symbol in evml, or `contains` for [`Binary::Contains`], which has no
+    /// symbol.
     pub fn symbol(self) -> &'static str {
         match self {
             Self::Add => "+",

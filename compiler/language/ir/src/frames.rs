@@ -1,9 +1,9 @@
-//! Frame conditions: which actions may change a variable, and which may send a message. Also the
-//! effects of single expressions and blocks.
+//! Computes frame conditions: which actions may change a variable, and which may send a message.
+//! The module also finds the effects of single expressions and blocks.
 //!
-//! In the logic of message automata, frame conditions make composition a union: a clause that does
-//! not mention a variable leaves it unchanged, because a frame condition says which clauses may
-//! change it.
+//! In the logic of message automata, frame conditions are what lets automata be composed by a union
+//! of their clauses. A clause that does not mention a variable leaves it unchanged, because a frame
+//! condition says which clauses may change it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,11 +12,12 @@ use crate::system::{
     GroupId, Machine, MachineId, MessageId, Stmt, StmtKind, System, Trigger, TypeKind, VarId,
 };
 use crate::ty::Ty;
-use crate::visit;
+use crate::{constructor, literal, visit};
 
 impl Machine {
-    /// The kinds of machines that it can spawn in a group, or in all.
-    pub fn spawns(&self, wanted: Option<GroupId>) -> BTreeSet<MachineId> {
+    /// Returns the kinds of machine that this machine can spawn in the group `wanted`, or in any
+    /// group if `wanted` is `None`.
+    pub fn spawned_machines(&self, wanted: Option<GroupId>) -> BTreeSet<MachineId> {
         let mut found = BTreeSet::new();
         for action in &self.actions {
             visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {
@@ -31,17 +32,18 @@ impl Machine {
 }
 
 impl System {
-    /// Whether any message is signed, or any expression tests whether one is.
-    pub fn authenticates(&self) -> bool {
+    /// Returns whether the system signs any message, or tests whether a message is signed.
+    pub fn uses_authentication(&self) -> bool {
         let asks =
             |kind: &ExprKind| matches!(kind, ExprKind::Authentic | ExprKind::Message(_, _, true));
-        let mut found = self.functions.iter().any(|function| visit::any(&function.body, &asks));
+        let mut found =
+            self.functions.iter().any(|function| visit::any_subexpr(&function.body, &asks));
         for machine in &self.machines {
             let inits = machine.vars.iter().filter_map(|var| var.init.as_ref());
-            found |= inits.into_iter().any(|init| visit::any(init, &asks));
+            found |= inits.into_iter().any(|init| visit::any_subexpr(init, &asks));
             for action in &machine.actions {
                 let guards = action.guard.iter().chain(action.key.iter().map(|(_, value)| value));
-                found |= guards.into_iter().any(|guard| visit::any(guard, &asks));
+                found |= guards.into_iter().any(|guard| visit::any_subexpr(guard, &asks));
                 visit::each_expr(&action.body, &mut |part| found |= asks(&part.kind));
                 visit::each_stmt(&action.body, &mut |stmt| {
                     found |= matches!(stmt.kind, StmtKind::Send { signed: true, .. });
@@ -75,10 +77,10 @@ pub struct Frames {
     pub sends: Vec<(MessageId, Vec<Trigger>)>,
 }
 
-/// Computes the frame conditions of a machine. An instruction value may send any message that is
+/// Computes the frame conditions of `machine`. An instruction value may send any message that is
 /// not an input, so an action counts as sending every message that it constructs.
-pub fn frames(machine: &Machine) -> Frames {
-    let vars = (machine.arguments() as u32..machine.vars.len() as u32).map(VarId);
+pub fn frame_conditions(machine: &Machine) -> Frames {
+    let vars = (machine.argument_count() as u32..machine.vars.len() as u32).map(VarId);
     let mut affects: BTreeMap<VarId, Vec<Trigger>> = vars.map(|var| (var, Vec::new())).collect();
     let mut sends: BTreeMap<MessageId, Vec<Trigger>> = BTreeMap::new();
     for action in &machine.actions {
@@ -94,18 +96,23 @@ pub fn frames(machine: &Machine) -> Frames {
                 sent.insert(message);
             }
         });
-        set.into_iter().for_each(|var| affects.entry(var).or_default().push(action.trigger));
-        sent.into_iter().for_each(|message| sends.entry(message).or_default().push(action.trigger));
+        for var in set {
+            affects.entry(var).or_default().push(action.trigger);
+        }
+        for message in sent {
+            sends.entry(message).or_default().push(action.trigger);
+        }
     }
     Frames { affects: affects.into_iter().collect(), sends: sends.into_iter().collect() }
 }
 
 impl Expr {
-    /// Whether evaluating it may fault.
+    /// Returns whether evaluating the expression may fail at run time. Every function call counts
+    /// as one that may fail.
     #[deny(clippy::wildcard_enum_match_arm)]
     pub fn may_fault(&self) -> bool {
         match &self.kind {
-            // A function body faults only when the function is applied.
+            // The body of a lambda can fail only when the lambda is applied.
             ExprKind::Lambda(..) => false,
             ExprKind::Lazy(_)
             | ExprKind::Unary(Unary::Negate, _)
@@ -114,12 +121,7 @@ impl Expr {
             | ExprKind::Fault(_)
             | ExprKind::Primitive(Primitive::SameLists | Primitive::SameBags, _) => true,
             ExprKind::Binary(op, ..) if op.may_fault() => true,
-            ExprKind::Unit
-            | ExprKind::Bool(_)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            literal!()
             | ExprKind::SelfLoc
             | ExprKind::First
             | ExprKind::Authentic
@@ -128,13 +130,7 @@ impl Expr {
             | ExprKind::Param(_)
             | ExprKind::When(_)
             | ExprKind::After(_)
-            | ExprKind::Tuple(_)
-            | ExprKind::List(_)
-            | ExprKind::Bag(_)
-            | ExprKind::Inl(_)
-            | ExprKind::Inr(_)
-            | ExprKind::Data(..)
-            | ExprKind::Message(..)
+            | constructor!()
             | ExprKind::Let(..)
             | ExprKind::If(..)
             | ExprKind::Case(..)
@@ -149,11 +145,11 @@ impl Expr {
     }
 }
 
-/// Whether any statement in a block may fault.
+/// Returns whether any statement in `block` may fail at run time.
 pub fn may_fault(block: &[Stmt]) -> bool {
     let mut found = false;
     visit::each_stmt(block, &mut |stmt| {
-        // A negative delay is a fault, and stepping other machines can fault.
+        // A negative delay is a run-time error, and stepping other machines can fail too.
         found |= matches!(
             stmt.kind,
             StmtKind::Send { delay: Some(_), .. }
@@ -190,30 +186,32 @@ pub fn reads_after(block: &[Stmt]) -> bool {
     found
 }
 
-/// Whether a statement tests for machines that another statement may spawn or halt.
-pub fn depends(stmt: &Stmt, other: &Stmt) -> bool {
+/// Returns whether `stmt` tests whether a group has machines, and `other` may spawn or halt
+/// machines of that group.
+pub fn tests_group_changed_by(stmt: &Stmt, other: &Stmt) -> bool {
     let mut asked = Vec::new();
-    visit::each_expr(std::slice::from_ref(stmt), &mut |part| asked.extend(childless(part)));
-    changes(std::slice::from_ref(other), &asked)
+    visit::each_expr(std::slice::from_ref(stmt), &mut |part| asked.extend(as_childless_test(part)));
+    changes_any_group(std::slice::from_ref(other), &asked)
 }
 
-/// Whether a block can change the value of a condition. Within an action, only one input of an
-/// expression can change: whether a group has machines.
-pub fn is_changed(condition: &Expr, block: &[Stmt]) -> bool {
+/// Returns whether `block` can change the value of `condition`. Within an action, only one input of
+/// an expression can change: whether a group has machines.
+pub fn is_condition_changed_by(condition: &Expr, block: &[Stmt]) -> bool {
     let mut asked = Vec::new();
-    visit::each(condition, &mut |part| asked.extend(childless(part)));
-    changes(block, &asked)
+    visit::each_subexpr(condition, &mut |part| asked.extend(as_childless_test(part)));
+    changes_any_group(block, &asked)
 }
 
-fn childless(part: &Expr) -> Option<GroupId> {
+/// If `part` tests whether a group has no machines, returns that group.
+fn as_childless_test(part: &Expr) -> Option<GroupId> {
     match part.kind {
         ExprKind::Childless(group) => Some(group),
         _ => None,
     }
 }
 
-/// Whether a block spawns or steps machines of any of the groups.
-fn changes(block: &[Stmt], groups: &[GroupId]) -> bool {
+/// Returns whether `block` spawns or steps machines of any of `groups`.
+fn changes_any_group(block: &[Stmt], groups: &[GroupId]) -> bool {
     let mut found = false;
     visit::each_stmt(block, &mut |stmt| {
         found |= matches!(

@@ -1,4 +1,5 @@
-//! The statements that may fault, in the actions of the installed machine and in procedures.
+//! Finds the statements that may fail at run time, in the actions of the installed machine and in
+//! procedures.
 
 use std::collections::BTreeSet;
 
@@ -9,8 +10,8 @@ use crate::system::{
 };
 use crate::visit;
 
-/// The addresses of those statements. The blocks of a statement do not count for it, but a
-/// procedure that it runs does.
+/// The addresses of the statements that may fail at run time. A statement is not included because
+/// of its nested blocks, but it is included if it runs a procedure that may fail.
 pub struct Hazards(BTreeSet<usize>);
 
 fn address(stmt: &Stmt) -> usize {
@@ -18,14 +19,15 @@ fn address(stmt: &Stmt) -> usize {
 }
 
 impl Hazards {
-    /// Analyses a system, whose statements must not move in memory afterwards.
-    pub fn of(system: &System) -> Self {
+    /// Finds the statements of `system` that may fail at run time. The statements must not move in
+    /// memory afterwards.
+    pub fn analyse(system: &System) -> Self {
         let mut analysis = Analysis {
             system,
-            summaries: Summaries::within(&system.functions, Ranges::of(system)),
+            summaries: Summaries::with_ranges(&system.functions, Ranges::analyse(system)),
             faulting: BTreeSet::new(),
         };
-        while analysis.finds_faulting() {}
+        while analysis.add_faulting_procedures() {}
         let root = &system[system.root];
         let actions = root.actions.iter().map(|action| (&action.body, action.trigger));
         let procedures =
@@ -33,7 +35,7 @@ impl Hazards {
         let mut found = BTreeSet::new();
         for (block, trigger) in actions.chain(procedures) {
             visit::each_stmt(block, &mut |stmt| {
-                if analysis.stmt(root, trigger, stmt, &mut BTreeSet::new()) {
+                if analysis.stmt_may_fault(root, trigger, stmt, &mut BTreeSet::new()) {
                     found.insert(address(stmt));
                 }
             });
@@ -41,8 +43,8 @@ impl Hazards {
         Self(found)
     }
 
-    /// Whether a statement may fault.
-    pub fn has(&self, stmt: &Stmt) -> bool {
+    /// Returns whether `stmt` may fail at run time.
+    pub fn may_fault(&self, stmt: &Stmt) -> bool {
         self.0.contains(&address(stmt))
     }
 }
@@ -50,35 +52,41 @@ impl Hazards {
 struct Analysis<'a> {
     system: &'a System,
     summaries: Summaries,
-    /// The procedures that may fault.
+    /// The procedures that may fail at run time.
     faulting: BTreeSet<ProcedureId>,
 }
 
 impl Analysis<'_> {
-    /// Looks for further procedures that may fault.
-    fn finds_faulting(&mut self) -> bool {
+    /// Adds further procedures that may fail at run time to `faulting`. Returns whether it added
+    /// any.
+    fn add_faulting_procedures(&mut self) -> bool {
         let system = self.system;
         let known = self.faulting.len();
         let ids = (0..system.procedures.len() as u32).map(ProcedureId);
-        // With both directions, a chain of calls needs one round in either order.
+        // Going over the procedures in both directions settles a chain of calls in one round,
+        // whether its IDs ascend or descend.
         for id in ids.clone().chain(ids.rev()) {
             let mut faults = system[system[id].function].is_recursive;
-            visit::each_stmt(&system[id].body, &mut |stmt| faults |= self.in_procedure(stmt));
+            visit::each_stmt(&system[id].body, &mut |stmt| {
+                faults |= self.procedure_stmt_may_fault(stmt)
+            });
             self.faulting.extend(faults.then_some(id));
         }
         self.faulting.len() > known
     }
 
-    /// Whether a statement that a procedure can have may fault.
-    fn in_procedure(&self, stmt: &Stmt) -> bool {
+    /// Returns whether `stmt`, which is of a kind that can occur in a procedure, may fail at run
+    /// time.
+    fn procedure_stmt_may_fault(&self, stmt: &Stmt) -> bool {
         match stmt.kind {
             StmtKind::InPlace(InPlace::Run(id, _)) if self.faulting.contains(&id) => true,
-            _ => self.summaries.stmt_faults(stmt),
+            _ => self.summaries.stmt_may_fault(stmt),
         }
     }
 
-    /// Whether a statement of a machine may fault at an event. The machines `seen` are dealt with.
-    fn stmt(
+    /// Returns whether `stmt`, a statement of `machine`, may fail while it handles `event`. `seen`
+    /// holds the spawned machines that have been checked already.
+    fn stmt_may_fault(
         &self,
         machine: &Machine,
         event: Trigger,
@@ -96,18 +104,23 @@ impl Analysis<'_> {
                 machine[*group].machines.iter().any(|id| {
                     let child = &self.system[*id];
                     let actions = match event {
-                        Trigger::Receive(message) => Vec::from_iter(child.on(message)),
+                        Trigger::Receive(message) => {
+                            Vec::from_iter(child.action_for_message(message))
+                        }
                         Trigger::Other | Trigger::Offer => child.actions.iter().collect(),
                     };
                     seen.insert(*id)
-                        && actions.into_iter().any(|it| self.action(child, event, it, seen))
+                        && actions
+                            .into_iter()
+                            .any(|it| self.action_may_fault(child, event, it, seen))
                 })
             }
-            _ => self.in_procedure(stmt),
+            _ => self.procedure_stmt_may_fault(stmt),
         }
     }
 
-    fn action(
+    /// Returns whether the guard or the body of `action` may fail while `machine` handles `event`.
+    fn action_may_fault(
         &self,
         machine: &Machine,
         event: Trigger,
@@ -115,7 +128,9 @@ impl Analysis<'_> {
         seen: &mut BTreeSet<MachineId>,
     ) -> bool {
         let mut faults = action.guard.as_ref().is_some_and(|guard| self.summaries.may_fault(guard));
-        visit::each_stmt(&action.body, &mut |stmt| faults |= self.stmt(machine, event, stmt, seen));
+        visit::each_stmt(&action.body, &mut |stmt| {
+            faults |= self.stmt_may_fault(machine, event, stmt, seen)
+        });
         faults
     }
 }

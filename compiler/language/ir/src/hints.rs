@@ -1,19 +1,20 @@
-//! Hints: how the machines of a group relate to the text.
+//! Hints that record how the machines of a group relate to the specification.
 //!
-//! No engine reads them. They tell the check "compiled as defined" what it has to prove, so a wrong
-//! hint can only make that check fail. A pass that renumbers machines or arguments updates them.
+//! No engine reads the hints. They determine what the check "compiled correctly" has to prove, so
+//! a wrong hint can only make that check fail. A pass that renumbers machines or arguments updates
+//! the hints.
 
 use evc_base::Span;
 
 use crate::expr::Expr;
 use crate::ids::{MachineId, VarId};
 
-/// The origin of a group and of its machines.
+/// Records where in the specification a group and its machines come from.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Hints {
-    /// The places of the `>>=` whose sub-processes the group holds.
+    /// The source locations of the `>>=` operators whose sub-processes the group holds.
     pub delegations: Vec<Span>,
-    /// The ways in which a class becomes a machine of the group.
+    /// The classes that run as machines of the group, with the values that they capture.
     pub spawns: Vec<SpawnHint>,
 }
 
@@ -23,7 +24,7 @@ pub struct Hints {
 /// parameter as the argument 0 of the machine, and its second parameter as the fixed value `self`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SpawnHint {
-    /// The place of the outermost combinator of the class.
+    /// The source location of the outermost combinator of the class.
     pub class: Span,
     /// The kind of machine.
     pub machine: MachineId,
@@ -31,10 +32,10 @@ pub struct SpawnHint {
     pub captures: Vec<Captured>,
 }
 
-/// A value around a class, and its form in the machine.
+/// A value that a class captures from its environment, and how the spawned machine represents it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Captured {
-    /// The way from the class to the value. It begins with a variable.
+    /// The access path from the class to the value. It begins with a variable.
     pub path: Vec<Access>,
     /// The value inside the machine.
     pub value: CapturedValue,
@@ -43,13 +44,13 @@ pub struct Captured {
 /// A step from a class, a function or a tuple to one of the values in it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Access {
-    /// A free variable of a class or a function, by its number in the typed tree.
+    /// A free variable of a class or a function, identified by its ID in the typed tree.
     Variable(u32),
     /// A component of a tuple, a record or a list.
     Component {
         /// Its position, from 0.
         index: usize,
-        /// Whether it is the last one. The last component of a tuple can be a tuple itself.
+        /// Whether this is the last component. The last component of a tuple can be a tuple itself.
         is_last: bool,
     },
     /// A value that a named function has captured.
@@ -61,19 +62,20 @@ pub enum Access {
 pub enum CapturedValue {
     /// An argument of the machine.
     Argument(VarId),
-    /// An expression of literals, parameters and the location, which stands in the machine's code.
+    /// An expression that is written into the machine's code. It consists of literals, parameters
+    /// and the machine's location.
     Fixed(Expr),
 }
 
 impl Hints {
-    /// Adds the hint for a spawn, unless the group has it.
+    /// Adds `hint`, unless the group already has an equal hint.
     pub fn add_spawn(&mut self, hint: SpawnHint) {
         if !self.spawns.iter().any(|known| known.is_same(&hint)) {
             self.spawns.push(hint);
         }
     }
 
-    /// Adds the hints of a group that is merged with this one.
+    /// Adds the hints `other` of a group that is merged into this group.
     pub fn add_all(&mut self, other: Self) {
         for span in other.delegations {
             if !self.delegations.contains(&span) {
@@ -85,8 +87,8 @@ impl Hints {
         }
     }
 
-    /// Gives the machines new numbers, and forgets those that get none.
-    pub fn renumber(&mut self, new_id: impl Fn(MachineId) -> Option<MachineId>) {
+    /// Replaces each machine ID by its `new_id`, and drops the hints for which that returns `None`.
+    pub fn renumber_machines(&mut self, new_id: impl Fn(MachineId) -> Option<MachineId>) {
         for hint in std::mem::take(&mut self.spawns) {
             if let Some(machine) = new_id(hint.machine) {
                 self.add_spawn(SpawnHint { machine, ..hint });
@@ -94,7 +96,8 @@ impl Hints {
         }
     }
 
-    /// Replaces each argument of a kind of machine, and forgets those that get no replacement.
+    /// Replaces each captured argument of `machine` by its `replacement`, and drops the captures
+    /// for which that returns `None`.
     pub fn replace_arguments(
         &mut self,
         machine: MachineId,
@@ -112,7 +115,7 @@ impl Hints {
 }
 
 impl Captured {
-    /// Splits the path behind its last variable, so that the second part selects inside a value.
+    /// Splits the path after its last variable, so that the second part selects inside a value.
     pub fn split_at_last_variable(&self) -> (&[Access], &[Access]) {
         let last = self.path.iter().rposition(|access| matches!(access, Access::Variable(_)));
         self.path.split_at(last.map_or(0, |last| last + 1))
@@ -120,7 +123,7 @@ impl Captured {
 }
 
 impl SpawnHint {
-    /// Whether two hints differ only in the places of their expressions.
+    /// Returns whether the two hints are equal, ignoring the source locations of their expressions.
     fn is_same(&self, other: &Self) -> bool {
         let is_same_value = |one: &CapturedValue, other: &CapturedValue| match (one, other) {
             (CapturedValue::Fixed(one), CapturedValue::Fixed(other)) => one.is_same(other),

@@ -7,7 +7,7 @@ macro_rules! ids {
         pub struct $name(pub u32);
 
         impl $name {
-            /// Its index in the table.
+            /// Returns the ID as an index into its table.
             pub fn index(self) -> usize {
                 self.0 as usize
             }

@@ -1,27 +1,28 @@
 //! Updates in place: turns the functions that return the next state into procedures that change it.
 //!
-//! A text threads a record through small functions, each of which returns the next version and the
-//! instructions to send. Evaluated as written, each version is a copy, and each bag an allocation.
-//! This transformation applies to the large [`variables`] of the installed machine:
+//! A specification threads a record through small functions, each of which returns the next version
+//! and the instructions to send. Evaluated as written, each version is a copy, and each bag an
+//! allocation. This transformation applies to the large [`in_place_variables`] of the installed
+//! machine:
 //!
-//! 1. `sublists` gives `tl` the form of `drop`. `normal` gives definitions a form in which each
-//!    version of a record has a name, `lookups` brings the keys and defaults of lookups together
-//!    with them, and `inspected` lets code read lists where they are.
-//! 2. `expand` turns the assignment of a value into the writes of what differs, and a bag of
+//! 1. `sublists` rewrites `tl` to `drop`. `normal` rewrites definitions so that each version of a
+//!    record has a name, `lookups` inlines keys and defaults into their lookups, and `inspected`
+//!    lets code read lists without copying them.
+//! 2. `expand` turns the assignment of a value into writes of the parts that differ, and a bag of
 //!    instructions into sends (destination-driven code generation). All code still reads
-//!    *snapshots*: locals with a copy of a place. Places reach into payloads and entries
-//!    (`partial`), also those that a function gets as an argument of their own (`residents`).
+//!    *snapshots*: locals with a copy of a place. A place can lie inside a payload or a map entry
+//!    (`partial`), even one that a function receives as a separate argument (`residents`).
 //! 3. `coalesce` computes a version in the place to which it is assigned later, and sends a bag
-//!    where it is defined, if no other write or send lies in between. `idle` removes the
-//!    assignments of values that are there already, and `tuples` divides those of whole tuples.
+//!    where it is defined, if no other write or send lies in between. `idle` removes assignments of
+//!    values that their places hold already, and `tuples` splits assignments of whole tuples.
 //! 4. `snapshots` moves each read of a snapshot before the writes that would change it, or copies
 //!    just that part. Then the code reads the places themselves.
 //! 5. `last_uses` lets a value be stored after its other reads, so that it needs no copy.
-//! 6. `saves` marks the writes that a fault can follow, and `operands` evaluates those operands
-//!    first that would borrow a place while it changes.
+//! 6. `saves` marks the writes that a run-time error can follow, and `operands` evaluates an
+//!    operand early if it would borrow a place while that place changes.
 //!
-//! Where the condition of a step fails, the code stays as it is, and copies. In every build,
-//! [`validated`](crate::validated) checks the results of all steps but `sublists`.
+//! Where the precondition of a step does not hold, the code stays as it is, and copies its values.
+//! In every build, [`validated`](crate::validated) checks the results of all steps but `sublists`.
 
 mod body;
 mod coalesce;
@@ -50,60 +51,67 @@ use crate::system::{Action, StmtKind, System, Trigger, VarId};
 use crate::ty::Ty;
 use crate::visit;
 pub use body::Reach;
-use body::{Body, Program, assignment};
+use body::{Body, Program, assignment_stmt};
 pub use sublists::prepare_sublists;
 
-/// The variables of the installed machine that are updated in place.
-pub fn variables(system: &System) -> BTreeSet<VarId> {
+/// Returns the state variables of the installed machine that are updated in place: those that are
+/// assigned and have a large type.
+pub fn in_place_variables(system: &System) -> BTreeSet<VarId> {
     let mut found = BTreeSet::new();
     for action in &system[system.root].actions {
         visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {
-            StmtKind::Set(var, value) if is_large(system, &value.ty) => found.extend([*var]),
+            StmtKind::Set(var, value) if is_worth_updating_in_place(system, &value.ty) => {
+                found.extend([*var])
+            }
             _ => {}
         });
     }
     found
 }
 
-/// Whether a type is or contains a large record, a list or a bag, and its parts can be places.
-fn is_large(system: &System, ty: &Ty) -> bool {
-    let mut is_costly = |part: &Ty| part.is_large_record() || part.element().is_some();
+/// Returns whether `ty` is worth updating in place: it is or contains a large record, a list or a
+/// bag, and its parts can be places.
+fn is_worth_updating_in_place(system: &System, ty: &Ty) -> bool {
+    let mut is_costly = |part: &Ty| part.is_large_record() || part.element_type().is_some();
     match ty {
         Ty::Record(..) | Ty::Map(..) | Ty::Sum(..) | Ty::Named(_) | Ty::List(_) | Ty::Bag(_) => {
-            system.any_type(ty, &mut is_costly)
+            system.any_nested_type(ty, &mut is_costly)
         }
         _ => ty.is_large_tuple(),
     }
 }
 
-/// Brings a system into the form that [`transform`] needs. Its meaning stays.
+/// Rewrites `system` into the normal form that [`with_in_place_updates`] needs, without changing
+/// its meaning.
 pub fn normalise(system: &mut System, reach: Reach) {
-    let variables = &variables(system);
-    normal::normalise(system, variables);
-    lookups::normalise(system, variables);
+    let variables = &in_place_variables(system);
+    normal::normalise_definitions(system, variables);
+    lookups::normalise_lookups(system, variables);
     if reach == Reach::All {
-        inspected::normalise(system);
+        inspected::normalise_inspected_lists(system);
         // The new definitions of sublists move to their reads.
         normal::substitute_trivial_definitions(system, variables);
     }
 }
 
-/// The system that does in place what a [normalised](normalise) one does.
-pub fn transform(system: &System, reach: Reach) -> System {
-    let summaries = Summaries::of(&system.functions);
+/// Returns a version of the [normalised](normalise) `system` that behaves the same but updates its
+/// state in place.
+pub fn with_in_place_updates(system: &System, reach: Reach) -> System {
+    let summaries = Summaries::of_functions(&system.functions);
     let mut program = Program::new(system, &summaries, reach);
     let mut result = system.clone();
     let root = result.machines.get_mut(system.root.index()).expect("a system has its root");
-    let variables = variables(system);
+    let variables = in_place_variables(system);
     for action in root.actions.iter_mut().filter(|action| action.trigger != Trigger::Offer) {
         transform_action(&mut program, &variables, action);
     }
     result.procedures = program.procedures;
-    saves::mark(&mut result);
-    operands::separate(&mut result);
+    saves::mark_writes_to_save(&mut result);
+    operands::hoist_conflicting_operands(&mut result);
     result
 }
 
+/// Rewrites `action` so that it updates the state variables `variables` in place.
 fn transform_action(program: &mut Program<'_>, variables: &BTreeSet<VarId>, action: &mut Action) {
     let machine = &program.system[program.system.root];
     let current = |var| Expr::new(ExprKind::After(var), machine[var].ty.clone(), machine[var].span);
@@ -112,15 +120,15 @@ fn transform_action(program: &mut Program<'_>, variables: &BTreeSet<VarId>, acti
         if let StmtKind::Set(var, value) = &stmt.kind
             && variables.contains(var)
         {
-            *stmt = assignment(&current(*var), value.clone());
+            *stmt = assignment_stmt(&current(*var), value.clone());
         }
     });
     let mut body = Body::new(program, std::mem::take(&mut action.locals), None);
     for var in variables {
-        let snapshot = body.snapshot(&current(*var));
-        body::replace_root(&mut block, Root::When(*var), &snapshot.read);
+        let snapshot = body.take_snapshot(&current(*var));
+        body::replace_variable_reads(&mut block, Root::When(*var), &snapshot.read);
         block.insert(0, snapshot.definition);
     }
-    action.body = body.transform(block);
+    action.body = body.transform_block(block);
     action.locals = body.locals;
 }

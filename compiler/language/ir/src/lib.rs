@@ -5,7 +5,8 @@
 //! happens by itself when its guard holds. It is a small program that terminates and says which
 //! messages are sent, which values the variables get, and which machines are spawned. Within an
 //! action, *when* reads a variable before the event and *after* reads it after the event. Updates
-//! take effect together when the event has been handled, or not at all if an operation faults.
+//! take effect together when the event has been handled, or not at all if an operation fails with a
+//! run-time error (a *fault*).
 //!
 //! One machine is installed at locations. It may spawn others, which live in its groups and handle
 //! the same events, beginning with the one at which they were spawned. A spawned machine sends
@@ -35,6 +36,7 @@ pub mod processes;
 pub mod ranges;
 pub mod recursion;
 pub mod reveal;
+mod same;
 pub mod simplify;
 pub mod slices;
 pub mod storage;

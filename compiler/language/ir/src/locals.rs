@@ -1,4 +1,4 @@
-//! Local variables: which ones code binds, and how to copy and renumber them.
+//! Finds, copies and renumbers the local variables that code binds.
 
 use std::collections::BTreeMap;
 
@@ -10,43 +10,46 @@ mod separate;
 
 pub use copy::{copy_block, copy_expr};
 pub use rename::{
-    binds, bound_in_action, bound_in_block, bound_in_expr, rename_block, rename_expr, rename_pat,
+    binds_any_local, bound_in_action, bound_in_block, bound_in_expr, rename_block, rename_expr,
+    rename_pat,
 };
-pub use separate::separate;
+pub use separate::make_bindings_unique;
 
-/// Numbers all locals of a system in the order in which they are bound, and removes unbound ones.
-/// Systems that differ only in source locations and in the numbers of locals become equal except
-/// for the locations. A local that is bound twice remains so, for the verifier to report.
-pub fn number(system: &mut System) {
+/// Renumbers all locals of `system` in the order in which they are bound, and removes the unbound
+/// ones. Two systems that differ only in source locations and local IDs then differ only in the
+/// locations. A local that is bound twice stays bound twice, so that the verifier reports it.
+pub fn renumber_locals(system: &mut System) {
     for function in &mut system.functions {
         let mut order = Order::default();
-        (0..function.params as u32).for_each(|id| order.see(LocalId(id)));
-        bound_in_expr(&function.body, &mut |id| order.see(id));
+        for id in 0..function.params as u32 {
+            order.assign_next_id(LocalId(id));
+        }
+        bound_in_expr(&function.body, &mut |id| order.assign_next_id(id));
         rename_expr(&mut function.body, &|id| order.new_id(id));
-        function.locals = order.kept(&function.locals);
+        function.locals = order.renumbered_table(&function.locals);
     }
     for machine in &mut system.machines {
         let mut order = Order::default();
         let inits = machine.vars.iter().filter_map(|var| var.init.as_ref());
         for expr in std::iter::once(&machine.placement).chain(inits) {
-            bound_in_expr(expr, &mut |id| order.see(id));
+            bound_in_expr(expr, &mut |id| order.assign_next_id(id));
         }
         let inits = machine.vars.iter_mut().filter_map(|var| var.init.as_mut());
         for expr in std::iter::once(&mut machine.placement).chain(inits) {
             rename_expr(expr, &|id| order.new_id(id));
         }
-        machine.locals = order.kept(&machine.locals);
-        machine.actions.iter_mut().for_each(compact);
+        machine.locals = order.renumbered_table(&machine.locals);
+        machine.actions.iter_mut().for_each(compact_locals);
     }
 }
 
-/// New numbers of locals, in the order in which they are bound.
+/// Maps the old ID of each local to a new one, assigned in the order in which the locals are bound.
 #[derive(Default)]
 struct Order(BTreeMap<LocalId, LocalId>);
 
 impl Order {
-    /// Numbers a bound local.
-    fn see(&mut self, id: LocalId) {
+    /// Gives the local `id` the next free ID, unless it has a new ID already.
+    fn assign_next_id(&mut self, id: LocalId) {
         let next = LocalId(self.0.len() as u32);
         self.0.entry(id).or_insert(next);
     }
@@ -55,22 +58,25 @@ impl Order {
         *self.0.get(&id).expect("every local that is left is bound")
     }
 
-    fn kept(&self, locals: &[Local]) -> Vec<Local> {
+    /// Returns the entries of `locals` that have a new ID, sorted by that ID.
+    fn renumbered_table(&self, locals: &[Local]) -> Vec<Local> {
         let mut kept: Vec<_> = self.0.iter().collect();
         kept.sort_by_key(|(_, place)| **place);
         kept.into_iter().filter_map(|(id, _)| locals.get(id.index())).cloned().collect()
     }
 }
 
-/// Removes the locals that an action does not bind from its table, and numbers the others in the
+/// Removes the locals that `action` does not bind from its table, and renumbers the others in the
 /// order in which they are bound.
-pub fn compact(action: &mut Action) {
+pub fn compact_locals(action: &mut Action) {
     let mut order = Order::default();
-    bound_in_action(action, &mut |id| order.see(id));
+    bound_in_action(action, &mut |id| order.assign_next_id(id));
     let new_id = |id: LocalId| order.new_id(id);
     rename_pat(&mut action.pattern, &new_id);
     let keys = action.key.iter_mut().map(|(_, value)| value);
-    keys.chain(&mut action.guard).for_each(|expr| rename_expr(expr, &new_id));
+    for expr in keys.chain(&mut action.guard) {
+        rename_expr(expr, &new_id);
+    }
     rename_block(&mut action.body, &new_id);
-    action.locals = order.kept(&action.locals);
+    action.locals = order.renumbered_table(&action.locals);
 }

@@ -1,40 +1,47 @@
-//! Lookups: matches that give a payload or an entry as it is, and otherwise a default or a fault.
-//! `map-get` and `outl` are lookups.
+//! Recognises *lookups*: matches that return a payload or a map entry unchanged if it exists, and
+//! otherwise return a default or fail. `map-get` and `outl` are lookups.
 
 use crate::expr::{Expr, ExprKind, Pat, Shape};
 use crate::place::{Place, Selector};
 use crate::system::{Function, LocalId, System};
 use crate::{locals, visit};
 
-/// A lookup, without the local of its match.
+/// A match that returns a payload or a map entry if it exists, and otherwise a default. The local
+/// that the match binds is left out.
 #[derive(Clone)]
 pub struct Lookup {
-    /// The partial place that it reads.
+    /// The payload or map entry that the lookup reads.
     pub place: Expr,
-    /// The value that its result borrows: that place, or the whole argument of a function.
+    /// The value that the result borrows from: `place`, or the whole argument if the lookup is a
+    /// function call.
     pub lender: Expr,
-    /// The shapes of its match. All but that of the place have a default.
+    /// The arms of the match. Each has a default, except the arm that returns `place`.
     pub arms: Vec<(Shape, Option<Expr>)>,
 }
 
 impl Lookup {
-    /// An expression as a lookup, if it is one or applies a function that is one.
-    pub fn of(system: &System, expr: &Expr) -> Option<Self> {
-        let ExprKind::Invoke(id, args) = &expr.kind else { return Self::of_match(expr) };
-        let mut lookup = Self::of_function(&system[*id])?;
-        lookup.lender.clone_from(args.get(Place::of(&lookup.place)?.local()?.index())?);
+    /// Returns `expr` as a lookup, if it is a match that returns a payload or a map entry with a
+    /// default, or a call of a function whose body is such a match.
+    pub fn from_expr(system: &System, expr: &Expr) -> Option<Self> {
+        let ExprKind::Invoke(id, args) = &expr.kind else { return Self::from_match(expr) };
+        let mut lookup = Self::from_function(&system[*id])?;
+        lookup.lender.clone_from(args.get(Place::from_expr(&lookup.place)?.root_local()?.index())?);
         let defaults = lookup.arms.iter_mut().filter_map(|(_, default)| default.as_mut());
-        defaults.chain([&mut lookup.place]).for_each(|part| instantiate(part, args));
-        (Place::of(&lookup.place).is_some() && !locals::binds(expr)).then_some(lookup)
+        for part in defaults.chain([&mut lookup.place]) {
+            substitute_arguments(part, args);
+        }
+        (Place::from_expr(&lookup.place).is_some() && !locals::binds_any_local(expr))
+            .then_some(lookup)
     }
 
-    /// The body of a function as a lookup, if it is one.
-    pub fn of_function(function: &Function) -> Option<Self> {
-        Self::of_match(&function.body).filter(|_| !function.is_recursive)
+    /// Returns the body of `function` as a lookup, if it is one and the function is not recursive.
+    pub fn from_function(function: &Function) -> Option<Self> {
+        if function.is_recursive { None } else { Self::from_match(&function.body) }
     }
 
-    /// A match as a lookup, if it is one.
-    pub fn of_match(expr: &Expr) -> Option<Self> {
+    /// Returns `expr` as a lookup, if it is a match in which one arm returns its payload unchanged
+    /// and the others ignore theirs. An example is `case x of inl v => v of inr _ => 0`.
+    pub fn from_match(expr: &Expr) -> Option<Self> {
         let ExprKind::Case(matched, cases) = &expr.kind else { return None };
         let mut place = None;
         let mut arms = Vec::new();
@@ -43,44 +50,52 @@ impl Lookup {
             let [pat] = &mut shape.pats_mut()[..] else { return None };
             match std::mem::replace(*pat, Pat::Wild) {
                 Pat::Local(id) if arm.kind == ExprKind::Local(id) && place.is_none() => {
-                    place = Some((**matched).clone().payload(number, &arm.ty));
+                    place = Some((**matched).clone().select_payload(number, &arm.ty));
                     arms.push((shape, None));
                 }
-                pat if !locals::binds(arm) && !reads(arm, &pat) => {
+                pat if !locals::binds_any_local(arm) && !reads_any_local_of(arm, &pat) => {
                     arms.push((shape, Some(arm.clone())))
                 }
                 _ => return None,
             }
         }
-        let place = place.filter(|place| Place::of(place).is_some() && !locals::binds(place))?;
+        let place = place
+            .filter(|place| Place::from_expr(place).is_some() && !locals::binds_any_local(place))?;
         Some(Self { lender: place.clone(), place, arms })
     }
 }
 
-fn reads(expr: &Expr, pat: &Pat) -> bool {
+/// Returns whether `expr` reads any local that `pat` binds.
+fn reads_any_local_of(expr: &Expr, pat: &Pat) -> bool {
     let mut reads = false;
-    visit::bound(pat, &mut |id| reads |= visit::any(expr, &|kind| *kind == ExprKind::Local(id)));
+    visit::each_bound_local(pat, &mut |id| {
+        reads |= visit::any_subexpr(expr, &|kind| *kind == ExprKind::Local(id))
+    });
     reads
 }
 
-/// The locals that the shapes of a match bind to whole payloads, each with its projection.
-pub fn payloads<T>(
+/// Returns each local that one of `arms` binds to a whole payload, with the expression that selects
+/// this payload from `matched`.
+pub fn payload_bindings<T>(
     system: &System,
     matched: &Expr,
     arms: &[(Shape, T)],
 ) -> impl Iterator<Item = (LocalId, Expr)> {
     arms.iter().zip(0..).filter_map(move |((shape, _), number)| {
         let [Pat::Local(local)] = shape.pats()[..] else { return None };
-        let ty = system.part(&matched.ty, Selector::Payload(number))?;
-        Some((*local, matched.clone().payload(number, ty)))
+        let ty = system.type_of_part(&matched.ty, Selector::Payload(number))?;
+        Some((*local, matched.clone().select_payload(number, ty)))
     })
 }
 
-/// Replaces the parameters in a part of a function by arguments. The part has no other locals.
-pub fn instantiate(expr: &mut Expr, args: &[Expr]) {
+/// Replaces each parameter in `expr`, a part of a function's body, by its argument in `args`.
+/// `expr` must contain no other locals.
+pub fn substitute_arguments(expr: &mut Expr, args: &[Expr]) {
     if let ExprKind::Local(param) = expr.kind {
         *expr = args.get(param.index()).expect("a call has all its arguments").clone();
     } else {
-        visit::parts_mut(expr).into_iter().for_each(|part| instantiate(part, args));
+        for part in visit::parts_mut(expr) {
+            substitute_arguments(part, args);
+        }
     }
 }

@@ -4,25 +4,26 @@
 //! refer to expressions by their addresses, so this analysis must run after all passes, on a system
 //! that no longer moves in memory.
 //!
-//! It walks backward through the code with the set of locals that are read later. A loop or a
-//! function may read the locals around it more than once. A value that one part of an expression
-//! borrows cannot be moved in another part. Each field of a record has a last read of its own.
+//! The analysis walks backward through the code with the set of live locals, which are read later.
+//! A loop or a lambda may read the enclosing locals more than once. A value that one part of an
+//! expression borrows cannot be moved in another part. Each field of a record has a last read of
+//! its own.
 
 use std::collections::BTreeSet;
 
 use crate::expr::{Expr, ExprKind, Pat, Primitive, Shape, Unary};
 use crate::system::{LocalId, Stmt, StmtKind};
-use crate::{locals, visit};
+use crate::{literal, locals, read, visit};
 
 /// The expressions that read a local for the last time.
 #[derive(Debug, Default)]
 pub struct Moves {
-    /// Their addresses.
+    /// The addresses of the expressions that are last reads.
     last: BTreeSet<usize>,
-    /// The locals that functions capture.
+    /// The locals that lambdas capture.
     held: BTreeSet<LocalId>,
-    /// The locals that are tails of lists. An engine can read a tail without building a separate
-    /// list.
+    /// The locals that are bound to the tails of lists. An engine can read a tail without building
+    /// a separate list.
     rests: BTreeSet<LocalId>,
 }
 
@@ -34,8 +35,8 @@ struct Place {
 }
 
 impl Place {
-    /// The place that an expression reads, if it does nothing else.
-    fn of(expr: &Expr) -> Option<Self> {
+    /// Returns the place that `expr` reads, if `expr` is just a local or a field of a local.
+    fn from_expr(expr: &Expr) -> Option<Self> {
         match &expr.kind {
             ExprKind::Local(local) | ExprKind::Lazy(local) => {
                 Some(Self { local: *local, field: None })
@@ -48,8 +49,8 @@ impl Place {
         }
     }
 
-    /// Whether it overlaps one of some places.
-    fn is_in(self, live: &Live) -> bool {
+    /// Returns whether this place overlaps any place in `live`.
+    fn overlaps_any(self, live: &Live) -> bool {
         let whole = Self { field: None, ..self };
         match self.field {
             Some(_) => live.contains(&self) || live.contains(&whole),
@@ -65,14 +66,15 @@ type Live = BTreeSet<Place>;
 pub struct Reads(Live);
 
 impl Reads {
-    /// The reads of these expressions, without those of locals that they bind.
-    pub fn of<'e>(exprs: impl IntoIterator<Item = &'e Expr>) -> Self {
-        Self(exprs.into_iter().flat_map(places).collect())
+    /// Collects the locals and fields that `exprs` read, except the locals that they bind
+    /// themselves.
+    pub fn from_exprs<'e>(exprs: impl IntoIterator<Item = &'e Expr>) -> Self {
+        Self(exprs.into_iter().flat_map(free_places).collect())
     }
 
-    /// Whether an expression is a local, or a field of one, that overlaps one of them.
+    /// Returns whether `expr` is a local, or a field of a local, that overlaps one of these reads.
     pub fn overlaps(&self, expr: &Expr) -> bool {
-        Place::of(expr).is_some_and(|place| place.is_in(&self.0))
+        Place::from_expr(expr).is_some_and(|place| place.overlaps_any(&self.0))
     }
 }
 
@@ -80,38 +82,45 @@ fn address(expr: &Expr) -> usize {
     std::ptr::from_ref(expr).addr()
 }
 
-/// The free locals of an expression.
-pub fn free(expr: &Expr) -> BTreeSet<LocalId> {
-    places(expr).into_iter().map(|place| place.local).collect()
+/// Returns the locals that `expr` reads but does not bind.
+pub fn free_locals(expr: &Expr) -> BTreeSet<LocalId> {
+    free_places(expr).into_iter().map(|place| place.local).collect()
 }
 
-/// The places that an expression reads and does not bind.
-fn places(expr: &Expr) -> Live {
+/// Returns the locals and fields that `expr` reads, except the locals that it binds itself.
+fn free_places(expr: &Expr) -> Live {
     let mut read = Live::new();
     add_places(expr, &mut read);
-    locals::bound_in_expr(expr, &mut |id| forget(id, &mut read));
+    locals::bound_in_expr(expr, &mut |id| remove_local(id, &mut read));
     read
 }
 
-/// The places that a block reads.
-fn places_in_block(block: &[Stmt]) -> Live {
+/// Returns the locals and fields that `block` reads, except the locals that it binds itself.
+fn free_places_in_block(block: &[Stmt]) -> Live {
     let mut read = Live::new();
     visit::each_stmt(block, &mut |stmt| {
-        visit::exprs(stmt).into_iter().for_each(|expr| add_places(expr, &mut read));
+        for expr in visit::exprs(stmt) {
+            add_places(expr, &mut read);
+        }
     });
-    locals::bound_in_block(block, &mut |id| forget(id, &mut read));
+    locals::bound_in_block(block, &mut |id| remove_local(id, &mut read));
     read
 }
 
+/// Adds the locals and fields that `expr` reads to `read`.
 fn add_places(expr: &Expr, read: &mut Live) {
-    match Place::of(expr) {
+    match Place::from_expr(expr) {
         Some(place) => read.extend([place]),
-        None => visit::parts(expr).into_iter().for_each(|part| add_places(part, read)),
+        None => {
+            for part in visit::parts(expr) {
+                add_places(part, read);
+            }
+        }
     }
 }
 
-/// Removes a local and its fields.
-fn forget(local: LocalId, live: &mut Live) {
+/// Removes `local` and its fields from `live`.
+fn remove_local(local: LocalId, live: &mut Live) {
     let whole = Place { local, field: None };
     while let Some(place) = live.range(whole..).next().filter(|next| next.local == local).copied() {
         live.remove(&place);
@@ -119,137 +128,165 @@ fn forget(local: LocalId, live: &mut Live) {
 }
 
 impl Moves {
-    /// The last reads in the body of an action.
+    /// Finds the last reads in `block`, the body of an action.
     pub fn in_block(block: &[Stmt]) -> Self {
         let mut moves = Self::default();
-        visit::each_expr(block, &mut |part| moves.hold(part));
+        visit::each_expr(block, &mut |part| moves.record_captures_and_tails(part));
         visit::each_stmt(block, &mut |stmt| {
             if let StmtKind::Case(_, arms) = &stmt.kind {
-                arms.iter().for_each(|(shape, _)| moves.note_rest(shape));
+                for (shape, _) in arms {
+                    moves.record_list_tail(shape);
+                }
             }
         });
-        moves.block(block, &mut Live::new());
+        moves.analyse_block(block, &mut Live::new());
         moves
     }
 
-    /// The last reads in several independent expressions.
+    /// Finds the last reads in each of the independent expressions `exprs`.
     pub fn in_exprs(exprs: &[&Expr]) -> Self {
         let mut moves = Self::default();
-        exprs.iter().for_each(|expr| visit::each(expr, &mut |part| moves.hold(part)));
-        exprs.iter().for_each(|expr| moves.expr(expr, &mut Live::new()));
+        for expr in exprs {
+            visit::each_subexpr(expr, &mut |part| moves.record_captures_and_tails(part))
+        }
+        for expr in exprs {
+            moves.analyse_expr(expr, &mut Live::new());
+        }
         moves
     }
 
-    /// Whether an expression reads a local, or a field of one, for the last time.
-    pub fn is_last(&self, expr: &Expr) -> bool {
+    /// Returns whether `expr` reads a local, or a field of a local, for the last time.
+    pub fn is_last_read(&self, expr: &Expr) -> bool {
         self.last.contains(&address(expr))
     }
 
-    /// Whether a local is the tail of a list.
-    pub fn is_rest(&self, id: LocalId) -> bool {
+    /// Returns whether the local `id` is bound to the tail of a list by a pattern.
+    pub fn is_list_tail(&self, id: LocalId) -> bool {
         self.rests.contains(&id)
     }
 
-    /// Whether a function value captures a local.
-    pub fn is_held(&self, id: LocalId) -> bool {
+    /// Returns whether a lambda captures the local `id`.
+    pub fn is_captured(&self, id: LocalId) -> bool {
         self.held.contains(&id)
     }
 
-    fn hold(&mut self, expr: &Expr) {
+    /// Records the locals that `expr` captures if it is a lambda, and the list tails that it binds
+    /// if it is a match.
+    fn record_captures_and_tails(&mut self, expr: &Expr) {
         match &expr.kind {
             ExprKind::Lambda(pat, body) => {
-                let mut free = free(body);
-                visit::bound(pat, &mut |id| {
+                let mut free = free_locals(body);
+                visit::each_bound_local(pat, &mut |id| {
                     free.remove(&id);
                 });
                 self.held.extend(free);
             }
-            ExprKind::Case(_, arms) => arms.iter().for_each(|(shape, _)| self.note_rest(shape)),
+            ExprKind::Case(_, arms) => {
+                for (shape, _) in arms {
+                    self.record_list_tail(shape);
+                }
+            }
             _ => {}
         }
     }
 
-    fn note_rest(&mut self, shape: &Shape) {
+    /// If `shape` is `_ . rest`, records `rest` as a list tail.
+    fn record_list_tail(&mut self, shape: &Shape) {
         if let Shape::Cons(_, Pat::Local(rest)) = shape {
             self.rests.insert(*rest);
         }
     }
 
-    fn block(&mut self, block: &[Stmt], live: &mut Live) {
-        block.iter().rev().for_each(|stmt| self.stmt(stmt, live));
+    /// Records the last reads in `block`, and adds the places that it reads to `live`, the places
+    /// that are read later.
+    fn analyse_block(&mut self, block: &[Stmt], live: &mut Live) {
+        for stmt in block.iter().rev() {
+            self.analyse_stmt(stmt, live);
+        }
     }
 
-    fn stmt(&mut self, stmt: &Stmt, live: &mut Live) {
+    fn analyse_stmt(&mut self, stmt: &Stmt, live: &mut Live) {
         match &stmt.kind {
             StmtKind::If(condition, yes, no) => {
                 let mut other = live.clone();
-                self.block(yes, live);
-                self.block(no, &mut other);
+                self.analyse_block(yes, live);
+                self.analyse_block(no, &mut other);
                 live.extend(other);
-                self.expr(condition, live);
+                self.analyse_expr(condition, live);
             }
             StmtKind::Case(value, arms) => {
                 let after = live.clone();
                 for (_, arm) in arms {
-                    let mut inside = &after | &looked_at(value);
-                    self.block(arm, &mut inside);
-                    live.extend(places_in_block(arm));
+                    let mut inside = &after | &places_borrowed_by_match(value);
+                    self.analyse_block(arm, &mut inside);
+                    live.extend(free_places_in_block(arm));
                 }
-                self.expr(value, live);
+                self.analyse_expr(value, live);
             }
             StmtKind::For(pat, source, block) => {
-                let mut free = places_in_block(block);
-                visit::bound(pat, &mut |id| forget(id, &mut free));
+                let mut free = free_places_in_block(block);
+                visit::each_bound_local(pat, &mut |id| remove_local(id, &mut free));
                 live.extend(free);
-                self.block(block, &mut live.clone());
-                self.expr(source, live);
+                self.analyse_block(block, &mut live.clone());
+                self.analyse_expr(source, live);
             }
-            _ => visit::exprs(stmt).into_iter().rev().for_each(|expr| self.expr(expr, live)),
+            _ => {
+                for expr in visit::exprs(stmt).into_iter().rev() {
+                    self.analyse_expr(expr, live);
+                }
+            }
         }
     }
 
+    /// Records the last reads in `expr`, and adds the places that it reads to `live`, the places
+    /// that are read later.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn expr(&mut self, expr: &Expr, live: &mut Live) {
+    fn analyse_expr(&mut self, expr: &Expr, live: &mut Live) {
         match &expr.kind {
-            _ if let Some(place) = Place::of(expr) => {
+            _ if let Some(place) = Place::from_expr(expr) => {
                 let is_lazy = matches!(expr.kind, ExprKind::Lazy(_));
-                if !is_lazy && !place.is_in(live) && !self.held.contains(&place.local) {
+                if !is_lazy && !place.overlaps_any(live) && !self.held.contains(&place.local) {
                     self.last.insert(address(expr));
                 }
                 live.insert(place);
             }
             ExprKind::Let(_, value, body) => {
-                self.expr(body, live);
-                self.expr(value, live);
+                self.analyse_expr(body, live);
+                self.analyse_expr(value, live);
             }
             ExprKind::If(condition, yes, no) => {
                 let mut other = live.clone();
-                self.expr(yes, live);
-                self.expr(no, &mut other);
+                self.analyse_expr(yes, live);
+                self.analyse_expr(no, &mut other);
                 live.extend(other);
-                self.expr(condition, live);
+                self.analyse_expr(condition, live);
             }
             ExprKind::Case(value, arms) => {
                 let after = live.clone();
                 for (_, arm) in arms {
-                    let mut inside = &after | &looked_at(value);
-                    self.expr(arm, &mut inside);
-                    live.extend(places(arm));
+                    let mut inside = &after | &places_borrowed_by_match(value);
+                    self.analyse_expr(arm, &mut inside);
+                    live.extend(free_places(arm));
                 }
-                self.expr(value, live);
+                self.analyse_expr(value, live);
             }
             ExprKind::Each(pat, source, body) => {
-                self.repeated(&[pat], body, live);
-                self.expr(source, live);
+                self.analyse_repeated_body(&[pat], body, live);
+                self.analyse_expr(source, live);
             }
             ExprKind::Fold(fold) => {
-                self.repeated(&[&fold.state, &fold.element, &fold.tail], &fold.step, live);
-                self.apart(&[&fold.list, &fold.start], live);
+                self.analyse_repeated_body(
+                    &[&fold.state, &fold.element, &fold.tail],
+                    &fold.step,
+                    live,
+                );
+                self.analyse_borrowed_operands(&[&fold.list, &fold.start], live);
             }
             ExprKind::Lambda(pat, body) => {
-                self.repeated(&[pat], body, live);
+                self.analyse_repeated_body(&[pat], body, live);
             }
-            // Each operand becomes a value of its own, in order.
+            // Each operand is evaluated to an owned value, in order, so none is borrowed while the
+            // next is evaluated.
             ExprKind::Tuple(_)
             | ExprKind::List(_)
             | ExprKind::Bag(_)
@@ -257,23 +294,12 @@ impl Moves {
             | ExprKind::Message(..)
             | ExprKind::Data(..)
             | ExprKind::Primitive(Primitive::MapPut, _) => {
-                visit::parts(expr).into_iter().rev().for_each(|part| self.expr(part, live));
+                for part in visit::parts(expr).into_iter().rev() {
+                    self.analyse_expr(part, live);
+                }
             }
-            ExprKind::Unit
-            | ExprKind::Bool(_)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
-            | ExprKind::SelfLoc
-            | ExprKind::First
-            | ExprKind::Authentic
-            | ExprKind::Childless(_)
-            | ExprKind::Local(_)
-            | ExprKind::Lazy(_)
-            | ExprKind::Param(_)
-            | ExprKind::When(_)
-            | ExprKind::After(_)
+            literal!()
+            | read!()
             | ExprKind::Inl(_)
             | ExprKind::Inr(_)
             | ExprKind::And(..)
@@ -282,38 +308,45 @@ impl Moves {
             | ExprKind::Binary(..)
             | ExprKind::Primitive(..)
             | ExprKind::Call(..)
-            | ExprKind::Fault(_) => self.apart(&visit::parts(expr), live),
+            | ExprKind::Fault(_) => self.analyse_borrowed_operands(&visit::parts(expr), live),
         }
     }
 
-    /// An expression that is evaluated any number of times, with new values for the locals of
-    /// `pats`.
-    fn repeated(&mut self, pats: &[&Pat], body: &Expr, live: &mut Live) {
-        let mut read = places(body);
-        pats.iter().for_each(|pat| visit::bound(pat, &mut |id| forget(id, &mut read)));
+    /// Analyses a `body` that is evaluated any number of times, with new values for the locals of
+    /// `pats`. All other locals that it reads stay live throughout.
+    fn analyse_repeated_body(&mut self, pats: &[&Pat], body: &Expr, live: &mut Live) {
+        let mut read = free_places(body);
+        for pat in pats {
+            visit::each_bound_local(pat, &mut |id| remove_local(id, &mut read));
+        }
         live.extend(read);
-        self.expr(body, &mut live.clone());
+        self.analyse_expr(body, &mut live.clone());
     }
 
-    /// Analyses parts of an expression where one part may be borrowed while another is evaluated.
-    fn apart(&mut self, parts: &[&Expr], live: &mut Live) {
-        let read: Vec<Live> = parts.iter().map(|part| places(part)).collect();
+    /// Analyses operands where one may be borrowed while another is evaluated. No operand may move
+    /// a place that another one reads.
+    fn analyse_borrowed_operands(&mut self, parts: &[&Expr], live: &mut Live) {
+        let read: Vec<Live> = parts.iter().map(|part| free_places(part)).collect();
         let after = live.clone();
         for (index, part) in parts.iter().enumerate() {
             let others = read.iter().enumerate().filter(|(other, _)| *other != index);
             let mut inside = after.clone();
-            others.for_each(|(_, read)| inside.extend(read));
-            self.expr(part, &mut inside);
+            for (_, read) in others {
+                inside.extend(read);
+            }
+            self.analyse_expr(part, &mut inside);
         }
-        read.into_iter().for_each(|read| live.extend(read));
+        for read in read {
+            live.extend(read);
+        }
     }
 }
 
-/// The places that a match borrows from while its arms are evaluated.
-fn looked_at(value: &Expr) -> Live {
+/// Returns the places that a match on `value` borrows while its arms are evaluated.
+fn places_borrowed_by_match(value: &Expr) -> Live {
     match value.kind {
         // The result is a new value, which borrows nothing.
         ExprKind::Primitive(Primitive::MapFind | Primitive::Nth, _) => Live::new(),
-        _ => places(value),
+        _ => free_places(value),
     }
 }

@@ -1,8 +1,8 @@
 //! Range analysis: finds calculations that always fit in 64-bit integers.
 //!
-//! A result that does not fit is a fault, so engines check each calculation. Many calculations of
-//! protocols cannot fault, such as the size of a quorum or the number of votes that a loop counts.
-//! Engines leave out these checks, and need not keep an old state in case they fail.
+//! An overflow is a run-time error, so engines check each calculation. Many calculations in
+//! protocols cannot overflow, such as the size of a quorum or the number of votes that a loop
+//! counts. Engines leave out these checks, and need not keep an old state in case they fail.
 //!
 //! The bound of an integer follows from its operands. The number of elements of a list is bounded
 //! by the memory of a computer; parts of messages, parameters and state may have any value. A loop
@@ -22,13 +22,14 @@ use crate::visit;
 /// unless its type has only one value.
 const ELEMENTS_MAX: u64 = 1 << 48;
 
-/// The maximum number of steps of a loop whose state is bounded.
+/// The maximum number of iterations of a loop for which the analysis bounds the state.
 const TURNS_MAX: u64 = 2 * ELEMENTS_MAX;
 
-/// The maximum that a loop may add to its state for each element.
+/// The maximum amount that a loop may add to its state for each element.
 const STEP_MAX: u64 = 1 << 10;
 
-/// The maximum initial state of a loop. A state that starts within it cannot exceed `STATE_MAX`.
+/// The maximum initial state of a loop. A state that starts within this bound cannot exceed
+/// `STATE_MAX`.
 const START_MAX: u64 = 1 << 59;
 const STATE_MAX: u64 = 1 << 60;
 
@@ -38,32 +39,34 @@ const HALF: u64 = 1 << 62;
 /// The maximum nesting of loops that are analysed; each level doubles the time.
 const TRIALS_MAX: u32 = 4;
 
-/// The number of rounds over all functions after which bounds that still change count as unbounded.
+/// The number of rounds over all functions. Bounds that still change after them count as unbounded.
 const ROUNDS: usize = 4;
 
-/// The bound of a value.
+/// An upper bound on the magnitude of a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Size {
     /// No bound.
     Any,
     /// An integer whose absolute value is at most this.
     Int(u64),
-    /// A tuple of such values.
+    /// A tuple, with a bound for each component.
     Tuple(Vec<Size>),
 }
 
 impl Size {
-    fn or(self, other: Self) -> Self {
+    /// Returns the least bound that covers both `self` and `other`.
+    fn join(self, other: Self) -> Self {
         match (self, other) {
             (Self::Int(a), Self::Int(b)) => Self::Int(a.max(b)),
             (Self::Tuple(a), Self::Tuple(b)) if a.len() == b.len() => {
-                Self::Tuple(a.into_iter().zip(b).map(|(a, b)| a.or(b)).collect())
+                Self::Tuple(a.into_iter().zip(b).map(|(a, b)| a.join(b)).collect())
             }
             _ => Self::Any,
         }
     }
 
-    fn int(&self) -> Option<u64> {
+    /// Returns the maximum absolute value, if this is the bound of an integer.
+    fn as_int(&self) -> Option<u64> {
         match self {
             Self::Int(size) => Some(*size),
             _ => None,
@@ -76,17 +79,18 @@ impl Size {
 pub struct Ranges {
     /// For each calculation, by its address, whether it always fits.
     fits: BTreeMap<usize, bool>,
-    /// The bounds of functions' arguments; none for functions that are never applied.
+    /// The bound of each argument of each function. A function that is never called has no entries.
     args: BTreeMap<(FunctionId, usize), Size>,
-    /// The data types whose values take memory.
+    /// The data types whose values take memory, because they have more than one value.
     large: BTreeSet<SmolStr>,
-    /// The functions whose arguments' bounds still change.
+    /// The functions whose argument bounds did not converge, and so count as unbounded.
     open: BTreeSet<FunctionId>,
     /// The addresses of delays that are not negative.
     waits: BTreeSet<usize>,
     /// Parameters that are known not to be negative in the current block.
     positive: Vec<Expr>,
-    /// Whether a loop is only being tried, so that no results are recorded.
+    /// Whether a loop is only being analysed under an assumed bound, so that no results are
+    /// recorded.
     trial: bool,
     /// The number of loops around the current expression.
     loops: u32,
@@ -95,13 +99,14 @@ pub struct Ranges {
 type Locals = BTreeMap<LocalId, Size>;
 
 impl Ranges {
-    /// Analyses a system, which must not move in memory afterwards.
-    pub fn of(system: &System) -> Self {
-        let mut ranges = Self { large: large(system), ..Self::default() };
+    /// Finds the calculations in `system` that cannot overflow. The system must not move in memory
+    /// afterwards.
+    pub fn analyse(system: &System) -> Self {
+        let mut ranges = Self { large: types_taking_memory(system), ..Self::default() };
         for round in 0.. {
             let before = ranges.args.clone();
             ranges.fits.clear();
-            ranges.system(system);
+            ranges.analyse_system(system);
             if ranges.args == before {
                 return ranges;
             }
@@ -113,24 +118,26 @@ impl Ranges {
         ranges
     }
 
-    /// Whether an expression is a calculation that always fits.
-    pub fn fits(&self, expr: &Expr) -> bool {
+    /// Returns whether `expr` is a calculation whose result always fits in 64 bits.
+    pub fn always_fits(&self, expr: &Expr) -> bool {
         self.fits.get(&address(expr)) == Some(&true)
     }
 
-    /// Whether an expression is a delay that is never negative.
-    pub fn waits(&self, delay: &Expr) -> bool {
+    /// Returns whether `delay`, the delay of a send, is known never to be negative.
+    pub fn is_nonnegative_delay(&self, delay: &Expr) -> bool {
         self.waits.contains(&address(delay))
     }
 
-    fn system(&mut self, system: &System) {
-        // The engine applies these functions to the states of other versions.
+    /// Runs one round of the analysis over all code in `system`.
+    fn analyse_system(&mut self, system: &System) {
+        // The engine applies these functions to states stored by other versions, so their arguments
+        // can have any value.
         for id in system.carries.iter().filter_map(|carry| carry.function) {
             self.args.extend((0..system[id].params).map(|param| ((id, param), Size::Any)));
         }
         for message in &system.messages {
             if let Header::Computed(header) = &message.header {
-                self.size(header, &mut Locals::new());
+                self.infer_bound(header, &mut Locals::new());
             }
         }
         for (index, function) in system.functions.iter().enumerate() {
@@ -142,152 +149,170 @@ impl Ranges {
             });
             // Functions without known applications are analysed in a later round.
             if let Some(mut locals) = args.collect() {
-                self.size(&function.body, &mut locals);
+                self.infer_bound(&function.body, &mut locals);
             }
         }
         for procedure in &system.procedures {
-            self.block(&procedure.body, &mut Locals::new());
+            self.analyse_block(&procedure.body, &mut Locals::new());
         }
         for machine in &system.machines {
             let inits = machine.vars.iter().filter_map(|var| var.init.as_ref());
             let mut locals = Locals::new();
-            inits.chain([&machine.placement]).for_each(|expr| drop(self.size(expr, &mut locals)));
+            for expr in inits.chain([&machine.placement]) {
+                drop(self.infer_bound(expr, &mut locals));
+            }
             for action in &machine.actions {
                 let mut locals = Locals::new();
                 let guards = action.guard.iter().chain(action.key.iter().map(|(_, value)| value));
-                guards.for_each(|expr| drop(self.size(expr, &mut locals)));
-                self.block(&action.body, &mut locals);
+                for expr in guards {
+                    drop(self.infer_bound(expr, &mut locals));
+                }
+                self.analyse_block(&action.body, &mut locals);
             }
         }
     }
 
-    fn block(&mut self, block: &[Stmt], locals: &mut Locals) {
+    fn analyse_block(&mut self, block: &[Stmt], locals: &mut Locals) {
         for stmt in block {
             match &stmt.kind {
                 StmtKind::Let(pat, value) => {
-                    let size = self.size(value, locals);
-                    bind(pat, size, locals);
+                    let size = self.infer_bound(value, locals);
+                    bind_pattern(pat, size, locals);
                 }
                 kind => {
-                    visit::exprs(stmt).into_iter().for_each(|expr| drop(self.size(expr, locals)));
+                    for expr in visit::exprs(stmt) {
+                        drop(self.infer_bound(expr, locals));
+                    }
                     match kind {
                         StmtKind::For(..) | StmtKind::Case(..) => {
                             let pats = visit::stmt_patterns(stmt).into_iter();
-                            pats.for_each(|pat| bind(pat, Size::Any, locals));
+                            for pat in pats {
+                                bind_pattern(pat, Size::Any, locals);
+                            }
                         }
-                        StmtKind::Send { delay: Some(delay), .. } => self.delay(delay),
+                        StmtKind::Send { delay: Some(delay), .. } => self.record_delay(delay),
                         StmtKind::If(condition, yes, no) => {
                             let known = self.positive.len();
-                            positive(condition, &mut self.positive);
-                            self.block(yes, locals);
+                            collect_nonnegative_params(condition, &mut self.positive);
+                            self.analyse_block(yes, locals);
                             self.positive.truncate(known);
-                            self.block(no, locals);
+                            self.analyse_block(no, locals);
                             continue;
                         }
                         _ => {}
                     }
                     for block in visit::blocks(stmt) {
-                        self.block(block, locals);
+                        self.analyse_block(block, locals);
                     }
                 }
             }
         }
     }
 
-    fn delay(&mut self, delay: &Expr) {
+    /// Records `delay` as not negative, if an enclosing condition guarantees that.
+    fn record_delay(&mut self, delay: &Expr) {
         if self.positive.iter().any(|known| known.is_same(delay)) {
             self.waits.insert(address(delay));
         }
     }
 
-    /// The bound of an expression's value. Records which calculations in it fit.
-    fn size(&mut self, expr: &Expr, locals: &mut Locals) -> Size {
+    /// Returns the bound of the value of `expr`, and records which calculations in it cannot
+    /// overflow.
+    fn infer_bound(&mut self, expr: &Expr, locals: &mut Locals) -> Size {
         match &expr.kind {
             ExprKind::Int(value) => Size::Int(value.unsigned_abs()),
             ExprKind::Local(id) | ExprKind::Lazy(id) => {
                 locals.get(id).cloned().unwrap_or(Size::Any)
             }
             ExprKind::Tuple(parts) => {
-                Size::Tuple(parts.iter().map(|part| self.size(part, locals)).collect())
+                Size::Tuple(parts.iter().map(|part| self.infer_bound(part, locals)).collect())
             }
             ExprKind::Let(pat, value, body) => {
-                let size = self.size(value, locals);
-                bind(pat, size, locals);
-                self.size(body, locals)
+                let size = self.infer_bound(value, locals);
+                bind_pattern(pat, size, locals);
+                self.infer_bound(body, locals)
             }
             ExprKind::If(condition, yes, no) => {
-                self.size(condition, locals);
-                let yes = self.size(yes, locals);
-                yes.or(self.size(no, locals))
+                self.infer_bound(condition, locals);
+                let yes = self.infer_bound(yes, locals);
+                yes.join(self.infer_bound(no, locals))
             }
             ExprKind::Case(value, arms) => {
-                self.size(value, locals);
+                self.infer_bound(value, locals);
                 let mut sizes = arms.iter().map(|(shape, arm)| {
-                    Shape::pats(shape).into_iter().for_each(|pat| bind(pat, Size::Any, locals));
-                    self.size(arm, locals)
+                    for pat in Shape::pats(shape) {
+                        bind_pattern(pat, Size::Any, locals);
+                    }
+                    self.infer_bound(arm, locals)
                 });
                 let first = sizes.next().unwrap_or(Size::Any);
-                sizes.fold(first, Size::or)
+                sizes.fold(first, Size::join)
             }
             ExprKind::Binary(op, a, b) if op.may_fault() => {
-                let a_size = self.size(a, locals);
-                let b_size = self.size(b, locals);
-                let size = calculated(*op, &a_size, &b_size, b);
-                self.note(expr, size)
+                let a_size = self.infer_bound(a, locals);
+                let b_size = self.infer_bound(b, locals);
+                let size = bound_of_operation(*op, &a_size, &b_size, b);
+                self.record_calculation(expr, size)
             }
             ExprKind::Unary(Unary::Negate, a) => {
-                let size = self.size(a, locals).int();
-                self.note(expr, size)
+                let size = self.infer_bound(a, locals).as_int();
+                self.record_calculation(expr, size)
             }
             ExprKind::Primitive(Primitive::Length | Primitive::MapSize, parts) => {
-                self.all(parts, locals);
-                match parts.first().is_some_and(|of| has_size(&of.ty, &self.large)) {
-                    true => Size::Int(ELEMENTS_MAX),
-                    false => Size::Any,
+                self.analyse_exprs(parts, locals);
+                if parts.first().is_some_and(|of| is_bounded_by_memory(&of.ty, &self.large)) {
+                    Size::Int(ELEMENTS_MAX)
+                } else {
+                    Size::Any
                 }
             }
             ExprKind::Invoke(id, args) => {
-                self.apply(*id, args, locals);
+                self.record_call_arguments(*id, args, locals);
                 Size::Any
             }
-            ExprKind::Fold(fold) => self.fold(fold, locals),
+            ExprKind::Fold(fold) => self.infer_fold_bound(fold, locals),
             ExprKind::Each(pat, source, body) => {
-                self.size(source, locals);
-                bind(pat, Size::Any, locals);
-                self.size(body, locals);
+                self.infer_bound(source, locals);
+                bind_pattern(pat, Size::Any, locals);
+                self.infer_bound(body, locals);
                 Size::Any
             }
             ExprKind::Lambda(pat, body) => {
-                bind(pat, Size::Any, locals);
-                self.size(body, locals);
+                bind_pattern(pat, Size::Any, locals);
+                self.infer_bound(body, locals);
                 Size::Any
             }
             _ => {
-                visit::parts(expr).into_iter().for_each(|part| drop(self.size(part, locals)));
+                for part in visit::parts(expr) {
+                    drop(self.infer_bound(part, locals));
+                }
                 Size::Any
             }
         }
     }
 
-    fn all(&mut self, exprs: &[Expr], locals: &mut Locals) {
-        exprs.iter().for_each(|expr| drop(self.size(expr, locals)));
+    fn analyse_exprs(&mut self, exprs: &[Expr], locals: &mut Locals) {
+        for expr in exprs {
+            drop(self.infer_bound(expr, locals));
+        }
     }
 
-    /// Adds the bounds of an application's arguments to those of the function.
-    fn apply(&mut self, id: FunctionId, args: &[Expr], locals: &mut Locals) {
+    /// Widens the argument bounds of the function `id` to cover the `args` of one call.
+    fn record_call_arguments(&mut self, id: FunctionId, args: &[Expr], locals: &mut Locals) {
         for (index, arg) in args.iter().enumerate() {
-            let size = self.size(arg, locals);
+            let size = self.infer_bound(arg, locals);
             if self.trial {
                 continue;
             }
             let known = self.args.remove(&(id, index));
-            let size = known.map_or(size.clone(), |known| known.or(size));
+            let size = known.map_or(size.clone(), |known| known.join(size));
             self.args.insert((id, index), size);
         }
     }
 
-    /// Records whether a calculation with this bound fits.
-    fn note(&mut self, expr: &Expr, size: Option<u64>) -> Size {
+    /// Records whether the calculation `expr` fits in 64 bits, given the bound `size` of its
+    /// result. Returns the bound, or `Size::Any` if it may not fit.
+    fn record_calculation(&mut self, expr: &Expr, size: Option<u64>) -> Size {
         let size = size.filter(|size| *size <= i64::MAX as u64);
         if !self.trial {
             *self.fits.entry(address(expr)).or_insert(true) &= size.is_some();
@@ -295,67 +320,78 @@ impl Ranges {
         size.map_or(Size::Any, Size::Int)
     }
 
-    /// The bound of a fold. If the state grows by little for each element, it stays small.
-    fn fold(&mut self, fold: &Fold, locals: &mut Locals) -> Size {
-        let is_short = self.is_short(&fold.list, locals);
-        let start = self.size(&fold.start, locals);
+    /// Returns the bound of the result of `fold`. If the state grows only a little for each
+    /// element, it stays bounded.
+    fn infer_fold_bound(&mut self, fold: &Fold, locals: &mut Locals) -> Size {
+        let is_short = self.has_bounded_length(&fold.list, locals);
+        let start = self.infer_bound(&fold.start, locals);
         self.loops += 1;
-        // The step and the result of a writing fold are not its state.
+        // The step and the result of a writing fold are pairs of the state and a list, so their
+        // bounds are not those of the state.
         let is_tried = is_short && self.loops <= TRIALS_MAX && fold.kind != FoldKind::Writing;
-        let state = if is_tried { self.invariant(fold, &start, locals) } else { Size::Any };
-        self.step(fold, state.clone(), locals);
+        let state =
+            if is_tried { self.infer_loop_invariant(fold, &start, locals) } else { Size::Any };
+        self.infer_step_bound(fold, state.clone(), locals);
         self.loops -= 1;
         state
     }
 
-    /// Whether a list has at most `TURNS_MAX` elements. Records which calculations in it fit.
-    fn is_short(&mut self, list: &Expr, locals: &mut Locals) -> bool {
+    /// Returns whether `list` has at most `TURNS_MAX` elements, and records which calculations in
+    /// it cannot overflow.
+    fn has_bounded_length(&mut self, list: &Expr, locals: &mut Locals) -> bool {
         match &list.kind {
-            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.is_short(inner, locals),
-            // A loop over consecutive integers needs no memory for them.
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => {
+                self.has_bounded_length(inner, locals)
+            }
+            // A range of integers takes no memory, so only its ends bound its length.
             ExprKind::Primitive(Primitive::FromUpto, ends) => {
-                let ends = ends.iter().map(|end| self.size(end, locals).int().unwrap_or(u64::MAX));
+                let ends = ends
+                    .iter()
+                    .map(|end| self.infer_bound(end, locals).as_int().unwrap_or(u64::MAX));
                 ends.fold(0, u64::saturating_add) <= TURNS_MAX
             }
             _ => {
-                self.size(list, locals);
+                self.infer_bound(list, locals);
                 let may_be_range = matches!(list.kind, ExprKind::Invoke(..))
-                    && list.ty.element() == Some(&Ty::Int);
-                has_size(&list.ty, &self.large) && !may_be_range
+                    && list.ty.element_type() == Some(&Ty::Int);
+                is_bounded_by_memory(&list.ty, &self.large) && !may_be_range
             }
         }
     }
 
-    /// The bound of a loop's state at any time. The bound of one component may rest on that of
-    /// another, so the step is tried until it confirms all remaining assumptions.
-    fn invariant(&mut self, fold: &Fold, start: &Size, locals: &mut Locals) -> Size {
+    /// Returns a bound that holds for the state of `fold` in every iteration. The bound of one
+    /// component may depend on that of another, so the step is analysed again until it confirms all
+    /// remaining assumptions.
+    fn infer_loop_invariant(&mut self, fold: &Fold, start: &Size, locals: &mut Locals) -> Size {
         let outer = std::mem::replace(&mut self.trial, true);
-        let mut state = assumed(start);
+        let mut state = assumed_state_bound(start);
         while state != Size::Any {
-            let kept = confirmed(&state, &self.step(fold, state.clone(), locals));
+            let kept = confirmed_bound(&state, &self.infer_step_bound(fold, state.clone(), locals));
             if kept == state {
                 break;
             }
             state = kept;
         }
         self.trial = outer;
-        grown(&state)
+        bound_after_all_steps(&state)
     }
 
-    fn step(&mut self, fold: &Fold, state: Size, locals: &mut Locals) -> Size {
-        bind(&fold.state, state, locals);
-        bind(&fold.element, Size::Any, locals);
-        bind(&fold.tail, Size::Any, locals);
-        self.size(&fold.step, locals)
+    /// Returns the bound of the result of one step of `fold`, given the bound `state` before it.
+    fn infer_step_bound(&mut self, fold: &Fold, state: Size, locals: &mut Locals) -> Size {
+        bind_pattern(&fold.state, state, locals);
+        bind_pattern(&fold.element, Size::Any, locals);
+        bind_pattern(&fold.tail, Size::Any, locals);
+        self.infer_bound(&fold.step, locals)
     }
 }
 
-/// Collects the parameters that a condition requires to be positive or zero.
-fn positive(condition: &Expr, all: &mut Vec<Expr>) {
+/// Adds to `all` the parameters that `condition` requires to be positive or zero, such as `p` in
+/// `p > 0 & q`.
+fn collect_nonnegative_params(condition: &Expr, all: &mut Vec<Expr>) {
     match &condition.kind {
         ExprKind::And(a, b) => {
-            positive(a, all);
-            positive(b, all);
+            collect_nonnegative_params(a, all);
+            collect_nonnegative_params(b, all);
         }
         ExprKind::Binary(Binary::Greater | Binary::AtLeast, a, b)
             if matches!((&a.kind, &b.kind), (ExprKind::Param(_), ExprKind::Int(0..))) =>
@@ -370,7 +406,9 @@ fn address(expr: &Expr) -> usize {
     std::ptr::from_ref(expr).addr()
 }
 
-fn calculated(op: Binary, a: &Size, b: &Size, divisor: &Expr) -> Option<u64> {
+/// Returns the maximum absolute value of `a op b`, if it is known. `divisor` is the expression of
+/// the right operand.
+fn bound_of_operation(op: Binary, a: &Size, b: &Size, divisor: &Expr) -> Option<u64> {
     match op {
         // Division by -1 may overflow, and division by 1 may give the least integer, whose absolute
         // value exceeds all others.
@@ -379,61 +417,68 @@ fn calculated(op: Binary, a: &Size, b: &Size, divisor: &Expr) -> Option<u64> {
             (_, ExprKind::Int(2..)) => Some(HALF),
             _ => None,
         },
-        Binary::Multiply => a.int()?.checked_mul(b.int()?),
-        _ => a.int()?.checked_add(b.int()?),
+        Binary::Multiply => a.as_int()?.checked_mul(b.as_int()?),
+        _ => a.as_int()?.checked_add(b.as_int()?),
     }
 }
 
-fn bind(pat: &Pat, size: Size, locals: &mut Locals) {
+/// Records the bound of each local in `pat`, given the bound `size` of the matched value.
+fn bind_pattern(pat: &Pat, size: Size, locals: &mut Locals) {
     match (pat, size) {
         (Pat::Local(id), size) => {
             locals.insert(*id, size);
         }
         (Pat::Tuple(pats), Size::Tuple(sizes)) if pats.len() == sizes.len() => {
-            pats.iter().zip(sizes).for_each(|(pat, size)| bind(pat, size, locals));
+            for (pat, size) in pats.iter().zip(sizes) {
+                bind_pattern(pat, size, locals);
+            }
         }
-        (pat, _) => visit::bound(pat, &mut |id| {
+        (pat, _) => visit::each_bound_local(pat, &mut |id| {
             locals.insert(id, Size::Any);
         }),
     }
 }
 
-/// The bound of the state for which a loop is tried, given the bound of its start.
-fn assumed(start: &Size) -> Size {
+/// Returns the bound to assume for a loop's state when its step is analysed, given the bound
+/// `start` of the initial state.
+fn assumed_state_bound(start: &Size) -> Size {
     match start {
         Size::Int(start) if *start <= START_MAX => Size::Int(START_MAX),
-        Size::Tuple(parts) => Size::Tuple(parts.iter().map(assumed).collect()),
+        Size::Tuple(parts) => Size::Tuple(parts.iter().map(assumed_state_bound).collect()),
         _ => Size::Any,
     }
 }
 
-/// The assumed bounds that remain, if a step turns them into `made`.
-fn confirmed(assumed: &Size, made: &Size) -> Size {
+/// Returns the parts of the bound `assumed` that one step confirms, because the step's result
+/// `made` exceeds them by at most `STEP_MAX`. The other parts become unbounded.
+fn confirmed_bound(assumed: &Size, made: &Size) -> Size {
     match (assumed, made) {
         (Size::Int(state), Size::Int(made)) if *made <= state + STEP_MAX => assumed.clone(),
-        (Size::Tuple(parts), Size::Tuple(made)) if parts.len() == made.len() => {
-            Size::Tuple(parts.iter().zip(made).map(|(part, made)| confirmed(part, made)).collect())
-        }
+        (Size::Tuple(parts), Size::Tuple(made)) if parts.len() == made.len() => Size::Tuple(
+            parts.iter().zip(made).map(|(part, made)| confirmed_bound(part, made)).collect(),
+        ),
         _ => Size::Any,
     }
 }
 
-/// The bound of a loop's state after any number of steps, each of which confirms `assumed`.
-fn grown(assumed: &Size) -> Size {
+/// Returns the bound of a loop's state after any number of steps, each of which confirms `assumed`.
+fn bound_after_all_steps(assumed: &Size) -> Size {
     match assumed {
         Size::Any => Size::Any,
         Size::Int(_) => Size::Int(STATE_MAX),
-        Size::Tuple(parts) => Size::Tuple(parts.iter().map(grown).collect()),
+        Size::Tuple(parts) => Size::Tuple(parts.iter().map(bound_after_all_steps).collect()),
     }
 }
 
-/// Whether the elements of a collection take memory, which bounds their number.
-fn has_size(ty: &Ty, large: &BTreeSet<SmolStr>) -> bool {
+/// Returns whether the elements of the collection type `ty` take memory, which bounds their number.
+fn is_bounded_by_memory(ty: &Ty, large: &BTreeSet<SmolStr>) -> bool {
     // The keys of a map are distinct.
-    matches!(ty, Ty::Map(..)) || ty.element().is_some_and(|element| takes_memory(element, large))
+    matches!(ty, Ty::Map(..))
+        || ty.element_type().is_some_and(|element| takes_memory(element, large))
 }
 
-/// Whether the values of a type take memory: the type has more than one value.
+/// Returns whether the values of `ty` take memory, which they do if the type has more than one
+/// value.
 fn takes_memory(ty: &Ty, large: &BTreeSet<SmolStr>) -> bool {
     match ty {
         Ty::Unit => false,
@@ -445,8 +490,9 @@ fn takes_memory(ty: &Ty, large: &BTreeSet<SmolStr>) -> bool {
     }
 }
 
-/// The data types whose values take memory. A type parameter may have only one value.
-fn large(system: &System) -> BTreeSet<SmolStr> {
+/// Returns the named types whose values take memory. A type parameter does not count, because it
+/// may have only one value.
+fn types_taking_memory(system: &System) -> BTreeSet<SmolStr> {
     let mut large = BTreeSet::new();
     loop {
         let before = large.len();

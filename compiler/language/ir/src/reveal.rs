@@ -18,8 +18,8 @@ use crate::system::{Header, Local, System, TypeKind};
 use crate::ty::Ty;
 use crate::visit;
 
-/// Replaces the abstract types of a system.
-pub fn reveal(system: &mut System) {
+/// Replaces each abstract type in `system` by its representation.
+pub fn reveal_abstract_types(system: &mut System) {
     let mut known = BTreeMap::new();
     for def in &system.types {
         if let TypeKind::Abstract(ty) = &def.kind {
@@ -33,20 +33,26 @@ pub fn reveal(system: &mut System) {
     for def in &mut system.types {
         match &mut def.kind {
             TypeKind::Data(constructors) => {
-                constructors.iter_mut().for_each(|(_, ty)| types.reveal(ty));
+                for (_, ty) in constructors.iter_mut() {
+                    types.reveal_type(ty);
+                }
             }
-            TypeKind::Abstract(ty) => types.reveal(ty),
+            TypeKind::Abstract(ty) => types.reveal_type(ty),
             TypeKind::Parameter => {}
         }
     }
     for (mut ty, name) in std::mem::take(&mut system.records) {
-        types.reveal(&mut ty);
+        types.reveal_type(&mut ty);
         system.records.entry(ty).or_insert(name);
     }
-    system.aliases.iter_mut().for_each(|alias| types.reveal(&mut alias.ty));
-    system.params.iter_mut().for_each(|param| types.reveal(&mut param.ty));
+    for alias in &mut system.aliases {
+        types.reveal_type(&mut alias.ty);
+    }
+    for param in &mut system.params {
+        types.reveal_type(&mut param.ty);
+    }
     for message in &mut system.messages {
-        types.reveal(&mut message.ty);
+        types.reveal_type(&mut message.ty);
         if let Header::Computed(header) = &mut message.header {
             types.reveal_expr(header);
         }
@@ -56,12 +62,16 @@ pub fn reveal(system: &mut System) {
         types.reveal_expr(&mut function.body);
     }
     for machine in &mut system.machines {
-        machine.yields.iter_mut().for_each(|ty| types.reveal(ty));
+        if let Some(ty) = &mut machine.yields {
+            types.reveal_type(ty);
+        }
         types.reveal_locals(&mut machine.locals);
         types.reveal_expr(&mut machine.placement);
         for var in &mut machine.vars {
-            types.reveal(&mut var.ty);
-            var.init.iter_mut().for_each(|init| types.reveal_expr(init));
+            types.reveal_type(&mut var.ty);
+            if let Some(init) = &mut var.init {
+                types.reveal_expr(init);
+            }
         }
         for action in &mut machine.actions {
             types.reveal_locals(&mut action.locals);
@@ -73,34 +83,39 @@ pub fn reveal(system: &mut System) {
 struct Types(BTreeMap<SmolStr, Ty>);
 
 impl Types {
-    /// Whether a type contains an abstract type. Other types are left alone, so that they still
-    /// share their parts.
-    fn concerns(&self, ty: &Ty) -> bool {
+    /// Returns whether `ty` contains an abstract type. Other types are left alone, so that they
+    /// still share their parts.
+    fn contains_abstract_type(&self, ty: &Ty) -> bool {
         match ty {
             Ty::Named(name) => self.0.contains_key(name),
-            _ => ty.parts().into_iter().any(|part| self.concerns(part)),
+            _ => ty.parts().into_iter().any(|part| self.contains_abstract_type(part)),
         }
     }
 
-    fn reveal(&self, ty: &mut Ty) {
-        if !self.concerns(ty) {
+    /// Replaces each abstract type in `ty` by its representation.
+    fn reveal_type(&self, ty: &mut Ty) {
+        if !self.contains_abstract_type(ty) {
             return;
         }
         match ty {
             Ty::Named(name) => {
                 if let Some(revealed) = self.0.get(name) {
                     let mut revealed = revealed.clone();
-                    self.reveal(&mut revealed);
+                    self.reveal_type(&mut revealed);
                     *ty = revealed;
                 }
             }
             Ty::Tuple(parts) | Ty::Record(_, parts) => {
-                Arc::make_mut(parts).iter_mut().for_each(|part| self.reveal(part));
+                for part in Arc::make_mut(parts).iter_mut() {
+                    self.reveal_type(part);
+                }
             }
-            Ty::List(part) | Ty::Bag(part) | Ty::Signed(part) => self.reveal(Arc::make_mut(part)),
+            Ty::List(part) | Ty::Bag(part) | Ty::Signed(part) => {
+                self.reveal_type(Arc::make_mut(part))
+            }
             Ty::Map(a, b) | Ty::Sum(a, b) | Ty::Function(a, b) => {
-                self.reveal(Arc::make_mut(a));
-                self.reveal(Arc::make_mut(b));
+                self.reveal_type(Arc::make_mut(a));
+                self.reveal_type(Arc::make_mut(b));
             }
             Ty::Unit | Ty::Bool | Ty::Int | Ty::Real | Ty::Str => {}
             Ty::Tok | Ty::Loc | Ty::Msg | Ty::Digest => {}
@@ -108,14 +123,17 @@ impl Types {
     }
 
     fn reveal_locals(&self, locals: &mut [Local]) {
-        locals.iter_mut().for_each(|local| self.reveal(&mut local.ty));
+        for local in locals.iter_mut() {
+            self.reveal_type(&mut local.ty);
+        }
     }
 
     fn reveal_expr(&self, expr: &mut Expr) {
-        visit::each_mut(expr, &mut |part| self.reveal_part(part));
+        visit::each_subexpr_mut(expr, &mut |part| self.reveal_part(part));
     }
 
+    /// Replaces the abstract types in the type of `part`, but not in its subexpressions.
     fn reveal_part(&self, part: &mut Expr) {
-        self.reveal(&mut part.ty);
+        self.reveal_type(&mut part.ty);
     }
 }

@@ -14,8 +14,8 @@ use crate::frames::{has_effect, may_fault};
 use crate::system::{Action, Stmt, StmtKind, VarId};
 use crate::visit;
 
-pub use factors::factors;
-pub use fields::{Scattered, scattered};
+pub use factors::extract_factors;
+pub use fields::{Scattered, split_record_variables};
 
 /// The effect that a slice computes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,7 +26,7 @@ pub enum Effect {
     Send,
     /// Whether the machine halts.
     Stop,
-    /// Nothing, but it may fault.
+    /// No effect, but the statements may fail at run time.
     Nothing,
 }
 
@@ -41,10 +41,10 @@ pub struct Slice {
     pub reads: Vec<VarId>,
 }
 
-/// Divides the body of an action into slices. Together they do what the action does, with messages
-/// in the same order, and one of them faults if and only if the action does. Returns `None` if the
-/// action involves spawned machines.
-pub fn slices(action: &Action) -> Option<Vec<Slice>> {
+/// Divides the body of `action` into slices, one for each effect. Together they do what the action
+/// does, with messages in the same order, and one of them fails if and only if the action does.
+/// Returns `None` if the action involves spawned machines.
+pub fn slice_action(action: &Action) -> Option<Vec<Slice>> {
     let mut effects = BTreeSet::new();
     let mut is_alone = true;
     for (at, stmt) in action.body.iter().enumerate() {
@@ -54,7 +54,7 @@ pub fn slices(action: &Action) -> Option<Vec<Slice>> {
             StmtKind::Stop => effects.extend([(Effect::Stop, 0)]),
             StmtKind::Yield(_) | StmtKind::Spawn { .. } | StmtKind::Step { .. } => is_alone = false,
             StmtKind::Let(..) | StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => {}
-            StmtKind::InPlace(change) => change.unexpected(),
+            StmtKind::InPlace(change) => change.panic_unexpected(),
         });
     }
     visit::each_expr(&action.body, &mut |part| {
@@ -72,38 +72,41 @@ pub fn slices(action: &Action) -> Option<Vec<Slice>> {
             _ => BTreeSet::new(),
         };
         let wanted = Wanted { sets, sends, stops: effect == Effect::Stop };
-        found.push(slice(effect, wanted, &action.body, &mut covered));
+        found.push(slice_for_effect(effect, wanted, &action.body, &mut covered));
     }
-    // The statements that have no effect, but may fault.
+    // A last slice holds the statements that have no effect, but may fail.
     let is_left = |at: usize, stmt: &Stmt| {
         let alone = std::slice::from_ref(stmt);
         !covered.contains(&at) && may_fault(alone) && !has_effect(alone)
     };
-    let (_, rest) = closed(&action.body, BTreeSet::new(), &|sets, at, stmt| match stmt {
-        stmt if is_left(at, stmt) => Some(stmt.clone()),
-        stmt => Wanted { sets: sets.clone(), sends: None, stops: false }.of(stmt),
-    });
+    let (_, rest) =
+        keep_with_dependencies(&action.body, BTreeSet::new(), &|sets, at, stmt| match stmt {
+            stmt if is_left(at, stmt) => Some(stmt.clone()),
+            stmt => Wanted { sets: sets.clone(), sends: None, stops: false }.slice_if_wanted(stmt),
+        });
     if !rest.is_empty() {
-        found.push(Slice { effect: Effect::Nothing, reads: reads(&rest), body: rest });
+        found.push(Slice { effect: Effect::Nothing, reads: vars_read_by_block(&rest), body: rest });
     }
     Some(found)
 }
 
-/// The variables whose values before the event an expression reads, in order.
-pub fn reads_of(expr: &Expr) -> Vec<VarId> {
+/// Returns the state variables whose values before the event `expr` depends on, in ascending order.
+pub fn vars_read_by_expr(expr: &Expr) -> Vec<VarId> {
     let mut found = BTreeSet::new();
-    visit::each(expr, &mut |part| found.extend(read(part)));
+    visit::each_subexpr(expr, &mut |part| found.extend(as_var_read(part)));
     found.into_iter().collect()
 }
 
-/// The variables whose values before the event a block reads, in order.
-pub fn reads(block: &[Stmt]) -> Vec<VarId> {
+/// Returns the state variables whose values before the event `block` depends on, in ascending
+/// order.
+pub fn vars_read_by_block(block: &[Stmt]) -> Vec<VarId> {
     let mut found = BTreeSet::new();
-    visit::each_expr(block, &mut |part| found.extend(read(part)));
+    visit::each_expr(block, &mut |part| found.extend(as_var_read(part)));
     found.into_iter().collect()
 }
 
-fn read(part: &Expr) -> Option<VarId> {
+/// If `part` reads a state variable, before or after the event, returns that variable.
+fn as_var_read(part: &Expr) -> Option<VarId> {
     match part.kind {
         // A variable that is not set has its old value after the event.
         ExprKind::When(var) | ExprKind::After(var) => Some(var),
@@ -111,25 +114,36 @@ fn read(part: &Expr) -> Option<VarId> {
     }
 }
 
-/// The slice with an effect. Adds the places of its statements to `covered`.
-fn slice(effect: Effect, wanted: Wanted, block: &[Stmt], covered: &mut BTreeSet<usize>) -> Slice {
-    let (places, body) = closed(block, wanted.sets.clone(), &|sets, at, stmt| {
+/// Returns the slice of `block` that computes the `wanted` effects, and adds the indices of its
+/// statements to `covered`.
+fn slice_for_effect(
+    effect: Effect,
+    wanted: Wanted,
+    block: &[Stmt],
+    covered: &mut BTreeSet<usize>,
+) -> Slice {
+    let (places, body) = keep_with_dependencies(block, wanted.sets.clone(), &|sets, at, stmt| {
         let sends = wanted.sends.filter(|place| *place == at);
-        Wanted { sets: sets.clone(), sends, stops: wanted.stops }.of(stmt)
+        Wanted { sets: sets.clone(), sends, stops: wanted.stops }.slice_if_wanted(stmt)
     });
     covered.extend(places);
-    Slice { effect, reads: reads(&body), body }
+    Slice { effect, reads: vars_read_by_block(&body), body }
 }
 
-/// The kept part of the statement at a place, given which variables have to be set.
+/// A function that returns the part of a statement to keep, given the variables that have to be
+/// set, the statement's index and the statement.
 type Keep<'a> = dyn Fn(&BTreeSet<VarId>, usize, &Stmt) -> Option<Stmt> + 'a;
 
-/// The parts of a block's statements that set a variable in `sets` or are wanted for other reasons,
-/// with the places of these statements. If a kept part reads the new value of a variable, the parts
-/// that set this variable are kept, too.
-fn closed(block: &[Stmt], mut sets: BTreeSet<VarId>, part: &Keep<'_>) -> (Vec<usize>, Vec<Stmt>) {
+/// Returns the indices and the kept parts of the statements of `block` that `part` keeps for the
+/// variables `sets`. If a kept part reads the new value of a variable, the parts that set this
+/// variable are kept, too.
+fn keep_with_dependencies(
+    block: &[Stmt],
+    mut sets: BTreeSet<VarId>,
+    part: &Keep<'_>,
+) -> (Vec<usize>, Vec<Stmt>) {
     loop {
-        let body = with_bindings(block, |at, stmt| part(&sets, at, stmt));
+        let body = keep_with_bindings(block, |at, stmt| part(&sets, at, stmt));
         let (places, body): (Vec<_>, Vec<_>) = body.into_iter().unzip();
         let known = sets.len();
         visit::each_expr(&body, &mut |part| {
@@ -143,14 +157,16 @@ fn closed(block: &[Stmt], mut sets: BTreeSet<VarId>, part: &Keep<'_>) -> (Vec<us
     }
 }
 
-/// Some statements of a block with the bindings that they need, each with its place.
-fn with_bindings(
+/// Returns what `part` keeps of each statement of `block`, plus the `let`s that these statements
+/// read. Each statement is paired with its index.
+fn keep_with_bindings(
     block: &[Stmt],
     part: impl Fn(usize, &Stmt) -> Option<Stmt>,
 ) -> Vec<(usize, Stmt)> {
     let mut kept: Vec<(usize, Stmt)> = Vec::new();
     for (at, stmt) in block.iter().enumerate().rev() {
-        let is_read = || kept.iter().any(|(_, later)| binds_for(stmt, std::slice::from_ref(later)));
+        let is_read =
+            || kept.iter().any(|(_, later)| binds_local_read_by(stmt, std::slice::from_ref(later)));
         let needed = part(at, stmt).or_else(|| is_read().then(|| stmt.clone()));
         kept.extend(needed.map(|needed| (at, needed)));
     }
@@ -158,19 +174,19 @@ fn with_bindings(
     kept
 }
 
-/// The statements of a block with some effects, and the bindings that they need. An unused binding
-/// stays, because it may fault.
-pub fn with_effects(block: &[Stmt], is_kept: &dyn Fn(&StmtKind) -> bool) -> Vec<Stmt> {
+/// Returns `block` with only the effects that `is_kept` accepts, and the bindings that they need. A
+/// binding that nothing reads stays too, because it may fail.
+pub fn filter_effects(block: &[Stmt], is_kept: &dyn Fn(&StmtKind) -> bool) -> Vec<Stmt> {
     let is_full = |stmt: &Stmt| visit::blocks(stmt).iter().any(|block| !block.is_empty());
     let part = |at: usize, stmt: &Stmt| {
         let mut pruned = stmt.clone();
         for inner in visit::blocks_mut(&mut pruned) {
-            *inner = with_effects(inner, is_kept);
+            *inner = filter_effects(inner, is_kept);
         }
         let is_needed = match &pruned.kind {
             StmtKind::Let(..) => {
                 let later = block.get(at + 1..).expect("the statement is in its block");
-                !binds_for(stmt, later)
+                !binds_local_read_by(stmt, later)
             }
             StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => {
                 !is_full(stmt) || is_full(&pruned)
@@ -179,27 +195,28 @@ pub fn with_effects(block: &[Stmt], is_kept: &dyn Fn(&StmtKind) -> bool) -> Vec<
         };
         is_needed.then_some(pruned)
     };
-    with_bindings(block, part).into_iter().map(|(_, stmt)| stmt).collect()
+    keep_with_bindings(block, part).into_iter().map(|(_, stmt)| stmt).collect()
 }
 
-/// Whether a statement binds what later ones read.
-fn binds_for(stmt: &Stmt, later: &[Stmt]) -> bool {
+/// Returns whether `stmt` is a `let` that binds a local that `later` reads.
+fn binds_local_read_by(stmt: &Stmt, later: &[Stmt]) -> bool {
     let StmtKind::Let(pat, _) = &stmt.kind else { return false };
     let mut is_read = false;
-    visit::bound(pat, &mut |local| is_read |= visit::reads(later, local));
+    visit::each_bound_local(pat, &mut |local| is_read |= visit::reads_local(later, local));
     is_read
 }
 
 /// The effects that a slice keeps.
 struct Wanted {
     sets: BTreeSet<VarId>,
-    /// The statement whose messages are wanted, if any are.
+    /// The index of the statement whose messages are wanted, if any.
     sends: Option<usize>,
     stops: bool,
 }
 
 impl Wanted {
-    fn is_own(&self, stmt: &Stmt) -> bool {
+    /// Returns whether `stmt` itself, not counting its nested blocks, has a wanted effect.
+    fn is_wanted_effect(&self, stmt: &Stmt) -> bool {
         match &stmt.kind {
             StmtKind::Set(var, _) => self.sets.contains(var),
             StmtKind::Send { .. } | StmtKind::Perform(_) => self.sends.is_some(),
@@ -208,51 +225,56 @@ impl Wanted {
         }
     }
 
-    fn is_in(&self, stmt: &Stmt) -> bool {
+    /// Returns whether `stmt` or a nested statement has a wanted effect.
+    fn occurs_in(&self, stmt: &Stmt) -> bool {
         let mut found = false;
-        visit::each_stmt(std::slice::from_ref(stmt), &mut |stmt| found |= self.is_own(stmt));
+        visit::each_stmt(std::slice::from_ref(stmt), &mut |stmt| {
+            found |= self.is_wanted_effect(stmt)
+        });
         found
     }
 
-    /// The part of a statement with these effects, if it has any of them.
-    fn of(&self, stmt: &Stmt) -> Option<Stmt> {
-        self.is_in(stmt).then(|| self.part(stmt)).flatten()
+    /// Returns the part of `stmt` that the wanted effects need, or `None` if `stmt` has none of
+    /// these effects.
+    fn slice_if_wanted(&self, stmt: &Stmt) -> Option<Stmt> {
+        self.occurs_in(stmt).then(|| self.slice_stmt(stmt)).flatten()
     }
 
-    /// The part of a statement that the slice keeps.
-    fn part(&self, stmt: &Stmt) -> Option<Stmt> {
+    /// Returns the part of `stmt` that has a wanted effect or may fail, if there is one.
+    fn slice_stmt(&self, stmt: &Stmt) -> Option<Stmt> {
         let is_needed = |condition: &Expr, blocks: &[&[Stmt]]| {
             condition.may_fault() || blocks.iter().any(|block| !block.is_empty())
         };
         let kind = match &stmt.kind {
             StmtKind::If(condition, yes, no) => {
-                let yes = self.parts(yes);
-                let no = self.parts(no);
+                let yes = self.slice_block(yes);
+                let no = self.slice_block(no);
                 let is_needed = is_needed(condition, &[&yes, &no]);
                 is_needed.then(|| StmtKind::If(condition.clone(), yes, no))?
             }
             StmtKind::Case(value, arms) => {
-                let arms = arms.iter().map(|(shape, block)| (shape.clone(), self.parts(block)));
+                let arms =
+                    arms.iter().map(|(shape, block)| (shape.clone(), self.slice_block(block)));
                 let arms: Vec<_> = arms.collect();
                 let blocks: Vec<&[Stmt]> = arms.iter().map(|(_, block)| &block[..]).collect();
                 let is_needed = is_needed(value, &blocks);
                 is_needed.then(|| StmtKind::Case(value.clone(), arms))?
             }
             StmtKind::For(pat, bag, block) => {
-                let block = self.parts(block);
+                let block = self.slice_block(block);
                 let is_needed = is_needed(bag, &[&block]);
                 is_needed.then(|| StmtKind::For(pat.clone(), bag.clone(), block))?
             }
             StmtKind::Let(_, value) => value.may_fault().then(|| stmt.kind.clone())?,
-            _ => self.is_own(stmt).then(|| stmt.kind.clone())?,
+            _ => self.is_wanted_effect(stmt).then(|| stmt.kind.clone())?,
         };
         Some(Stmt { kind, span: stmt.span })
     }
 
-    /// The part of a nested block that the slice keeps. A fault in the block is a fault of every
-    /// slice that contains a part of the block.
-    fn parts(&self, block: &[Stmt]) -> Vec<Stmt> {
-        let parts = with_bindings(block, |_, stmt| self.part(stmt));
+    /// Returns the part of the nested `block` that the slice keeps. A run-time error in the block
+    /// occurs in every slice that contains a part of the block.
+    fn slice_block(&self, block: &[Stmt]) -> Vec<Stmt> {
+        let parts = keep_with_bindings(block, |_, stmt| self.slice_stmt(stmt));
         parts.into_iter().map(|(_, stmt)| stmt).collect()
     }
 }

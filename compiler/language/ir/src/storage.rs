@@ -1,9 +1,9 @@
 //! The layout of the stored states of a system, for all engines.
 //!
-//! A stored state is: whether the machine of the location has handled an event, whether it has
+//! A stored state consists of: whether the location's machine has handled an event, whether it has
 //! halted, the values of its variables in order, and its groups that can have machines. A group is
-//! stored as the number of its machines and then, for each machine, the number of its kind
-//! ([`Storage::kinds`]), its location, its variables and its groups.
+//! stored as the count of its machines and then, for each machine, the index of its kind in
+//! [`Storage::kinds`], its location, its variables and its groups.
 
 mod description;
 
@@ -19,35 +19,38 @@ use description::Description;
 /// The description of the stored states of a system, which all engines share.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storage {
-    /// A digest of the texts of the specification. It identifies the specification in folders that
-    /// have no description.
+    /// A digest of the specification's source files. It identifies the specification in data
+    /// directories that have no description.
     pub behaviour: u128,
-    /// The machines that can exist, in the order of their numbers in stored states.
+    /// The kinds of machine that can exist. A stored state refers to a kind by its index in this
+    /// list.
     pub kinds: Vec<MachineId>,
-    /// The parts of a state, each with its type; or why states cannot be stored.
+    /// One line for each part of a state, with its type, or the reason why states cannot be stored.
     pub shape: Result<Vec<String>, String>,
-    /// The lines of its description for other versions, as `evc_runtime::upgrade` reads them.
+    /// The lines that describe the states to other versions of the specification, in the format
+    /// that `evc_runtime::upgrade` reads.
     pub description: Vec<String>,
     /// The functions of the `carry` declarations, in the order of the description.
     pub carries: Vec<FunctionId>,
 }
 
 impl Storage {
-    /// Describes the states of a system that was lowered from these sources.
-    pub fn of(system: &System, sources: &SourceMap) -> Self {
-        let kinds = kinds(system, system.root);
-        let shape = shape(system, &kinds);
+    /// Describes the stored states of `system`, which was lowered from `sources`.
+    pub fn describe(system: &System, sources: &SourceMap) -> Self {
+        let kinds = reachable_machines(system, system.root);
+        let shape = describe_state_shape(system, &kinds);
         let mut description = Description::new(system, &kinds);
         if shape.is_ok() {
             description.add_states();
         }
         let Description { lines: mut description, carries, .. } = description;
         description.extend(system.firsts.iter().map(|(class, _)| format!("first {class}")));
-        Self { behaviour: digest(sources), kinds, shape, description, carries }
+        Self { behaviour: source_digest(sources), kinds, shape, description, carries }
     }
 
-    /// This storage of `system`, for a variant of the system with the same variables and other
-    /// code. The description stays, although it has digests of code.
+    /// Adapts this description of `system` to `variant`, which has the same variables but different
+    /// code. Only the IDs of the `carry` functions change; the description stays, although it
+    /// contains digests of code.
     #[must_use]
     pub fn for_variant(&self, system: &System, variant: &System) -> Self {
         let renumbered = |id: &FunctionId| {
@@ -59,18 +62,19 @@ impl Storage {
     }
 }
 
-/// The digest of texts. Line ends and indentation do not count.
-fn digest(sources: &SourceMap) -> u128 {
+/// Returns a digest of the specification's own source files. Line ends and indentation do not
+/// count.
+fn source_digest(sources: &SourceMap) -> u128 {
     evc_base::digest(sources.own_texts().flat_map(|text| text.split_whitespace().chain(["\n"])))
 }
 
-/// A machine, and those that it may spawn, directly or indirectly.
-pub fn kinds(system: &System, first: MachineId) -> Vec<MachineId> {
+/// Returns the machine `first`, followed by all machines that it may spawn, directly or indirectly.
+pub fn reachable_machines(system: &System, first: MachineId) -> Vec<MachineId> {
     let mut found = vec![first];
     let mut next = 0;
     while let Some(id) = found.get(next).copied() {
         next += 1;
-        for machine in system[id].spawns(None) {
+        for machine in system[id].spawned_machines(None) {
             if !found.contains(&machine) {
                 found.push(machine);
             }
@@ -79,24 +83,23 @@ pub fn kinds(system: &System, first: MachineId) -> Vec<MachineId> {
     found
 }
 
-fn shape(system: &System, kinds: &[MachineId]) -> Result<Vec<String>, String> {
+/// Returns one line for each variable and group of the machines `kinds`, and for each data type
+/// that they contain. Returns an error if a variable cannot be stored.
+fn describe_state_shape(system: &System, kinds: &[MachineId]) -> Result<Vec<String>, String> {
     let mut lines = Vec::new();
     let mut named = BTreeSet::new();
     for id in kinds {
         let machine = &system[*id];
-        let place = match *id == system.root {
-            true => String::new(),
-            false => format!("{}.", machine.name),
-        };
+        let place = if *id == system.root { String::new() } else { format!("{}.", machine.name) };
         for var in &machine.vars {
             let name = format!("{place}{}", var.name);
-            if let Some(what) = unstorable(system, &var.ty, &mut named) {
+            if let Some(what) = unstorable_content(system, &var.ty, &mut named) {
                 return Err(format!("the state `{name}` contains {what}"));
             }
             lines.push(format!("{name} : {}", var.ty));
         }
         for (index, group) in machine.groups.iter().enumerate() {
-            let spawned = machine.spawns(Some(GroupId(index as u32)));
+            let spawned = machine.spawned_machines(Some(GroupId(index as u32)));
             let names: Vec<_> = spawned.iter().map(|id| system[*id].name.as_str()).collect();
             if names.is_empty() {
                 continue;
@@ -114,18 +117,25 @@ fn shape(system: &System, kinds: &[MachineId]) -> Result<Vec<String>, String> {
     Ok(lines)
 }
 
-/// The reason why values of a type cannot be stored; adds the declared types that they contain.
-fn unstorable(system: &System, ty: &Ty, named: &mut BTreeSet<SmolStr>) -> Option<&'static str> {
+/// Returns what prevents storing values of `ty` (`"functions"` or `"messages"`), if anything. Adds
+/// the declared types that it encounters to `named`.
+fn unstorable_content(
+    system: &System,
+    ty: &Ty,
+    named: &mut BTreeSet<SmolStr>,
+) -> Option<&'static str> {
     match ty {
         Ty::Function(..) => return Some("functions"),
         Ty::Msg => return Some("messages"),
         Ty::Named(name) if named.insert(name.clone()) => {
             let def = system.types.iter().find(|def| def.name == *name);
             if let Some(TypeKind::Data(constructors)) = def.map(|def| &def.kind) {
-                return constructors.iter().find_map(|(_, ty)| unstorable(system, ty, named));
+                return constructors
+                    .iter()
+                    .find_map(|(_, ty)| unstorable_content(system, ty, named));
             }
         }
         _ => {}
     }
-    ty.parts().into_iter().find_map(|part| unstorable(system, part, named))
+    ty.parts().into_iter().find_map(|part| unstorable_content(system, part, named))
 }

@@ -42,7 +42,8 @@ tables! {
 pub struct System {
     /// The name of the specification, or that of its file if it has no name.
     pub name: SmolStr,
-    /// The name of its file, without directories. Faults and generated code refer to it.
+    /// The name of the specification's file, without directories. Run-time errors and generated
+    /// code refer to it.
     pub file: SmolStr,
     /// The types it declares, with unique names.
     pub types: Vec<TypeDef>,
@@ -50,7 +51,7 @@ pub struct System {
     pub records: BTreeMap<Ty, SmolStr>,
     /// The abbreviations of types, whose names generated code keeps.
     pub aliases: Vec<Alias>,
-    /// The constants that have become literals, whose names generated code keeps.
+    /// The constants that have been replaced by literals. Generated code keeps their names.
     pub constants: Vec<Constant>,
     /// The parameters, in order of declaration.
     pub params: Vec<Param>,
@@ -58,29 +59,33 @@ pub struct System {
     pub messages: Vec<Message>,
     /// The functions.
     pub functions: Vec<Function>,
-    /// The procedures. Only a system that [updates in place](crate::in_place) has some.
+    /// The procedures. The list is empty unless the system [updates in place](crate::in_place).
     pub procedures: Vec<Procedure>,
     /// The machines.
     pub machines: Vec<Machine>,
     /// The machine that is installed at locations.
     pub root: MachineId,
-    /// How parts of that machine get their values from another version.
+    /// How the stored parts of the root machine get their values from another version of the
+    /// specification.
     pub carries: Vec<Carry>,
-    /// The classes of that machine that act only at its first event, with their places.
+    /// The classes of the root machine that act only at its first event, with their source
+    /// locations.
     pub firsts: Vec<(SmolStr, Span)>,
-    /// The classes and constants of the text, after which generated code names its parts.
+    /// The classes and constants of the specification. Generated code names its parts after them.
     pub definitions: Vec<Definition>,
-    /// A digest of the texts that determine what it does; 0 if it has no texts.
+    /// A digest of the source files that determine the system's behaviour, or 0 if it has no source
+    /// files.
     pub version: u128,
 }
 
 impl System {
-    /// The definition whose text has a source location.
+    /// Returns the definition whose source text contains `span`.
     pub fn definition_at(&self, span: Span) -> Option<&Definition> {
         self.definitions.iter().find(|definition| definition.span.contains(span))
     }
 
-    /// The constructors of a data type; none for other types.
+    /// Returns the constructors of the data type `name`, or an empty slice if it is not a data
+    /// type.
     pub fn constructors(&self, name: &str) -> &[(SmolStr, Ty)] {
         match self.types.iter().find(|def| def.name == name).map(|def| &def.kind) {
             Some(TypeKind::Data(constructors)) => constructors,
@@ -88,8 +93,9 @@ impl System {
         }
     }
 
-    /// The type of a direct part of the values of a type, if they can have that part.
-    pub fn part<'t>(&'t self, ty: &'t Ty, selector: Selector) -> Option<&'t Ty> {
+    /// Returns the type of the field, payload or map entry that `selector` selects from a value of
+    /// type `ty`, if such a value can have that part.
+    pub fn type_of_part<'t>(&'t self, ty: &'t Ty, selector: Selector) -> Option<&'t Ty> {
         match (selector, ty) {
             (Selector::Field(at), _) => ty.components()?.get(at as usize),
             (Selector::Payload(at), Ty::Sum(..)) => ty.parts().get(at as usize).copied(),
@@ -101,8 +107,9 @@ impl System {
         }
     }
 
-    /// The number of the constructor that an expression applies, and its argument.
-    pub fn construction<'e>(&self, expr: &'e Expr) -> Option<(u32, &'e Expr)> {
+    /// If `expr` applies a constructor (including `inl` and `inr`), returns the constructor's index
+    /// and its argument.
+    pub fn as_constructor_application<'e>(&self, expr: &'e Expr) -> Option<(u32, &'e Expr)> {
         match (&expr.kind, &expr.ty) {
             (ExprKind::Inl(payload), _) => Some((0, payload)),
             (ExprKind::Inr(payload), _) => Some((1, payload)),
@@ -114,16 +121,17 @@ impl System {
         }
     }
 
-    /// Whether a type contains a type parameter, outside messages.
+    /// Returns whether `ty` contains a type parameter. The bodies of messages are not searched.
     pub fn has_type_parameter(&self, ty: &Ty) -> bool {
         let is_parameter = |name: &SmolStr| {
             self.types.iter().any(|def| def.name == *name && def.kind == TypeKind::Parameter)
         };
-        self.any_type(ty, &mut |part| matches!(part, Ty::Named(name) if is_parameter(name)))
+        self.any_nested_type(ty, &mut |part| matches!(part, Ty::Named(name) if is_parameter(name)))
     }
 
-    /// Whether a condition holds for a type or for any type in it, including declared ones.
-    pub fn any_type(&self, ty: &Ty, holds: &mut dyn FnMut(&Ty) -> bool) -> bool {
+    /// Returns whether `holds` is true for `ty` or for any type nested in it, including the
+    /// arguments of the constructors of data types.
+    pub fn any_nested_type(&self, ty: &Ty, holds: &mut dyn FnMut(&Ty) -> bool) -> bool {
         let mut seen = BTreeSet::new();
         let mut left = vec![ty];
         while let Some(ty) = left.pop() {
@@ -141,10 +149,10 @@ impl System {
     }
 }
 
-/// A definition of the text.
+/// A top-level definition in the specification.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Definition {
-    /// The extent of its text.
+    /// The extent of its source text.
     pub span: Span,
     /// Its name.
     pub name: SmolStr,
@@ -155,32 +163,34 @@ pub struct Definition {
 /// The kind of a definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum DefinitionKind {
-    /// `process`
+    /// A `process` definition.
     Process,
-    /// `class`
+    /// A `class` definition.
     Class,
-    /// `let`, without arguments.
+    /// A `let` definition without arguments.
     Value,
 }
 
-/// The name by which other versions of a specification know a variable or a group. It is derived
-/// from the use of the class that has the variable or group.
+/// The name by which other versions of a specification identify a stored variable or group. It is
+/// derived from the use of the class that has the variable or group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartName {
-    /// The name if no other part of the machine has it.
+    /// The name that is used if no other part of the machine has the same short name.
     pub short: SmolStr,
-    /// The name if another part has the same short name.
+    /// The name that is used if another part has the same short name.
     pub long: SmolStr,
 }
 
-/// How a part gets its value from another version.
+/// A `carry` declaration: how a stored variable or group gets its value from another version of the
+/// specification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Carry {
-    /// The part.
+    /// The variable or group that receives the value.
     pub part: PartName,
-    /// The name of the old part.
+    /// The name of the part in the old version.
     pub from: SmolStr,
-    /// The function from the location and the old value to the new one.
+    /// The function that computes the new value from the location and the old value, if there is
+    /// one.
     pub function: Option<FunctionId>,
 }
 
@@ -200,7 +210,7 @@ pub enum TypeKind {
     Parameter,
     /// A data type: its constructors, each with the type of its argument.
     Data(Vec<(SmolStr, Ty)>),
-    /// An abstract type with its representation. After lowering, no expression has it.
+    /// An abstract type with its representation. After lowering, no expression has such a type.
     Abstract(Ty),
 }
 
@@ -226,7 +236,7 @@ pub enum Direction {
     Internal,
     /// From machines to the environment.
     Output,
-    /// To a machine, without a sender: it may arrive whenever the machine offers it.
+    /// An action, which has no sender: it may arrive at a machine whenever the machine offers it.
     Action,
 }
 
@@ -241,15 +251,16 @@ pub struct Message {
     pub header: Header,
     /// The type of its body.
     pub ty: Ty,
-    /// Whether clients may send it. An input that an included text sends, too, has the direction
-    /// [`Direction::Internal`].
+    /// Whether clients may send the message. An input that an included file also sends has the
+    /// direction [`Direction::Internal`].
     pub is_input: bool,
-    /// Whether it is an action whose wait is drawn between the paces with which it is offered.
+    /// Whether the message is an action whose wait is picked at random between the paces with which
+    /// it is offered.
     pub has_range: bool,
-    /// Whether it is an action that may happen before its pace is over, but not later.
+    /// Whether the message is an action that may happen before its pace has elapsed, but not later.
     pub is_deadline: bool,
-    /// The declared type of its body as evml text, followed by the data types in it, if it contains
-    /// a `Nat`. In a [`Ty`], a `Nat` is an integer.
+    /// If the body contains a `Nat`, its declared type in evml syntax, followed by the data types
+    /// in it. A [`Ty`] cannot say this, because there a `Nat` is an integer.
     pub naturals: Option<String>,
     /// Its documentation.
     pub doc: Option<String>,
@@ -260,22 +271,23 @@ pub struct Message {
 /// The header of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Header {
-    /// These tokens.
+    /// A fixed list of tokens.
     Literal(Vec<SmolStr>),
     /// A list of tokens that depends on parameters. The expression has no locals.
     Computed(Expr),
 }
 
 impl Message {
-    /// Whether a node receives it when it has restarted. It is an input, but cannot be sent.
+    /// Returns whether this is the message that a node receives after a restart. It is an input,
+    /// but cannot be sent.
     pub fn is_restart(&self) -> bool {
-        self.header.literal().is_some_and(|tokens| tokens == ["evc", "restarted"])
+        self.header.literal_tokens().is_some_and(|tokens| tokens == ["evc", "restarted"])
     }
 }
 
 impl Header {
-    /// The tokens, if they do not depend on parameters.
-    pub fn literal(&self) -> Option<&[SmolStr]> {
+    /// Returns the tokens of the header, if they do not depend on parameters.
+    pub fn literal_tokens(&self) -> Option<&[SmolStr]> {
         match self {
             Self::Literal(tokens) => Some(tokens),
             Self::Computed(_) => None,
@@ -283,7 +295,7 @@ impl Header {
     }
 }
 
-/// A pure function, which may refer to itself and to all others.
+/// A pure function, which may call itself and all other functions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Function {
     /// Its name, unique in the system.
@@ -292,13 +304,13 @@ pub struct Function {
     pub params: usize,
     /// Its local variables.
     pub locals: Vec<Local>,
-    /// Its body, which has neither state nor location.
+    /// Its body, which reads neither the state nor the location.
     pub body: Expr,
-    /// Whether its text names itself. Engines limit the nested applications of such functions,
-    /// also if a pass has removed the recursive call.
+    /// Whether its source text refers to the function itself. Engines limit the depth of nested
+    /// calls of such functions, even if a pass has removed the recursive call.
     pub is_recursive: bool,
-    /// The places of its tail calls. The text decides which calls these are, because inlining and
-    /// passes can move further calls to the end of the body.
+    /// The source locations of its tail calls. The specification decides which calls these are,
+    /// because inlining and passes can move further calls to the end of the body.
     pub tail_calls: Vec<Span>,
     /// Its documentation.
     pub doc: Option<String>,
@@ -307,23 +319,25 @@ pub struct Function {
 }
 
 impl Function {
-    /// Whether it only gives consecutive integers. Generated code builds no list for them.
+    /// Returns whether the function only returns a range of consecutive integers. Generated code
+    /// builds no list for such a range.
     pub fn is_range(&self) -> bool {
         !self.is_recursive && matches!(self.body.kind, ExprKind::Primitive(Primitive::FromUpto, _))
     }
 }
 
-/// A function as statements. Where the function returns the next version of a record, the procedure
-/// changes that record in place. Where it returns instructions, the procedure sends them.
+/// A function that has been translated to statements. Where the function returns the next version
+/// of a record, the procedure changes that record in place. Where it returns instructions, the
+/// procedure sends them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Procedure {
-    /// The function, whose name and parameters it has.
+    /// The function that the procedure was made from. It supplies the name and the parameters.
     pub function: FunctionId,
     /// The record that it changes, if any.
     pub target: Option<Target>,
     /// Its local variables.
     pub locals: Vec<Local>,
-    /// Its statements, which have neither state nor location.
+    /// Its statements, which read neither the state variables nor the location.
     pub body: Vec<Stmt>,
 }
 
@@ -332,26 +346,30 @@ pub struct Procedure {
 pub struct Target {
     /// The parameter.
     pub param: LocalId,
-    /// The part of the installed machine's state that all callers pass for it.
+    /// The part of the installed machine's state that all callers pass for this parameter.
     pub home: Place,
     /// The parts of the parameter that the procedure may write.
     pub writes: BTreeSet<Place>,
-    /// The parameter that callers store in it, if any.
+    /// Another parameter whose argument the callers store inside the target before the call, if
+    /// any.
     pub resident: Option<Resident>,
 }
 
-/// A parameter that a procedure finds in its target, so that the argument needs no copy.
+/// A parameter whose argument the caller stores inside the procedure's target, so that it needs no
+/// copy.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Resident {
     /// The parameter.
     pub param: LocalId,
-    /// A payload of a field of the target, or an entry whose key is another parameter.
+    /// Where the argument is stored: a payload of a field of the target, or a map entry whose key
+    /// is another parameter.
     pub place: Expr,
 }
 
 impl Procedure {
-    /// Whether a parameter is the target or resides in it, so that its argument is a place.
-    pub fn is_place(&self, param: LocalId) -> bool {
+    /// Returns whether `param` is the target or is stored inside it, so that its argument is a
+    /// place.
+    pub fn is_place_param(&self, param: LocalId) -> bool {
         let Some(target) = &self.target else { return false };
         target.param == param || target.resident.as_ref().is_some_and(|it| it.param == param)
     }
@@ -365,7 +383,7 @@ impl Procedure {
 pub struct Machine {
     /// Its name, unique in the system.
     pub name: SmolStr,
-    /// The name by which other versions know it.
+    /// The name by which other versions of the specification identify it.
     pub class: SmolStr,
     /// The type of the values that it yields to the machine that spawned it; `None` if it sends
     /// messages itself.
@@ -375,7 +393,7 @@ pub struct Machine {
     /// A condition on its location, its arguments and the parameters. Where it does not hold, the
     /// machine does not exist.
     pub placement: Expr,
-    /// Its state variables. The first of them may be arguments.
+    /// Its state variables. Its arguments, if any, come first.
     pub vars: Vec<StateVar>,
     /// The groups of machines that it spawns.
     pub groups: Vec<Group>,
@@ -384,30 +402,33 @@ pub struct Machine {
 }
 
 impl Machine {
-    /// The number of its arguments, which are its first variables.
-    pub fn arguments(&self) -> usize {
+    /// Returns the number of the machine's arguments, which are its first variables.
+    pub fn argument_count(&self) -> usize {
         self.vars.iter().take_while(|var| var.init.is_none()).count()
     }
 
-    /// The action at a trigger.
-    pub fn action(&self, trigger: Trigger) -> Option<&Action> {
+    /// Returns the action that has exactly this `trigger`, if any.
+    pub fn action_with_trigger(&self, trigger: Trigger) -> Option<&Action> {
         self.actions.iter().find(|action| action.trigger == trigger)
     }
 
-    /// The action for a message: the message's own, or the one for any other message.
-    pub fn on(&self, message: MessageId) -> Option<&Action> {
-        self.action(Trigger::Receive(message)).or_else(|| self.action(Trigger::Other))
+    /// Returns the action that handles `message`: the action for that message, or else the fallback
+    /// for all other messages.
+    pub fn action_for_message(&self, message: MessageId) -> Option<&Action> {
+        self.action_with_trigger(Trigger::Receive(message))
+            .or_else(|| self.action_with_trigger(Trigger::Other))
     }
 
-    /// The actions that it may run when `parent` steps it in the action at a trigger. At
-    /// [`Trigger::Other`], these include its actions for messages for which `parent` has none.
-    pub fn reactions(&self, parent: &Self, trigger: Trigger) -> Vec<&Action> {
+    /// Returns the actions that this machine may run when `parent` steps it in the action for
+    /// `trigger`. For [`Trigger::Other`], they include this machine's actions for the messages that
+    /// `parent` has no action for.
+    pub fn actions_when_stepped(&self, parent: &Self, trigger: Trigger) -> Vec<&Action> {
         let is_other = |action: &&Action| match action.trigger {
-            Trigger::Receive(_) => parent.action(action.trigger).is_none(),
+            Trigger::Receive(_) => parent.action_with_trigger(action.trigger).is_none(),
             own => own == Trigger::Other,
         };
         match trigger {
-            Trigger::Receive(message) => self.on(message).into_iter().collect(),
+            Trigger::Receive(message) => self.action_for_message(message).into_iter().collect(),
             Trigger::Other => self.actions.iter().filter(is_other).collect(),
             Trigger::Offer => Vec::new(),
         }
@@ -421,15 +442,16 @@ pub struct StateVar {
     pub name: SmolStr,
     /// Its type.
     pub ty: Ty,
-    /// Its names as a part: one for each class that shares it, and none if it records no events.
+    /// The names under which it is stored: one for each class that shares it, and none if it
+    /// records no events.
     pub parts: Vec<PartName>,
     /// For a tuple, a name for each component, unique in the variable; empty otherwise.
     pub fields: Vec<SmolStr>,
     /// Its initial value, a function of the location, the parameters and the variables before it.
     /// `None` for an argument, which is set when the machine is spawned and never changes.
     pub init: Option<Expr>,
-    /// Whether a restart resets it, or some of its fields. The action for the restart has the code
-    /// for that, and uses only the value after the reset.
+    /// Whether a restart resets the variable or some of its fields. The action for the restart
+    /// contains the code that does so, and reads only the value after the reset.
     pub is_volatile: bool,
     /// Its documentation.
     pub doc: Option<String>,
@@ -442,7 +464,7 @@ pub struct StateVar {
 pub struct Group {
     /// Its name, unique in the machine.
     pub name: SmolStr,
-    /// Its names as a part.
+    /// The names under which the group is stored.
     pub parts: Vec<PartName>,
     /// The kinds of machines in it.
     pub machines: Vec<MachineId>,
@@ -469,23 +491,23 @@ pub struct Action {
     pub trigger: Trigger,
     /// Destructures the body of the message; `Wild` if there is none.
     pub pattern: Pat,
-    /// A condition on the message and the state before the event, without which the action does not
-    /// happen.
+    /// A condition on the message and the state before the event. The action happens only if it
+    /// holds.
     pub guard: Option<Expr>,
-    /// A necessary condition for any effect: these arguments of the machine equal these expressions
-    /// over the message, which cannot fault. The body implies it.
+    /// Equalities that must hold for the action to have any effect. Each pairs an argument of the
+    /// machine with an expression over the message that cannot fail. The body checks them too.
     pub key: Vec<(VarId, Expr)>,
-    /// The local variables of all these parts.
+    /// The local variables of the pattern, the guard, the key and the body.
     pub locals: Vec<Local>,
     /// Its statements, in order.
     pub body: Vec<Stmt>,
 }
 
 impl Action {
-    /// Whether it has an effect only at the first event of its machine.
-    pub fn only_begins(&self) -> bool {
+    /// Returns whether the action has an effect only at the first event of its machine.
+    pub fn acts_only_at_first_event(&self) -> bool {
         self.body.iter().all(|stmt| match &stmt.kind {
-            StmtKind::If(condition, _, no) => no.is_empty() && condition.needs_first(),
+            StmtKind::If(condition, _, no) => no.is_empty() && condition.requires_first_event(),
             _ => false,
         })
     }
@@ -546,13 +568,13 @@ pub enum StmtKind {
         group: GroupId,
         /// The kind of machine.
         machine: MachineId,
-        /// The location that it simulates, if that is not its own.
+        /// The location that the new machine simulates, if that is not its own.
         at: Option<Expr>,
         /// Its arguments.
         args: Vec<Expr>,
     },
-    /// Lets the machines of a group handle the event in the order in which they were spawned,
-    /// except those that have already done so.
+    /// Lets the machines of a group handle the event, in the order in which they were spawned.
+    /// Machines that have already handled it are skipped.
     Step {
         /// The group.
         group: GroupId,
@@ -564,12 +586,12 @@ pub enum StmtKind {
     },
     /// Halts the machine after this event.
     Stop,
-    /// A statement that only a system that [updates in place](crate::in_place) has.
+    /// A statement that occurs only in a system that [updates in place](crate::in_place).
     InPlace(InPlace),
 }
 
-/// The statements that change a record in place. Its variable is never [set](StmtKind::Set), and
-/// *after* reads its current value.
+/// The statements that change a record in place. The variable that holds the record is never
+/// [set](StmtKind::Set), and *after* reads its current value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum InPlace {
     /// Evaluates the operands, and then changes a place.
@@ -580,7 +602,7 @@ pub enum InPlace {
         edit: Edit,
         /// Its operands.
         operands: Vec<Expr>,
-        /// How a later fault finds the old value.
+        /// How the old value is restored if a run-time error follows.
         save: Save,
     },
     /// Runs a procedure. The argument for its target is a place.
@@ -593,7 +615,7 @@ pub enum InPlace {
     Declare(Pat),
     /// Gives a declared local its value.
     Initialise {
-        /// The read of that local.
+        /// An expression that names the declared local.
         local: Expr,
         /// Its value.
         value: Expr,
@@ -603,27 +625,27 @@ pub enum InPlace {
 /// A change of a place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Edit {
-    /// Replaces its value by the operand.
+    /// Replaces the value of the place by the operand.
     Assign,
-    /// Gives a key of a map a value.
+    /// Sets a key of a map to a value.
     Insert,
     /// Removes a key of a map.
     Remove,
-    /// Replaces a key of a map by an equal one, whose bags may have another order.
+    /// Replaces a key of a map by an equal key, whose bags may be ordered differently.
     ReplaceKey,
-    /// Puts an element before a list or bag.
+    /// Prepends an element to a list or bag.
     Prepend,
-    /// Puts the elements of a list after those of a list or bag.
+    /// Appends the elements of a list to a list or bag.
     Append,
-    /// Keeps only that many of the first elements of a list.
+    /// Keeps only the first elements of a list. The operand is their number.
     Take,
-    /// Removes that many of the first elements of a list.
+    /// Removes the first elements of a list. The operand is their number.
     Drop,
 }
 
 impl Edit {
-    /// Returns the primitive whose result it stores, if it shortens a list.
-    pub fn as_cut(self) -> Option<Primitive> {
+    /// If the edit shortens a list, returns the corresponding primitive, `Take` or `Drop`.
+    pub fn as_sublist_primitive(self) -> Option<Primitive> {
         match self {
             Self::Take => Some(Primitive::Take),
             Self::Drop => Some(Primitive::Drop),
@@ -637,19 +659,19 @@ impl Edit {
     }
 }
 
-/// The way in which a write is undone after a fault.
+/// How a write is undone after a run-time error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Save {
-    /// No fault can follow it.
+    /// Nothing is saved, because no run-time error can follow the write.
     Needless,
     /// The place is [plain](Ty::is_plain) and not partial, and is copied when the event begins.
     OnEntry,
-    /// It adds what it overwrites to an undo log.
+    /// The write adds the value that it overwrites to an undo log.
     Logged,
 }
 
 impl InPlace {
-    /// Its expressions, in order of evaluation.
+    /// Returns the statement's expressions, in order of evaluation.
     pub fn exprs(&self) -> Vec<&Expr> {
         match self {
             Self::Write { place, operands, .. } => operands.iter().chain([place]).collect(),
@@ -660,7 +682,7 @@ impl InPlace {
         }
     }
 
-    /// Its expressions, mutable.
+    /// Returns mutable references to the statement's expressions, in order of evaluation.
     pub fn exprs_mut(&mut self) -> Vec<&mut Expr> {
         match self {
             Self::Write { place, operands, .. } => operands.iter_mut().chain([place]).collect(),
@@ -671,55 +693,58 @@ impl InPlace {
         }
     }
 
-    /// The expression of the place that it borrows mutably, if any.
-    pub fn changed(&self, procedures: &[Procedure]) -> Option<&Expr> {
+    /// Returns the expression for the place that the statement borrows mutably: the place that it
+    /// writes, or the argument for the procedure's target.
+    pub fn changed_expr(&self, procedures: &[Procedure]) -> Option<&Expr> {
         match self {
             Self::Write { place, .. } => Some(place),
-            Self::Run(id, args) => args.get(id.of(procedures).target.as_ref()?.param.index()),
+            Self::Run(id, args) => args.get(id.look_up(procedures).target.as_ref()?.param.index()),
             Self::Narrow(_) | Self::Declare(_) | Self::Initialise { .. } => None,
         }
     }
 
-    /// The local that it initialises, if any.
+    /// Returns the local that the statement initialises, if any.
     pub fn initialised_local(&self) -> Option<LocalId> {
         let Self::Initialise { local, .. } = self else { return None };
         let ExprKind::Local(id) = local.kind else { panic!("only a local is initialised") };
         Some(id)
     }
 
-    /// That place.
-    pub fn place(&self, procedures: &[Procedure]) -> Option<Place> {
-        Some(Place::of(self.changed(procedures)?).expect("only places are changed"))
+    /// Returns the place that the statement borrows mutably, if any.
+    pub fn changed_place(&self, procedures: &[Procedure]) -> Option<Place> {
+        Some(Place::from_expr(self.changed_expr(procedures)?).expect("only places are changed"))
     }
 
-    /// That place as a part of the installed machine's state, if the statement is in an action, or
-    /// in the procedure `owner`.
-    pub fn home(&self, system: &System, owner: Option<&Procedure>) -> Option<Place> {
-        let place = self.place(&system.procedures)?;
+    /// Returns the place that the statement changes, as a part of the installed machine's state.
+    /// `owner` is the procedure that contains the statement, or `None` if it is in an action.
+    pub fn changed_state_place(&self, system: &System, owner: Option<&Procedure>) -> Option<Place> {
+        let place = self.changed_place(&system.procedures)?;
         let target = owner.and_then(|owner| owner.target.as_ref());
         Some(target.map(|target| target.home.join(&place.path)).unwrap_or(place))
     }
 
-    /// The parts of that place which it may write.
-    pub fn writes(&self, procedures: &[Procedure]) -> Vec<Place> {
-        let Some(place) = self.place(procedures) else { return Vec::new() };
+    /// Returns the places that the statement may write. For the run of a procedure, these are the
+    /// parts of its target that the procedure writes.
+    pub fn written_places(&self, procedures: &[Procedure]) -> Vec<Place> {
+        let Some(place) = self.changed_place(procedures) else { return Vec::new() };
         let Self::Run(id, _) = self else { return vec![place] };
-        let parts = id.of(procedures).target.iter().flat_map(|target| &target.writes);
+        let parts = id.look_up(procedures).target.iter().flat_map(|target| &target.writes);
         parts.map(|part| place.join(&part.path)).collect()
     }
 
-    /// The end of a `match` in code that gets systems from lowering.
+    /// Reports an in-place statement in code that handles only systems that do not update in place.
+    /// It is meant for the `InPlace` arm of a `match`.
     ///
     /// # Panics
     /// Always.
-    pub fn unexpected(&self) -> ! {
+    pub fn panic_unexpected(&self) -> ! {
         panic!("only the generator of Rust gets a system that updates in place")
     }
 }
 
 impl ProcedureId {
-    /// Its entry in a table of procedures.
-    pub fn of(self, procedures: &[Procedure]) -> &Procedure {
+    /// Returns the procedure with this ID in `procedures`.
+    pub fn look_up(self, procedures: &[Procedure]) -> &Procedure {
         procedures.get(self.index()).expect("an id comes from its own table")
     }
 }

@@ -81,84 +81,99 @@ use crate::system::{
 };
 use crate::ty::Ty;
 use crate::visit;
-use names::{name, ty};
+use names::{format_name, format_type};
 
-/// The stack for the deepest system, in bytes. Only the part that is used takes memory.
+/// The stack size in bytes that suffices to print the most deeply nested system. Only the part that
+/// is used takes memory.
 const STACK: usize = 1 << 28;
 
-/// Runs something on a stack that suffices for the deepest system.
-fn ample<T: Send>(act: impl FnOnce() -> T + Send) -> T {
+/// Runs `act` on a stack that is large enough for the most deeply nested system.
+fn with_large_stack<T: Send>(act: impl FnOnce() -> T + Send) -> T {
     evc_base::stack::within(STACK, STACK, |_| act())
 }
 
-/// Prints a system.
-pub fn print(system: &System) -> String {
-    ample(|| whole(system))
+/// Returns `system` in the text form of the IR.
+pub fn print_system(system: &System) -> String {
+    with_large_stack(|| format_system(system))
 }
 
-fn whole(system: &System) -> String {
+/// Formats all declarations of `system`, on the current stack.
+fn format_system(system: &System) -> String {
     let mut out = String::new();
-    let title = name(&system.name);
-    let file = names::escaped(&system.file, "\"");
+    let title = format_name(&system.name);
+    let file = names::escape_text(&system.file, "\"");
     let _ = write!(out, "system {title} from \"{file}\"");
     if system.root.index() > 0 {
-        let _ = write!(out, " runs {}", name(&system[system.root].name));
+        let _ = write!(out, " runs {}", format_name(&system[system.root].name));
     }
     out.push_str("\n\n");
-    system.types.iter().for_each(|def| type_text(def, &mut out));
+    for def in &system.types {
+        write_type_def(def, &mut out);
+    }
     if !system.types.is_empty() {
         out.push('\n');
     }
     for param in &system.params {
-        let _ = writeln!(out, "parameter {} : {}", name(&param.name), ty(&param.ty));
+        let _ =
+            writeln!(out, "parameter {} : {}", format_name(&param.name), format_type(&param.ty));
     }
     out.push('\n');
     for message in &system.messages {
-        let header = header(system, message);
-        let body = ty(&message.ty);
-        let _ = writeln!(out, "{} {} {header} : {body}", direction(message), name(&message.name));
+        let header = format_header(system, message);
+        let body = format_type(&message.ty);
+        let _ = writeln!(
+            out,
+            "{} {} {header} : {body}",
+            message_keyword(message),
+            format_name(&message.name)
+        );
     }
     for function in &system.functions {
         out.push('\n');
-        function_text(system, function, &mut out);
+        write_function(system, function, &mut out);
     }
     for machine in &system.machines {
         out.push('\n');
-        machine_text(system, machine, &mut out);
+        write_machine(system, machine, &mut out);
     }
     out
 }
 
-/// Prints the initial value of a variable, followed by `functions`.
-pub(crate) fn definition(
+/// Formats `init`, the initial value of a variable of `machine`, followed by the definitions of
+/// `functions`.
+pub(crate) fn format_initial_value(
     system: &System,
     machine: &Machine,
     init: &Expr,
     functions: &[&Function],
 ) -> String {
-    ample(|| {
+    with_large_stack(|| {
         let printer = Printer::new(system, Some(machine), &machine.locals, &[(init, true)]);
-        let mut out = printer.expr(init);
-        functions.iter().for_each(|function| function_text(system, function, &mut out));
+        let mut out = printer.format_expr(init);
+        for function in functions {
+            write_function(system, function, &mut out);
+        }
         out
     })
 }
 
-fn type_text(def: &TypeDef, out: &mut String) {
-    let declared = names::type_name(&def.name);
+/// Appends the declaration of a type, such as `data T = a of Int | b of Unit`, to `out`.
+fn write_type_def(def: &TypeDef, out: &mut String) {
+    let declared = names::format_type_name(&def.name);
     let _ = match &def.kind {
         TypeKind::Parameter => writeln!(out, "type {declared}"),
-        TypeKind::Abstract(kind) => writeln!(out, "abstype {declared} = {}", ty(kind)),
+        TypeKind::Abstract(kind) => writeln!(out, "abstype {declared} = {}", format_type(kind)),
         TypeKind::Data(constructors) => {
             let all = constructors.iter();
-            let all = all.map(|(tag, part)| format!("{} of {}", name(tag), ty(part)));
+            let all =
+                all.map(|(tag, part)| format!("{} of {}", format_name(tag), format_type(part)));
             writeln!(out, "data {declared} = {}", all.collect::<Vec<_>>().join(" | "))
         }
     };
 }
 
-/// The keyword that declares a message.
-fn direction(message: &Message) -> &'static str {
+/// Returns the keyword that declares `message`, such as `input` or `timer`.
+fn message_keyword(message: &Message) -> &'static str {
     match message.direction {
         Direction::Input => "input",
         Direction::Internal => "internal",
@@ -169,107 +184,126 @@ fn direction(message: &Message) -> &'static str {
     }
 }
 
-fn header(system: &System, message: &Message) -> String {
+/// Formats the header of `message`: its tokens between double backticks, or the expression that
+/// computes them.
+fn format_header(system: &System, message: &Message) -> String {
     match &message.header {
         Header::Literal(tokens) => {
-            let tokens: Vec<_> = tokens.iter().map(|token| names::escaped(token, "` ")).collect();
+            let tokens: Vec<_> =
+                tokens.iter().map(|token| names::escape_text(token, "` ")).collect();
             format!("``{}``", tokens.join(" "))
         }
-        Header::Computed(expr) => Printer::new(system, None, &[], &[(expr, true)]).atom(expr),
+        Header::Computed(expr) => {
+            Printer::new(system, None, &[], &[(expr, true)]).format_atom(expr)
+        }
     }
 }
 
-fn function_text(system: &System, function: &Function, out: &mut String) {
-    let printer = Printer::new(system, None, &function.locals, &context::of_function(function));
+fn write_function(system: &System, function: &Function, out: &mut String) {
+    let printer = Printer::new(system, None, &function.locals, &context::function_exprs(function));
     let params = function.locals.iter().take(function.params).zip(&printer.names);
     let params: Vec<_> =
-        params.map(|(local, name)| format!("{name} : {}", ty(&local.ty))).collect();
-    let declared = names::function(&function.name);
-    let result = ty(&function.body.ty);
+        params.map(|(local, name)| format!("{name} : {}", format_type(&local.ty))).collect();
+    let declared = names::format_function_name(&function.name);
+    let result = format_type(&function.body.ty);
     let _ = writeln!(out, "function {declared}({}) : {result} =", params.join(", "));
-    let _ = writeln!(out, "  {}", printer.expr(&function.body));
+    let _ = writeln!(out, "  {}", printer.format_expr(&function.body));
 }
 
-fn machine_text(system: &System, machine: &Machine, out: &mut String) {
-    let all = context::of_machine(machine);
+fn write_machine(system: &System, machine: &Machine, out: &mut String) {
+    let all = context::machine_exprs(machine);
     let closed = Printer::new(system, Some(machine), &machine.locals, &all);
-    let args = machine.vars.iter().take(machine.arguments());
-    let args: Vec<_> = args.map(variable).collect();
-    let _ = write!(out, "machine {}", name(&machine.name));
+    let args = machine.vars.iter().take(machine.argument_count());
+    let args: Vec<_> = args.map(format_variable).collect();
+    let _ = write!(out, "machine {}", format_name(&machine.name));
     if !args.is_empty() {
         let _ = write!(out, " ({})", args.join(", "));
     }
     if let Some(yields) = &machine.yields {
-        let _ = write!(out, " yields {}", ty(yields));
+        let _ = write!(out, " yields {}", format_type(yields));
     }
-    let _ = writeln!(out, " where {}", closed.expr(&machine.placement));
+    let _ = writeln!(out, " where {}", closed.format_expr(&machine.placement));
     for var in &machine.vars {
         let Some(init) = &var.init else { continue };
-        let _ = writeln!(out, "  variable {} = {}", variable(var), closed.expr(init));
+        let _ = writeln!(out, "  variable {} = {}", format_variable(var), closed.format_expr(init));
     }
     for group in &machine.groups {
-        let machines: Vec<_> =
-            group.machines.iter().map(|id| names::unless("nothing", &system[*id].name)).collect();
+        let machines: Vec<_> = group
+            .machines
+            .iter()
+            .map(|id| names::format_name_avoiding("nothing", &system[*id].name))
+            .collect();
         let machines = if machines.is_empty() { "nothing".to_owned() } else { machines.join(", ") };
-        let _ = writeln!(out, "  group {} of {machines}", name(&group.name));
+        let _ = writeln!(out, "  group {} of {machines}", format_name(&group.name));
     }
     for action in &machine.actions {
         out.push('\n');
-        let all = context::of_action(action);
-        Printer::new(system, Some(machine), &action.locals, &all).action(action, out);
+        let all = context::action_exprs(action);
+        Printer::new(system, Some(machine), &action.locals, &all).write_action(action, out);
     }
     out.push('\n');
-    frames_text(system, machine, out);
+    write_frame_conditions(system, machine, out);
 }
 
-/// A state variable with its type, perhaps with names of its components.
-fn variable(var: &StateVar) -> String {
-    let label = name(&var.name);
+/// Formats a state variable with its type, as in `n : Int`, or as in `s : (a : Int, b : Bool)` if
+/// its components have names.
+fn format_variable(var: &StateVar) -> String {
+    let label = format_name(&var.name);
     match &var.ty {
         Ty::Tuple(types) if !var.fields.is_empty() => {
             let fields = var.fields.iter().zip(types.iter());
-            let fields: Vec<_> =
-                fields.map(|(field, part)| format!("{} : {}", name(field), ty(part))).collect();
+            let fields: Vec<_> = fields
+                .map(|(field, part)| format!("{} : {}", format_name(field), format_type(part)))
+                .collect();
             format!("{label} : ({})", fields.join(", "))
         }
-        whole => format!("{label} : {}", ty(whole)),
+        whole => format!("{label} : {}", format_type(whole)),
     }
 }
 
-fn frames_text(system: &System, machine: &Machine, out: &mut String) {
+/// Appends the frame conditions of `machine`, such as `only a, b affects x`, to `out`.
+fn write_frame_conditions(system: &System, machine: &Machine, out: &mut String) {
     let list = |triggers: &[Trigger]| {
-        let names: Vec<_> = triggers.iter().map(|by| trigger(system, *by)).collect();
+        let names: Vec<_> = triggers.iter().map(|by| trigger_name(system, *by)).collect();
         names.join(", ")
     };
-    let Frames { affects, sends } = frames::frames(machine);
+    let Frames { affects, sends } = frames::frame_conditions(machine);
     for (var, triggers) in affects {
-        let name = name(&machine[var].name);
-        let _ = match triggers.is_empty() {
-            true => writeln!(out, "  nothing affects {name}"),
-            false => writeln!(out, "  only {} affects {name}", list(&triggers)),
+        let name = format_name(&machine[var].name);
+        let _ = if triggers.is_empty() {
+            writeln!(out, "  nothing affects {name}")
+        } else {
+            writeln!(out, "  only {} affects {name}", list(&triggers))
         };
     }
     for (message, triggers) in sends {
-        let _ = writeln!(out, "  only {} sends {}", list(&triggers), name(&system[message].name));
+        let _ = writeln!(
+            out,
+            "  only {} sends {}",
+            list(&triggers),
+            format_name(&system[message].name)
+        );
     }
 }
 
-/// The name of a trigger in a frame condition.
-fn trigger(system: &System, trigger: Trigger) -> String {
+/// Returns the name of `trigger`: the name of its message, `other` or `offering`.
+fn trigger_name(system: &System, trigger: Trigger) -> String {
     match trigger {
-        Trigger::Receive(message) => names::unless("other", &system[message].name),
+        Trigger::Receive(message) => names::format_name_avoiding("other", &system[message].name),
         Trigger::Other => "other".to_owned(),
         Trigger::Offer => "offering".to_owned(),
     }
 }
 
-fn numbered(stem: String, number: u32) -> String {
+/// Returns `stem` with the suffix `.number`, as in `epoch.2`, or without a suffix if `number` is
+/// below 2.
+fn with_number_suffix(stem: String, number: u32) -> String {
     if number < 2 { stem } else { format!("{stem}.{number}") }
 }
 
-/// The names of locals, with numbers that distinguish them from each other and from the names in
-/// `taken`.
-fn distinct(locals: &[Local], taken: &BTreeSet<&str>) -> Vec<(String, u32)> {
+/// Returns the name of each local, with a number that distinguishes it from other locals of that
+/// name and from the names in `taken`.
+fn disambiguate_locals(locals: &[Local], taken: &BTreeSet<&str>) -> Vec<(String, u32)> {
     let mut next: BTreeMap<&str, u32> = taken.iter().map(|name| (*name, 2)).collect();
     let mut names = Vec::with_capacity(locals.len());
     for local in locals {
@@ -292,155 +326,168 @@ struct Printer<'a> {
 }
 
 impl<'a> Printer<'a> {
-    /// Creates a printer for these expressions, each with whether the context determines its type.
+    /// Creates a printer for the expressions `all`. Each is paired with whether the context
+    /// determines its type.
     fn new(
         system: &'a System,
         machine: Option<&'a Machine>,
         locals: &'a [Local],
         all: &[(&Expr, bool)],
     ) -> Self {
-        let typed = context::Typed::of(system, all.iter().copied()).places;
-        let taken = taken(system, machine, all.iter().map(|(expr, _)| *expr));
-        let names = distinct(locals, &taken).into_iter();
-        let names = names.map(|(stem, number)| numbered(name(&stem), number)).collect();
+        let typed = context::Typed::find_in(system, all.iter().copied()).places;
+        let taken = reserved_local_names(system, machine, all.iter().map(|(expr, _)| *expr));
+        let names = disambiguate_locals(locals, &taken).into_iter();
+        let names =
+            names.map(|(stem, number)| with_number_suffix(format_name(&stem), number)).collect();
         Self { system, machine, locals, names, typed }
     }
 
-    fn action(&self, action: &Action, out: &mut String) {
+    fn write_action(&self, action: &Action, out: &mut String) {
         let Some(machine) = self.machine else { return };
-        let event = trigger(self.system, action.trigger);
+        let event = trigger_name(self.system, action.trigger);
         let _ = match action.trigger {
-            Trigger::Receive(_) => write!(out, "  on {event} {}", self.pat(&action.pattern)),
+            Trigger::Receive(_) => {
+                write!(out, "  on {event} {}", self.format_pattern(&action.pattern))
+            }
             Trigger::Other => write!(out, "  on {event}"),
             Trigger::Offer => write!(out, "  {event}"),
         };
         if let Some(guard) = &action.guard {
-            let _ = write!(out, " when {}", self.expr(guard));
+            let _ = write!(out, " when {}", self.format_expr(guard));
         }
-        let keys = action
-            .key
-            .iter()
-            .map(|(arg, value)| format!("{} = {}", name(&machine[*arg].name), self.operand(value)));
+        let keys = action.key.iter().map(|(arg, value)| {
+            format!("{} = {}", format_name(&machine[*arg].name), self.format_operand(value))
+        });
         let keys: Vec<_> = keys.collect();
         if !keys.is_empty() {
             let _ = write!(out, " only if {}", keys.join(" & "));
         }
         out.push('\n');
-        self.block(&action.body, 2, out);
+        self.write_block(&action.body, 2, out);
     }
 
-    fn block(&self, block: &[Stmt], depth: usize, out: &mut String) {
+    /// Appends the statements of `block` to `out`, indented by `depth` levels.
+    fn write_block(&self, block: &[Stmt], depth: usize, out: &mut String) {
         for stmt in block {
             let indent = "  ".repeat(depth);
             match &stmt.kind {
                 StmtKind::If(condition, yes, no) => {
-                    let _ = writeln!(out, "{indent}if {}", self.expr(condition));
-                    self.block(yes, depth + 1, out);
+                    let _ = writeln!(out, "{indent}if {}", self.format_expr(condition));
+                    self.write_block(yes, depth + 1, out);
                     if !no.is_empty() {
                         let _ = writeln!(out, "{indent}else");
-                        self.block(no, depth + 1, out);
+                        self.write_block(no, depth + 1, out);
                     }
                 }
                 StmtKind::Case(value, arms) => {
-                    let _ = writeln!(out, "{indent}case {}", self.expr(value));
+                    let _ = writeln!(out, "{indent}case {}", self.format_expr(value));
                     for (shape, block) in arms {
-                        let _ = writeln!(out, "{indent}of {}", self.shape(shape));
-                        self.block(block, depth + 1, out);
+                        let _ = writeln!(out, "{indent}of {}", self.format_shape(shape));
+                        self.write_block(block, depth + 1, out);
                     }
                 }
                 StmtKind::For(pat, bag, block) => {
-                    let pat = self.pat(pat);
-                    let bag = self.expr(bag);
+                    let pat = self.format_pattern(pat);
+                    let bag = self.format_expr(bag);
                     let _ = writeln!(out, "{indent}for {pat} in {bag}");
-                    self.block(block, depth + 1, out);
+                    self.write_block(block, depth + 1, out);
                 }
                 _ => {
-                    let _ = writeln!(out, "{indent}{}", self.simple(stmt));
+                    let _ = writeln!(out, "{indent}{}", self.format_simple_stmt(stmt));
                 }
             }
         }
     }
 
-    /// A statement that takes one line.
+    /// Formats a statement that has no nested blocks, such as `x := 1`, as one line.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn simple(&self, stmt: &Stmt) -> String {
-        let var = |id: VarId| self.machine.map_or(String::new(), |machine| name(&machine[id].name));
-        let group_name =
-            |id: GroupId| self.machine.map_or(String::new(), |machine| name(&machine[id].name));
+    fn format_simple_stmt(&self, stmt: &Stmt) -> String {
+        let var = |id: VarId| {
+            self.machine.map_or(String::new(), |machine| format_name(&machine[id].name))
+        };
+        let group_name = |id: GroupId| {
+            self.machine.map_or(String::new(), |machine| format_name(&machine[id].name))
+        };
         match &stmt.kind {
-            StmtKind::Let(pat, value) => format!("let {} = {}", self.pat(pat), self.expr(value)),
-            StmtKind::Set(id, value) => format!("{} := {}", var(*id), self.expr(value)),
+            StmtKind::Let(pat, value) => {
+                format!("let {} = {}", self.format_pattern(pat), self.format_expr(value))
+            }
+            StmtKind::Set(id, value) => format!("{} := {}", var(*id), self.format_expr(value)),
             StmtKind::Send { delay, to, message, body, signed } => {
                 let word = if *signed { "sign" } else { "send" };
-                let name = name(&self.system[*message].name);
-                let to = self.expr(to);
-                let body = self.atom(body);
-                let delay = delay.as_ref().map(|delay| format!(" after {}", self.expr(delay)));
+                let name = format_name(&self.system[*message].name);
+                let to = self.format_expr(to);
+                let body = self.format_atom(body);
+                let delay =
+                    delay.as_ref().map(|delay| format!(" after {}", self.format_expr(delay)));
                 format!("{word} {name} {body} to {to}{}", delay.unwrap_or_default())
             }
-            StmtKind::Perform(instruction) => format!("perform {}", self.expr(instruction)),
-            StmtKind::Yield(value) => format!("yield {}", self.expr(value)),
+            StmtKind::Perform(instruction) => format!("perform {}", self.format_expr(instruction)),
+            StmtKind::Yield(value) => format!("yield {}", self.format_expr(value)),
             StmtKind::Spawn { group, machine, at, args } => {
-                let args: Vec<_> = args.iter().map(|arg| self.expr(arg)).collect();
-                let name = name(&self.system[*machine].name);
-                let at = at.as_ref().map(|at| format!(" at {}", self.atom(at)));
+                let args: Vec<_> = args.iter().map(|arg| self.format_expr(arg)).collect();
+                let name = format_name(&self.system[*machine].name);
+                let at = at.as_ref().map(|at| format!(" at {}", self.format_atom(at)));
                 let args = args.join(", ");
                 let at = at.unwrap_or_default();
                 format!("spawn {name} ({args}){at} in {}", group_name(*group))
             }
             StmtKind::Step { group, message, into } => {
-                let into = into.map(|id| format!("let {} = ", self.result(*group, id)));
-                let message = message.as_ref().map(|msg| format!(" with {}", self.expr(msg)));
+                let into = into.map(|id| format!("let {} = ", self.format_step_result(*group, id)));
+                let message =
+                    message.as_ref().map(|msg| format!(" with {}", self.format_expr(msg)));
                 let into = into.unwrap_or_default();
                 let message = message.unwrap_or_default();
                 format!("{into}step {}{message}", group_name(*group))
             }
             StmtKind::Stop => "stop".to_owned(),
-            StmtKind::InPlace(change) => change.unexpected(),
+            StmtKind::InPlace(change) => change.panic_unexpected(),
             StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => String::new(),
         }
     }
 
-    /// The local for the values that a group yields, with its type if the group has no machines
-    /// that determine it.
-    fn result(&self, group: GroupId, id: LocalId) -> String {
-        let text = self.local(id.index());
+    /// Formats the local `id` that receives the values that `group` yields. Its type is added if
+    /// the group has no machines that determine it.
+    fn format_step_result(&self, group: GroupId, id: LocalId) -> String {
+        let text = self.local_name(id.index());
         let empty = self.machine.is_some_and(|machine| machine[group].machines.is_empty());
         match self.locals.get(id.index()) {
-            Some(local) if empty => format!("{text} : {}", ty(&local.ty)),
+            Some(local) if empty => format!("{text} : {}", format_type(&local.ty)),
             _ => text,
         }
     }
 
-    fn pat(&self, pat: &Pat) -> String {
+    fn format_pattern(&self, pat: &Pat) -> String {
         match pat {
             Pat::Wild => "_".to_owned(),
-            Pat::Local(id) => self.local(id.index()),
+            Pat::Local(id) => self.local_name(id.index()),
             Pat::Tuple(parts) => {
-                let parts: Vec<_> = parts.iter().map(|part| self.pat(part)).collect();
+                let parts: Vec<_> = parts.iter().map(|part| self.format_pattern(part)).collect();
                 format!("({})", parts.join(", "))
             }
         }
     }
 
-    fn shape(&self, shape: &Shape) -> String {
+    fn format_shape(&self, shape: &Shape) -> String {
         match shape {
-            Shape::Inl(pat) => format!("inl {}", self.pat(pat)),
-            Shape::Inr(pat) => format!("inr {}", self.pat(pat)),
+            Shape::Inl(pat) => format!("inl {}", self.format_pattern(pat)),
+            Shape::Inr(pat) => format!("inr {}", self.format_pattern(pat)),
             Shape::Nil => "[]".to_owned(),
-            Shape::Cons(head, tail) => format!("{} . {}", self.pat(head), self.pat(tail)),
-            Shape::Data(tag, pat) => format!("{} {}", name(tag), self.pat(pat)),
+            Shape::Cons(head, tail) => {
+                format!("{} . {}", self.format_pattern(head), self.format_pattern(tail))
+            }
+            Shape::Data(tag, pat) => format!("{} {}", format_name(tag), self.format_pattern(pat)),
         }
     }
 
-    fn local(&self, index: usize) -> String {
+    fn local_name(&self, index: usize) -> String {
         self.names.get(index).cloned().unwrap_or_default()
     }
 }
 
-/// The names that locals may not have: those of constructors, and those of the state variables and
-/// parameters that the expressions read.
-fn taken<'a, 'e>(
+/// Returns the names that locals may not have: the names of all constructors, and of the state
+/// variables and parameters that the expressions `all` read.
+fn reserved_local_names<'a, 'e>(
     system: &'a System,
     machine: Option<&'a Machine>,
     all: impl Iterator<Item = &'e Expr>,
@@ -455,6 +502,8 @@ fn taken<'a, 'e>(
         (ExprKind::Param(id), _) => taken.extend([system[*id].name.as_str()]),
         _ => {}
     };
-    all.for_each(|expr| visit::each(expr, &mut see));
+    for expr in all {
+        visit::each_subexpr(expr, &mut see);
+    }
     taken
 }

@@ -1,4 +1,4 @@
-//! Closed types.
+//! The types of the IR, which have no type variables.
 
 use std::fmt;
 use std::sync::Arc;
@@ -32,8 +32,8 @@ pub enum Ty {
     Signed(Arc<Ty>),
     /// Tuples of two components or more.
     Tuple(Arc<[Ty]>),
-    /// Records: the names of their fields, and as many types. A record is made and taken apart like
-    /// a tuple, but it may have one field, and its last field may be a tuple.
+    /// Records: the names of their fields, and the type of each. A record is built and destructured
+    /// like a tuple, but it may have just one field, and its last field may be a tuple.
     Record(Arc<[SmolStr]>, Arc<[Ty]>),
     /// Lists.
     List(Arc<Ty>),
@@ -50,8 +50,8 @@ pub enum Ty {
 }
 
 impl Ty {
-    /// The product of the components, flattened on the right. A single component is returned
-    /// unchanged.
+    /// Returns the product of `components`, flattened on the right: `A * (B * C)` becomes
+    /// `A * B * C`. A single component is returned unchanged.
     pub fn product(mut components: Vec<Ty>) -> Self {
         if let Some(Self::Tuple(tail)) = components.last() {
             let tail = Arc::clone(tail);
@@ -69,15 +69,16 @@ impl Ty {
         Self::Tuple([Self::Int, Self::Loc, Self::Msg].into())
     }
 
-    /// The type of curried functions of several arguments.
-    pub fn functions(
+    /// Returns the type of curried functions with the argument types `from` and the result type
+    /// `to`.
+    pub fn curried_function(
         from: impl IntoIterator<Item = Ty, IntoIter: DoubleEndedIterator>,
         to: Ty,
     ) -> Self {
         from.into_iter().rev().fold(to, |to, from| Self::Function(from.into(), to.into()))
     }
 
-    /// The types of the components of a tuple, or of the fields of a record.
+    /// Returns the types of the components of a tuple, or of the fields of a record.
     pub fn components(&self) -> Option<&[Ty]> {
         match self {
             Self::Tuple(types) | Self::Record(_, types) => Some(types),
@@ -85,21 +86,22 @@ impl Ty {
         }
     }
 
-    /// The names of the fields of a record.
-    pub fn fields(&self) -> Option<&[SmolStr]> {
+    /// Returns the names of the fields, if this is a record type.
+    pub fn field_names(&self) -> Option<&[SmolStr]> {
         if let Self::Record(fields, _) = self { Some(fields) } else { None }
     }
 
-    /// The type of the elements of a list or bag.
-    pub fn element(&self) -> Option<&Ty> {
+    /// Returns the element type, if this is a list or bag type.
+    pub fn element_type(&self) -> Option<&Ty> {
         match self {
             Self::List(element) | Self::Bag(element) => Some(element),
             _ => None,
         }
     }
 
-    /// Whether both are clones of one type with parts. Unlike equality, this tells the `Ballot` of
-    /// a text from its other pairs of integers.
+    /// Returns whether the two types are clones of the same compound type, and so share their
+    /// parts. Unlike equality, this distinguishes a specification's `Ballot` from its other pairs
+    /// of integers.
     pub fn is_copy_of(&self, other: &Self) -> bool {
         let shares_parts = match (self.parts().first(), other.parts().first()) {
             (Some(own), Some(theirs)) => std::ptr::eq(*own, *theirs),
@@ -108,7 +110,8 @@ impl Ty {
         shares_parts && self == other
     }
 
-    /// The direct parts of the type.
+    /// Returns the types that this type is directly built from, such as the key and value types of
+    /// a map.
     pub fn parts(&self) -> Vec<&Ty> {
         match self {
             Self::Unit
@@ -133,7 +136,8 @@ impl Ty {
         !matches!(self, Self::Function(..)) && self.parts().into_iter().all(Self::is_data)
     }
 
-    /// Whether a value of the type has a fixed size, so that a copy of its bits is a copy of it.
+    /// Returns whether values of the type have a fixed size and own no heap memory, so that they
+    /// can be copied bit by bit.
     pub fn is_plain(&self) -> bool {
         match self {
             Self::Unit | Self::Bool | Self::Int | Self::Loc => true,
@@ -145,35 +149,39 @@ impl Ty {
         }
     }
 
-    /// Whether it is a record that costs more to copy than its bits.
+    /// Returns whether this is a record type that cannot be copied bit by bit.
     pub fn is_large_record(&self) -> bool {
-        self.fields().is_some() && !self.is_plain()
+        self.field_names().is_some() && !self.is_plain()
     }
 
-    /// Whether it is a tuple with a list, a bag or a large record in it. If its last component is a
-    /// tuple, too, the interpreter has no value for that component, and the result is `false`.
+    /// Returns whether this is a tuple type that contains a list, a bag or a large record. The
+    /// result is `false` if its last component is a tuple, because the interpreter has no separate
+    /// value for that component.
     pub fn is_large_tuple(&self) -> bool {
         let Self::Tuple(parts) = self else { return false };
         let is_large = |part: &Self| {
-            part.element().is_some() || part.is_large_record() || part.is_large_tuple()
+            part.element_type().is_some() || part.is_large_record() || part.is_large_tuple()
         };
         parts.iter().any(is_large) && !matches!(parts.last(), Some(Self::Tuple(_)))
     }
 
-    /// Whether it is a list or a bag of instructions.
+    /// Returns whether this is the type of a list or a bag of instructions.
     pub fn is_instructions(&self) -> bool {
-        let Some(Self::Tuple(parts)) = self.element() else { return false };
+        let Some(Self::Tuple(parts)) = self.element_type() else { return false };
         **parts == [Self::Int, Self::Loc, Self::Msg]
     }
 
-    /// The state in the type of a *step*: a pair of a large record and instructions.
+    /// If this is the type of a *step*, a pair of a large record and instructions, returns the type
+    /// of the record.
     pub fn state_of_step(&self) -> Option<&Ty> {
         let Self::Tuple(parts) = self else { return None };
         let [state, sent] = &parts[..] else { return None };
         (state.is_large_record() && sent.is_instructions()).then_some(state)
     }
 
-    fn write(&self, f: &mut fmt::Formatter<'_>, at: u8) -> fmt::Result {
+    /// Writes the type in evml syntax, in parentheses if it binds less tightly than the precedence
+    /// level `at`.
+    fn write_at_level(&self, f: &mut fmt::Formatter<'_>, at: u8) -> fmt::Result {
         let level = match self {
             Self::Function(..) => 0,
             Self::Sum(..) => 1,
@@ -199,7 +207,7 @@ impl Ty {
                     if i > 0 {
                         f.write_str(" * ")?;
                     }
-                    component.write(f, 3)?;
+                    component.write_at_level(f, 3)?;
                 }
             }
             Self::Record(fields, types) => {
@@ -209,27 +217,27 @@ impl Ty {
                 f.write_str("}")?;
             }
             Self::List(element) => {
-                element.write(f, 3)?;
+                element.write_at_level(f, 3)?;
                 f.write_str(" List")?;
             }
             Self::Bag(element) => {
-                element.write(f, 3)?;
+                element.write_at_level(f, 3)?;
                 f.write_str(" Bag")?;
             }
             Self::Signed(content) => {
-                content.write(f, 3)?;
+                content.write_at_level(f, 3)?;
                 f.write_str(" Signed")?;
             }
             Self::Map(key, value) => write!(f, "({key}, {value}) Map")?,
             Self::Sum(left, right) => {
-                left.write(f, 2)?;
+                left.write_at_level(f, 2)?;
                 f.write_str(" + ")?;
-                right.write(f, 2)?;
+                right.write_at_level(f, 2)?;
             }
             Self::Function(from, to) => {
-                from.write(f, 1)?;
+                from.write_at_level(f, 1)?;
                 f.write_str(" -> ")?;
-                to.write(f, 0)?;
+                to.write_at_level(f, 0)?;
             }
         }
         if level < at { f.write_str(")") } else { Ok(()) }
@@ -237,8 +245,8 @@ impl Ty {
 }
 
 impl fmt::Display for Ty {
-    /// The type in evml syntax.
+    /// Writes the type in evml syntax.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.write(f, 0)
+        self.write_at_level(f, 0)
     }
 }

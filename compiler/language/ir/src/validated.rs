@@ -1,36 +1,41 @@
-//! The steps to a system that [updates in place](crate::in_place), each with its validator.
+//! Runs the steps that make a system [update in place](crate::in_place), and validates the result
+//! of each.
 //!
-//! Each function panics if the validator refuses its result, which is an error of the compiler.
+//! Each function panics if the validator rejects its result, which is a bug in the compiler.
 
 use crate::expr::{Expr, ExprKind, FoldKind, Pat};
 use crate::simplify::ANONYMOUS;
 use crate::system::{Local, LocalId, StmtKind, System};
 use crate::{in_place, verify, visit};
 
-/// The normal form of a system. The interpreter can still run it.
+/// Returns `system` in the normal form for updates in place, and panics if the validator rejects
+/// the result. The interpreter can still run the normal form.
 pub fn normalised(mut system: System, reach: in_place::Reach) -> System {
     in_place::prepare_sublists(&mut system, reach);
     identify_loops(&mut system);
     let original = system.clone();
     in_place::normalise(&mut system, reach);
-    let checked = verify::normal_form(&original, &system);
-    verify::insist(checked, &system, "the normalisation of definitions");
+    let checked = verify::check_normal_form(&original, &system);
+    verify::panic_on_violations(checked, &system, "the normalisation of definitions");
     system
 }
 
-/// The system that does in place what a [`normalised`] one does.
-pub fn in_place(normalised: &System, reach: in_place::Reach) -> System {
-    let system = in_place::transform(normalised, reach);
-    let checked = verify::in_place(normalised, &system);
-    verify::insist(checked, &system, "the change to updates in place");
+/// Returns a version of a [`normalised`] system that updates its state in place, and panics if the
+/// validator rejects the result.
+pub fn updating_in_place(normalised: &System, reach: in_place::Reach) -> System {
+    let system = in_place::with_in_place_updates(normalised, reach);
+    let checked = verify::check_in_place_updates(normalised, &system);
+    verify::panic_on_violations(checked, &system, "the change to updates in place");
     system
 }
 
-/// Makes each loop bind a local, by which the validators tell it from the loops around it. No code
-/// reads the new locals.
+/// Makes each loop bind at least one local, by which the validators distinguish it from the
+/// enclosing loops. No code reads the new locals.
 fn identify_loops(system: &mut System) {
     for function in &mut system.functions {
-        visit::each_mut(&mut function.body, &mut |part| identify(part, &mut function.locals));
+        visit::each_subexpr_mut(&mut function.body, &mut |part| {
+            identify_loop(part, &mut function.locals)
+        });
     }
     let root = system.machines.get_mut(system.root.index()).expect("a system has its root");
     for action in &mut root.actions {
@@ -40,13 +45,14 @@ fn identify_loops(system: &mut System) {
                 bind_element(element, list, locals);
             }
             for expr in visit::exprs_mut(stmt) {
-                visit::each_mut(expr, &mut |part| identify(part, locals));
+                visit::each_subexpr_mut(expr, &mut |part| identify_loop(part, locals));
             }
         });
     }
 }
 
-fn identify(expr: &mut Expr, locals: &mut Vec<Local>) {
+/// Makes `expr` bind a local for its element, if it is a flat map or a forward fold.
+fn identify_loop(expr: &mut Expr, locals: &mut Vec<Local>) {
     match &mut expr.kind {
         ExprKind::Each(element, list, _) => bind_element(element, list, locals),
         ExprKind::Fold(fold) if fold.kind == FoldKind::Forward => {
@@ -56,11 +62,12 @@ fn identify(expr: &mut Expr, locals: &mut Vec<Local>) {
     }
 }
 
+/// Replaces the pattern `element` of a loop over `list` by a new local, if it binds none.
 fn bind_element(element: &mut Pat, list: &Expr, locals: &mut Vec<Local>) {
     let mut binds = false;
-    visit::bound(element, &mut |_| binds = true);
+    visit::each_bound_local(element, &mut |_| binds = true);
     if !binds {
-        let ty = list.ty.element().expect("a loop goes over elements").clone();
+        let ty = list.ty.element_type().expect("a loop goes over elements").clone();
         *element = Pat::Local(LocalId(locals.len() as u32));
         locals.push(Local { name: ANONYMOUS.into(), ty });
     }

@@ -2,7 +2,7 @@
 //!
 //! No code relies on a rule that is not checked here:
 //!
-//! 1. Every id refers to an entry of its table, and names that the text form relies on are unique.
+//! 1. Every ID refers to an entry of its table, and names that the text form relies on are unique.
 //!    A machine has at most one action per trigger.
 //! 2. Every expression has the type that its form gives it, and every pattern matches its type.
 //! 3. A local has one binding in its action or function, or in the placement and initial values of
@@ -17,20 +17,21 @@
 //! 9. A machine that yields values sends nothing itself, and the groups that it steps without
 //!    binding the results yield values of the same type. The machines of a group yield the same
 //!    type, and are spawned with arguments of their types.
-//! 10. A key relates arguments to expressions that cannot fault. Guards and keys do not read the
+//! 10. A key relates arguments to expressions that cannot fail. Guards and keys do not read the
 //!     state after the event.
 //! 11. Only the installed machine offers actions. It sends them unsigned to itself, does nothing
 //!     else, and reads nothing of a message or of spawned machines.
 //!
 //! Lowering and every pass preserve the rules. Tests run [`verify`] after each, and every build of
 //! the compiler runs it on the final system. A system that [updates in place](crate::in_place) has
-//! three more rules, which [`in_place`] checks whenever Rust is generated:
+//! three more rules, which [`check_in_place_updates`] checks whenever Rust is generated:
 //!
-//! 12. Code writes only the places that are declared for it, and runs a procedure only on its home.
-//! 13. Each action and each procedure gives the state, the sends in their order, and the possible
-//!     faults of the code from which it was made. So it reads no place that was overwritten,
-//!     and uses a payload or an entry only where it exists.
-//! 14. Each write that a fault can follow is saved.
+//! 12. Code writes only the places that are declared for it, and runs a procedure only on the place
+//!     that is the home of its target.
+//! 13. Each action and each procedure produces the same state, the same sends in the same order,
+//!     and the same possible run-time errors as the code from which it was made. So it reads no
+//!     place that was overwritten, and uses a payload or an entry only where it exists.
+//! 14. Each write that a run-time error can follow is saved.
 
 mod equivalence;
 mod evaluation;
@@ -55,13 +56,13 @@ use crate::system::{
 };
 use crate::ty::Ty;
 use equivalence::Comparison;
-pub use normal_form::normal_form;
+pub use normal_form::check_normal_form;
 use path::Path;
 
 /// A violated rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The machine and action, or `system`.
+    /// Where the rule is violated: the machine and action, or `system`.
     pub place: String,
     /// A description of the rule.
     pub rule: String,
@@ -73,7 +74,7 @@ impl fmt::Display for Violation {
     }
 }
 
-/// Checks a system.
+/// Checks that `system` satisfies the rules for well-formed systems (rules 1 to 11).
 ///
 /// # Errors
 /// The first violation of each function, action, initial value and placement.
@@ -84,45 +85,51 @@ pub fn verify(system: &System) -> Result<(), Vec<Violation>> {
             violations.push(Violation { place, rule });
         }
     };
-    check("system".to_owned(), tables(system));
+    check("system".to_owned(), check_tables(system));
     for message in &system.messages {
         if let Header::Computed(header) = &message.header {
             let place = format!("the header of {}", message.name);
             let scope = Checker::new(system, None, &[], Reads::Nothing);
-            check(place, scope.expr(header, &Ty::List(Ty::Tok.into()), &mut Path::default()));
+            check(place, scope.check_expr(header, &Ty::List(Ty::Tok.into()), &mut Path::default()));
         }
     }
     for function in &system.functions {
-        check(function.name.to_string(), self::function(system, function));
+        check(function.name.to_string(), self::check_function(system, function));
     }
     for procedure in &system.procedures {
-        check(system[procedure.function].name.to_string(), self::procedure(system, procedure));
+        check(
+            system[procedure.function].name.to_string(),
+            self::check_procedure(system, procedure),
+        );
     }
     for machine in &system.machines {
-        machine::check(system, machine, &mut check);
+        machine::check_machine(system, machine, &mut check);
     }
     if violations.is_empty() { Ok(()) } else { Err(violations) }
 }
 
-/// Checks a system that was [transformed](crate::in_place::transform) from `original`.
+/// Checks that `system`, which was [transformed](crate::in_place::with_in_place_updates) from
+/// `original` to update in place, is well formed and behaves like `original`.
 ///
 /// # Errors
 /// The first violation of each action and procedure.
-pub fn in_place(original: &System, system: &System) -> Result<(), Vec<Violation>> {
+pub fn check_in_place_updates(original: &System, system: &System) -> Result<(), Vec<Violation>> {
     verify(system)?;
-    let summaries = &Summaries::of(&system.functions);
-    let hazards = Hazards::of(system);
+    let summaries = &Summaries::of_functions(&system.functions);
+    let hazards = Hazards::analyse(system);
     let comparison = Comparison { system, summaries };
-    let variables = crate::in_place::variables(original);
+    let variables = crate::in_place::in_place_variables(original);
     let mut violations = Vec::new();
     let mut check = |place: String, body, checked: Result<(), String>| {
-        if let Err(rule) = checked.and_then(|()| writes::are_saved(system, &hazards, body, false)) {
+        if let Err(rule) =
+            checked.and_then(|()| writes::check_writes_are_saved(system, &hazards, body, false))
+        {
             violations.push(Violation { place, rule });
         }
     };
     for procedure in &system.procedures {
-        let checked =
-            writes::of_procedure(system, procedure).and_then(|()| comparison.procedure(procedure));
+        let checked = writes::check_procedure_writes(system, procedure)
+            .and_then(|()| comparison.compare_with_function(procedure));
         check(system[procedure.function].name.to_string(), &procedure.body, checked);
     }
     for (before, action) in original[original.root].actions.iter().zip(&system[system.root].actions)
@@ -132,19 +139,19 @@ pub fn in_place(original: &System, system: &System) -> Result<(), Vec<Violation>
             Trigger::Offer if action == before => continue,
             trigger => format!("{trigger:?}"),
         };
-        let checked = writes::of_action(system, &variables, action)
-            .and_then(|()| comparison.actions(&variables, before, action));
+        let checked = writes::check_action_writes(system, &variables, action)
+            .and_then(|()| comparison.compare_actions(&variables, before, action));
         check(place, &action.body, checked);
     }
     if violations.is_empty() { Ok(()) } else { Err(violations) }
 }
 
-/// Ends the compiler if a check has failed after the step that `after` names. That is an error of
-/// the compiler, and no engine may run the system.
+/// Aborts the compilation of `system` if `checked` has violations. They are a bug in the compiler
+/// step that `after` names, and no engine may run the system.
 ///
 /// # Panics
-/// In that case.
-pub fn insist(checked: Result<(), Vec<Violation>>, system: &System, after: &str) {
+/// If `checked` is an error.
+pub fn panic_on_violations(checked: Result<(), Vec<Violation>>, system: &System, after: &str) {
     let Err(violations) = checked else { return };
     let violations: String = violations.iter().map(|it| format!("  {it}\n")).collect();
     panic!(
@@ -154,46 +161,48 @@ pub fn insist(checked: Result<(), Vec<Violation>>, system: &System, after: &str)
     );
 }
 
-/// Rule 1 for the tables of the system.
-fn tables(system: &System) -> Result<(), String> {
+/// Checks that `system` has a root machine that neither takes arguments nor yields, and that the
+/// names in each of its tables are unique (rule 1).
+fn check_tables(system: &System) -> Result<(), String> {
     let root = system.machines.get(system.root.index());
     let root = root.ok_or_else(|| "no root machine".to_owned())?;
-    require(root.arguments() == 0, "the root machine has arguments")?;
+    require(root.argument_count() == 0, "the root machine has arguments")?;
     require(root.yields.is_none(), "the root machine yields something")?;
-    let params = unique(system.params.iter().map(|param| &param.name));
+    let params = are_unique(system.params.iter().map(|param| &param.name));
     require(params, "two parameters of one name")?;
-    let messages = unique(system.messages.iter().map(|message| &message.name));
+    let messages = are_unique(system.messages.iter().map(|message| &message.name));
     require(messages, "two messages of one name")?;
-    let types = unique(system.types.iter().map(|def| &def.name));
+    let types = are_unique(system.types.iter().map(|def| &def.name));
     require(types, "two types of one name")?;
-    let functions = unique(system.functions.iter().map(|function| &function.name));
+    let functions = are_unique(system.functions.iter().map(|function| &function.name));
     require(functions, "two functions of one name")?;
-    let machines = unique(system.machines.iter().map(|machine| &machine.name));
+    let machines = are_unique(system.machines.iter().map(|machine| &machine.name));
     require(machines, "two machines of one name")
 }
 
 /// Whether all names are different.
-fn unique<'n>(mut names: impl Iterator<Item = &'n SmolStr>) -> bool {
+fn are_unique<'n>(mut names: impl Iterator<Item = &'n SmolStr>) -> bool {
     let mut seen = BTreeSet::new();
     names.all(|name| seen.insert(name.clone()))
 }
 
-fn function(system: &System, function: &Function) -> Result<(), String> {
+fn check_function(system: &System, function: &Function) -> Result<(), String> {
     require(function.params <= function.locals.len(), "a function without all its parameters")?;
     let mut path = Path::default();
     (0..function.params as u32).try_for_each(|param| path.bind(LocalId(param)))?;
     let scope = Checker::new(system, None, &function.locals, Reads::Nothing);
-    scope.expr(&function.body, &function.body.ty, &mut path)
+    scope.check_expr(&function.body, &function.body.ty, &mut path)
 }
 
-fn procedure(system: &System, procedure: &Procedure) -> Result<(), String> {
+fn check_procedure(system: &System, procedure: &Procedure) -> Result<(), String> {
     let mut path = Path::default();
     (0..system[procedure.function].params as u32)
         .try_for_each(|param| path.bind(LocalId(param)))?;
     let scope = Checker::new(system, Some(&system[system.root]), &procedure.locals, Reads::Nothing);
-    scope.block(&procedure.body, &mut path)
+    scope.check_block(&procedure.body, &mut path)
 }
 
+/// Returns `rule` as the error unless `holds` is true.
 fn require(holds: bool, rule: &str) -> Result<(), String> {
     if holds { Ok(()) } else { Err(rule.to_owned()) }
 }
@@ -203,9 +212,10 @@ fn require(holds: bool, rule: &str) -> Result<(), String> {
 enum Reads {
     /// Neither state nor location.
     Nothing,
-    /// The location, and this many of the first variables.
+    /// The location, and the given number of leading variables.
     Before(usize),
-    /// The location, the variables, and whether there has been an event. It may only offer actions.
+    /// The location, the variables, and whether there has been an event. The code may only offer
+    /// actions.
     Offer,
     /// Everything except the state after the event.
     When,
@@ -230,16 +240,16 @@ impl<'a> Checker<'a> {
         Self { system, machine, locals, reads }
     }
 
-    /// The declaration of a type.
-    fn declared(&self, name: &SmolStr) -> Result<&'a TypeDef, String> {
+    /// Returns the declaration of the type `name`, or an error if there is none.
+    fn type_declaration(&self, name: &SmolStr) -> Result<&'a TypeDef, String> {
         let found = self.system.types.iter().find(|def| def.name == *name);
         found.ok_or_else(|| format!("an undeclared type {name}"))
     }
 
-    /// The constructors of a data type.
+    /// Returns the constructors of `ty`, or an error if it is not a data type.
     fn constructors(&self, ty: &Ty) -> Result<&'a [(SmolStr, Ty)], String> {
         match ty {
-            Ty::Named(name) => match &self.declared(name)?.kind {
+            Ty::Named(name) => match &self.type_declaration(name)?.kind {
                 TypeKind::Data(constructors) => Ok(constructors),
                 TypeKind::Parameter | TypeKind::Abstract(_) => Err(format!("{name} is no data")),
             },
@@ -247,8 +257,13 @@ impl<'a> Checker<'a> {
         }
     }
 
-    /// Rule 8.
-    fn shapes<'s>(&self, ty: &Ty, shapes: impl Iterator<Item = &'s Shape>) -> Result<(), String> {
+    /// Checks that a match on a value of type `ty` has exactly one arm for each shape, in order
+    /// (rule 8).
+    fn check_arms_complete<'s>(
+        &self,
+        ty: &Ty,
+        shapes: impl Iterator<Item = &'s Shape>,
+    ) -> Result<(), String> {
         let shapes: Vec<_> = shapes.collect();
         let complete = match ty {
             Ty::Sum(..) => matches!(shapes[..], [Shape::Inl(_), Shape::Inr(_)]),
@@ -263,40 +278,43 @@ impl<'a> Checker<'a> {
         require(complete, "a choice by shape without an arm for each shape, in order")
     }
 
-    /// Rule 3 for the patterns in a shape.
+    /// Checks `shape` against the type `ty`, and binds its locals in `path` (rule 3).
     fn bind_shape(&self, shape: &Shape, ty: &Ty, path: &mut Path) -> Result<(), String> {
         match (shape, ty) {
             (Shape::Inl(pat), Ty::Sum(part, _)) | (Shape::Inr(pat), Ty::Sum(_, part)) => {
-                self.bind(pat, part, path)
+                self.bind_pattern(pat, part, path)
             }
             (Shape::Cons(head, tail), Ty::List(element)) => {
-                self.bind(head, element, path)?;
-                self.bind(tail, ty, path)
+                self.bind_pattern(head, element, path)?;
+                self.bind_pattern(tail, ty, path)
             }
             (Shape::Nil, Ty::List(_)) => Ok(()),
             (Shape::Data(name, pat), ty) => {
                 let found = self.constructors(ty)?.iter().find(|(tag, _)| tag == name);
                 let (_, ty) = found.ok_or_else(|| format!("{name} is no constructor of {ty}"))?;
-                self.bind(pat, ty, path)
+                self.bind_pattern(pat, ty, path)
             }
             _ => Err(format!("a shape that no value of type {ty} has")),
         }
     }
 
-    /// Rule 3, and rule 2 for patterns.
-    fn bind(&self, pat: &Pat, ty: &Ty, path: &mut Path) -> Result<(), String> {
+    /// Checks `pat` against the type `ty`, and binds its locals in `path` (rules 2 and 3).
+    fn bind_pattern(&self, pat: &Pat, ty: &Ty, path: &mut Path) -> Result<(), String> {
         match (pat, ty) {
             (Pat::Wild, _) => Ok(()),
             (Pat::Local(id), _) => self.bind_local(*id, ty, path),
             (Pat::Tuple(pats), Ty::Tuple(types) | Ty::Record(_, types))
                 if pats.len() == types.len() && pats.len() > 1 =>
             {
-                pats.iter().zip(types.iter()).try_for_each(|(pat, ty)| self.bind(pat, ty, path))
+                pats.iter()
+                    .zip(types.iter())
+                    .try_for_each(|(pat, ty)| self.bind_pattern(pat, ty, path))
             }
             (Pat::Tuple(_), _) => Err(format!("a tuple pattern for a value of type {ty}")),
         }
     }
 
+    /// Checks that the local `id` is declared with the type `ty`, and binds it in `path`.
     fn bind_local(&self, id: LocalId, ty: &Ty, path: &mut Path) -> Result<(), String> {
         let local = self.locals.get(id.index());
         let local = local.ok_or_else(|| format!("{id:?} names no local"))?;
@@ -308,22 +326,22 @@ impl<'a> Checker<'a> {
         path.bind(id)
     }
 
-    /// Checks an expression in the scope of additional bindings.
-    fn inside(
+    /// Checks that `expr` has the type `ty`, in a nested scope with the locals that `bind` adds.
+    fn check_expr_in_scope(
         &self,
         expr: &Expr,
         ty: &Ty,
         path: &mut Path,
         bind: impl FnOnce(&mut Path) -> Result<(), String>,
     ) -> Result<(), String> {
-        path.scoped(|path| {
+        path.check_in_scope(|path| {
             bind(path)?;
-            self.expr(expr, ty, path)
+            self.check_expr(expr, ty, path)
         })
     }
 }
 
-/// The type of the message body for a trigger; `Unit` if there is none.
+/// Returns the type of the message body for `trigger`, or `Unit` if it has no message.
 fn body_type(system: &System, trigger: Trigger) -> Result<Ty, String> {
     match trigger {
         Trigger::Receive(id) => {

@@ -6,32 +6,20 @@ use std::collections::BTreeSet;
 
 use crate::expr::{Expr, ExprKind, Pat, Reason};
 use crate::system::{Action, InPlace, LocalId, Procedure, Stmt, StmtKind, System};
+use crate::{constructor, literal, read};
 
-/// The direct parts of an expression, in order of evaluation.
+/// Returns the direct subexpressions of `expr`, in order of evaluation.
 pub fn parts(expr: &Expr) -> Vec<&Expr> {
     let mut parts = Vec::new();
     each_part(expr, &mut |part| parts.push(part));
     parts
 }
 
-/// Calls `f` on the direct parts of an expression, in order of evaluation.
+/// Calls `f` on the direct subexpressions of `expr`, in order of evaluation.
 fn each_part<'a>(expr: &'a Expr, f: &mut dyn FnMut(&'a Expr)) {
     match &expr.kind {
-        ExprKind::Unit
-        | ExprKind::Bool(_)
-        | ExprKind::Int(_)
-        | ExprKind::Real(_)
-        | ExprKind::Str(_)
-        | ExprKind::Tok(_)
-        | ExprKind::SelfLoc
-        | ExprKind::First
-        | ExprKind::Authentic
-        | ExprKind::Childless(_)
-        | ExprKind::Local(_)
-        | ExprKind::Lazy(_)
-        | ExprKind::Param(_)
-        | ExprKind::When(_)
-        | ExprKind::After(_)
+        literal!()
+        | read!()
         | ExprKind::Fault(Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_)) => {}
         ExprKind::Tuple(parts)
         | ExprKind::List(parts)
@@ -47,7 +35,9 @@ fn each_part<'a>(expr: &'a Expr, f: &mut dyn FnMut(&'a Expr)) {
         | ExprKind::Fault(Reason::Raised(a)) => f(a),
         ExprKind::Case(value, arms) => {
             f(value);
-            arms.iter().for_each(|(_, arm)| f(arm));
+            for (_, arm) in arms {
+                f(arm);
+            }
         }
         ExprKind::Let(_, a, b)
         | ExprKind::Each(_, a, b)
@@ -71,8 +61,9 @@ fn each_part<'a>(expr: &'a Expr, f: &mut dyn FnMut(&'a Expr)) {
     }
 }
 
-/// The direct parts of an expression that are evaluated whenever it is evaluated.
-pub fn certain(expr: &Expr) -> Vec<&Expr> {
+/// Returns the direct subexpressions that are evaluated whenever `expr` is. For
+/// `if c then a else b`, that is only `c`.
+pub fn always_evaluated_parts(expr: &Expr) -> Vec<&Expr> {
     match &expr.kind {
         ExprKind::And(first, _)
         | ExprKind::Or(first, _)
@@ -81,28 +72,9 @@ pub fn certain(expr: &Expr) -> Vec<&Expr> {
         | ExprKind::Each(_, first, _) => vec![first],
         ExprKind::Fold(fold) => vec![&fold.list, &fold.start],
         ExprKind::Lambda(..) => Vec::new(),
-        ExprKind::Unit
-        | ExprKind::Bool(_)
-        | ExprKind::Int(_)
-        | ExprKind::Real(_)
-        | ExprKind::Str(_)
-        | ExprKind::Tok(_)
-        | ExprKind::SelfLoc
-        | ExprKind::First
-        | ExprKind::Authentic
-        | ExprKind::Childless(_)
-        | ExprKind::Local(_)
-        | ExprKind::Lazy(_)
-        | ExprKind::Param(_)
-        | ExprKind::When(_)
-        | ExprKind::After(_)
-        | ExprKind::Tuple(_)
-        | ExprKind::List(_)
-        | ExprKind::Bag(_)
-        | ExprKind::Inl(_)
-        | ExprKind::Inr(_)
-        | ExprKind::Data(..)
-        | ExprKind::Message(..)
+        literal!()
+        | read!()
+        | constructor!()
         | ExprKind::Let(..)
         | ExprKind::Unary(..)
         | ExprKind::Binary(..)
@@ -113,31 +85,18 @@ pub fn certain(expr: &Expr) -> Vec<&Expr> {
     }
 }
 
-/// The direct parts of an expression, mutable.
+/// Returns mutable references to the direct subexpressions of `expr`, in order of evaluation.
 pub fn parts_mut(expr: &mut Expr) -> Vec<&mut Expr> {
     let mut parts = Vec::new();
     each_part_mut(expr, &mut |part| parts.push(part));
     parts
 }
 
-/// Calls `f` on the direct parts of an expression, mutably.
+/// Calls `f` with a mutable reference to each direct subexpression of `expr`.
 fn each_part_mut<'a>(expr: &'a mut Expr, f: &mut dyn FnMut(&'a mut Expr)) {
     match &mut expr.kind {
-        ExprKind::Unit
-        | ExprKind::Bool(_)
-        | ExprKind::Int(_)
-        | ExprKind::Real(_)
-        | ExprKind::Str(_)
-        | ExprKind::Tok(_)
-        | ExprKind::SelfLoc
-        | ExprKind::First
-        | ExprKind::Authentic
-        | ExprKind::Childless(_)
-        | ExprKind::Local(_)
-        | ExprKind::Lazy(_)
-        | ExprKind::Param(_)
-        | ExprKind::When(_)
-        | ExprKind::After(_)
+        literal!()
+        | read!()
         | ExprKind::Fault(Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_)) => {}
         ExprKind::Tuple(parts)
         | ExprKind::List(parts)
@@ -153,7 +112,9 @@ fn each_part_mut<'a>(expr: &'a mut Expr, f: &mut dyn FnMut(&'a mut Expr)) {
         | ExprKind::Fault(Reason::Raised(a)) => f(a),
         ExprKind::Case(value, arms) => {
             f(value);
-            arms.iter_mut().for_each(|(_, arm)| f(arm));
+            for (_, arm) in arms.iter_mut() {
+                f(arm);
+            }
         }
         ExprKind::Let(_, a, b)
         | ExprKind::Each(_, a, b)
@@ -178,38 +139,46 @@ fn each_part_mut<'a>(expr: &'a mut Expr, f: &mut dyn FnMut(&'a mut Expr)) {
 }
 
 /// Calls `f` on an expression and all its subexpressions, outermost first, mutably.
-pub fn each_mut(expr: &mut Expr, f: &mut dyn FnMut(&mut Expr)) {
+pub fn each_subexpr_mut(expr: &mut Expr, f: &mut dyn FnMut(&mut Expr)) {
     f(expr);
-    each_part_mut(expr, &mut |part| each_mut(part, f));
+    each_part_mut(expr, &mut |part| each_subexpr_mut(part, f));
 }
 
 /// Calls `f` on every expression of a statement and of its nested statements, including
 /// subexpressions, mutably.
 pub fn each_in_stmt_mut(stmt: &mut Stmt, f: &mut dyn FnMut(&mut Expr)) {
-    exprs_mut(stmt).into_iter().for_each(|expr| each_mut(expr, f));
+    for expr in exprs_mut(stmt) {
+        each_subexpr_mut(expr, f);
+    }
     let inner = blocks_mut(stmt).into_iter().flatten();
-    inner.for_each(|stmt| each_in_stmt_mut(stmt, f));
+    for stmt in inner {
+        each_in_stmt_mut(stmt, f);
+    }
 }
 
 /// Calls `f` on every expression of an action, including subexpressions, mutably.
 pub fn each_in_action_mut(action: &mut Action, f: &mut dyn FnMut(&mut Expr)) {
     let keys = action.key.iter_mut().map(|(_, value)| value);
-    keys.chain(&mut action.guard).for_each(|expr| each_mut(expr, f));
-    action.body.iter_mut().for_each(|stmt| each_in_stmt_mut(stmt, f));
+    for expr in keys.chain(&mut action.guard) {
+        each_subexpr_mut(expr, f);
+    }
+    for stmt in &mut action.body {
+        each_in_stmt_mut(stmt, f);
+    }
 }
 
 /// Calls `f` on an expression and all its subexpressions, outermost first.
-pub fn each<'a>(expr: &'a Expr, f: &mut dyn FnMut(&'a Expr)) {
+pub fn each_subexpr<'a>(expr: &'a Expr, f: &mut dyn FnMut(&'a Expr)) {
     f(expr);
-    each_part(expr, &mut |part| each(part, f));
+    each_part(expr, &mut |part| each_subexpr(part, f));
 }
 
 /// Calls `f` on every expression of a block, including subexpressions.
 pub fn each_expr<'a>(block: &'a [Stmt], f: &mut dyn FnMut(&'a Expr)) {
-    each_stmt(block, &mut |stmt| exprs(stmt).into_iter().for_each(|expr| each(expr, f)));
+    each_stmt(block, &mut |stmt| exprs(stmt).into_iter().for_each(|expr| each_subexpr(expr, f)));
 }
 
-/// The direct expressions of a statement, without those of nested statements.
+/// Returns the direct expressions of `stmt`, without those of nested statements.
 pub fn exprs(stmt: &Stmt) -> Vec<&Expr> {
     match &stmt.kind {
         StmtKind::Let(_, value)
@@ -229,7 +198,8 @@ pub fn exprs(stmt: &Stmt) -> Vec<&Expr> {
     }
 }
 
-/// The direct expressions of a statement, without those of nested statements, mutable.
+/// Returns mutable references to the direct expressions of `stmt`, without those of nested
+/// statements.
 pub fn exprs_mut(stmt: &mut Stmt) -> Vec<&mut Expr> {
     match &mut stmt.kind {
         StmtKind::Let(_, value)
@@ -249,7 +219,7 @@ pub fn exprs_mut(stmt: &mut Stmt) -> Vec<&mut Expr> {
     }
 }
 
-/// The nested blocks of a statement.
+/// Returns the blocks that are directly nested in `stmt`: its branches, or its loop body.
 pub fn blocks(stmt: &Stmt) -> Vec<&[Stmt]> {
     match &stmt.kind {
         StmtKind::If(_, yes, no) => vec![yes, no],
@@ -267,7 +237,7 @@ pub fn blocks(stmt: &Stmt) -> Vec<&[Stmt]> {
     }
 }
 
-/// The nested blocks of a statement, mutable.
+/// Returns mutable references to the blocks that are directly nested in `stmt`.
 pub fn blocks_mut(stmt: &mut Stmt) -> Vec<&mut Vec<Stmt>> {
     match &mut stmt.kind {
         StmtKind::If(_, yes, no) => vec![yes, no],
@@ -289,21 +259,27 @@ pub fn blocks_mut(stmt: &mut Stmt) -> Vec<&mut Vec<Stmt>> {
 pub fn each_stmt<'a>(block: &'a [Stmt], f: &mut dyn FnMut(&'a Stmt)) {
     for stmt in block {
         f(stmt);
-        blocks(stmt).into_iter().for_each(|block| each_stmt(block, f));
+        for block in blocks(stmt) {
+            each_stmt(block, f);
+        }
     }
 }
 
-/// Like [`each_stmt`], but mutable.
+/// Calls `f` with a mutable reference to every statement of `block` and of its nested blocks, in
+/// the order of [`each_stmt`].
 pub fn each_stmt_mut(block: &mut [Stmt], f: &mut dyn FnMut(&mut Stmt)) {
     for stmt in block {
         f(stmt);
-        blocks_mut(stmt).into_iter().for_each(|block| each_stmt_mut(block, f));
+        for block in blocks_mut(stmt) {
+            each_stmt_mut(block, f);
+        }
     }
 }
 
-/// Like [`each_stmt`], also in the procedures that a block runs, each of them once. `f` also gets
-/// the procedure that has the statement.
-pub fn each_stmt_run<'a>(
+/// Calls `f` on every statement of `block`, like [`each_stmt`], and also on those of the procedures
+/// that it runs, visiting each procedure once. `f` also receives the procedure that contains the
+/// statement.
+pub fn each_stmt_with_procedures<'a>(
     system: &'a System,
     block: &'a [Stmt],
     f: &mut dyn FnMut(&'a Stmt, Option<&'a Procedure>),
@@ -322,8 +298,8 @@ pub fn each_stmt_run<'a>(
     }
 }
 
-/// Whether a block reads a local.
-pub fn reads(block: &[Stmt], local: LocalId) -> bool {
+/// Returns whether `block` reads `local`.
+pub fn reads_local(block: &[Stmt], local: LocalId) -> bool {
     let mut found = false;
     each_expr(block, &mut |part| {
         found |= matches!(part.kind, ExprKind::Local(id) | ExprKind::Lazy(id) if id == local);
@@ -331,41 +307,22 @@ pub fn reads(block: &[Stmt], local: LocalId) -> bool {
     found
 }
 
-/// Whether any subexpression satisfies a condition.
-pub fn any(expr: &Expr, holds: &dyn Fn(&ExprKind) -> bool) -> bool {
+/// Returns whether `holds` is true for `expr` or any of its subexpressions.
+pub fn any_subexpr(expr: &Expr, holds: &dyn Fn(&ExprKind) -> bool) -> bool {
     let mut found = holds(&expr.kind);
-    each_part(expr, &mut |part| found = found || any(part, holds));
+    each_part(expr, &mut |part| found = found || any_subexpr(part, holds));
     found
 }
 
-/// The patterns of an expression, without those of its parts.
+/// Returns the patterns of `expr` itself, without those of its subexpressions.
 pub fn patterns(expr: &Expr) -> Vec<&Pat> {
     match &expr.kind {
         ExprKind::Let(pat, ..) | ExprKind::Each(pat, ..) | ExprKind::Lambda(pat, _) => vec![pat],
         ExprKind::Case(_, arms) => arms.iter().flat_map(|(shape, _)| shape.pats()).collect(),
         ExprKind::Fold(fold) => vec![&fold.state, &fold.element, &fold.tail],
-        ExprKind::Unit
-        | ExprKind::Bool(_)
-        | ExprKind::Int(_)
-        | ExprKind::Real(_)
-        | ExprKind::Str(_)
-        | ExprKind::Tok(_)
-        | ExprKind::SelfLoc
-        | ExprKind::First
-        | ExprKind::Authentic
-        | ExprKind::Childless(_)
-        | ExprKind::Local(_)
-        | ExprKind::Lazy(_)
-        | ExprKind::Param(_)
-        | ExprKind::When(_)
-        | ExprKind::After(_)
-        | ExprKind::Tuple(_)
-        | ExprKind::List(_)
-        | ExprKind::Bag(_)
-        | ExprKind::Inl(_)
-        | ExprKind::Inr(_)
-        | ExprKind::Data(..)
-        | ExprKind::Message(..)
+        literal!()
+        | read!()
+        | constructor!()
         | ExprKind::If(..)
         | ExprKind::And(..)
         | ExprKind::Or(..)
@@ -378,7 +335,8 @@ pub fn patterns(expr: &Expr) -> Vec<&Pat> {
     }
 }
 
-/// The patterns of an expression, without those of its parts, mutable.
+/// Returns mutable references to the patterns of `expr` itself, without those of its
+/// subexpressions.
 pub fn patterns_mut(expr: &mut Expr) -> Vec<&mut Pat> {
     match &mut expr.kind {
         ExprKind::Let(pat, ..) | ExprKind::Each(pat, ..) | ExprKind::Lambda(pat, _) => vec![pat],
@@ -386,28 +344,9 @@ pub fn patterns_mut(expr: &mut Expr) -> Vec<&mut Pat> {
             arms.iter_mut().flat_map(|(shape, _)| shape.pats_mut()).collect()
         }
         ExprKind::Fold(fold) => vec![&mut fold.state, &mut fold.element, &mut fold.tail],
-        ExprKind::Unit
-        | ExprKind::Bool(_)
-        | ExprKind::Int(_)
-        | ExprKind::Real(_)
-        | ExprKind::Str(_)
-        | ExprKind::Tok(_)
-        | ExprKind::SelfLoc
-        | ExprKind::First
-        | ExprKind::Authentic
-        | ExprKind::Childless(_)
-        | ExprKind::Local(_)
-        | ExprKind::Lazy(_)
-        | ExprKind::Param(_)
-        | ExprKind::When(_)
-        | ExprKind::After(_)
-        | ExprKind::Tuple(_)
-        | ExprKind::List(_)
-        | ExprKind::Bag(_)
-        | ExprKind::Inl(_)
-        | ExprKind::Inr(_)
-        | ExprKind::Data(..)
-        | ExprKind::Message(..)
+        literal!()
+        | read!()
+        | constructor!()
         | ExprKind::If(..)
         | ExprKind::And(..)
         | ExprKind::Or(..)
@@ -420,8 +359,8 @@ pub fn patterns_mut(expr: &mut Expr) -> Vec<&mut Pat> {
     }
 }
 
-/// The patterns of a statement, without those of nested statements and of expressions. The local
-/// of a [`StmtKind::Step`] is not among them.
+/// Returns the patterns of `stmt` itself, without those of nested statements and of expressions.
+/// The local of a [`StmtKind::Step`] is not among them.
 pub fn stmt_patterns(stmt: &Stmt) -> Vec<&Pat> {
     match &stmt.kind {
         StmtKind::Let(pat, _)
@@ -440,7 +379,8 @@ pub fn stmt_patterns(stmt: &Stmt) -> Vec<&Pat> {
     }
 }
 
-/// The patterns of a statement, without those of nested statements and of expressions, mutable.
+/// Returns mutable references to the patterns of `stmt` itself, without those of nested statements
+/// and of expressions.
 pub fn stmt_patterns_mut(stmt: &mut Stmt) -> Vec<&mut Pat> {
     match &mut stmt.kind {
         StmtKind::Let(pat, _)
@@ -461,11 +401,15 @@ pub fn stmt_patterns_mut(stmt: &mut Stmt) -> Vec<&mut Pat> {
     }
 }
 
-/// The locals a pattern binds, in order.
-pub fn bound(pat: &Pat, f: &mut dyn FnMut(LocalId)) {
+/// Calls `f` on each local that `pat` binds, in order.
+pub fn each_bound_local(pat: &Pat, f: &mut dyn FnMut(LocalId)) {
     match pat {
         Pat::Wild => {}
         Pat::Local(id) => f(*id),
-        Pat::Tuple(parts) => parts.iter().for_each(|part| bound(part, f)),
+        Pat::Tuple(parts) => {
+            for part in parts {
+                each_bound_local(part, f);
+            }
+        }
     }
 }

@@ -1,5 +1,5 @@
-//! Lowers `carry`: finds the part that it names, and turns its function into a function of the
-//! system.
+//! Lowers `carry` declarations: finds the part of the state that each names, and turns its
+//! migration function into an IR function.
 
 use evc_base::{Diagnostic, Span, codes};
 use evc_hir::ty::{Con, View};
@@ -13,32 +13,42 @@ use crate::program::value::{Env, Value};
 use crate::{Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
-    /// The `carry` declarations, in order.
-    pub(crate) fn carries(&mut self) -> Lowered<Vec<ir::Carry>> {
+    /// Lowers all `carry` declarations, in order.
+    pub(crate) fn lower_carries(&mut self) -> Lowered<Vec<ir::Carry>> {
         // The classes are only named, so anything that their evaluation adds to a machine is not
         // needed.
         self.scopes.push(Scope::new(Vec::new(), None));
-        let carries = self.hir.carries.iter().map(|carry| self.carry(carry)).collect();
+        let carries = self.hir.carries.iter().map(|carry| self.lower_carry(carry)).collect();
         self.scopes.pop();
         carries
     }
 
-    fn carry(&mut self, carry: &'a hir::Carry) -> Lowered<ir::Carry> {
+    /// Lowers one `carry` declaration to the names of the new and old parts and the migration
+    /// function.
+    fn lower_carry(&mut self, carry: &'a hir::Carry) -> Lowered<ir::Carry> {
         let env = &Env::default();
-        let part = match self.aside(|this| this.eval(&carry.part, env, &mut Block::new()))? {
+        let part = match self
+            .with_temporary_action(|this| this.eval(&carry.part, env, &mut Block::new()))?
+        {
             Value::Class(class) => self.part_name(&class),
-            _ => return self.not_yet(carry.part.span, "a class as a value at run time"),
+            _ => return self.fail_unsupported(carry.part.span, "a class as a value at run time"),
         };
         let from = match carry.include {
-            Some(include) => self.qualified(include, &carry.from),
+            Some(include) => self.qualified_name(include, &carry.from),
             None => carry.from.clone(),
         };
-        let function = carry.by.as_ref().map(|by| self.conversion(by, &part)).transpose()?;
+        let function =
+            carry.by.as_ref().map(|by| self.lower_migration_function(by, &part)).transpose()?;
         Ok(ir::Carry { part, from: from.into(), function })
     }
 
-    /// The function of a `carry` as a function of the system.
-    fn conversion(&mut self, by: &'a hir::Expr, part: &PartName) -> Lowered<FunctionId> {
+    /// Adds the migration function `by` of a `carry` to the system, as a function of the location
+    /// and the old value.
+    fn lower_migration_function(
+        &mut self,
+        by: &'a hir::Expr,
+        part: &PartName,
+    ) -> Lowered<FunctionId> {
         let env = &Env::default();
         let span = by.span;
         let arrow = |ty| match self.hir.types.view(ty) {
@@ -46,16 +56,16 @@ impl<'a> Lowering<'a> {
             _ => unreachable!("the function of a `carry` takes a location and a value"),
         };
         let (old, _) = arrow(arrow(by.ty).1);
-        let params = [("slf".into(), Ty::Loc), ("old".into(), self.ty(old, env))];
+        let params = [("slf".into(), Ty::Loc), ("old".into(), self.lower_type(old, env))];
         let local = |((_, ty), id): (&(SmolStr, Ty), u32)| {
             Expr::new(ExprKind::Local(LocalId(id)), ty.clone(), span)
         };
         let args: Vec<Expr> = params.iter().zip(0..).map(local).collect();
-        let outer = std::mem::replace(&mut self.action, ActionBuilder::function(&params));
-        let body = self.with_own(args.first().cloned(), |this| {
-            this.closed(span, |this, out| {
+        let outer = std::mem::replace(&mut self.action, ActionBuilder::for_function(&params));
+        let body = self.with_own_location(args.first().cloned(), |this| {
+            this.build_closed_expr(span, |this, out| {
                 let function = this.eval(by, env, out)?;
-                this.apply_all(function, args.into_iter().map(Value::Dynamic), span, out)
+                this.apply_to_args(function, args.into_iter().map(Value::Dynamic), span, out)
             })
         });
         let locals = std::mem::replace(&mut self.action, outer).locals;
@@ -76,7 +86,7 @@ impl<'a> Lowering<'a> {
 
 /// Checks that each `carry` names a part of the finished system, and gives the part a value of the
 /// part's type.
-pub(crate) fn check(hir: &Hir, system: &mut System) -> Vec<Diagnostic> {
+pub(crate) fn check_carries(hir: &Hir, system: &mut System) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     let carries = system.carries.clone();
     for (number, (carry, written)) in carries.iter().zip(&hir.carries).enumerate() {
@@ -88,29 +98,30 @@ pub(crate) fn check(hir: &Hir, system: &mut System) -> Vec<Diagnostic> {
         let mut earlier = carries.iter().zip(&hir.carries).take(number);
         if let Some((_, first)) = earlier.find(|(other, _)| other.part == carry.part) {
             let title = format!("`{name}` is carried twice");
-            let twice = error(span, title).here("again").label(first.part.span, "first here");
+            let twice =
+                bad_carry_error(span, title).here("again").label(first.part.span, "first here");
             found.push(
                 twice.help("remove one `carry`: a node takes over only from the previous version"),
             );
         } else if var.is_none() && !is_group {
             let title = format!("`{name}` is not a part of the state");
             let help = "name a class that is defined by `State` or `Memory`, and that `main` uses";
-            found.push(error(span, title).here("has no memory of its own").help(help));
+            found.push(bad_carry_error(span, title).here("has no memory of its own").help(help));
         } else {
             let ty = var.map(|var| var.ty.clone());
-            found.extend(fit(system, carry, ty, span).err().map(|error| *error));
+            found.extend(adapt_carry_to_type(system, carry, ty, span).err().map(|error| *error));
         }
     }
     found
 }
 
-fn error(span: Span, title: String) -> Diagnostic {
+fn bad_carry_error(span: Span, title: String) -> Diagnostic {
     Diagnostic::error(codes::BAD_CARRY, span, title)
 }
 
-/// Adapts the function of a `carry` to return the type of the carried variable, or says why the
-/// function cannot apply. A group has no type.
-fn fit(
+/// Adapts the function of `carry` to return `ty`, the type of the carried variable, or returns an
+/// error if the `carry` cannot apply. `ty` is `None` for a group.
+fn adapt_carry_to_type(
     system: &mut System,
     carry: &ir::Carry,
     ty: Option<Ty>,
@@ -120,7 +131,8 @@ fn fit(
     let words = |name: &str| name.replace(['(', ')', ' '], "");
     let keeps_name = words(name) == words(&carry.from);
     let again = |title: String| {
-        error(span, title).here("a node could not tell whether it has already applied this `carry`")
+        bad_carry_error(span, title)
+            .here("a node could not tell whether it has already applied this `carry`")
     };
     let Some(id) = carry.function else {
         let title = format!("`{name}` keeps its name and its type, so it keeps its value");
@@ -136,7 +148,7 @@ fn fit(
     let old = function.locals.get(1).map(|old| &old.ty);
     if ty.as_ref() != Some(&body.ty) || !old.is_some_and(Ty::is_data) {
         let title = format!("the state of `{name}` cannot be converted by a function");
-        return Err(error(span, title)
+        return Err(bad_carry_error(span, title)
             .here("stores more than a value")
             .help("leave out `by`")
             .into());
@@ -144,7 +156,8 @@ fn fit(
     if !keeps_name || old != ty.as_ref() {
         return Ok(());
     }
-    let title = format!("the function after `by` takes the new type of `{name}`, not an old one");
+    let title =
+        format!("the function after `by` must take an old type of `{name}`, not the new type");
     let help = format!(
         "if the old version also has `{}`, give the class a new name; if it has another type `T`, \
          write `\\(old : T). …`",

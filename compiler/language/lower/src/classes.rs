@@ -37,7 +37,7 @@ pub(crate) struct Node<'a> {
 #[derive(Debug)]
 pub(crate) enum Form<'a> {
     Null,
-    /// The bodies of a message; if the flag is set, only those of signed messages.
+    /// The bodies of a message. If the flag is set, only signed messages count.
     Base(hir::MessageId, bool),
     /// A function of the values of other classes.
     Compose(Deferred<'a>, Vec<NodeId>),
@@ -56,8 +56,8 @@ pub(crate) enum Form<'a> {
     Guard(Expr, NodeId),
     /// The values of the machines that are spawned for each value of a class.
     Delegate(NodeId, Deferred<'a>, GroupId),
-    /// A recursive class with its first value, and two groups: the machines that produce values,
-    /// and those that start further ones.
+    /// A recursive class with its first argument and two groups: the machines that produce values,
+    /// and the machines that start further copies.
     Recursive(Rc<Closure<'a>>, Value<'a>, [GroupId; 2]),
     /// A class that is selected at run time.
     Choice(ClassValue<'a>, GroupId),
@@ -74,20 +74,21 @@ pub(crate) enum Form<'a> {
     /// A class at a simulated location, which receives messages wrapped with a header. A variable
     /// records whether such a message has arrived.
     Simulated(Deferred<'a>, Expr, Expr, (GroupId, VarId)),
-    /// The main class, with the classes that are observed in addition. If there are offers, a
-    /// variable records whether the main class has halted.
+    /// The main class together with the observed classes. If actions are offered, a variable
+    /// records whether the main class has halted.
     Observed(NodeId, Rc<[NodeId]>, Option<VarId>),
     /// The main class, with the memories on which the offers of actions depend.
     Remembering(NodeId, Rc<[NodeId]>),
 }
 
 impl Node<'_> {
-    /// Whether its values before an event do not depend on the event.
+    /// Returns whether the class stores a value, so that its values before an event do not depend
+    /// on the event.
     pub fn is_memory(&self) -> bool {
         matches!(self.form, Form::State(..) | Form::Before(_) | Form::Prior(..))
     }
 
-    /// The classes that it depends on directly.
+    /// Returns the classes that this class depends on directly.
     pub fn inputs(&self) -> Vec<NodeId> {
         match &self.form {
             Form::Null

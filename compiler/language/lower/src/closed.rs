@@ -1,11 +1,11 @@
-//! The types that a configuration gives to type parameters, as types of the IR.
+//! Converts the types that a configuration assigns to type parameters into IR types.
 
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Hir, LibraryType};
 use evc_ir::Ty;
 
-/// The IR type of a type without variables. A type that the IR does not predefine becomes a
-/// [`Ty::Named`], which a system need not declare.
+/// Converts `ty`, which has no variables, to an IR type. A type that the IR does not predefine
+/// becomes a [`Ty::Named`], which a system need not declare.
 ///
 /// # Panics
 /// If the type has a variable.

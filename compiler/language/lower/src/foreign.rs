@@ -1,9 +1,9 @@
-//! Reports signatures for locations that are certainly not the process's own.
+//! Reports code that signs for a location that is certainly not the process's own.
 //!
-//! These are locations from outside: parameters, components of messages, and values computed from
-//! them. A condition that mentions the location, like `if slf = leader then … sign leader v …`, may
-//! ensure that it is the process's own. In that case the signer can be checked only at run time, as
-//! for locations that a process remembers.
+//! These locations come from outside the process: parameters, components of messages, and values
+//! computed from them. A condition that mentions the location, like
+//! `if slf = leader then … sign leader v …`, may ensure that it is the process's own. In that case
+//! the signer can be checked only at run time, as for locations that a process stores in its state.
 
 use std::collections::BTreeMap;
 
@@ -15,8 +15,9 @@ use evc_ir::{
 
 use crate::program::signing::SIGNS_FOR_ANOTHER;
 
-/// The signatures for other locations in a system that is not simplified yet.
-pub(crate) fn signatures(system: &System) -> Vec<Diagnostic> {
+/// Returns an error for each place where a process signs for another location. `system` must not be
+/// simplified yet.
+pub(crate) fn check_signers(system: &System) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     for machine in &system.machines {
         for action in &machine.actions {
@@ -30,9 +31,9 @@ pub(crate) fn signatures(system: &System) -> Vec<Diagnostic> {
             let outside = BTreeMap::new();
             let mut walk = Action { system, machine, message, known, outside, found };
             if message.is_some() {
-                walk.bind(&action.pattern, true);
+                walk.mark_as_outside(&action.pattern, true);
             }
-            walk.block(&action.body);
+            walk.check_block(&action.body);
             found = walk.found;
         }
     }
@@ -40,13 +41,13 @@ pub(crate) fn signatures(system: &System) -> Vec<Diagnostic> {
     found
 }
 
-/// An action under examination.
+/// The state of checking one action.
 struct Action<'s> {
     system: &'s System,
     /// The message that it handles, if that comes from elsewhere.
     message: Option<&'s Message>,
     machine: &'s Machine,
-    /// The conditions around the current place.
+    /// The conditions that enclose the current expression.
     known: Vec<&'s Expr>,
     /// The locals whose values come from outside, each with whether it comes from the message.
     outside: BTreeMap<LocalId, bool>,
@@ -54,23 +55,27 @@ struct Action<'s> {
 }
 
 impl<'s> Action<'s> {
-    fn bind(&mut self, pat: &Pat, is_received: bool) {
-        visit::bound(pat, &mut |id| {
+    /// Marks the locals of `pat` as coming from outside. `is_received` says whether they come from
+    /// the message.
+    fn mark_as_outside(&mut self, pat: &Pat, is_received: bool) {
+        visit::each_bound_local(pat, &mut |id| {
             self.outside.insert(id, is_received);
         });
     }
 
-    /// Whether a value from outside comes from the message.
+    /// Returns whether `value` reads a local that comes from the message.
     fn is_received(&self, value: &Expr) -> bool {
         let received = |id: &LocalId| self.outside.get(id) == Some(&true);
-        visit::any(value, &|kind| matches!(kind, ExprKind::Local(id) if received(id)))
+        visit::any_subexpr(value, &|kind| matches!(kind, ExprKind::Local(id) if received(id)))
     }
 
-    /// Binds patterns to a value or its parts.
-    fn bind_to(&mut self, value: &Expr, pats: Vec<&Pat>) {
+    /// Marks the locals of `pats` as coming from outside, if the `value` that they match does.
+    fn propagate_origin(&mut self, value: &Expr, pats: Vec<&Pat>) {
         if self.is_outside(value) {
             let is_received = self.is_received(value);
-            pats.into_iter().for_each(|pat| self.bind(pat, is_received));
+            for pat in pats {
+                self.mark_as_outside(pat, is_received);
+            }
         }
     }
 
@@ -82,82 +87,99 @@ impl<'s> Action<'s> {
             (ExprKind::Primitive(..) | ExprKind::Invoke(..), []) => false,
             (_, []) => expr.is_literal(),
             (_, parts) => {
-                // The patterns in it were bound when it was examined.
+                // The locals that the expression binds were marked when it was checked.
                 parts.iter().all(|part| self.is_outside(part))
             }
         }
     }
 
-    fn under(&mut self, condition: &'s Expr, examine: impl FnOnce(&mut Self)) {
+    /// Runs `examine` with `condition` added to the enclosing conditions.
+    fn with_condition(&mut self, condition: &'s Expr, examine: impl FnOnce(&mut Self)) {
         self.known.push(condition);
         examine(self);
         self.known.pop();
     }
 
-    fn block(&mut self, block: &'s [Stmt]) {
+    /// Checks the signers in all statements of `block`.
+    fn check_block(&mut self, block: &'s [Stmt]) {
         for stmt in block {
-            visit::exprs(stmt).into_iter().for_each(|expr| self.expr(expr));
+            for expr in visit::exprs(stmt) {
+                self.check_expr(expr);
+            }
             match &stmt.kind {
                 StmtKind::Let(_, value) | StmtKind::Case(value, _) | StmtKind::For(_, value, _) => {
-                    self.bind_to(value, visit::stmt_patterns(stmt));
+                    self.propagate_origin(value, visit::stmt_patterns(stmt));
                 }
                 StmtKind::If(condition, yes, no) => {
-                    self.under(condition, |this| {
-                        this.block(yes);
-                        this.block(no);
+                    self.with_condition(condition, |this| {
+                        this.check_block(yes);
+                        this.check_block(no);
                     });
                     continue;
                 }
                 _ => {}
             }
-            visit::blocks(stmt).into_iter().for_each(|block| self.block(block));
+            for block in visit::blocks(stmt) {
+                self.check_block(block);
+            }
         }
     }
 
-    fn expr(&mut self, expr: &'s Expr) {
+    /// Checks the signers in `expr` and its subexpressions.
+    fn check_expr(&mut self, expr: &'s Expr) {
         match &expr.kind {
             ExprKind::If(condition, yes, no) => {
                 if let Some(signer) = checked_signer(condition, no) {
-                    self.signature(signer);
+                    self.check_signer(signer);
                 }
-                self.expr(condition);
-                self.under(condition, |this| {
-                    this.expr(yes);
-                    this.expr(no);
+                self.check_expr(condition);
+                self.with_condition(condition, |this| {
+                    this.check_expr(yes);
+                    this.check_expr(no);
                 });
             }
             ExprKind::And(a, b) | ExprKind::Or(a, b) => {
-                self.expr(a);
-                self.under(a, |this| this.expr(b));
+                self.check_expr(a);
+                self.with_condition(a, |this| this.check_expr(b));
             }
             ExprKind::Let(_, value, _) | ExprKind::Case(value, _) | ExprKind::Each(_, value, _) => {
-                self.expr(value);
-                self.bind_to(value, visit::patterns(expr));
-                visit::parts(expr).into_iter().skip(1).for_each(|part| self.expr(part));
+                self.check_expr(value);
+                self.propagate_origin(value, visit::patterns(expr));
+                for part in visit::parts(expr).into_iter().skip(1) {
+                    self.check_expr(part);
+                }
             }
             ExprKind::Fold(fold) => {
-                self.bind_to(&fold.list, vec![&fold.element, &fold.tail]);
-                visit::parts(expr).into_iter().for_each(|part| self.expr(part));
+                self.propagate_origin(&fold.list, vec![&fold.element, &fold.tail]);
+                for part in visit::parts(expr) {
+                    self.check_expr(part);
+                }
             }
-            _ => visit::parts(expr).into_iter().for_each(|part| self.expr(part)),
+            _ => {
+                for part in visit::parts(expr) {
+                    self.check_expr(part);
+                }
+            }
         }
     }
 
-    /// Reports the signature of a location, unless the location may be the process's own.
-    fn signature(&mut self, signer: &Expr) {
+    /// Reports an error for signing as `signer`, unless that location may be the process's own.
+    fn check_signer(&mut self, signer: &Expr) {
         let mentions = |condition: &Expr| {
             let mut found = false;
-            visit::each(condition, &mut |part| found |= part.is_same(signer));
+            visit::each_subexpr(condition, &mut |part| found |= part.is_same(signer));
             found
         };
         let is_placed =
-            |condition: &&Expr| visit::any(condition, &|kind| *kind == ExprKind::SelfLoc);
+            |condition: &&Expr| visit::any_subexpr(condition, &|kind| *kind == ExprKind::SelfLoc);
         let own_place = !self.known.iter().any(is_placed) && mentions(&self.machine.placement);
         if !self.is_outside(signer) || own_place || self.known.iter().any(|known| mentions(known)) {
             return;
         }
-        let from = match (&signer.kind, self.message.filter(|_| self.is_received(signer))) {
-            (_, Some(message)) => format!("a location from the message `{}`", message.name),
+        let from = match (&signer.kind, self.message) {
+            (_, Some(message)) if self.is_received(signer) => {
+                format!("a location from the message `{}`", message.name)
+            }
             (ExprKind::Param(id), _) if let Some(param) = self.system.params.get(id.index()) => {
                 format!("the parameter `{}`", param.name)
             }
@@ -175,7 +197,8 @@ impl<'s> Action<'s> {
     }
 }
 
-/// The location of a signature that is checked when the system runs.
+/// If `condition` and its else branch `otherwise` form the run-time check of a signer, returns the
+/// signer's location.
 fn checked_signer<'s>(condition: &'s Expr, otherwise: &Expr) -> Option<&'s Expr> {
     let ExprKind::Fault(Reason::Raised(text)) = &otherwise.kind else { return None };
     let ExprKind::Binary(_, _, signer) = &condition.kind else { return None };

@@ -1,8 +1,8 @@
 //! Lowers typed evml to message automata.
 //!
-//! Lowering is partial evaluation: it evaluates everything that does not depend on an event. These
-//! are its steps, each with what holds after it. Most can be left out without changing the meaning
-//! of the system (see [`Passes`]):
+//! Lowering is partial evaluation: it evaluates everything that does not depend on an event. The
+//! list gives its steps and the invariant after each. Most steps can be disabled without changing
+//! the meaning of the system (see [`Passes`]):
 //!
 //! 1. `program` reduces functions, tuples and class expressions, and `classes` builds a graph from
 //!    them. *After this* a machine is a graph of event classes in which equivalent classes are one
@@ -61,36 +61,37 @@ use program::place::Place;
 use program::signing;
 use program::types::Types;
 
-/// The optional passes of lowering, which make a system smaller or faster. Leaving out any of them
-/// does not change its meaning, which tests check.
+/// The optional passes of lowering, which make a system smaller or faster. Tests check that
+/// disabling any of them leaves the meaning of the system unchanged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Passes {
     /// Equivalent classes share one node.
     pub share: bool,
-    /// Equivalent classes, functions and spawned machines are shared between definitions, too.
-    /// Equal classes with memory always are.
+    /// Equivalent classes, functions and spawned machines are also shared between definitions.
+    /// Equal classes with memory are shared even without this pass.
     pub merge: bool,
     /// In an action, the base classes of other messages are empty.
     pub specialise: bool,
     /// States have a single value, unless several transitions may fire together.
     pub cardinality: bool,
-    /// A reset counts as one of these transitions where data folders require it: see
-    /// [`hir::Reset::counts_in_layout`].
+    /// A reset counts as a transition for the `cardinality` pass where the layout of existing data
+    /// directories requires it. See [`hir::Reset::counts_in_layout`].
     pub stored_layout: bool,
     /// Small functions are inlined.
     pub inline: bool,
-    /// No large definition is inlined, whatever its type. Lowering turns to this by itself if a
-    /// text unfolds out of proportion, so it is not among [`Self::ALL`].
+    /// No large definition is inlined, whatever its type. Lowering enables this automatically if a
+    /// specification expands too much, so it is not among [`Self::ALL`].
     pub outline: bool,
-    /// `take` and `drop` are primitives, and not the loops that the library defines. Generated Rust
-    /// needs this for slices. The provers know only the loops, so it is not among [`Self::ALL`].
+    /// `take` and `drop` become primitives instead of the loops that the library defines. Generated
+    /// Rust needs this for slices. The provers support only the loops, so this is not among
+    /// [`Self::ALL`].
     pub sublists: bool,
     /// Spawned machines whose classes have halted are removed.
     pub death: bool,
     /// The passes of [`evc_ir::simplify`].
     pub simplify: ir::simplify::Passes,
-    /// The verifier also runs after each of those, not only at the end, to name the pass that
-    /// breaks a rule.
+    /// The verifier runs after each simplification pass, and not only at the end, so that it can
+    /// name the pass that breaks a rule.
     pub verify: bool,
 }
 
@@ -110,7 +111,7 @@ impl Passes {
         verify: cfg!(debug_assertions),
     };
 
-    /// The passes for users: all, but with the verifier only at the end.
+    /// The default passes. All are enabled, but the verifier runs only at the end.
     const USUAL: Self = Self { verify: false, ..Self::ALL };
 
     /// The passes of [`lower_as_written`].
@@ -120,9 +121,9 @@ impl Passes {
         ..Self::USUAL
     };
 
-    /// The passes for proofs. A mistake in the keys for sharing must not turn a claim into the code
-    /// that it speaks of, or affect both sides of a comparison. The provers know a fold by the
-    /// elements of its list, so that list has to stay as the text has it.
+    /// The passes for proofs. Merging is off, so that a bug in the sharing keys cannot identify a
+    /// claim with the code that it is about, or affect both sides of a comparison. The provers
+    /// recognise a fold by the elements of its list, so that list must stay as it is written.
     pub const FOR_PROOFS: Self = Self {
         merge: false,
         stored_layout: false,
@@ -146,13 +147,13 @@ impl Passes {
     };
 }
 
-/// The stack for the deepest program that lowering accepts, in bytes, and the minimum size to use
-/// if that much is not available.
+/// The stack size in bytes for the deepest program that lowering accepts, and the minimum size to
+/// use if that much is not available.
 const STACK: (usize, usize) = (1 << 30, 1 << 26);
 
 /// Lowers a specification that has a main class and no errors.
 ///
-/// `file` is the name that faults and generated code refer to, without directories.
+/// `file` is the file name, without directories, that run-time errors and generated code refer to.
 ///
 /// # Errors
 /// Diagnostics for valid constructs that this version cannot compile.
@@ -165,11 +166,11 @@ pub fn lower(hir: &Hir, file: &str) -> Result<System, Vec<Diagnostic>> {
 /// # Errors
 /// As [`lower`].
 pub fn lower_with(hir: &Hir, file: &str, passes: &Passes) -> Result<System, Vec<Diagnostic>> {
-    lower_all(hir, file, passes, Extras::default()).map(|(system, _)| system)
+    lower_with_extras(hir, file, passes, Extras::default()).map(|(system, _)| system)
 }
 
-/// Like [`lower`], but keeps the functions and the definitions that deal with some records, as
-/// [`evc_ir::in_place`] needs them. A record is given by the names of its fields.
+/// Like [`lower`], but preserves the functions and definitions that work on `records`, because
+/// [`evc_ir::in_place`] needs them. Each record is given by its field names.
 ///
 /// # Errors
 /// As [`lower`].
@@ -179,10 +180,10 @@ pub fn lower_as_written(
     records: &[Vec<SmolStr>],
 ) -> Result<System, Vec<Diagnostic>> {
     let extras = Extras { kept: records, ..Extras::default() };
-    lower_all(hir, file, &Passes::AS_WRITTEN, extras).map(|(system, _)| system)
+    lower_with_extras(hir, file, &Passes::AS_WRITTEN, extras).map(|(system, _)| system)
 }
 
-/// The wishes of a caller beside the main class.
+/// What a caller wants lowered or preserved in addition to the main class.
 #[derive(Clone, Copy, Default)]
 struct Extras<'a> {
     observed: &'a [Observation<'a>],
@@ -191,8 +192,9 @@ struct Extras<'a> {
     kept: &'a [Vec<SmolStr>],
 }
 
-/// Lowers a specification with observations and further functions, whose ids it also returns.
-fn lower_all(
+/// Lowers a specification together with `extras`, and also returns the ids of the extra functions.
+/// If the specification expands too much, retries with large definitions outlined.
+fn lower_with_extras(
     hir: &Hir,
     file: &str,
     passes: &Passes,
@@ -202,28 +204,32 @@ fn lower_all(
     let (most, least) = STACK;
     evc_base::stack::within(most, least, |bytes| {
         let share = (bytes / (most / 100)) as u32;
-        let attempt =
-            |passes, parts| lower_here(hir, file, passes, extras, Budget::new(parts, share));
+        let attempt = |passes, parts| {
+            lower_within_budget(hir, file, passes, extras, Budget::new(parts, share))
+        };
         let outlining = Passes { outline: true, ..*passes };
         // Proofs and the reductions of searches depend on inlined code.
         let is_for_claims = !extras.observed.is_empty() || !passes.merge;
-        let parts = if is_for_claims { PARTS_MAX } else { budget::in_proportion(hir) };
+        let parts = if is_for_claims { PARTS_MAX } else { budget::proportional_parts_limit(hir) };
         let refused = match attempt(passes, parts) {
             Err(found) if found.iter().all(|it| it.code == codes::NOT_YET) => found,
             result => return result,
         };
         match attempt(&outlining, PARTS_MAX) {
             outlined if parts == PARTS_MAX => outlined.or(Err(refused)),
-            // With kept records, the caller compares the layouts.
+            // If records are kept, the caller compares the layouts itself.
             Ok(outlined) if !extras.kept.is_empty() => Ok(outlined),
             Ok(outlined) if !outlining::may_change_layout(&outlined.0) => Ok(outlined),
-            // Data folders have the layout of the inlined system, if there is one.
+            // Data directories use the layout of the inlined system, so prefer that system if it
+            // can be built.
             outlined => attempt(passes, PARTS_MAX).or_else(|refused| outlined.or(Err(refused))),
         }
     })
 }
 
-fn lower_here(
+/// Makes one attempt at lowering within `budget`, on the current stack, and runs the IR passes and
+/// checks on the result.
+fn lower_within_budget(
     hir: &Hir,
     file: &str,
     passes: &Passes,
@@ -232,28 +238,29 @@ fn lower_here(
 ) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
     let Some(main) = &hir.main else {
         let start = Span::new(evc_base::FileId(0), 0, 0);
-        return Err(vec![no_main(start)]);
+        return Err(vec![no_main_error(start)]);
     };
     let mut lowering = Lowering::new(hir, main.span, passes, extras.observed, budget);
     lowering.kept = extras.kept;
-    let root = match (lowering.root(main), lowering.diagnostics.is_empty()) {
+    let root = match (lowering.build_root_machine(main), lowering.diagnostics.is_empty()) {
         (Ok(root), true) => root,
         (Ok(_) | Err(Abort), _) => return Err(lowering.diagnostics),
     };
-    let Ok(functions) = lowering.further_functions(extras.functions) else {
+    let Ok(functions) = lowering.lower_extra_functions(extras.functions) else {
         return Err(lowering.diagnostics);
     };
-    let name = hir.name.clone().unwrap_or_else(|| stem(file));
-    let mut system = match lowering.system(name, file, root) {
+    let name = hir.name.clone().unwrap_or_else(|| file_stem(file));
+    let mut system = match lowering.build_system(name, file, root) {
         Ok(system) => system,
         Err(Abort) => return Err(lowering.diagnostics),
     };
-    ir::reveal::reveal(&mut system);
-    ir::locals::separate(&mut system);
+    ir::reveal::reveal_abstract_types(&mut system);
+    ir::locals::make_bindings_unique(&mut system);
     if cfg!(debug_assertions) {
         assert_well_formed(&system, "lowering");
     }
-    let refused = [foreign::signatures(&system), volatile::inside_local(&system)].concat();
+    let refused =
+        [foreign::check_signers(&system), volatile::check_volatile_in_local(&system)].concat();
     if !refused.is_empty() {
         return Err(refused);
     }
@@ -263,28 +270,29 @@ fn lower_here(
             assert_well_formed(&system, &format!("the pass `{}`", pass.name));
         }
     }
-    let refused = carries::check(hir, &mut system);
+    let refused = carries::check_carries(hir, &mut system);
     assert_well_formed(&system, "lowering and its passes");
     if refused.is_empty() { Ok((system, functions)) } else { Err(refused) }
 }
 
-/// The diagnostic for a program without a main class.
-pub fn no_main(span: Span) -> Diagnostic {
+/// Returns the error for a specification without a main class.
+pub fn no_main_error(span: Span) -> Diagnostic {
     Diagnostic::error(codes::NO_MAIN, span, "there is no `main` to run")
         .here("this file declares no main class")
         .help("end the file with `main X @ locations`, where `X` produces instructions")
 }
 
-fn stem(file: &str) -> SmolStr {
+/// Returns the part of `file` before its first dot.
+fn file_stem(file: &str) -> SmolStr {
     file.split_once('.').map_or(file, |(stem, _)| stem).into()
 }
 
 /// Panics if a system is not well formed after the step that `after` names.
 fn assert_well_formed(system: &System, after: &str) {
-    ir::verify::insist(ir::verify::verify(system), system, after);
+    ir::verify::panic_on_violations(ir::verify::verify(system), system, after);
 }
 
-/// An error has been reported, and this part of the program cannot be lowered.
+/// Signals that an error has been reported, and that this part of the program cannot be lowered.
 #[derive(Clone, Copy, Debug)]
 struct Abort;
 
@@ -324,11 +332,12 @@ struct Lowering<'a> {
     scopes: Vec<Scope<'a>>,
     /// The locals of the action, initial value or function under construction.
     action: ActionBuilder,
-    /// Whether bound values become constant variables, because there is no event.
+    /// Whether bound values become constant variables of the machine. This is the case outside any
+    /// event.
     constants: bool,
     /// The free variables of expressions, by their addresses.
     free: BTreeMap<usize, Rc<[hir::LocalId]>>,
-    /// For each definition, the events that concern the class that it returns.
+    /// For each definition, the events that can affect the class that it returns.
     concerns: OfDefinitions,
     /// The remaining budget for unfolding.
     budget: Budget,
@@ -373,29 +382,34 @@ impl<'a> Lowering<'a> {
             budget,
             main_span,
             place: Place::new(hir, main_span),
-            own: signing::itself(main_span),
+            own: signing::own_location_expr(main_span),
             signing: BTreeMap::new(),
         }
     }
 
-    /// Reports something that this version does not compile.
-    fn not_yet<T>(&mut self, span: Span, what: &str) -> Lowered<T> {
-        Err(self.mistaken(span, what))
+    /// Reports that this version cannot compile `what`, and returns `Err`.
+    fn fail_unsupported<T>(&mut self, span: Span, what: &str) -> Lowered<T> {
+        Err(self.report_unsupported(span, what))
     }
 
-    /// Reports something that no valid program contains.
-    fn mistaken(&mut self, span: Span, what: &str) -> Abort {
+    /// Reports that `what` cannot be compiled, and returns the `Abort`. Callers use it directly for
+    /// constructs that no valid program contains.
+    fn report_unsupported(&mut self, span: Span, what: &str) -> Abort {
         let title = format!("this version cannot compile {what}");
         self.diagnostics.push(
-            Diagnostic::error(codes::NOT_YET, self.found_at(span), title)
+            Diagnostic::error(codes::NOT_YET, self.diagnostic_span(span), title)
                 .here("part of the language, but not supported yet")
                 .help("`evc explain EV0090` lists what is missing"),
         );
         Abort
     }
 
-    /// Evaluates something without changing the code under construction.
-    fn aside<T>(&mut self, compute: impl FnOnce(&mut Self) -> Lowered<T>) -> Lowered<T> {
+    /// Runs `compute` with a temporary action builder, so that the code under construction is
+    /// unchanged.
+    fn with_temporary_action<T>(
+        &mut self,
+        compute: impl FnOnce(&mut Self) -> Lowered<T>,
+    ) -> Lowered<T> {
         let constants = std::mem::replace(&mut self.constants, false);
         let action = std::mem::take(&mut self.action);
         let result = compute(self);
@@ -403,15 +417,17 @@ impl<'a> Lowering<'a> {
         result
     }
 
-    fn system(&mut self, name: SmolStr, file: &str, root: MachineId) -> Lowered<System> {
-        let params = self.params();
-        let mut messages = self.messages()?;
-        messages.extend(self.observations()?);
-        // A class that is only observed takes over no state.
-        let carries = if self.observed.is_empty() { self.carries()? } else { Vec::new() };
+    /// Assembles the IR system from the lowered machines, functions and types. `root` is the
+    /// machine of the main class.
+    fn build_system(&mut self, name: SmolStr, file: &str, root: MachineId) -> Lowered<System> {
+        let params = self.lower_params();
+        let mut messages = self.lower_messages()?;
+        messages.extend(self.observation_messages()?);
+        // A system that is lowered only for observation migrates no state.
+        let carries = if self.observed.is_empty() { self.lower_carries()? } else { Vec::new() };
         let machines = std::mem::take(&mut self.machines);
         let records = std::mem::take(&mut self.types.records);
-        let aliases = self.aliases();
+        let aliases = self.lower_aliases();
         Ok(System {
             name,
             file: file.into(),
@@ -421,18 +437,19 @@ impl<'a> Lowering<'a> {
             constants: std::mem::take(&mut self.named_constants),
             params,
             messages,
-            functions: self.functions.take(),
+            functions: self.functions.take_all(),
             machines: machines.into_iter().filter_map(|(_, machine)| machine).collect(),
             root,
             carries,
             procedures: Vec::new(),
             firsts: std::mem::take(&mut self.firsts),
-            definitions: self.definitions(),
+            definitions: self.list_definitions(),
             version: 0,
         })
     }
 
-    fn params(&mut self) -> Vec<ir::Param> {
+    /// Converts the value parameters to IR.
+    fn lower_params(&mut self) -> Vec<ir::Param> {
         let hir = self.hir;
         let mut params = Vec::new();
         for (index, param) in hir.params.iter().enumerate() {
@@ -445,7 +462,9 @@ impl<'a> Lowering<'a> {
         params
     }
 
-    fn messages(&mut self) -> Lowered<Vec<ir::Message>> {
+    /// Converts the message declarations to IR, with unique names. Fails if a message contains
+    /// functions.
+    fn lower_messages(&mut self) -> Lowered<Vec<ir::Message>> {
         let hir = self.hir;
         // Included specifications may have parameters of the same names.
         let mut names = Names::default();
@@ -457,9 +476,9 @@ impl<'a> Lowering<'a> {
                 hir::Direction::Output => ir::Direction::Output,
                 hir::Direction::Action => ir::Direction::Action,
             };
-            let ty = self.ty(message.ty, &Default::default());
+            let ty = self.lower_type(message.ty, &Default::default());
             if !ty.is_data() {
-                return self.not_yet(message.span, "a message that holds functions");
+                return self.fail_unsupported(message.span, "a message that holds functions");
             }
             let header = match &message.header {
                 hir::Header::Literal(tokens) => ir::Header::Literal(tokens.clone()),
@@ -468,14 +487,14 @@ impl<'a> Lowering<'a> {
                 }
             };
             messages.push(ir::Message {
-                name: names.take(message.name.clone()),
+                name: names.reserve_unique(message.name.clone()),
                 direction,
                 header,
                 ty,
                 is_input: direction == ir::Direction::Input || message.input_of.contains(&None),
-                has_range: hir.has_range(hir::MessageId(index as u32)),
+                has_range: hir.has_delay_range(hir::MessageId(index as u32)),
                 is_deadline: hir.is_deadline(hir::MessageId(index as u32)),
-                naturals: naturals::declared_type(hir, message.ty),
+                naturals: naturals::describe_type_with_nat(hir, message.ty),
                 doc: message.doc.clone(),
                 span: message.span,
             });
@@ -483,7 +502,7 @@ impl<'a> Lowering<'a> {
         Ok(messages)
     }
 
-    /// The header of a message as a list of tokens.
+    /// Returns an expression for the header of the message `id`, which is a list of tokens.
     fn header_expr(&mut self, id: hir::MessageId) -> Lowered<Expr> {
         let hir = self.hir;
         let span = self.hir[id].span;
@@ -496,13 +515,13 @@ impl<'a> Lowering<'a> {
             }
             hir::Header::Computed(expr) => {
                 let outer = std::mem::take(&mut self.action);
-                let body = self.closed_expr(expr, &Default::default());
+                let body = self.eval_to_closed_expr(expr, &Default::default());
                 let locals = std::mem::replace(&mut self.action, outer).locals;
                 let body = body?;
-                if !ir::locals::binds(&body) {
+                if !ir::locals::binds_any_local(&body) {
                     return Ok(body);
                 }
-                // A header has no locals of its own.
+                // A header cannot bind locals, so the expression moves into a function.
                 let name = "header".into();
                 let function = ir::Function {
                     name,

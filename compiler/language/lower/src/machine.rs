@@ -8,12 +8,12 @@ use evc_ir::hints::SpawnHint;
 use evc_ir::{self as ir, Expr, ExprKind, GroupId, MachineId, Ty, VarId};
 use smol_str::SmolStr;
 
-use crate::classes::constants::computed;
+use crate::classes::constants::evaluate_and_discard;
 use crate::classes::halting::Time;
 use crate::classes::plan::Plan;
 use crate::classes::scope::{Scope, Slot};
 use crate::classes::{Form, Node, NodeId};
-use crate::conditions::{both, distinct, implies, is, not, truth};
+use crate::conditions::{bool_literal, conjoin, dedup_disjuncts, implies, is_bool_literal, not};
 use crate::names::Names;
 use crate::program::capture::{Capture, Target};
 use crate::program::key::{MachineKey, RunTime};
@@ -31,39 +31,40 @@ pub(crate) struct Spawner {
 }
 
 impl<'a> Lowering<'a> {
-    /// The machine under construction.
+    /// Returns the machine under construction.
     pub(crate) fn scope(&mut self) -> &mut Scope<'a> {
         self.scopes.last_mut().expect("classes are only met inside a machine")
     }
 
-    /// The name of the definition that an expression belongs to.
+    /// Returns the name of the definition that `env` belongs to, or `otherwise` if there is none.
     pub(crate) fn owner_name(&self, env: &Env<'a>, otherwise: &str) -> SmolStr {
         env.owner.map_or_else(|| otherwise.into(), |def| self.hir[def].declared_name().into())
     }
 
-    /// The type of the bag of values that a group yields.
-    pub(crate) fn yielded(&mut self, group: GroupId) -> Ty {
+    /// Returns the type of the bag of values that `group` yields.
+    pub(crate) fn yielded_bag_ty(&mut self, group: GroupId) -> Ty {
         let ty = self.scope().yielded.get(&group).cloned().flatten();
         Ty::Bag(ty.unwrap_or(Ty::Unit).into())
     }
 
-    /// The machine of the main class.
-    pub(crate) fn root(&mut self, main: &'a hir::Expr) -> Lowered<MachineId> {
+    /// Builds the machine for the main class `main`.
+    pub(crate) fn build_root_machine(&mut self, main: &'a hir::Expr) -> Lowered<MachineId> {
         let name = self.hir.name.clone().unwrap_or_else(|| "main".into());
-        let id = self.reserve(name.clone());
-        let build = |this: &mut Self| this.class(main, &Default::default());
-        self.machine(id, name, Scope::new(Vec::new(), None), main.span, build)?;
+        let id = self.reserve_machine(name.clone());
+        let build = |this: &mut Self| this.lower_class(main, &Default::default());
+        self.build_machine(id, name, Scope::new(Vec::new(), None), main.span, build)?;
         Ok(id)
     }
 
     /// Reserves the name and id of a machine.
-    fn reserve(&mut self, name: SmolStr) -> MachineId {
-        self.machines.push((self.machine_names.take(name), None));
+    fn reserve_machine(&mut self, name: SmolStr) -> MachineId {
+        self.machines.push((self.machine_names.reserve_unique(name), None));
         MachineId(self.machines.len() as u32 - 1)
     }
 
-    /// The machine for a spawned class, and its arguments.
-    pub(crate) fn spawned(
+    /// Returns the machine for the spawned `class` and the captured values to pass as its
+    /// arguments. Builds the machine unless an equivalent one exists.
+    pub(crate) fn machine_for_spawn(
         &mut self,
         class: &ClassValue<'a>,
         spawner: &Spawner,
@@ -71,18 +72,19 @@ impl<'a> Lowering<'a> {
         let target = if spawner.at.is_some() { Target::Elsewhere } else { Target::Machine };
         let mut capture = Capture::new(target);
         let inside = self.capture_class(class, &mut capture);
-        let signs = self.class_signs(class);
-        let own = self.captured_own(signs, &mut capture);
+        let signs = self.class_may_sign(class);
+        let own = self.capture_own_location(signs, &mut capture);
         let key = MachineKey {
             class: self.node_key(&inside),
             yields: self.scope().yielded.get(&spawner.group).cloned().flatten(),
             skips: spawner.skips,
-            own: own.as_ref().map(RunTime::of),
+            own: own.as_ref().map(RunTime::from_expr),
         };
-        // The machine is built from the key, so that the key cannot lack one of these.
+        // Read these values from the key, so that the machine cannot depend on anything that the
+        // key lacks.
         let yields = key.yields.clone();
         let skips = key.skips;
-        let own = self.own_inside(key.own.as_ref());
+        let own = self.own_location_from_key(key.own.as_ref());
         let (code, env) = class.code();
         let slots = capture.args.iter().zip(capture.part_names());
         let slots = slots.map(|((name, arg), part)| {
@@ -91,22 +93,23 @@ impl<'a> Lowering<'a> {
         let scope = Scope::new(slots.collect(), yields);
         let args = capture.args.into_iter().map(|(_, arg)| arg).collect();
         let known = self.spawned.get(&key).copied();
-        let id = known.unwrap_or_else(|| self.reserve(self.owner_name(env, ANONYMOUS)));
+        let id = known.unwrap_or_else(|| self.reserve_machine(self.owner_name(env, ANONYMOUS)));
         let hint = SpawnHint { class: code.span, machine: id, captures: capture.captured };
         self.scope().group_mut(spawner.group).hints.add_spawn(hint);
         if known.is_some() {
             return Ok((id, args));
         }
         self.spawned.insert(key, id);
-        self.with_own(own, |this| {
-            this.machine(id, this.class_name(env), scope, code.span, |this| {
-                let root = this.node(&inside, code.span)?;
+        self.with_own_location(own, |this| {
+            this.build_machine(id, this.class_name(env), scope, code.span, |this| {
+                let root = this.node_for_class(&inside, code.span)?;
                 let node = this.scope().get(root);
                 let ty = node.ty.clone();
                 let span = node.span;
-                Ok(match skips {
-                    true => this.scope().push(Node { form: Form::Skip(root), ty, span }),
-                    false => root,
+                Ok(if skips {
+                    this.scope().add_node(Node { form: Form::Skip(root), ty, span })
+                } else {
+                    root
                 })
             })
         })?;
@@ -114,7 +117,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// Builds a machine for the class that `build` returns.
-    fn machine(
+    fn build_machine(
         &mut self,
         id: MachineId,
         class: SmolStr,
@@ -125,7 +128,7 @@ impl<'a> Lowering<'a> {
         self.scopes.push(scope);
         let action = std::mem::take(&mut self.action);
         let constants = std::mem::replace(&mut self.constants, true);
-        let made = build(self).and_then(|root| self.finished(root, span));
+        let made = build(self).and_then(|root| self.finish_machine(root, span));
         (self.action, self.constants) = (action, constants);
         self.scopes.pop();
         let made = made?;
@@ -135,27 +138,27 @@ impl<'a> Lowering<'a> {
         Ok(())
     }
 
-    /// Completes a machine whose class graph is complete.
-    fn finished(&mut self, mut root: NodeId, span: Span) -> Lowered<ir::Machine> {
-        let mut conditions = truth(true, span);
+    /// Generates the actions, placement and variables of a machine whose class graph is complete.
+    fn finish_machine(&mut self, mut root: NodeId, span: Span) -> Lowered<ir::Machine> {
+        let mut conditions = bool_literal(true, span);
         // Conditions that hold wherever the machine exists need no test in it. Observed classes
         // also exist elsewhere.
         while !self.is_observing()
             && let Form::Guard(condition, inner) = &self.scope().get(root).form
         {
-            conditions = both(conditions, condition.clone());
+            conditions = conjoin(conditions, condition.clone());
             root = *inner;
         }
-        root = self.remembering(root, &conditions)?;
-        root = self.observing(root)?;
-        let absent = self.halted(root, Time::Start, &BTreeSet::new());
-        let placement = both(conditions.clone(), not(absent));
+        root = self.add_offer_memories(root, &conditions)?;
+        root = self.add_observed_classes(root)?;
+        let absent = self.halting_condition(root, Time::Start, &BTreeSet::new());
+        let placement = conjoin(conditions.clone(), not(absent));
         let start = std::mem::take(&mut self.action);
         self.constants = false;
-        let (actions, plan) = self.actions(root, &placement)?;
+        let (actions, plan) = self.build_actions(root, &placement)?;
         self.action = start;
-        let placement = self.placement(placement, &conditions, &plan);
-        let vars = self.vars(&plan)?;
+        let placement = self.build_placement(placement, &conditions, &plan);
+        let vars = self.build_state_vars(&plan)?;
         let scope = self.scope();
         let locals = Vec::new();
         let groups = std::mem::take(&mut scope.groups);
@@ -175,36 +178,36 @@ impl<'a> Lowering<'a> {
         Ok(machine)
     }
 
-    /// The condition under which the machine exists. If the condition can be false, the result also
-    /// evaluates the expressions that may fault and must be evaluated in any case. These are the
-    /// constant values of classes and, for the root, the initial states of all classes that exist
-    /// at the location (`guard` holds for all these classes).
-    fn placement(&mut self, condition: Expr, guard: &Expr, plan: &Plan) -> Expr {
+    /// Returns the expression that decides whether the machine exists at a location: `condition`,
+    /// preceded by the expressions that may fail and must be evaluated even if it is false. These
+    /// are the constant values of classes and, for the root machine, the initial states of all
+    /// classes that exist at the location. `guard` holds for all those classes.
+    fn build_placement(&mut self, condition: Expr, guard: &Expr, plan: &Plan) -> Expr {
         let installation = std::mem::take(&mut self.scope().installation).into_iter();
-        let first =
-            installation.map(|(expr, given)| computed(expr, given.into_iter().reduce(both)));
+        let first = installation
+            .map(|(expr, given)| evaluate_and_discard(expr, given.into_iter().reduce(conjoin)));
         let mut first: Vec<_> = first.collect();
         let is_root = self.scopes.len() == 1;
-        if !is(&condition, true) {
+        if !is_bool_literal(&condition, true) {
             let slots = self.scope().slots.iter().enumerate();
             let slots: Vec<_> =
                 slots.map(|(index, slot)| (VarId(index as u32), slot.clone())).collect();
             for (id, slot) in slots {
                 let Some(init) = slot.init.filter(Expr::may_fault) else { continue };
                 if !slot.is_state {
-                    let given = slot.given.into_iter().reduce(both);
+                    let given = slot.given.into_iter().reduce(conjoin);
                     match given {
                         // It is computed together with the variables.
                         Some(given) if implies(&given, &condition) => {}
-                        given => first.push(computed(init, given)),
+                        given => first.push(evaluate_and_discard(init, given)),
                     }
                     continue;
                 }
                 let needed =
-                    plan.guards.get(&id).cloned().unwrap_or_else(|| truth(true, init.span));
-                let needed = both(guard.clone(), needed);
+                    plan.guards.get(&id).cloned().unwrap_or_else(|| bool_literal(true, init.span));
+                let needed = conjoin(guard.clone(), needed);
                 if is_root && !implies(&needed, &condition) {
-                    first.push(computed(init, Some(needed)));
+                    first.push(evaluate_and_discard(init, Some(needed)));
                 }
             }
         }
@@ -214,10 +217,11 @@ impl<'a> Lowering<'a> {
             Expr::new(kind, Ty::Bool, span)
         });
         self.inline_constants(&mut placement);
-        distinct(placement)
+        dedup_disjuncts(placement)
     }
 
-    /// Replaces variables in a condition that is evaluated before they exist.
+    /// Replaces the variables in `expr` by their initial values, because the condition is evaluated
+    /// before the variables exist.
     fn inline_constants(&mut self, expr: &mut Expr) {
         while let ExprKind::When(id) = expr.kind {
             let Some(init) = self.scope().slot(id).init.clone() else { break };
@@ -228,16 +232,17 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The state variables.
-    fn vars(&mut self, plan: &Plan) -> Lowered<Vec<ir::StateVar>> {
+    /// Converts the slots of the machine under construction to IR state variables with unique
+    /// names.
+    fn build_state_vars(&mut self, plan: &Plan) -> Lowered<Vec<ir::StateVar>> {
         let guards: Vec<_> = (0..self.scope().slots.len() as u32)
-            .map(|index| self.computed_where(VarId(index), plan))
+            .map(|index| self.initialiser_guard(VarId(index), plan))
             .collect();
         let slots = std::mem::take(&mut self.scope().slots);
         let mut vars = Vec::new();
         let mut names = Names::default();
         for ((slot, guard), id) in slots.into_iter().zip(guards).zip(0..) {
-            let init = slot.init.map(|init| self.guarded(init, guard.as_ref()));
+            let init = slot.init.map(|init| self.guard_initialiser(init, guard.as_ref()));
             let (init, ty) = match (init, slot.is_bag) {
                 (Some(init), true) => {
                     let ty = Ty::Bag(slot.ty.into());
@@ -247,7 +252,7 @@ impl<'a> Lowering<'a> {
                 (init, _) => (init, slot.ty),
             };
             vars.push(ir::StateVar {
-                name: names.take(slot.name),
+                name: names.reserve_unique(slot.name),
                 parts: slot.parts,
                 fields: Vec::new(),
                 ty,
@@ -260,22 +265,23 @@ impl<'a> Lowering<'a> {
         Ok(vars)
     }
 
-    /// The condition under which the initial value of a variable is computed; `None` if always. A
-    /// variable that stores a condition on the location may come after the variables that depend on
-    /// it, so it is replaced by its value.
-    fn computed_where(&mut self, id: VarId, plan: &Plan) -> Option<Expr> {
-        let given = self.scope().slot(id).given.iter().cloned().reduce(both);
+    /// Returns the condition under which the initial value of the variable `id` is computed, or
+    /// `None` if it always is. Variables in the condition are replaced by their values, because
+    /// they may be initialised after `id`.
+    fn initialiser_guard(&mut self, id: VarId, plan: &Plan) -> Option<Expr> {
+        let given = self.scope().slot(id).given.iter().cloned().reduce(conjoin);
         let mut guard = plan.guards.get(&id).cloned().or(given)?;
-        plan.forget(&mut guard, &[]);
+        plan.simplify_condition(&mut guard, &[]);
         self.inline_constants(&mut guard);
         Some(guard)
     }
 
-    /// An initial value that is computed only if its class exists.
-    fn guarded(&mut self, init: Expr, guard: Option<&Expr>) -> Expr {
+    /// If `init` may fail at run time, wraps it as `if guard then init else placeholder`, so that
+    /// it is computed only where its class exists.
+    fn guard_initialiser(&mut self, init: Expr, guard: Option<&Expr>) -> Expr {
         match guard {
-            Some(guard) if init.may_fault() && !is(guard, true) => {
-                match self.unused(&init.ty, init.span, &mut Vec::new()) {
+            Some(guard) if init.may_fault() && !is_bool_literal(guard, true) => {
+                match self.placeholder_value(&init.ty, init.span, &mut Vec::new()) {
                     Some(unused) => {
                         let ty = init.ty.clone();
                         let span = init.span;
@@ -289,9 +295,9 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Any value of a type, for a variable that is never read; `None` if there is no way to
-    /// construct one. `within` lists the data types that enclose `ty`.
-    fn unused(&self, ty: &Ty, span: Span, within: &mut Vec<SmolStr>) -> Option<Expr> {
+    /// Returns an arbitrary value of type `ty` for a variable that is never read, or `None` if none
+    /// can be constructed. `within` lists the data types that enclose `ty`.
+    fn placeholder_value(&self, ty: &Ty, span: Span, within: &mut Vec<SmolStr>) -> Option<Expr> {
         let kind = match ty {
             Ty::Unit => ExprKind::Unit,
             Ty::Bool => ExprKind::Bool(false),
@@ -301,23 +307,26 @@ impl<'a> Lowering<'a> {
             Ty::Tok => ExprKind::Tok("unused".into()),
             Ty::Loc => ExprKind::SelfLoc,
             Ty::Tuple(types) | Ty::Record(_, types) => ExprKind::Tuple(
-                types.iter().map(|ty| self.unused(ty, span, within)).collect::<Option<_>>()?,
+                types
+                    .iter()
+                    .map(|ty| self.placeholder_value(ty, span, within))
+                    .collect::<Option<_>>()?,
             ),
             Ty::List(_) => ExprKind::List(Vec::new()),
             Ty::Bag(_) => ExprKind::Bag(Vec::new()),
             Ty::Map(..) => ExprKind::Primitive(ir::Primitive::MapEmpty, Vec::new()),
-            Ty::Sum(left, right) => match self.unused(left, span, within) {
+            Ty::Sum(left, right) => match self.placeholder_value(left, span, within) {
                 Some(left) => ExprKind::Inl(left.into()),
-                None => ExprKind::Inr(self.unused(right, span, within)?.into()),
+                None => ExprKind::Inr(self.placeholder_value(right, span, within)?.into()),
             },
             Ty::Function(_, to) => {
-                ExprKind::Lambda(ir::Pat::Wild, self.unused(to, span, within)?.into())
+                ExprKind::Lambda(ir::Pat::Wild, self.placeholder_value(to, span, within)?.into())
             }
             Ty::Signed(content) => {
                 let signer = Expr::new(ExprKind::SelfLoc, Ty::Loc, span);
                 ExprKind::Primitive(
                     ir::Primitive::Sign,
-                    vec![signer, self.unused(content, span, within)?],
+                    vec![signer, self.placeholder_value(content, span, within)?],
                 )
             }
             Ty::Digest => {
@@ -328,12 +337,14 @@ impl<'a> Lowering<'a> {
                 let def = self.types.defs.iter().find(|def| def.name == *name)?;
                 let constructors = match &def.kind {
                     ir::TypeKind::Data(constructors) => constructors,
-                    ir::TypeKind::Abstract(shown) => return self.unused(shown, span, within),
+                    ir::TypeKind::Abstract(shown) => {
+                        return self.placeholder_value(shown, span, within);
+                    }
                     ir::TypeKind::Parameter => return None,
                 };
                 within.push(name.clone());
                 let mut made = constructors.iter().filter_map(|(constructor, ty)| {
-                    let argument = self.unused(ty, span, within)?;
+                    let argument = self.placeholder_value(ty, span, within)?;
                     Some(ExprKind::Data(constructor.clone(), argument.into()))
                 });
                 let made = made.next();

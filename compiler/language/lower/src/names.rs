@@ -4,13 +4,13 @@ use std::collections::BTreeMap;
 
 use smol_str::{SmolStr, format_smolstr};
 
-/// The names that are taken, each with the next number to try for a similar one.
+/// The names that are in use, each with the next numeric suffix to try for a duplicate.
 #[derive(Debug, Default)]
 pub(crate) struct Names(BTreeMap<SmolStr, u32>);
 
 impl Names {
-    /// Reserves a name. If it is taken, appends the first free number from 2 on.
-    pub fn take(&mut self, stem: SmolStr) -> SmolStr {
+    /// Reserves and returns a unique name: `stem`, or `stem` with the first free number from 2 on.
+    pub fn reserve_unique(&mut self, stem: SmolStr) -> SmolStr {
         let Some(mut number) = self.0.get(&stem).copied() else {
             self.0.insert(stem.clone(), 2);
             return stem;

@@ -18,10 +18,10 @@ use crate::actions::SharedBags;
 use crate::classes::halting::Time;
 use crate::classes::scope::{Scope, Slot};
 use crate::classes::{Form, Node, NodeId};
-use crate::conditions::is;
+use crate::conditions::is_bool_literal;
 use crate::program::builder::ActionBuilder;
 use crate::program::value::{Bound, Env, Value};
-use crate::{Block, Extras, Lowered, Lowering, Passes, lower_all};
+use crate::{Block, Extras, Lowered, Lowering, Passes, lower_with_extras};
 
 /// The first token of observations' headers. It contains a space, so no specification can use it.
 pub const HEADER: &str = "evc observed";
@@ -31,8 +31,8 @@ pub const HEADER: &str = "evc observed";
 pub struct Observation<'a> {
     /// An expression of a class type without free variables.
     pub class: &'a hir::Expr,
-    /// Whether to observe a `State` before the event instead of after it. If this is set, nothing
-    /// is observed for other classes.
+    /// Whether to observe a `State` before the event instead of after it. If this is set and the
+    /// class is not a `State`, nothing is observed.
     pub before: bool,
     /// The parts of its values to be observed. `()` replaces the other parts.
     pub selection: &'a Selection,
@@ -49,7 +49,7 @@ pub fn lower_observed(
     file: &str,
     observed: &[Observation<'_>],
 ) -> Result<System, Vec<Diagnostic>> {
-    lower_all(hir, file, &Passes::USUAL, Extras { observed, ..Extras::default() })
+    lower_with_extras(hir, file, &Passes::USUAL, Extras { observed, ..Extras::default() })
         .map(|(system, _)| system)
 }
 
@@ -58,14 +58,14 @@ pub fn lower_observed(
 pub struct Function {
     /// Its free variables, which are not generic.
     pub params: Vec<hir::LocalId>,
-    /// The expression. It says nothing of events.
+    /// The expression, which must not mention events.
     pub body: hir::Expr,
     /// The free variable that holds the location of the process, if the expression may sign values.
     pub own: Option<hir::LocalId>,
 }
 
-/// Like [`lower_observed`], for proofs: with further functions, whose ids it also returns.
-/// Different definitions share no function, and only those classes that have memory.
+/// Like [`lower_observed`], but for proofs. Also lowers `functions` and returns their ids.
+/// Different definitions share no functions, and share only the classes that have memory.
 ///
 /// # Errors
 /// As [`lower_observed`].
@@ -75,10 +75,10 @@ pub fn lower_with_functions(
     observed: &[Observation<'_>],
     functions: &[Function],
 ) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
-    lower_all(hir, file, &Passes::FOR_PROOFS, Extras { observed, functions, kept: &[] })
+    lower_with_extras(hir, file, &Passes::FOR_PROOFS, Extras { observed, functions, kept: &[] })
 }
 
-/// The way in which the pure functions of a system were lowered.
+/// The options with which the pure functions of a system were lowered.
 #[derive(Clone, Copy, Debug)]
 pub struct Method<'a> {
     /// The passes.
@@ -92,8 +92,8 @@ impl Method<'_> {
     pub const FOR_PROOFS: Self = Self { passes: Passes::FOR_PROOFS, kept: &[] };
 }
 
-/// Like [`lower_with_functions`] without observations, but by another method. The functions then
-/// have the same loops as those of a system that was lowered by that method.
+/// Like [`lower_with_functions`] without observations, but with the options of the given `Method`.
+/// The functions then have the same loops as those of a system that was lowered with these options.
 ///
 /// # Errors
 /// As [`crate::lower`].
@@ -104,23 +104,24 @@ pub fn lower_functions(
     Method { passes, kept }: Method<'_>,
 ) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
     let passes = Passes { merge: false, ..passes };
-    lower_all(hir, file, &passes, Extras { observed: &[], functions, kept })
+    lower_with_extras(hir, file, &passes, Extras { observed: &[], functions, kept })
 }
 
 impl<'a> Lowering<'a> {
-    /// Adds functions to the system, and returns their ids.
-    pub(crate) fn further_functions(
+    /// Adds the functions `all` to the system, and returns their ids.
+    pub(crate) fn lower_extra_functions(
         &mut self,
         all: &'a [Function],
     ) -> Lowered<Vec<ir::FunctionId>> {
         self.scopes.push(Scope::new(Vec::new(), None));
         let numbered = all.iter().zip(1..);
-        let ids = numbered.map(|(it, number)| self.further_function(it, number)).collect();
+        let ids = numbered.map(|(it, number)| self.lower_extra_function(it, number)).collect();
         self.scopes.pop();
         ids
     }
 
-    fn further_function(
+    /// Adds one extra function to the system, under the name `claim<number>`.
+    fn lower_extra_function(
         &mut self,
         Function { params, body, own }: &'a Function,
         number: usize,
@@ -130,7 +131,7 @@ impl<'a> Lowering<'a> {
         let mut typed = Vec::new();
         let mut signer = None;
         for (id, local) in params.iter().zip(0..) {
-            let ty = self.ty(self.hir[*id].scheme.ty, &env);
+            let ty = self.lower_type(self.hir[*id].scheme.ty, &env);
             let value = Expr::new(ExprKind::Local(ir::LocalId(local)), ty.clone(), span);
             if *own == Some(*id) {
                 signer = Some(value.clone());
@@ -138,13 +139,15 @@ impl<'a> Lowering<'a> {
             env.bind(*id, Bound::Value(Value::Dynamic(value)));
             typed.push((self.hir[*id].name.clone(), ty));
         }
-        let outer = std::mem::replace(&mut self.action, ActionBuilder::function(&typed));
-        let body =
-            self.with_own(signer, |this| this.closed(span, |this, out| this.eval(body, &env, out)));
+        let outer = std::mem::replace(&mut self.action, ActionBuilder::for_function(&typed));
+        let body = self.with_own_location(signer, |this| {
+            this.build_closed_expr(span, |this, out| this.eval(body, &env, out))
+        });
         let locals = std::mem::replace(&mut self.action, outer).locals;
         let params = params.len();
         Ok(self.add_function(ir::Function {
-            // A proof has thousands, so the search for a free name would take seconds.
+            // Number the names here: a proof has thousands of functions, so searching for a free
+            // name would take seconds.
             name: format_smolstr!("claim{number}"),
             params,
             locals,
@@ -161,26 +164,32 @@ impl<'a> Lowering<'a> {
         self.scopes.len() == 1 && !self.observed.is_empty()
     }
 
-    /// Combines the main class with the observed classes.
-    pub(crate) fn observing(&mut self, main: NodeId) -> Lowered<NodeId> {
+    /// Returns a node that combines the class `main` with the observed classes, or `main` if this
+    /// machine observes nothing.
+    pub(crate) fn add_observed_classes(&mut self, main: NodeId) -> Lowered<NodeId> {
         if !self.is_observing() {
             return Ok(main);
         }
         let mut classes = Vec::new();
         for observation in self.observed {
-            classes.push(self.class(observation.class, &Default::default())?);
+            classes.push(self.lower_class(observation.class, &Default::default())?);
         }
         let Node { ty, span, .. } = &*self.scope().get(main);
         let ty = ty.clone();
         let span = *span;
-        let can_halt = !is(&self.halted(main, Time::After, &BTreeSet::new()), false);
+        let can_halt =
+            !is_bool_literal(&self.halting_condition(main, Time::After, &BTreeSet::new()), false);
         let ended = can_halt && !self.hir.enables.is_empty();
-        let ended = ended.then(|| self.scope().add(Slot::flag("ended", span)));
-        Ok(self.scope().push(Node { form: Form::Observed(main, classes.into(), ended), ty, span }))
+        let ended = ended.then(|| self.scope().add_slot(Slot::flag("ended", span)));
+        Ok(self.scope().add_node(Node {
+            form: Form::Observed(main, classes.into(), ended),
+            ty,
+            span,
+        }))
     }
 
-    /// Sends the values of the observed classes at the event.
-    pub(crate) fn observe(
+    /// Emits code that sends the values of the observed classes at the event.
+    pub(crate) fn emit_observations(
         &mut self,
         root: NodeId,
         shared: &mut SharedBags<'_, 'a>,
@@ -191,17 +200,17 @@ impl<'a> Lowering<'a> {
         let classes: Rc<[NodeId]> = classes.clone();
         let declared = self.hir.messages.len();
         for (at, (id, observation)) in classes.iter().zip(self.observed).enumerate() {
-            let mut bag = self.emit(*id, shared, out)?;
+            let mut bag = self.emit_class(*id, shared, out)?;
             if observation.before {
                 self.evaluate_bag_for_faults(bag, out)?;
                 let node = self.scope().get(*id);
                 let Form::State(var, _) = &node.form else { continue };
-                bag = self.read(*var, ExprKind::When);
+                bag = self.read_state(*var, ExprKind::When);
             }
             let message = ir::MessageId((declared + at) as u32);
-            self.each_element(bag, out, &mut |this, value, out| {
+            self.emit_for_each(bag, out, &mut |this, value, out| {
                 let span = this.main_span;
-                let body = this.selected(value, observation.selection, out)?;
+                let body = this.project_selection(value, observation.selection, out)?;
                 let to = Expr::new(ExprKind::SelfLoc, Ty::Loc, span);
                 let kind = StmtKind::Send { delay: None, to, message, body, signed: false };
                 out.push(Stmt { kind, span });
@@ -211,8 +220,9 @@ impl<'a> Lowering<'a> {
         Ok(())
     }
 
-    /// The selected parts of a value, with `()` for all other parts.
-    fn selected(
+    /// Returns the parts of `value` that `selection` selects, with `()` in place of all other
+    /// parts.
+    fn project_selection(
         &mut self,
         value: Value<'a>,
         selection: &Selection,
@@ -220,30 +230,31 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Expr> {
         let span = self.main_span;
         match selection {
-            Selection::Whole => self.reify(value, span),
+            Selection::Whole => self.reify_value(value, span),
             Selection::Nothing => {
                 self.evaluate_for_faults(value, out);
                 Ok(Expr::new(ExprKind::Unit, Ty::Unit, span))
             }
             Selection::Fields(selections) => {
-                let record = self.reify(value, span)?;
-                let ty = selected_ty(&self.types.revealed(&record.ty), selection);
+                let record = self.reify_value(value, span)?;
+                let ty = selected_ty(&self.types.reveal_abstract(&record.ty), selection);
                 let fields =
-                    self.fields_of(Value::Dynamic(record), out).into_iter().zip(selections);
-                let fields = fields.map(|(value, selection)| self.selected(value, selection, out));
+                    self.record_fields(Value::Dynamic(record), out).into_iter().zip(selections);
+                let fields =
+                    fields.map(|(value, selection)| self.project_selection(value, selection, out));
                 Ok(Expr::new(ExprKind::Tuple(fields.collect::<Lowered<_>>()?), ty, span))
             }
         }
     }
 
-    /// The declarations of the messages for observations.
-    pub(crate) fn observations(&mut self) -> Lowered<Vec<ir::Message>> {
+    /// Returns the declarations of the messages that carry the observations.
+    pub(crate) fn observation_messages(&mut self) -> Lowered<Vec<ir::Message>> {
         let mut messages = Vec::new();
         for (at, observation) in self.observed.iter().enumerate() {
             let hir::Expr { ty, span, .. } = observation.class;
             let ty = self.element_ty(*ty, &Default::default());
             if !ty.is_data() {
-                return self.not_yet(*span, "the observation of functions");
+                return self.fail_unsupported(*span, "the observation of functions");
             }
             let number: SmolStr = format_smolstr!("{at}");
             messages.push(ir::Message {
@@ -263,7 +274,7 @@ impl<'a> Lowering<'a> {
     }
 }
 
-/// The type of the selected parts of a value.
+/// Returns `ty` with `Unit` in place of the parts that `selection` omits.
 fn selected_ty(ty: &Ty, selection: &Selection) -> Ty {
     match (selection, ty) {
         (Selection::Whole, _) => ty.clone(),

@@ -2,9 +2,9 @@
 //!
 //! `eval` reduces an expression to a `value`, `apply` applies functions to values, `matching`
 //! compiles `case`, and `library` implements the primitives. The rest becomes statements of the
-//! current action (`builder`, `bindings`) or a function of the system (`functions`). `key` says
-//! which classes and functions are lowered only once, and `kept` which stay as they are written.
-//! `outlining` keeps the system in proportion to the text.
+//! current action (`builder`, `bindings`) or a function of the system (`functions`). `key` decides
+//! which classes and functions are lowered only once, and `kept` decides which stay as they are
+//! written. `outlining` keeps the size of the system proportional to the specification.
 
 mod apply;
 mod bindings;
@@ -12,6 +12,7 @@ pub(crate) mod builder;
 pub(crate) mod capture;
 pub(crate) mod collections;
 mod components;
+mod destructuring;
 mod differences;
 mod equality;
 mod eval;

@@ -1,4 +1,4 @@
-//! Moves the last declarations of a tree to a tree of their own.
+//! Moves the last declarations of a HIR tree, which come from an included file, to a separate tree.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,6 +23,7 @@ pub(crate) struct Lengths {
 }
 
 impl Lengths {
+    /// Counts the declarations of each kind that `hir` has so far.
     pub(crate) fn of(hir: &Hir) -> Self {
         Self {
             type_defs: hir.type_defs.len(),
@@ -40,14 +41,14 @@ impl Lengths {
     }
 }
 
-/// Removes the declarations after `before`, which are those of an included text with its arguments,
-/// and returns them as a specification. The new specification has the parameters of the original
-/// tree, and the definitions on which the arguments depend. Its types remain in the original tree;
-/// its claims are dropped.
+/// Removes the declarations that were added to `hir` since `before`, which come from an included
+/// file and its arguments, and returns them as a separate specification. The new specification has
+/// the parameters of the original tree, and copies of the definitions that the arguments depend on.
+/// Its types remain in the original tree, and its claims are dropped.
 ///
 /// Also returns whether the new specification refers to messages of the original tree; it does not
 /// contain those messages.
-pub(crate) fn detach(
+pub(crate) fn detach_specification(
     hir: &mut Hir,
     before: &Lengths,
     name: Option<SmolStr>,
@@ -58,7 +59,7 @@ pub(crate) fn detach(
     hir.predicates.truncate(before.predicates);
     hir.carries.truncate(before.carries);
     let mut includes = hir.includes.split_off(before.includes);
-    // The first one is the text itself.
+    // The first include is that of the detached file itself.
     includes.drain(..includes.len().min(1));
     let mut spec = Hir {
         name,
@@ -80,7 +81,7 @@ pub(crate) fn detach(
     hir.type_defs.truncate(before.type_defs);
     hir.constants.truncate(before.constants);
     hir.locals.truncate(before.locals);
-    let needed = Needed::of(hir, &mut spec);
+    let needed = Needed::collect(hir, &mut spec);
     let numbers = Numbers::new(hir, before, &needed.defs);
     let library = hir.defs.iter().take(hir.library);
     let shared: Vec<_> = library.chain(needed.defs.iter().map(|id| &hir[*id])).cloned().collect();
@@ -89,27 +90,30 @@ pub(crate) fn detach(
     (spec, needed.messages.iter().any(|id| (id.0 as usize) < before.messages))
 }
 
-/// The declarations that the detached ones need, directly or through definitions.
+/// The definitions and messages that the detached declarations use, directly or indirectly.
 #[derive(Default)]
 struct Needed {
-    /// The definitions of the original tree, without those of the library.
+    /// The needed definitions of the original tree, excluding the library.
     defs: BTreeSet<DefId>,
     messages: BTreeSet<MessageId>,
 }
 
 impl Needed {
-    fn of(hir: &Hir, spec: &mut Hir) -> Self {
+    /// Collects the definitions of `hir` and the messages that `spec` uses, directly or indirectly.
+    fn collect(hir: &Hir, spec: &mut Hir) -> Self {
         let mut found = Self::default();
         let mut left = Vec::new();
-        each_expr(spec, &mut |root| found.read(hir, root, &mut left));
+        for_each_root_expr(spec, &mut |root| found.record_references(hir, root, &mut left));
         while let Some(id) = left.pop() {
-            found.read(hir, &hir[id].body, &mut left);
+            found.record_references(hir, &hir[id].body, &mut left);
         }
         found
     }
 
-    fn read(&mut self, hir: &Hir, root: &Expr, left: &mut Vec<DefId>) {
-        root.each(&mut |expr| match &expr.kind {
+    /// Records the definitions and messages that `root` refers to, and pushes each newly found
+    /// definition onto `left`.
+    fn record_references(&mut self, hir: &Hir, root: &Expr, left: &mut Vec<DefId>) {
+        root.for_each_subexpr(&mut |expr| match &expr.kind {
             ExprKind::Global(id, _) => {
                 let is_shared = (hir.library..hir.defs.len()).contains(&(id.0 as usize));
                 if is_shared && self.defs.insert(*id) {
@@ -124,9 +128,11 @@ impl Needed {
     }
 }
 
-/// Visits all expressions of a tree without claims.
-fn each_expr(spec: &mut Hir, visit: &mut dyn FnMut(&mut Expr)) {
-    spec.defs.iter_mut().for_each(|def| visit(&mut def.body));
+/// Calls `visit` on each top-level expression of `spec`, which must have no claims.
+fn for_each_root_expr(spec: &mut Hir, visit: &mut dyn FnMut(&mut Expr)) {
+    for def in &mut spec.defs {
+        visit(&mut def.body);
+    }
     for message in &mut spec.messages {
         if let Header::Computed(header) = &mut message.header {
             visit(header);
@@ -146,14 +152,14 @@ fn each_expr(spec: &mut Hir, visit: &mut dyn FnMut(&mut Expr)) {
     spec.main.iter_mut().for_each(visit);
 }
 
-/// The new numbers of the declarations.
+/// Maps the IDs of declarations in the original tree to their IDs in the detached tree.
 struct Numbers {
-    /// Those of the definitions that were copied.
+    /// The new IDs of the definitions that were copied from the original tree.
     defs: BTreeMap<DefId, DefId>,
-    /// The number of definitions before the detached ones: in the original tree, and now.
+    /// The index of the first detached definition in the original tree and in the new tree.
     own: (usize, usize),
     messages: usize,
-    /// The include that was the text itself.
+    /// The index, in the original tree, of the include of the detached file.
     include: usize,
 }
 
@@ -168,7 +174,8 @@ impl Numbers {
         }
     }
 
-    fn def(&self, id: DefId) -> DefId {
+    /// Returns the ID that the definition `id` has in the detached tree.
+    fn new_def_id(&self, id: DefId) -> DefId {
         let (old, new) = self.own;
         match (id.0 as usize).checked_sub(old) {
             Some(at) => DefId((new + at) as u32),
@@ -176,36 +183,39 @@ impl Numbers {
         }
     }
 
-    /// The new id of a message. A message of the original tree has none, and is reported elsewhere.
-    fn message(&self, id: MessageId) -> MessageId {
+    /// Returns the ID that the message `id` has in the detached tree. The result is meaningless for
+    /// a message that stays in the original tree; that case is reported elsewhere.
+    fn new_message_id(&self, id: MessageId) -> MessageId {
         MessageId((id.0 as usize).saturating_sub(self.messages) as u32)
     }
 
-    /// `None` for the text itself and for what was copied.
-    fn include(&self, id: Option<IncludeId>) -> Option<IncludeId> {
+    /// Returns the ID that the include `id` has in the detached tree, or `None` for declarations of
+    /// the detached file itself and for copied declarations.
+    fn new_include_id(&self, id: Option<IncludeId>) -> Option<IncludeId> {
         let at = (id?.0 as usize).checked_sub(self.include + 1)?;
         Some(IncludeId(at as u32))
     }
 
+    /// Replaces all IDs of definitions, messages and includes in `spec` by their new IDs.
     fn renumber(&self, spec: &mut Hir) {
         for def in &mut spec.defs {
-            def.include = self.include(def.include);
+            def.include = self.new_include_id(def.include);
         }
         for message in &mut spec.messages {
-            message.include = self.include(message.include);
+            message.include = self.new_include_id(message.include);
         }
         for enable in &mut spec.enables {
-            enable.include = self.include(enable.include);
-            enable.action = self.message(enable.action);
+            enable.include = self.new_include_id(enable.include);
+            enable.action = self.new_message_id(enable.action);
         }
         for include in &mut spec.includes {
-            include.parent = self.include(include.parent);
-            include.main = include.main.map(|main| self.def(main));
+            include.parent = self.new_include_id(include.parent);
+            include.main = include.main.map(|main| self.new_def_id(main));
         }
-        each_expr(spec, &mut |root| {
-            root.each_mut(&mut |expr| match &mut expr.kind {
-                ExprKind::Global(id, _) => *id = self.def(*id),
-                ExprKind::Component(id, _) | ExprKind::Msg(id, _) => *id = self.message(*id),
+        for_each_root_expr(spec, &mut |root| {
+            root.for_each_subexpr_mut(&mut |expr| match &mut expr.kind {
+                ExprKind::Global(id, _) => *id = self.new_def_id(*id),
+                ExprKind::Component(id, _) | ExprKind::Msg(id, _) => *id = self.new_message_id(*id),
                 _ => {}
             });
         });

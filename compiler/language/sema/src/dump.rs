@@ -8,23 +8,23 @@ use crate::hir::{
 };
 use crate::ty::{Con, Scheme, View};
 
-/// The declarations of one file with their inferred types, in evml syntax, one per line in the
-/// order of the text: parameters, types, constants, messages, the classes that enable actions,
-/// definitions, main classes of included specifications, refinements, properties and the main
-/// class.
+/// Formats the declarations of `file` with their inferred types, in evml syntax, one per line and
+/// in source order. It covers parameters, types, constants, messages, the classes that enable
+/// actions, definitions, main classes of included specifications, refinements, properties and the
+/// main class.
 pub fn types(hir: &Hir, file: FileId) -> String {
     let mut lines = Lines { file, found: Vec::new() };
     for (at, def) in hir.type_defs.iter().enumerate() {
-        lines.add(def.span, at, type_def(hir, def));
+        lines.add(def.span, at, format_type_def(hir, def));
     }
     for (at, param) in hir.params.iter().enumerate() {
-        lines.add(param.span, at, self::param(hir, ParamId(at as u32), param));
+        lines.add(param.span, at, self::format_param(hir, ParamId(at as u32), param));
     }
     for (at, constant) in hir.constants.iter().enumerate() {
-        lines.add(constant.span, at, self::constant(hir, ConstantId(at as u32), constant));
+        lines.add(constant.span, at, self::format_constant(hir, ConstantId(at as u32), constant));
     }
     for (at, message) in hir.messages.iter().enumerate() {
-        lines.add(message.span, at, Some(self::message(hir, message)));
+        lines.add(message.span, at, Some(self::format_message(hir, message)));
     }
     for (at, enable) in hir.enables.iter().enumerate() {
         let action = &hir[enable.action].name;
@@ -35,50 +35,55 @@ pub fn types(hir: &Hir, file: FileId) -> String {
         lines.add(refinement.span, at, Some(format!("refines {}", refinement.name)));
     }
     for (at, def) in hir.defs.iter().enumerate() {
-        lines.add(def.span, at, definition(hir, def));
+        lines.add(def.span, at, format_definition(hir, def));
     }
     for (at, property) in hir.properties.iter().enumerate() {
-        lines.add(property.span, at, Some(self::property(property)));
+        lines.add(property.span, at, Some(self::format_property(property)));
     }
-    let mut out = lines.sorted();
+    let mut out = lines.into_sorted_text();
     if let Some(main) = &hir.main {
         out.push_str(&format!("main : {}\n", hir.types.show(main.ty)));
     }
     out
 }
 
-/// Lines, each with the place to which it belongs.
+/// The output lines for one file, each with the source location of its declaration.
 struct Lines {
     file: FileId,
     found: Vec<(Span, usize, String)>,
 }
 
 impl Lines {
-    /// Adds the line for a place, unless the line is `None` or the place is in another file.
+    /// Adds `line` for the declaration at `span`, unless `line` is `None` or `span` is in another
+    /// file.
     fn add(&mut self, span: Span, at: usize, line: Option<String>) {
-        if let Some(line) = line.filter(|_| span.file == self.file) {
+        if span.file == self.file
+            && let Some(line) = line
+        {
             self.found.push((span, at, line));
         }
     }
 
-    /// The lines, ordered by place.
-    fn sorted(mut self) -> String {
+    /// Joins the lines into one string, ordered by source location.
+    fn into_sorted_text(mut self) -> String {
         self.found.sort();
         self.found.into_iter().map(|(_, _, line)| line + "\n").collect()
     }
 }
 
-fn show(hir: &Hir, scheme: &Scheme) -> String {
+fn format_scheme(hir: &Hir, scheme: &Scheme) -> String {
     hir.types.show(scheme.ty)
 }
 
-fn type_def(hir: &Hir, def: &TypeDef) -> Option<String> {
+/// Formats a type declaration, for example `abstype T = Int`. Returns `None` if the declaration has
+/// an error.
+fn format_type_def(hir: &Hir, def: &TypeDef) -> Option<String> {
     let name = &def.name;
     let applied = match def.arity {
         0 => name.to_string(),
         1 => format!("'a {name}"),
         arity => {
-            let variables: Vec<_> = (0..arity).map(variable).collect();
+            let variables: Vec<_> = (0..arity).map(type_variable_name).collect();
             format!("({}) {name}", variables.join(", "))
         }
     };
@@ -92,13 +97,16 @@ fn type_def(hir: &Hir, def: &TypeDef) -> Option<String> {
         TypeDefKind::Constant { decider: None, .. } => format!("constant {applied} : Type"),
         TypeDefKind::Constant { decider: Some(decider), .. } => {
             let decider = &hir[*decider];
-            let ty = show(hir, &decider.scheme);
+            let ty = format_scheme(hir, &decider.scheme);
             format!("constant {applied}, {} : Type * {ty}", decider.name)
         }
         TypeDefKind::Data(constructors) => {
-            let of = |c: &crate::hir::Constructor| match c.is_constant {
-                true => c.name.to_string(),
-                false => format!("{} of {}", c.name, hir.types.show(c.ty)),
+            let of = |c: &crate::hir::Constructor| {
+                if c.is_constant {
+                    c.name.to_string()
+                } else {
+                    format!("{} of {}", c.name, hir.types.show(c.ty))
+                }
             };
             let constructors: Vec<_> = constructors.iter().map(of).collect();
             format!("data {name} = {}", constructors.join(" | "))
@@ -106,7 +114,7 @@ fn type_def(hir: &Hir, def: &TypeDef) -> Option<String> {
         TypeDefKind::Abstract(ty) => format!("abstype {name} = {}", hir.types.show(*ty)),
         TypeDefKind::Set { implementation } => match hir.types.view(implementation.ty) {
             View::Con(Con::SetSig, [element]) => {
-                format!("[set] {} : {}", prefix(name), hir.types.show(*element))
+                format!("[set] {} : {}", parameter_prefix(name), hir.types.show(*element))
             }
             _ => return None,
         },
@@ -114,7 +122,7 @@ fn type_def(hir: &Hir, def: &TypeDef) -> Option<String> {
             View::Con(Con::MapSig, [key, value]) => {
                 let key = hir.types.show(*key);
                 let value = hir.types.show(*value);
-                format!("[map] {} : {key}, {value}", prefix(name))
+                format!("[map] {} : {key}, {value}", parameter_prefix(name))
             }
             _ => return None,
         },
@@ -122,19 +130,20 @@ fn type_def(hir: &Hir, def: &TypeDef) -> Option<String> {
     })
 }
 
-/// The name of the parameter that provides a type such as `S'set`.
-fn prefix(name: &str) -> &str {
+/// Returns the name of the parameter that provides the type `name`: `S` for `S'set`.
+fn parameter_prefix(name: &str) -> &str {
     name.rsplit_once('\'').map_or(name, |(prefix, _)| prefix)
 }
 
-/// The name of the n-th type variable: `'a` to `'z`, then `'a1` and so on.
-fn variable(at: usize) -> String {
+/// Returns the name of the type variable with index `at`: `'a` to `'z`, then `'a1` and so on.
+fn type_variable_name(at: usize) -> String {
     let letter = char::from(b'a' + (at % 26) as u8);
     if at < 26 { format!("'{letter}") } else { format!("'{letter}{}", at / 26) }
 }
 
-/// A parameter with a line of its own.
-fn param(hir: &Hir, id: ParamId, param: &Param) -> Option<String> {
+/// Formats a parameter as `parameter n : Int`. Returns `None` if the parameter is printed as part
+/// of a type declaration.
+fn format_param(hir: &Hir, id: ParamId, param: &Param) -> Option<String> {
     let with_its_type = hir.type_defs.iter().any(|def| match &def.kind {
         TypeDefKind::Parameter { decider } => *decider == Some(id),
         TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
@@ -146,16 +155,18 @@ fn param(hir: &Hir, id: ParamId, param: &Param) -> Option<String> {
     (!with_its_type).then(line)
 }
 
-/// A constant with a line of its own, declared by the text rather than the library.
-fn constant(hir: &Hir, id: ConstantId, constant: &Constant) -> Option<String> {
+/// Formats a constant as `constant c : Int`. Returns `None` if the constant belongs to the library
+/// or is printed as part of a type declaration.
+fn format_constant(hir: &Hir, id: ConstantId, constant: &Constant) -> Option<String> {
     let with_its_type = hir.type_defs.iter().any(
         |def| matches!(def.kind, TypeDefKind::Constant { decider, .. } if decider == Some(id)),
     );
-    let line = || format!("constant {} : {}", constant.name, show(hir, &constant.scheme));
+    let line = || format!("constant {} : {}", constant.name, format_scheme(hir, &constant.scheme));
     (!constant.library && !with_its_type).then(line)
 }
 
-fn message(hir: &Hir, message: &Message) -> String {
+/// Formats a message declaration with its direction, name, header and body type.
+fn format_message(hir: &Hir, message: &Message) -> String {
     let direction = match message.direction {
         Direction::Input => "input",
         Direction::Internal => "internal",
@@ -175,15 +186,17 @@ fn message(hir: &Hir, message: &Message) -> String {
     }
 }
 
-/// A definition with a name in the text.
-fn definition(hir: &Hir, def: &Def) -> Option<String> {
+/// Formats a definition as `name : type`. Returns `None` for a generated definition, which has no
+/// name in the source.
+fn format_definition(hir: &Hir, def: &Def) -> Option<String> {
     match def.kind {
         DefKind::Whole | DefKind::Argument => None,
-        _ => Some(format!("{} : {}", def.name, show(hir, &def.scheme))),
+        _ => Some(format!("{} : {}", def.name, format_scheme(hir, &def.scheme))),
     }
 }
 
-fn property(property: &Property) -> String {
+/// Formats a property with its keyword, its name and the classes that it observes.
+fn format_property(property: &Property) -> String {
     let classes: Vec<&str> = property.binders().map(|binder| binder.class_text).collect();
     format!("{} {} in {}", property.kind.keyword(), property.name, classes.join(" and "))
 }

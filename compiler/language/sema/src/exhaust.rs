@@ -21,7 +21,7 @@ const STEPS_MAX: usize = 1_000_000;
 /// How many patterns one row may contain, including nested ones: rows are traversed recursively.
 const DEPTH_MAX: usize = 1_000;
 
-/// The limits were exceeded.
+/// The error for a check that exceeded the limit on its steps or on its recursion depth.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TooLarge;
 
@@ -46,7 +46,7 @@ pub enum Head {
     Inl,
     /// `inr`
     Inr,
-    /// A constructor of a data type, by its place among those of the type.
+    /// A constructor of a data type, identified by the type and the constructor's index in it.
     Data(TypeDefId, u32),
     /// The empty list.
     Nil,
@@ -55,7 +55,7 @@ pub enum Head {
 }
 
 impl Head {
-    /// Its number of components.
+    /// Returns the number of components that this constructor takes.
     fn arity(&self) -> usize {
         match self {
             Self::Pair | Self::Cons => 2,
@@ -67,8 +67,9 @@ impl Head {
         }
     }
 
-    /// All constructors of the same type; `None` if there are too many to list.
-    fn family(&self, hir: &Hir) -> Option<Vec<Self>> {
+    /// Returns all constructors of the type that `self` belongs to, or `None` if there are too many
+    /// to list, as for integers.
+    fn constructors_of_type(&self, hir: &Hir) -> Option<Vec<Self>> {
         match self {
             Self::Unit | Self::Pair | Self::Record(_) => Some(vec![self.clone()]),
             Self::Bool(_) => Some(vec![Self::Bool(true), Self::Bool(false)]),
@@ -85,7 +86,7 @@ impl Head {
     }
 }
 
-/// A pattern without variables; also a set of values.
+/// A pattern without variable names. It also represents the set of values that it matches.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Pattern {
     /// Matches anything.
@@ -95,28 +96,31 @@ pub enum Pattern {
 }
 
 impl Pattern {
-    /// The values that the patterns of a `case` match.
-    pub fn all(pats: &[&Pat]) -> Vec<Self> {
+    /// Converts the patterns of all arms of a `case`. Each record pattern is extended to all fields
+    /// that any arm names.
+    pub fn from_arms(pats: &[&Pat]) -> Vec<Self> {
         let mut fields = BTreeSet::new();
-        pats.iter().for_each(|pat| named_fields(pat, &mut fields));
+        for pat in pats {
+            collect_field_names(pat, &mut fields);
+        }
         let fields: Vec<SmolStr> = fields.into_iter().collect();
-        pats.iter().map(|pat| Self::of(pat, &fields)).collect()
+        pats.iter().map(|pat| Self::from_pat(pat, &fields)).collect()
     }
 
-    /// The values that a pattern matches. The type of a record need not be known yet, so all
-    /// records count as having all the `fields`.
-    fn of(pat: &Pat, fields: &[SmolStr]) -> Self {
+    /// Converts the HIR pattern `pat`. The type of a record may still be unknown, so every record
+    /// pattern is treated as having all of `fields`.
+    fn from_pat(pat: &Pat, fields: &[SmolStr]) -> Self {
         let of = |head, parts: &[&Pat]| {
-            Self::Of(head, parts.iter().map(|part| Self::of(part, fields)).collect())
+            Self::Of(head, parts.iter().map(|part| Self::from_pat(part, fields)).collect())
         };
         match &pat.kind {
             PatKind::Wild | PatKind::Var(_) => Self::Any,
             PatKind::Unit => of(Head::Unit, &[]),
-            PatKind::Tuple(parts) => Self::tuple(parts, fields),
+            PatKind::Tuple(parts) => Self::from_tuple(parts, fields),
             PatKind::Record(written) => {
                 let parts = fields.iter().map(|field| {
                     let part = written.iter().find(|(name, _)| name == field);
-                    part.map_or(Self::Any, |(_, part)| Self::of(part, fields))
+                    part.map_or(Self::Any, |(_, part)| Self::from_pat(part, fields))
                 });
                 Self::Of(Head::Record(fields.to_vec()), parts.collect())
             }
@@ -132,28 +136,37 @@ impl Pattern {
         }
     }
 
-    /// Tuples are pairs nested to the right, so that tuples of different lengths can be compared.
-    fn tuple(parts: &[Pat], fields: &[SmolStr]) -> Self {
-        let mut rest = parts.iter().rev().map(|part| Self::of(part, fields));
+    /// Converts a tuple pattern to pairs nested to the right, so that tuples of different lengths
+    /// can be compared: `(a, b, c)` becomes `(a, (b, c))`.
+    fn from_tuple(parts: &[Pat], fields: &[SmolStr]) -> Self {
+        let mut rest = parts.iter().rev().map(|part| Self::from_pat(part, fields));
         let last = rest.next().unwrap_or(Self::Any);
         rest.fold(last, |tail, head| Self::Of(Head::Pair, vec![head, tail]))
     }
 }
 
-/// Adds the fields that a pattern names.
-fn named_fields(pat: &Pat, found: &mut BTreeSet<SmolStr>) {
+/// Adds the names of all record fields that occur in `pat` to `found`.
+fn collect_field_names(pat: &Pat, found: &mut BTreeSet<SmolStr>) {
     match &pat.kind {
         PatKind::Record(fields) => {
             for (name, part) in fields {
                 found.insert(name.clone());
-                named_fields(part, found);
+                collect_field_names(part, found);
             }
         }
-        PatKind::Tuple(parts) => parts.iter().for_each(|part| named_fields(part, found)),
-        PatKind::Inl(part) | PatKind::Inr(part) | PatKind::Constructor(_, _, part) => {
-            named_fields(part, found);
+        PatKind::Tuple(parts) => {
+            for part in parts {
+                collect_field_names(part, found);
+            }
         }
-        PatKind::Cons(head, tail) => [head, tail].iter().for_each(|part| named_fields(part, found)),
+        PatKind::Inl(part) | PatKind::Inr(part) | PatKind::Constructor(_, _, part) => {
+            collect_field_names(part, found);
+        }
+        PatKind::Cons(head, tail) => {
+            for part in &[head, tail] {
+                collect_field_names(part, found);
+            }
+        }
         _ => {}
     }
 }
@@ -161,35 +174,36 @@ fn named_fields(pat: &Pat, found: &mut BTreeSet<SmolStr>) {
 /// An unreachable arm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Redundant {
-    /// Which it is.
+    /// The index of the unreachable arm.
     pub arm: usize,
-    /// The single arm above it that matches all its values, if there is one.
+    /// The index of an earlier arm that alone matches all values of this arm, if there is one.
     pub by: Option<usize>,
 }
 
-/// Values that no arm matches, if there are any.
+/// Returns a pattern for some values that none of `arms` matches, or `None` if the arms are
+/// exhaustive.
 ///
 /// # Errors
 /// [`TooLarge`] if the arms combine in too many ways to tell.
-pub fn missing(hir: &Hir, arms: &[Pattern]) -> Result<Option<Pattern>, TooLarge> {
+pub fn find_unmatched_values(hir: &Hir, arms: &[Pattern]) -> Result<Option<Pattern>, TooLarge> {
     let mut search = Search { hir, steps: 0 };
     let rows: Vec<_> = arms.iter().map(|arm| vec![arm]).collect();
-    Ok(search.value(&rows, &[&Pattern::Any], 0)?.and_then(|mut value| value.pop()))
+    Ok(search.find_witness(&rows, &[&Pattern::Any], 0)?.and_then(|mut value| value.pop()))
 }
 
-/// The unreachable arms, in order.
+/// Returns the arms that can never match because earlier arms cover them, in source order.
 ///
 /// # Errors
 /// [`TooLarge`] if the arms combine in too many ways to tell.
-pub fn redundant(hir: &Hir, arms: &[Pattern]) -> Result<Vec<Redundant>, TooLarge> {
+pub fn find_redundant_arms(hir: &Hir, arms: &[Pattern]) -> Result<Vec<Redundant>, TooLarge> {
     let mut search = Search { hir, steps: 0 };
     let mut above: Vec<Vec<&Pattern>> = Vec::new();
     let mut found = Vec::new();
     for (at, arm) in arms.iter().enumerate() {
-        if search.value(&above, &[arm], 0)?.is_none() {
+        if search.find_witness(&above, &[arm], 0)?.is_none() {
             let mut by = None;
             for (earlier, row) in above.iter().enumerate() {
-                if search.value(std::slice::from_ref(row), &[arm], 0)?.is_none() {
+                if search.find_witness(std::slice::from_ref(row), &[arm], 0)?.is_none() {
                     by = Some(earlier);
                     break;
                 }
@@ -203,15 +217,16 @@ pub fn redundant(hir: &Hir, arms: &[Pattern]) -> Result<Vec<Redundant>, TooLarge
 
 const ANY: &Pattern = &Pattern::Any;
 
-/// The search for a value, with the number of steps so far.
+/// The state of a search for unmatched values, with the number of steps taken so far.
 struct Search<'a> {
     hir: &'a Hir,
     steps: usize,
 }
 
 impl Search<'_> {
-    /// Values that match `row` and no row of `above`.
-    fn value(
+    /// Searches for values, one per column, that match `row` but none of the rows in `above`.
+    /// Returns `None` if there are no such values.
+    fn find_witness(
         &mut self,
         above: &[Vec<&Pattern>],
         row: &[&Pattern],
@@ -227,39 +242,44 @@ impl Search<'_> {
         let Some((first, rest)) = row.split_first() else { return Ok(Some(Vec::new())) };
         if let Pattern::Of(head, parts) = first {
             let parts: Vec<_> = parts.iter().collect();
-            return self.built_by(head, &parts, above, rest, depth);
+            return self.find_witness_with_head(head, &parts, above, rest, depth);
         }
-        let named: BTreeSet<&Head> = above.iter().filter_map(|row| head(row)).collect();
-        let family = named.first().and_then(|head| head.family(self.hir));
+        let named: BTreeSet<&Head> =
+            above.iter().filter_map(|row| first_constructor(row)).collect();
+        let family = named.first().and_then(|head| head.constructors_of_type(self.hir));
         let absent = match &family {
             Some(family) => family.iter().find(|head| !named.contains(head)),
             None => None,
         };
+        // Every constructor of the type occurs in the first column, so each must be tried.
         if let (Some(family), None) = (&family, absent) {
             for head in family {
                 let parts = vec![ANY; head.arity()];
-                let found = self.built_by(head, &parts, above, rest, depth)?;
+                let found = self.find_witness_with_head(head, &parts, above, rest, depth)?;
                 if found.is_some() {
                     return Ok(found);
                 }
             }
             return Ok(None);
         }
+        // Some constructor does not occur in the first column. Only the rows that start with a
+        // wildcard match it.
         let others: Vec<Vec<&Pattern>> = above
             .iter()
-            .filter(|row| head(row).is_none())
+            .filter(|row| first_constructor(row).is_none())
             .map(|row| row.iter().skip(1).copied().collect())
             .collect();
         let other = match absent {
             Some(head) => Pattern::Of(head.clone(), vec![Pattern::Any; head.arity()]),
-            None => unnamed(&named),
+            None => pattern_not_among(&named),
         };
-        let found = self.value(&others, rest, depth + 1)?;
+        let found = self.find_witness(&others, rest, depth + 1)?;
         Ok(found.map(|values| std::iter::once(other).chain(values).collect()))
     }
 
-    /// Like `value`, but the first value has the constructor `head`.
-    fn built_by(
+    /// Like `find_witness`, but restricts the first value to the constructor `head` with components
+    /// that match `parts`.
+    fn find_witness_with_head(
         &mut self,
         head: &Head,
         parts: &[&Pattern],
@@ -267,25 +287,26 @@ impl Search<'_> {
         rest: &[&Pattern],
         depth: usize,
     ) -> Result<Option<Vec<Pattern>>, TooLarge> {
-        let above: Vec<_> = above.iter().filter_map(|row| specialised(row, head)).collect();
+        let above: Vec<_> = above.iter().filter_map(|row| specialise_row(row, head)).collect();
         let row: Vec<_> = parts.iter().chain(rest).copied().collect();
-        let Some(mut values) = self.value(&above, &row, depth + 1)? else { return Ok(None) };
+        let Some(mut values) = self.find_witness(&above, &row, depth + 1)? else { return Ok(None) };
         let others = values.split_off(head.arity());
         let value = Pattern::Of(head.clone(), values);
         Ok(Some(std::iter::once(value).chain(others).collect()))
     }
 }
 
-/// The constructor that the first pattern of a row requires.
-fn head<'a>(row: &[&'a Pattern]) -> Option<&'a Head> {
+/// Returns the constructor of the first pattern in `row`, or `None` for a wildcard or an empty row.
+fn first_constructor<'a>(row: &[&'a Pattern]) -> Option<&'a Head> {
     match row.first() {
         Some(Pattern::Of(head, _)) => Some(head),
         _ => None,
     }
 }
 
-/// The rest of a row if the first value has this constructor.
-fn specialised<'a>(row: &[&'a Pattern], by: &Head) -> Option<Vec<&'a Pattern>> {
+/// Specialises `row` to the constructor `by`: replaces its first pattern by the patterns for the
+/// components. Returns `None` if the first pattern requires another constructor.
+fn specialise_row<'a>(row: &[&'a Pattern], by: &Head) -> Option<Vec<&'a Pattern>> {
     let (first, rest) = row.split_first()?;
     let parts: Vec<&Pattern> = match first {
         Pattern::Any => vec![ANY; by.arity()],
@@ -295,9 +316,9 @@ fn specialised<'a>(row: &[&'a Pattern], by: &Head) -> Option<Vec<&'a Pattern>> {
     Some(parts.into_iter().chain(rest.iter().copied()).collect())
 }
 
-/// A pattern for values whose constructor is not in `named`: for integers the least such integer
-/// from 0, for other types the wildcard.
-fn unnamed(named: &BTreeSet<&Head>) -> Pattern {
+/// Returns a pattern for a value whose constructor is not in `named`. For integers this is the
+/// smallest non-negative integer not in `named`; for other types it is the wildcard.
+fn pattern_not_among(named: &BTreeSet<&Head>) -> Pattern {
     match named.first() {
         Some(Head::Int(_)) => (0..)
             .map(Head::Int)
@@ -307,11 +328,14 @@ fn unnamed(named: &BTreeSet<&Head>) -> Pattern {
     }
 }
 
-/// Generalises literals to a variable: the pattern of an arm that covers these values.
-pub fn general(values: &Pattern) -> Pattern {
+/// Replaces the integer, string and token literals in `values` by wildcards, which gives a pattern
+/// to suggest for a missing arm. For example, `inl 0` becomes `inl _`.
+pub fn generalise_literals(values: &Pattern) -> Pattern {
     match values {
         Pattern::Any | Pattern::Of(Head::Int(_) | Head::Str(_) | Head::Tok(_), _) => Pattern::Any,
-        Pattern::Of(head, parts) => Pattern::Of(head.clone(), parts.iter().map(general).collect()),
+        Pattern::Of(head, parts) => {
+            Pattern::Of(head.clone(), parts.iter().map(generalise_literals).collect())
+        }
     }
 }
 
@@ -323,14 +347,17 @@ enum Precedence {
     Argument,
 }
 
-/// Values as an evml pattern.
-pub fn show(hir: &Hir, values: &Pattern) -> String {
-    text(hir, values, Precedence::List)
+/// Formats `values` as a pattern in evml syntax, for example `inl _ . []`.
+pub fn format_pattern(hir: &Hir, values: &Pattern) -> String {
+    format_at_precedence(hir, values, Precedence::List)
 }
 
-fn text(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
+/// Formats `pattern` in evml syntax, in parentheses if it binds less tightly than `at`.
+fn format_at_precedence(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
     let Pattern::Of(head, parts) = pattern else { return "_".to_owned() };
-    let part = |index: usize, at| parts.get(index).map_or_else(String::new, |p| text(hir, p, at));
+    let part = |index: usize, at| {
+        parts.get(index).map_or_else(String::new, |p| format_at_precedence(hir, p, at))
+    };
     let (text, precedence) = match head {
         Head::Unit => ("()".to_owned(), Precedence::Argument),
         Head::Int(value) if *value < 0 => {
@@ -341,8 +368,8 @@ fn text(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
         Head::Str(text) => (format!("{text:?}"), Precedence::Argument),
         Head::Tok(text) => (format!("`{text}`"), Precedence::Argument),
         Head::Nil => ("[]".to_owned(), Precedence::Argument),
-        Head::Pair => (tuple(hir, pattern), Precedence::Argument),
-        Head::Record(fields) => (record(hir, fields, parts), Precedence::Argument),
+        Head::Pair => (format_tuple(hir, pattern), Precedence::Argument),
+        Head::Record(fields) => (format_record(hir, fields, parts), Precedence::Argument),
         Head::Cons => {
             let head = part(0, Precedence::Operand);
             let tail = part(1, Precedence::List);
@@ -365,21 +392,23 @@ fn text(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
     if precedence < at { format!("({text})") } else { text }
 }
 
-fn tuple(hir: &Hir, pattern: &Pattern) -> String {
+/// Formats pairs nested to the right as one flat tuple: `(1, (2, _))` becomes `(1, 2, _)`.
+fn format_tuple(hir: &Hir, pattern: &Pattern) -> String {
     let mut parts = Vec::new();
     let mut rest = pattern;
     while let Pattern::Of(Head::Pair, pair) = rest {
         let [first, second] = pair.as_slice() else { break };
-        parts.push(text(hir, first, Precedence::List));
+        parts.push(format_at_precedence(hir, first, Precedence::List));
         rest = second;
     }
-    parts.push(text(hir, rest, Precedence::List));
+    parts.push(format_at_precedence(hir, rest, Precedence::List));
     format!("({})", parts.join(", "))
 }
 
-/// A record with the fields that matter.
-fn record(hir: &Hir, fields: &[SmolStr], parts: &[Pattern]) -> String {
-    let texts = fields.iter().zip(parts).map(|(field, part)| (field, show(hir, part)));
+/// Formats a record pattern such as `{a := 1}`, omitting the fields that are wildcards. Returns `_`
+/// if all fields are wildcards.
+fn format_record(hir: &Hir, fields: &[SmolStr], parts: &[Pattern]) -> String {
+    let texts = fields.iter().zip(parts).map(|(field, part)| (field, format_pattern(hir, part)));
     let texts = texts.filter(|(_, text)| text != "_");
     let texts: Vec<String> = texts.map(|(field, text)| format!("{field} := {text}")).collect();
     if texts.is_empty() { "_".to_owned() } else { format!("{{{}}}", texts.join("; ")) }

@@ -1,25 +1,27 @@
-//! Describes type mismatches, and suggests corrections for common mistakes.
+//! Describes type mismatches, and suggests fixes for common errors.
 
 use crate::ty::{Con, TyId, Types, View};
 
-/// For shorter types, the difference is obvious.
+/// If the two types together have fewer characters than this, their difference is obvious and is
+/// not pointed out.
 const OBVIOUS: usize = 40;
 
-/// Two different types as text, with a suggestion.
+/// The formatted expected and actual types of a mismatch, with an optional suggestion.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mismatch {
-    /// The type that is needed.
+    /// The expected type.
     pub expected: String,
-    /// The type that is there.
+    /// The actual type.
     pub found: String,
-    /// The first difference, if the types are long.
+    /// The first components in which the expected and actual types differ, if the types are long.
     pub parts: Option<(String, String)>,
-    /// The suggestion for a common mistake.
+    /// A suggested fix, if the mismatch looks like a common error.
     pub hint: Option<&'static str>,
 }
 
 impl Mismatch {
-    /// Describes how the types `whole`, expected and found, differ in `parts`.
+    /// Describes the mismatch between the expected and the actual type in `whole`. `parts` are
+    /// their first components that differ.
     pub fn between(types: &Types, whole: (TyId, TyId), parts: (TyId, TyId)) -> Self {
         let texts = types.show_all(&[whole.0, whole.1, parts.0, parts.1]);
         let mut texts = texts.into_iter();
@@ -32,7 +34,7 @@ impl Mismatch {
         let parts_differ = !obvious && (&wanted, &given) != (&expected, &found);
         Self {
             parts: parts_differ.then_some((wanted, given)),
-            hint: hint(types, whole, parts),
+            hint: suggest_fix(types, whole, parts),
             expected,
             found,
         }
@@ -41,8 +43,9 @@ impl Mismatch {
 
 const TOO_FEW: &str = "the function is given too few arguments";
 
-/// The suggestion for a common mistake.
-fn hint(types: &Types, whole: (TyId, TyId), parts: (TyId, TyId)) -> Option<&'static str> {
+/// Returns a suggested fix if the mismatch between the expected and the actual type in `whole`,
+/// which differ in `parts`, looks like a common error.
+fn suggest_fix(types: &Types, whole: (TyId, TyId), parts: (TyId, TyId)) -> Option<&'static str> {
     if let (View::Con(Con::Class, [w]), View::Con(Con::Class, [g])) =
         (types.view(whole.0), types.view(whole.1))
         && types.is_interface(*w)
@@ -61,12 +64,12 @@ fn hint(types: &Types, whole: (TyId, TyId), parts: (TyId, TyId)) -> Option<&'sta
             _ => "an instruction is made by sending, as in `m'send l value`",
         });
     }
-    let same = |one: TyId, other: TyId| types.shallow(one) == types.shallow(other);
+    let same = |one: TyId, other: TyId| types.follow_links(one) == types.follow_links(other);
     let is_class = |ty: TyId| matches!(types.view(ty), View::Con(Con::Class, _));
     let at_the_top = same(whole.0, parts.0) && same(whole.1, parts.1);
-    form_hint(types, parts).or_else(|| match (types.view(parts.0), types.view(parts.1)) {
+    suggest_conversion(types, parts).or_else(|| match (types.view(parts.0), types.view(parts.1)) {
         (View::Con(wanted, _), View::Con(given, of)) if at_the_top => {
-            value_hint(types, parts.0, wanted, given, of)
+            suggest_for_constructors(types, parts.0, wanted, given, of)
         }
         _ if is_class(whole.0) && is_class(whole.1) => {
             Some("give its values another type by composition, as in `(\\slf.\\x. {y}) o (X)`")
@@ -75,16 +78,17 @@ fn hint(types: &Types, whole: (TyId, TyId), parts: (TyId, TyId)) -> Option<&'sta
     })
 }
 
-/// The form that converts a value to the required type.
-fn form_hint(types: &Types, parts: (TyId, TyId)) -> Option<&'static str> {
+/// Suggests the syntax that converts the actual type `parts.1` to the expected type `parts.0`, such
+/// as `{value}` for a bag.
+fn suggest_conversion(types: &Types, parts: (TyId, TyId)) -> Option<&'static str> {
     match (types.view(parts.0), types.view(parts.1)) {
-        (View::Con(Con::Sum, [left, _]), _) if fits_as(types, *left, parts.1) => {
+        (View::Con(Con::Sum, [left, _]), _) if could_be_element(types, *left, parts.1) => {
             Some("a value of the left type is written `inl value`")
         }
-        (View::Con(Con::Sum, [_, right]), _) if fits_as(types, *right, parts.1) => {
+        (View::Con(Con::Sum, [_, right]), _) if could_be_element(types, *right, parts.1) => {
             Some("a value of the right type is written `inr value`")
         }
-        (View::Con(Con::Bag, [element]), _) if fits_as(types, *element, parts.1) => {
+        (View::Con(Con::Bag, [element]), _) if could_be_element(types, *element, parts.1) => {
             Some("a bag of one value is written `{value}`")
         }
         (View::Con(Con::List, [element]), View::Con(Con::String, _))
@@ -92,7 +96,7 @@ fn form_hint(types: &Types, parts: (TyId, TyId)) -> Option<&'static str> {
         {
             Some("strings can be compared and sent, but not joined or taken apart")
         }
-        (View::Con(Con::List, [element]), _) if fits_as(types, *element, parts.1) => {
+        (View::Con(Con::List, [element]), _) if could_be_element(types, *element, parts.1) => {
             Some("a list of one value is written `[value]`")
         }
         (View::Con(Con::Bag, _), View::Con(Con::List, _)) => {
@@ -127,8 +131,9 @@ fn form_hint(types: &Types, parts: (TyId, TyId)) -> Option<&'static str> {
     }
 }
 
-/// The suggestion for a value of a completely different type.
-fn value_hint(
+/// Suggests a fix for a value whose outermost type constructor is `given`, with the arguments `of`,
+/// where `wanted` is expected.
+fn suggest_for_constructors(
     types: &Types,
     wanted_type: TyId,
     wanted: &Con,
@@ -153,7 +158,7 @@ fn value_hint(
             "a string is not a number: strings can only be compared and sent"
         }
         (Con::Loc, Con::Tok | Con::String | Con::Int) => {
-            "a location has a name: declare it, as in `parameter l : Loc`"
+            "a location cannot be written as a literal: declare it, as in `parameter l : Loc`"
         }
         (Con::String, Con::Tok) => "a string is written between double quotes: `\"a\"`",
         (Con::Tok, Con::String) => "a token is written between back quotes: `` `a` ``",
@@ -167,7 +172,7 @@ fn value_hint(
         (_, Con::Product) => "take the tuple apart: `let (a, b) = t in …`, `fst t`, `snd t`",
         (_, Con::Sum) => "take the value apart: `case x of inl a => … of inr b => …`",
         (_, Con::Bag | Con::List)
-            if of.iter().any(|element| types.is_alike(*element, wanted_type)) =>
+            if of.iter().any(|element| types.has_same_constructor(*element, wanted_type)) =>
         {
             "this is a collection of such values: apply a function to each element"
         }
@@ -175,9 +180,9 @@ fn value_hint(
     })
 }
 
-/// Whether a value of type `given` could be an element of type `element`: the types are equal, or
-/// the element's type is unknown and the value is neither a collection nor a function.
-fn fits_as(types: &Types, element: TyId, given: TyId) -> bool {
+/// Returns whether a value of type `given` could be an element of type `element`: the types are
+/// equal, or `element` is unknown. Collections, classes and functions never count.
+fn could_be_element(types: &Types, element: TyId, given: TyId) -> bool {
     match (types.view(element), types.view(given)) {
         (
             _,

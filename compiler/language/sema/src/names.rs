@@ -1,8 +1,8 @@
-//! Scopes: the meaning of names.
+//! Scopes, which map each value name to what it denotes.
 
 use std::collections::BTreeMap;
 
-pub use evc_base::similar;
+pub use evc_base::closest_name;
 use smol_str::SmolStr;
 
 use crate::hir::{
@@ -10,9 +10,8 @@ use crate::hir::{
     ParamId, TypeDefId,
 };
 
-/// The meaning of a value name.
+/// What a value name denotes in a scope.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[allow(dead_code, reason = "being filled in")]
 pub enum Entry {
     /// A local variable.
     Local(LocalId),
@@ -34,16 +33,18 @@ pub enum Entry {
     Constant(ConstantId),
     /// An overloaded constant, by its index among the overloaded constants.
     Overloaded(u32),
-    /// A function of a data type's constructor, with the index of the constructor.
+    /// The function `C`, `is_C` or `get_C` of a data constructor, with the data type and the
+    /// constructor's index.
     Data(TypeDefId, u32, DataFunction),
-    /// A function of an abstract type.
+    /// The conversion `abs_T` or `rep_T` of an abstract type.
     Abstract(TypeDefId, AbstractFunction),
-    /// A name that stands for a whole expression, by index.
+    /// A name that abbreviates a stored expression, such as an operation of a `[map]` parameter,
+    /// with the index of that expression.
     Kept(u32),
-    /// A component that a message does not have: a sending component of an input, or a component of
-    /// an action.
+    /// A component that the message does not have, such as `'send` of an input or an action. It is
+    /// bound only to give a helpful error.
     NeverSent(MessageId),
-    /// Its meaning is unknown, which has been reported.
+    /// A name whose declaration has an error that has already been reported.
     Unread,
 }
 
@@ -64,16 +65,16 @@ pub enum ClassOperator {
     Otherwise,
 }
 
-/// A stack of scopes with constant-time look-up however many names there are.
+/// A stack of scopes. Looking up a name is one map access, however deeply the scopes are nested.
 #[derive(Debug, Default)]
 pub struct Scope {
     entries: BTreeMap<SmolStr, Vec<Entry>>,
     order: Vec<SmolStr>,
 }
 
-/// How many names are compared with unknown ones in one analysis. If a text has thousands of known
-/// and of unknown names, the cause is not a misspelling, and comparing all of them would take too
-/// long.
+/// The maximum number of name comparisons for spelling suggestions in one analysis. If a file has
+/// thousands of known and unknown names, the cause is not a misspelling, and comparing all pairs
+/// would take too long.
 const COMPARED_MAX: usize = 500_000;
 
 /// Finds suggestions for misspelt names.
@@ -95,14 +96,15 @@ impl Spelling {
         Self { left }
     }
 
-    /// The most similar candidate, if one is similar enough.
-    pub fn similar<'a>(
+    /// Returns the candidate that most resembles `name`, if one is close enough. Each comparison
+    /// uses up part of the budget.
+    pub fn suggest_similar<'a>(
         &mut self,
         name: &str,
         candidates: impl Iterator<Item = &'a SmolStr>,
     ) -> Option<SmolStr> {
         let candidates = candidates.take(self.left).inspect(|_| self.left -= 1);
-        similar(name, candidates).cloned()
+        closest_name(name, candidates).cloned()
     }
 }
 
@@ -111,19 +113,19 @@ impl Spelling {
 pub struct Mark(usize);
 
 impl Scope {
-    /// Binds a name until the end of the scope.
+    /// Binds `name` to `entry` until the current scope ends, shadowing any earlier binding.
     pub fn bind(&mut self, name: impl Into<SmolStr>, entry: Entry) {
         let name = name.into();
         self.entries.entry(name.clone()).or_default().push(entry);
         self.order.push(name);
     }
 
-    /// The current meaning of a name.
+    /// Returns what `name` denotes in the innermost scope that binds it.
     pub fn get(&self, name: &str) -> Option<Entry> {
         self.entries.get(name)?.last().copied()
     }
 
-    /// Remembers the current scope.
+    /// Returns a mark for the current scope, which `leave` can later return to.
     pub fn mark(&self) -> Mark {
         Mark(self.order.len())
     }

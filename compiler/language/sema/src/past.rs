@@ -1,8 +1,8 @@
 //! Checks whether a class depends only on the past of an event. A class that enables an action must
 //! do so. The class of a convergence may also depend on the states after the event.
 //!
-//! Definitions are followed with their arguments, unevaluated: an argument may look at the event if
-//! only a `Memory` uses it.
+//! Definitions are unfolded with their arguments unevaluated, because an argument may depend on the
+//! event as long as only a `Memory` uses it.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -14,26 +14,27 @@ use crate::hir::{
     ClassForm, DefId, DefKind, Expr, ExprKind, Hir, LocalId, Pat, PatKind, StateKind,
 };
 
-/// A part of a class that depends on the event itself.
+/// A subexpression of a class that depends on the current event and not only on earlier events.
 #[derive(Clone, Debug)]
 pub(crate) struct Present {
-    /// Its place in the class, or that of the definition that contains it.
+    /// Its source location in the class, or the location of the reference to the definition that
+    /// contains it.
     pub(crate) span: Span,
-    /// Its place, if it is in a definition of the user's.
+    /// Its own source location, if it is inside a definition that is not in the library.
     pub(crate) inside: Option<Span>,
-    /// Its kind.
+    /// Which construct it is.
     pub(crate) kind: PresentKind,
 }
 
 /// A construct that depends on the event itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum PresentKind {
-    /// The component of a message with this name.
+    /// A message component, such as `m'base`, with its full name.
     Message(SmolStr),
     /// `State (…)`
     State,
-    /// `Memory (…)` or `Prior (…)`, which do not show the effect of the event. Only [`parts`]
-    /// reports these.
+    /// `Memory (…)` or `Prior (…)`, which do not reflect the current event. Only [`value_sources`]
+    /// reports this kind.
     Earlier,
     /// A recursive class or `Prior(self)`: engines evaluate these at events only.
     Recursive,
@@ -41,24 +42,26 @@ pub(crate) enum PresentKind {
     Other,
 }
 
-/// How many expressions are visited. Functions are followed at every application, which could take
-/// exponential time.
+/// The maximum number of expressions that the search visits. Functions are unfolded at every
+/// application, which could take exponential time.
 const STEPS_MAX: u32 = 10_000;
 
-/// The parts of a class that depend on the event itself.
-pub(crate) fn present(hir: &Hir, class: &Expr) -> Vec<Present> {
-    parts(hir, class).into_iter().filter(|part| part.kind != PresentKind::Earlier).collect()
+/// Returns the subexpressions of `class` that depend on the current event and not only on earlier
+/// events.
+pub(crate) fn event_dependent_parts(hir: &Hir, class: &Expr) -> Vec<Present> {
+    value_sources(hir, class).into_iter().filter(|part| part.kind != PresentKind::Earlier).collect()
 }
 
-/// The parts from which a class computes its values at an event.
-pub(crate) fn parts(hir: &Hir, class: &Expr) -> Vec<Present> {
+/// Returns the basic classes, such as message components and states, from which `class` computes
+/// its values at an event.
+pub(crate) fn value_sources(hir: &Hir, class: &Expr) -> Vec<Present> {
     let mut search = Search { hir, seen: BTreeSet::new(), left: STEPS_MAX, found: Vec::new() };
-    search.class(&Closure { expr: class, scope: None, from: None }, &mut Vec::new());
+    search.visit_class(&Closure { expr: class, scope: None, from: None }, &mut Vec::new());
     search.found.dedup_by(|one, other| one.span == other.span && one.kind == other.kind);
     search.found
 }
 
-/// An unevaluated expression.
+/// An unevaluated expression with the variable bindings in its scope.
 #[derive(Clone)]
 struct Closure<'h> {
     expr: &'h Expr,
@@ -67,7 +70,7 @@ struct Closure<'h> {
     from: Option<Way>,
 }
 
-/// The way into a definition.
+/// The reference through which the search entered a definition.
 #[derive(Clone, Copy)]
 struct Way {
     span: Span,
@@ -75,10 +78,10 @@ struct Way {
     library: bool,
 }
 
-/// A variable with its value.
+/// A variable with its value, as a node in a linked list of bindings.
 struct Bound<'h> {
     id: LocalId,
-    /// Its value; `None` for a recursive function.
+    /// The variable's unevaluated value, or `None` for a recursive function.
     value: Option<Closure<'h>>,
     outer: Option<Rc<Bound<'h>>>,
 }
@@ -92,61 +95,70 @@ struct Search<'h> {
 }
 
 impl<'h> Search<'h> {
-    /// Searches a class, or a function that gives one when it is applied to the arguments; the
-    /// first argument is the last element.
-    fn class(&mut self, at: &Closure<'h>, args: &mut Vec<Closure<'h>>) {
-        let Some(left) = self.left.checked_sub(1) else { return self.add(at, PresentKind::Other) };
+    /// Records the basic classes that the class `at` is built from. `at` may be a function that
+    /// yields a class when applied to `args`, whose last element is the first argument.
+    fn visit_class(&mut self, at: &Closure<'h>, args: &mut Vec<Closure<'h>>) {
+        let Some(left) = self.left.checked_sub(1) else {
+            return self.record_part(at, PresentKind::Other);
+        };
         self.left = left;
         let inner = |expr| Closure { expr, scope: at.scope.clone(), from: at.from };
         match &at.expr.kind {
             ExprKind::Null | ExprKind::Any(_) | ExprKind::Error => {}
             ExprKind::State(StateKind::Memory, ..) | ExprKind::Form(ClassForm::Prior, _) => {
-                self.add(at, PresentKind::Earlier);
+                self.record_part(at, PresentKind::Earlier);
             }
-            ExprKind::State(StateKind::State, ..) => self.add(at, PresentKind::State),
+            ExprKind::State(StateKind::State, ..) => self.record_part(at, PresentKind::State),
             ExprKind::Component(id, component) => {
                 let name = &self.hir[*id].name;
                 let name = format_smolstr!("{name}{}", component.suffix());
-                self.add(at, PresentKind::Message(name));
+                self.record_part(at, PresentKind::Message(name));
             }
-            ExprKind::Compose(_, _, Some(_)) => self.add(at, PresentKind::Recursive),
+            ExprKind::Compose(_, _, Some(_)) => self.record_part(at, PresentKind::Recursive),
             ExprKind::Compose(_, inputs, None) | ExprKind::ComposeBags(_, inputs) => {
-                inputs.iter().for_each(|input| self.class(&inner(input), &mut Vec::new()));
+                for input in inputs {
+                    self.visit_class(&inner(input), &mut Vec::new());
+                }
             }
             ExprKind::Parallel(a, b) | ExprKind::Otherwise(a, b) => {
-                self.class(&inner(a), &mut Vec::new());
-                self.class(&inner(b), &mut Vec::new());
+                self.visit_class(&inner(a), &mut Vec::new());
+                self.visit_class(&inner(b), &mut Vec::new());
             }
             ExprKind::Default(class, _) | ExprKind::At(class, _) => {
-                self.class(&inner(class), &mut Vec::new());
+                self.visit_class(&inner(class), &mut Vec::new());
             }
             ExprKind::If(_, yes, no) => {
-                self.class(&inner(yes), &mut args.clone());
-                self.class(&inner(no), args);
+                self.visit_class(&inner(yes), &mut args.clone());
+                self.visit_class(&inner(no), args);
             }
             ExprKind::Case(_, arms) => {
-                arms.iter().for_each(|(_, arm)| self.class(&inner(arm), &mut args.clone()));
+                for (_, arm) in arms {
+                    self.visit_class(&inner(arm), &mut args.clone());
+                }
             }
             ExprKind::Apply(function, argument) => {
                 args.push(inner(argument));
-                self.class(&inner(function), args);
+                self.visit_class(&inner(function), args);
             }
             ExprKind::Lambda(pat, body) => match args.pop() {
-                Some(value) => self.bound(pat, &value, inner(body), args),
-                None => self.add(at, PresentKind::Other),
+                Some(value) => self.visit_with_binding(pat, &value, inner(body), args),
+                None => self.record_part(at, PresentKind::Other),
             },
-            ExprKind::Let(pat, value, body) => self.bound(pat, &inner(value), inner(body), args),
-            ExprKind::LetRec(id, _, body) => {
-                let scope = bind(&at.scope, *id, None);
-                self.class(&Closure { scope, ..inner(body) }, args);
+            ExprKind::Let(pat, value, body) => {
+                self.visit_with_binding(pat, &inner(value), inner(body), args)
             }
-            ExprKind::Local(id, _) => self.local(at, *id, args),
-            ExprKind::Global(id, _) => self.definition(at, *id, args),
-            _ => self.add(at, PresentKind::Other),
+            ExprKind::LetRec(id, _, body) => {
+                let scope = extend_scope(&at.scope, *id, None);
+                self.visit_class(&Closure { scope, ..inner(body) }, args);
+            }
+            ExprKind::Local(id, _) => self.visit_local(at, *id, args),
+            ExprKind::Global(id, _) => self.visit_definition(at, *id, args),
+            _ => self.record_part(at, PresentKind::Other),
         }
     }
 
-    fn bound(
+    /// Visits `body` with the variables of `pat` bound to `value`.
+    fn visit_with_binding(
         &mut self,
         pat: &Pat,
         value: &Closure<'h>,
@@ -154,27 +166,30 @@ impl<'h> Search<'h> {
         args: &mut Vec<Closure<'h>>,
     ) {
         body.scope = bind_pattern(body.scope, pat, value);
-        self.class(&body, args);
+        self.visit_class(&body, args);
     }
 
-    fn local(&mut self, at: &Closure<'h>, id: LocalId, args: &mut Vec<Closure<'h>>) {
+    /// Visits the value that the local variable `id` is bound to in the scope of `at`.
+    fn visit_local(&mut self, at: &Closure<'h>, id: LocalId, args: &mut Vec<Closure<'h>>) {
         let mut scope = at.scope.as_deref();
         while let Some(bound) = scope {
             if bound.id == id {
                 return match &bound.value {
-                    Some(value) => self.class(value, args),
-                    None => self.add(at, PresentKind::Recursive),
+                    Some(value) => self.visit_class(value, args),
+                    None => self.record_part(at, PresentKind::Recursive),
                 };
             }
             scope = bound.outer.as_deref();
         }
-        self.add(at, PresentKind::Other);
+        self.record_part(at, PresentKind::Other);
     }
 
-    fn definition(&mut self, at: &Closure<'h>, id: DefId, args: &mut Vec<Closure<'h>>) {
+    /// Visits the body of the definition `id`, unless it is recursive or has already been visited
+    /// without arguments.
+    fn visit_definition(&mut self, at: &Closure<'h>, id: DefId, args: &mut Vec<Closure<'h>>) {
         let def = &self.hir[id];
         if matches!(def.kind, DefKind::LetRec | DefKind::ClassRec) {
-            return self.add(at, PresentKind::Recursive);
+            return self.record_part(at, PresentKind::Recursive);
         }
         if args.is_empty() && !self.seen.insert(id) {
             return;
@@ -182,10 +197,11 @@ impl<'h> Search<'h> {
         let library = (id.0 as usize) < self.hir.library;
         let way = at.from.unwrap_or(Way { span: at.expr.span, library });
         let from = Some(Way { library, ..way });
-        self.class(&Closure { expr: &def.body, scope: None, from }, args);
+        self.visit_class(&Closure { expr: &def.body, scope: None, from }, args);
     }
 
-    fn add(&mut self, at: &Closure<'h>, kind: PresentKind) {
+    /// Records the expression `at` as a basic class of the given `kind`.
+    fn record_part(&mut self, at: &Closure<'h>, kind: PresentKind) {
         let place = at.expr.span;
         let span = at.from.map_or(place, |from| from.span);
         let inside = at.from.filter(|from| !from.library).map(|_| place);
@@ -193,7 +209,8 @@ impl<'h> Search<'h> {
     }
 }
 
-fn bind<'h>(
+/// Returns the bindings `outer` extended with `id` bound to `value`.
+fn extend_scope<'h>(
     outer: &Option<Rc<Bound<'h>>>,
     id: LocalId,
     value: Option<Closure<'h>>,
@@ -201,15 +218,15 @@ fn bind<'h>(
     Some(Rc::new(Bound { id, value, outer: outer.clone() }))
 }
 
-/// Binds the variables of a pattern. Variables for parts of the value stay unknown unless the value
-/// is a literal tuple.
+/// Extends `scope` with the variables of `pat` bound to `value`. The variables of a tuple pattern
+/// stay unbound unless `value` is a literal tuple.
 fn bind_pattern<'h>(
     scope: Option<Rc<Bound<'h>>>,
     pat: &Pat,
     value: &Closure<'h>,
 ) -> Option<Rc<Bound<'h>>> {
     match (&pat.kind, &value.expr.kind) {
-        (PatKind::Var(id), _) => bind(&scope, *id, Some(value.clone())),
+        (PatKind::Var(id), _) => extend_scope(&scope, *id, Some(value.clone())),
         (PatKind::Tuple(pats), ExprKind::Tuple(parts)) if pats.len() == parts.len() => {
             pats.iter().zip(parts).fold(scope, |scope, (pat, expr)| {
                 bind_pattern(scope, pat, &Closure { expr, ..value.clone() })

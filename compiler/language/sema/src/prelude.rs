@@ -1,10 +1,10 @@
-//! The predefined names, and those of the library that the language itself uses.
+//! The predefined names, and the library names that desugaring relies on.
 
 use crate::hir::Builtin;
 use crate::names::{ClassOperator, Entry, Scope};
 use crate::ty::{Con, Scheme, TyId, Types};
 
-/// Operators and functions of the language with their meaning.
+/// The predefined constants, operators and functions, each with what its name denotes.
 const ENTRIES: &[(&str, Entry)] = &[
     ("true", Entry::Bool(true)),
     ("false", Entry::Bool(false)),
@@ -43,43 +43,43 @@ const ENTRIES: &[(&str, Entry)] = &[
 /// Names that cannot be redefined (`declarations.md` of the manual).
 pub const RESERVED_CONSTRUCTORS: &[&str] = &["nil", "true", "false", "inl", "inr", "fst", "snd"];
 
-/// Converts a function to a decider, for arguments of an `include`.
+/// The library function that converts a function to a decider, for arguments of an `include`.
 pub const MAKE_DECIDER: &str = "mk-deq";
 
-/// Converts a list of keys and values to a map, for long map literals.
+/// The library function that builds a map from a list of pairs, for long map literals.
 pub const MAKE_MAP: &str = "map-of";
 
-/// The loop of the comprehensions of lists and bags.
+/// The library function that list and bag comprehensions are desugared to.
 pub const FLAT_MAP: &str = "flat-map";
 
-/// The loop of other comprehensions, and of quantifiers.
+/// The library function that set and map comprehensions and bounded quantifiers are desugared to.
 pub const FOLD: &str = "list_accum";
 
 /// Library definitions that programs use implicitly.
 pub const USED_BY_THE_LANGUAGE: &[&str] = &[MAKE_DECIDER, MAKE_MAP, FLAT_MAP, FOLD];
 
 /// Brings the predefined names into scope.
-pub fn populate(scope: &mut Scope) {
+pub fn bind_predefined_names(scope: &mut Scope) {
     for (name, entry) in ENTRIES {
         scope.bind(*name, *entry);
     }
 }
 
-/// The type of a built-in function with its generic types fresh.
-pub fn type_of(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
+/// Returns the type of `builtin`, instantiated with fresh type variables at `level`.
+pub fn builtin_type(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
     match builtin {
         Builtin::Add | Builtin::Subtract | Builtin::Multiply | Builtin::Divide => {
             let int = types.atom(Con::Int);
-            binary(types, int, int)
+            binary_operator_type(types, int, int)
         }
         Builtin::Less | Builtin::Greater | Builtin::AtMost | Builtin::AtLeast => {
             let int = types.atom(Con::Int);
             let bool = types.atom(Con::Bool);
-            binary(types, int, bool)
+            binary_operator_type(types, int, bool)
         }
-        Builtin::Negate => unary(types, Con::Int),
-        Builtin::Not => unary(types, Con::Bool),
-        Builtin::Negation => unary(types, Con::Prop),
+        Builtin::Negate => unary_operator_type(types, Con::Int),
+        Builtin::Not => unary_operator_type(types, Con::Bool),
+        Builtin::Negation => unary_operator_type(types, Con::Prop),
         Builtin::Location => {
             let event = types.atom(Con::Event);
             let loc = types.atom(Con::Loc);
@@ -88,23 +88,24 @@ pub fn type_of(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
         Builtin::Before | Builtin::LocallyBefore => {
             let event = types.atom(Con::Event);
             let prop = types.atom(Con::Prop);
-            binary(types, event, prop)
+            binary_operator_type(types, event, prop)
         }
-        _ => general_type_of(builtin, types, level),
+        _ => polymorphic_builtin_type(builtin, types, level),
     }
 }
 
-/// The type of a polymorphic built-in function.
-fn general_type_of(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
-    let a = types.fresh(level);
+/// Returns the type of the polymorphic `builtin`, instantiated with fresh type variables at
+/// `level`.
+fn polymorphic_builtin_type(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
+    let a = types.fresh_variable(level);
     match builtin {
         Builtin::First | Builtin::Second => {
-            let b = types.fresh(level);
+            let b = types.fresh_variable(level);
             let pair = types.product(&[a, b]);
             types.arrow(pair, if builtin == Builtin::First { a } else { b })
         }
         Builtin::Inl | Builtin::Inr | Builtin::IsLeft => {
-            let b = types.fresh(level);
+            let b = types.fresh_variable(level);
             let sum = types.con(Con::Sum, vec![a, b]);
             match builtin {
                 Builtin::Inl => types.arrow(a, sum),
@@ -122,34 +123,36 @@ fn general_type_of(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
         }
         Builtin::Append => {
             let list = types.con(Con::List, vec![a]);
-            binary(types, list, list)
+            binary_operator_type(types, list, list)
         }
         Builtin::Decider => types.con(Con::Deq, vec![a]),
         Builtin::EqualBy => {
             let bool = types.atom(Con::Bool);
-            let equal = binary(types, a, bool);
+            let equal = binary_operator_type(types, a, bool);
             let decider = types.con(Con::Deq, vec![a]);
             types.arrow(decider, equal)
         }
         // The others compare their operands.
         _ => {
             let bool = types.atom(Con::Bool);
-            binary(types, a, bool)
+            binary_operator_type(types, a, bool)
         }
     }
 }
 
-fn unary(types: &mut Types, con: Con) -> TyId {
+/// Builds the type `T -> T`, where `T` is the nullary constructor `con`.
+fn unary_operator_type(types: &mut Types, con: Con) -> TyId {
     let operand = types.atom(con);
     types.arrow(operand, operand)
 }
 
-fn binary(types: &mut Types, operand: TyId, result: TyId) -> TyId {
+/// Builds the type `operand -> operand -> result`.
+fn binary_operator_type(types: &mut Types, operand: TyId, result: TyId) -> TyId {
     let rest = types.arrow(operand, result);
     types.arrow(operand, rest)
 }
 
-/// A monomorphic scheme.
+/// Returns the type scheme for `ty` that has no generic variables.
 pub fn monomorphic(ty: TyId) -> Scheme {
     Scheme { generics: Vec::new(), ty }
 }

@@ -1,4 +1,5 @@
-//! The diagnostics of this crate: one function each, so that every text is in one place.
+//! The diagnostics of this crate. Each has its own function, so that all their wording is in one
+//! place.
 
 mod actions;
 mod equality;

@@ -1,4 +1,4 @@
-//! Configurations, after they were checked against their specification.
+//! Configurations that have been checked against their specification.
 
 mod fingerprint;
 mod write;
@@ -13,17 +13,18 @@ use evc_hir::{
 };
 use smol_str::SmolStr;
 
-pub use write::{UNRECOGNISED, key, string};
+pub use write::{UNRECOGNISED, toml_key, toml_string};
 
 /// A configuration as engines need it. It is complete only if no diagnostic is an error.
 #[derive(Clone, Debug)]
 pub struct Configuration {
     /// Its file.
     pub file: FileId,
-    /// The specification's tree, in which type parameters are replaced by the given types. It also
-    /// contains the locals and types of the values: ids in values refer to this tree.
+    /// The specification's typed tree, in which type parameters are replaced by the given types. It
+    /// also contains the locals and types of the configuration's values, whose IDs refer to this
+    /// tree.
     pub hir: Hir,
-    /// Whether every node starts with an event of header ``` ``evc boot`` ```.
+    /// Whether every node starts with an event that has the header ``` ``evc boot`` ```.
     pub boot: bool,
     /// Whether a node may restart with an empty state.
     pub restart: bool,
@@ -31,9 +32,9 @@ pub struct Configuration {
     pub only_inputs: Option<bool>,
     /// The parts of an older version's state that may be lost.
     pub drop: Vec<String>,
-    /// The locations that nodes refuse for good.
+    /// The locations that nodes reject permanently.
     pub retired: Vec<String>,
-    /// The patterns of the names of guests, which only nodes know.
+    /// The patterns that the names of guests must match. Only nodes use them.
     pub guests: Vec<String>,
     /// The locations.
     pub places: Places,
@@ -43,7 +44,7 @@ pub struct Configuration {
     /// parameters. They are followed by defaults for what the file omits: deciders, and
     /// implementations of sets and maps.
     pub parameters: Vec<(ParamId, Value)>,
-    /// The overrides with which the file was read. Another reading of the file needs them, too.
+    /// The overrides with which the file was read. They are needed to read the file again.
     pub overrides: Vec<Override>,
     /// The initial messages, in the order of the file.
     pub messages: Vec<Initial>,
@@ -59,19 +60,20 @@ pub struct Configuration {
     pub verify: Verify,
     /// For each message that `evc verify` filters, the predicate that its body must satisfy.
     pub only: Vec<(MessageId, Value)>,
-    /// For each message and class that `evc verify` partly forgets, the function that maps a value
-    /// to its rounds and to the other data that the search keeps.
+    /// For each message and class that `evc verify` partly forgets, a function that maps a value to
+    /// its rounds and to the other data that the search keeps.
     pub forget: Vec<(Forgotten, Value)>,
-    /// The verdicts that `evc verify` has to reach. The names of their claims are not checked here.
+    /// The verdicts that `evc verify` is expected to reach. The names of their claims are not
+    /// checked here.
     pub suite: Suite,
 }
 
-/// A value for a parameter that takes the place of the one in the file.
+/// A value for a parameter that replaces the value in the file.
 #[derive(Clone, Debug)]
 pub struct Override {
     /// The name of the parameter.
     pub name: String,
-    /// The value or the type, as evml text.
+    /// The value or the type, in evml syntax.
     pub value: String,
 }
 
@@ -91,8 +93,9 @@ pub struct Value {
     pub expr: Expr,
     /// For each local variable that stands for a location, the location's name.
     pub locations: Vec<(LocalId, SmolStr)>,
-    /// The same value for a node, which has no compiler: an evml expression in which locations are
-    /// written as names or as `LOC(name)`. Nodes know neither the library nor constructors.
+    /// The same value in a form for nodes, which have no compiler: an evml expression in which
+    /// locations are written as names or as `LOC(name)`. Nodes know neither the library nor
+    /// constructors.
     pub text: Text,
 }
 
@@ -101,14 +104,14 @@ pub struct Value {
 pub struct Initial {
     /// Its destination. `None` in a message file that leaves the choice to the client.
     pub to: Option<String>,
-    /// The message with its body. `None` is a message without header and body, which no class
-    /// recognises.
+    /// The message with its body. `None` stands for a message without header and body, which no
+    /// class recognises.
     pub message: Option<(MessageId, Value)>,
     /// Whether it is signed.
     pub signed: bool,
-    /// When it arrives, in milliseconds, if not at the start.
+    /// The range of times at which it arrives, in milliseconds. `None` means at the start.
     pub at: Option<RangeInclusive<u64>>,
-    /// Its place in the file.
+    /// Its source location in the file.
     pub span: Span,
 }
 
@@ -124,30 +127,29 @@ pub struct Client {
 }
 
 impl Configuration {
-    /// The header of a message, if it is determined by the text, or by parameters that are set to
-    /// token lists.
-    pub fn tokens_of(&self, message: &Message) -> Option<Vec<SmolStr>> {
+    /// Returns the tokens of the header of `message`, if the specification fixes them, or they
+    /// depend only on parameters that are set to token lists.
+    pub fn header_tokens(&self, message: &Message) -> Option<Vec<SmolStr>> {
         match &message.header {
             Header::Literal(tokens) => Some(tokens.clone()),
-            Header::Computed(expr) => self.tokens(expr),
+            Header::Computed(expr) => self.evaluate_tokens(expr),
         }
     }
 
-    /// The token list that an expression denotes, if it consists of literals, `++`, `.` and
-    /// parameters.
-    fn tokens(&self, expr: &Expr) -> Option<Vec<SmolStr>> {
+    /// Evaluates `expr` to a list of tokens, if it consists of literals, `++`, `.` and parameters.
+    fn evaluate_tokens(&self, expr: &Expr) -> Option<Vec<SmolStr>> {
         match &expr.kind {
-            ExprKind::List(parts) => parts.iter().map(token).collect(),
+            ExprKind::List(parts) => parts.iter().map(as_token).collect(),
             ExprKind::Param(id) => {
                 let given = self.parameters.iter().find(|(given, _)| given == id)?;
-                self.tokens(&given.1.expr)
+                self.evaluate_tokens(&given.1.expr)
             }
             ExprKind::Apply(partial, right) => {
                 let ExprKind::Apply(operator, left) = &partial.kind else { return None };
-                let right = self.tokens(right)?;
+                let right = self.evaluate_tokens(right)?;
                 let left = match operator.kind {
-                    ExprKind::Builtin(Builtin::Append) => self.tokens(left)?,
-                    ExprKind::Builtin(Builtin::Cons) => vec![token(left)?],
+                    ExprKind::Builtin(Builtin::Append) => self.evaluate_tokens(left)?,
+                    ExprKind::Builtin(Builtin::Cons) => vec![as_token(left)?],
                     _ => return None,
                 };
                 Some([left, right].concat())
@@ -157,8 +159,8 @@ impl Configuration {
     }
 }
 
-/// The token that an expression denotes.
-fn token(expr: &Expr) -> Option<SmolStr> {
+/// If `expr` is a token literal, returns the token.
+fn as_token(expr: &Expr) -> Option<SmolStr> {
     match &expr.kind {
         ExprKind::Tok(token) => Some(token.clone()),
         _ => None,

@@ -1,6 +1,6 @@
-//! A system that is lowered without the optional passes, but stores the same states as with them.
+//! Lowers a system without the optional passes, but so that it stores the same states as with them.
 //!
-//! Some passes decide the parts of a state: which classes share a variable, whether it is a bag,
+//! Some passes decide the layout of a state: which classes share a variable, whether it is a bag,
 //! and whether a halted machine stays. They always run. In most specifications the other passes
 //! change only code, but such a pass may remove the last read of a variable. So each is left out in
 //! turn, and is restored if the [`Storage`] has changed.
@@ -11,7 +11,7 @@ use evc_lower::Passes;
 
 use crate::Analysis;
 
-/// An optional pass, or several with one switch.
+/// A switch that turns off one or more optional passes.
 struct Switch {
     /// Its name in messages to users.
     name: &'static str,
@@ -34,18 +34,19 @@ const SWITCHES: [Switch; 7] = [
 pub struct FewerPasses {
     /// The message automata.
     pub system: System,
-    /// The passes with which they were lowered.
+    /// The passes with which the system was lowered.
     pub passes: Passes,
     /// The names of the passes that had to run for this specification.
     pub kept: Vec<&'static str>,
 }
 
 impl FewerPasses {
-    /// Lowers a specification again. `usual` is the result of [`lower`](crate::lower) for it.
-    pub fn of(analysis: &Analysis, usual: &System) -> Self {
-        let expected = Storage::of(usual, &analysis.sources);
+    /// Lowers a specification again, leaving out each optional pass that does not affect its stored
+    /// states. `usual` is the result of [`lower`](crate::lower) for it.
+    pub fn lower(analysis: &Analysis, usual: &System) -> Self {
+        let expected = Storage::describe(usual, &analysis.sources);
         let stores_the_same = |system: &System| {
-            let found = Storage::of(system, &analysis.sources);
+            let found = Storage::describe(system, &analysis.sources);
             found.shape == expected.shape && found.description == expected.description
         };
         let mut result = Self { system: usual.clone(), passes: Passes::ALL, kept: Vec::new() };
@@ -58,7 +59,8 @@ impl FewerPasses {
                     result.passes = fewer;
                     result.system = system;
                 }
-                // An error also means that the pass is needed: a `carry` may fit only after it.
+                // An error also means that the pass is needed: a `carry` may match the state only
+                // after that pass.
                 Ok(_) | Err(_) => result.kept.push(name),
             }
         }

@@ -1,6 +1,6 @@
 //! An analysed specification and its configuration.
 //!
-//! `evc_driver` makes both from files. The crates that run, explore or draw them need only this
+//! `evc_driver` builds both from files. The crates that run, explore or draw them need only this
 //! crate, and not the earlier phases.
 
 mod configuration;
@@ -18,67 +18,71 @@ use evc_syntax::Fields;
 use evc_syntax::ast::Program;
 
 pub use configuration::{
-    Client, Configuration, Forgotten, Initial, Override, UNRECOGNISED, Value, key, string,
+    Client, Configuration, Forgotten, Initial, Override, UNRECOGNISED, Value, toml_key, toml_string,
 };
 pub use fewer_passes::FewerPasses;
-pub use in_place::{as_written, kept_records};
-pub use novelty::{Novelty, novelties};
+pub use in_place::{kept_records, lower_keeping_functions};
+pub use novelty::{Novelty, changed_classes};
 pub use silent::Silent;
 
-/// An analysed source text that has not been lowered.
+/// A specification that has been parsed and type-checked, but not lowered.
 #[derive(Clone, Debug)]
 pub struct Analysis {
-    /// The texts that were read.
+    /// The source files that were read.
     pub sources: SourceMap,
-    /// The specification's own text.
+    /// The specification's main file.
     pub file: FileId,
-    /// The texts that it includes, directly or not, in the order in which they were read.
+    /// The files that the specification includes, directly or indirectly, in the order in which
+    /// they were read.
     pub included: Vec<FileId>,
-    /// The fields that these texts declare. They decide what a dot means in the specification.
+    /// The record fields that all these files declare. They decide what a dot means in the
+    /// specification.
     pub fields: Fields,
     /// Its syntax tree.
     pub program: Program,
     /// Its typed tree; complete only if no diagnostic is an error.
     pub hir: Hir,
-    /// All diagnostics, in the order of their places.
+    /// All diagnostics, in source order.
     pub diagnostics: Vec<Diagnostic>,
 }
 
 impl Analysis {
-    /// The files that the analysis depends on, except the texts that come with evc: the
-    /// specification first, then the files that it includes.
+    /// Returns the files that the analysis depends on, except the building blocks that come with
+    /// evc: the specification first, then the files that it includes.
     pub fn file_ids(&self) -> impl Iterator<Item = FileId> {
         let files = std::iter::once(&self.file).chain(&self.included).copied();
         files.filter(|file| !self.sources.source(*file).name.starts_with(BLOCK_FOLDER))
     }
 
-    /// The paths of these files.
-    pub fn files(&self) -> impl Iterator<Item = &str> {
+    /// Returns the paths of the specification and of the files that it includes, except the
+    /// building blocks that come with evc.
+    pub fn file_paths(&self) -> impl Iterator<Item = &str> {
         self.file_ids().map(|file| self.sources.source(file).name.as_str())
     }
 
-    /// Whether no diagnostic is an error.
-    pub fn is_sound(&self) -> bool {
+    /// Returns whether no diagnostic is an error.
+    pub fn has_no_errors(&self) -> bool {
         !self.diagnostics.iter().any(Diagnostic::is_error)
     }
 }
 
-/// The beginning of the name by which diagnostics and faults cite a building block of `std`.
+/// The prefix of the file name by which diagnostics and run-time errors cite a building block of
+/// `std`.
 pub const BLOCK_FOLDER: &str = "<std>/";
 
-/// Lowers a sound specification to message automata.
+/// Lowers a specification without errors to message automata.
 ///
 /// # Errors
 /// The diagnostics of `analysis` if some are errors, otherwise those of lowering: a missing `main`,
 /// a name without a value, or a construct that this version does not compile.
 pub fn lower(analysis: &Analysis) -> Result<System, Vec<Diagnostic>> {
-    runnable(analysis)?;
+    check_runnable(analysis)?;
     let source = analysis.sources.source(analysis.file);
     let system = evc_lower::lower(&analysis.hir, base_name(&source.name))?;
-    Ok(System { version: version::version(analysis), ..system })
+    Ok(System { version: version::version_digest(analysis), ..system })
 }
 
-/// Like [`lower`], but also lowers the observed classes.
+/// Lowers a specification like [`lower`], and also lowers the `observed` classes.
 ///
 /// # Errors
 /// As [`lower`].
@@ -86,7 +90,7 @@ pub fn lower_observed(
     analysis: &Analysis,
     observed: &[Observation<'_>],
 ) -> Result<System, Vec<Diagnostic>> {
-    runnable(analysis)?;
+    check_runnable(analysis)?;
     let source = analysis.sources.source(analysis.file);
     evc_lower::observe::lower_observed(&analysis.hir, base_name(&source.name), observed)
 }
@@ -96,26 +100,27 @@ pub fn lower_observed(
 /// # Errors
 /// The diagnostics of `analysis` if some are errors, otherwise a missing `main` or names without a
 /// value.
-pub fn runnable(analysis: &Analysis) -> Result<(), Vec<Diagnostic>> {
-    if !analysis.is_sound() {
+pub fn check_runnable(analysis: &Analysis) -> Result<(), Vec<Diagnostic>> {
+    if !analysis.has_no_errors() {
         return Err(analysis.diagnostics.clone());
     }
     let source = analysis.sources.source(analysis.file);
     if analysis.program.main.is_none() {
         let end = source.text.trim_end().len() as u32;
-        return Err(vec![evc_lower::no_main(Span::new(analysis.file, end, end))]);
+        return Err(vec![evc_lower::no_main_error(Span::new(analysis.file, end, end))]);
     }
-    let missing = valueless::check(&analysis.hir);
+    let missing = valueless::check_runnable(&analysis.hir);
     if missing.is_empty() { Ok(()) } else { Err(missing) }
 }
 
-/// Like [`runnable`], for a run by the definition of the language, which needs no IR.
+/// Checks, like [`check_runnable`], that a specification can be run, but by the reference
+/// interpreter, which needs no IR.
 ///
 /// # Errors
-/// As [`runnable`]; also volatile state inside `Local`, which only lowering finds.
-pub fn runnable_by_definition(analysis: &Analysis) -> Result<(), Vec<Diagnostic>> {
-    runnable(analysis)?;
-    if analysis.hir.has_local()
+/// As [`check_runnable`]; also volatile state inside `Local`, which only lowering finds.
+pub fn check_runnable_by_reference(analysis: &Analysis) -> Result<(), Vec<Diagnostic>> {
+    check_runnable(analysis)?;
+    if analysis.hir.uses_local_class()
         && let Err(found) = lower(analysis)
         && found.iter().any(|it| it.code == evc_base::codes::BAD_VOLATILE)
     {
@@ -124,14 +129,14 @@ pub fn runnable_by_definition(analysis: &Analysis) -> Result<(), Vec<Diagnostic>
     Ok(())
 }
 
-/// The last component of a path, which does not depend on where the file is.
+/// Returns the last component of `path`, which does not depend on where the file is.
 fn base_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
 
-/// The constructors of the data types of a specification, in order of declaration. Values in a
-/// configuration may use them.
-pub fn constructors(hir: &Hir) -> Vec<String> {
+/// Returns the names of the constructors of all data types in `hir`, in order of declaration.
+/// Values in a configuration may use them.
+pub fn constructor_names(hir: &Hir) -> Vec<String> {
     let types = hir.type_defs.iter().filter_map(|def| match &def.kind {
         TypeDefKind::Data(constructors) => Some(constructors),
         _ => None,

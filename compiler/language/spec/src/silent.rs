@@ -1,12 +1,12 @@
 //! Silent processes: those that have a state and send nothing.
 //!
 //! The class of such a process does not depend on its state, so nodes neither compute nor store
-//! that state. A command that compares states, or that looks for faults, needs it.
+//! that state. A command that compares states, or that looks for run-time errors, needs the state.
 
 use evc_hir::ty::{Con, Types, View};
 use evc_hir::{Builtin, DataFunction, DefId, DefKind, Expr, ExprKind, Hir, Pat, PatKind};
 
-/// The primitives of the library that have no value for some arguments.
+/// The primitives of the library that fail at run time for some arguments.
 const PARTIAL: [&str; 3] = ["fault", "nth", "sign"];
 
 /// A selection of silent processes.
@@ -14,17 +14,19 @@ const PARTIAL: [&str; 3] = ["fault", "nth", "sign"];
 pub enum Silent {
     /// All of them.
     All,
-    /// Those that use an operation without a value for some arguments, such as `/` or `fault`.
+    /// The silent processes that use an operation that can fail at run time, such as `/` or
+    /// `fault`.
     Partial,
 }
 
 impl Silent {
-    /// Makes the selected processes compute their states. The program is then not the one that
-    /// nodes run and store: its states have further parts, and these parts may fault.
-    pub fn keep(self, hir: &mut Hir) {
+    /// Rewrites `hir` so that the selected silent processes compute their states. The program then
+    /// differs from the one that nodes run and store: its states have additional parts, and
+    /// computing them may fail at run time.
+    pub fn keep_states(self, hir: &mut Hir) {
         for index in 0..hir.defs.len() {
             let process = &hir[DefId(index as u32)];
-            let (class, _) = process.body.under_lambdas();
+            let (class, _) = process.body.strip_lambdas();
             let is_silent =
                 matches!(&class.kind, ExprKind::ComposeBags(_, inputs) if inputs.is_empty());
             if process.kind != DefKind::Process || !is_silent {
@@ -32,28 +34,29 @@ impl Silent {
             }
             let is_memory = |name: &str| name.strip_suffix("'memory") == Some(&process.name);
             let memory = hir.defs.iter().take(index).rfind(|def| is_memory(&def.name));
-            let (memory, _) = memory.expect("a process follows its memory").body.under_lambdas();
-            if self == Self::All || is_partial(hir, memory) {
+            let (memory, _) = memory.expect("a process follows its memory").body.strip_lambdas();
+            if self == Self::All || uses_partial_operation(hir, memory) {
                 let memory = memory.clone();
                 let process = hir.defs.get_mut(index).expect("the index is in range");
-                read(&mut process.body, memory, &mut hir.types);
+                add_read_of_memory(&mut process.body, memory, &mut hir.types);
             }
         }
     }
 }
 
-/// Whether an expression uses an operation without a value for some arguments.
-fn is_partial(hir: &Hir, expr: &Expr) -> bool {
-    let used = hir.definitions_in([expr]);
+/// Returns whether `expr`, or a definition that it uses, has an operation that fails for some
+/// arguments, such as `/`.
+fn uses_partial_operation(hir: &Hir, expr: &Expr) -> bool {
+    let used = hir.definitions_used_by([expr]);
     let mut found = false;
     for expr in used.iter().map(|id| &hir[*id].body).chain([expr]) {
-        expr.each(&mut |part| {
+        expr.for_each_subexpr(&mut |part| {
             found |= match &part.kind {
                 ExprKind::Builtin(Builtin::Divide) | ExprKind::Data(_, _, DataFunction::Get) => {
                     true
                 }
                 ExprKind::Constant(id, _) => PARTIAL.contains(&hir[*id].name.as_str()),
-                // The configuration gives the function.
+                // The configuration supplies this function, so it may be partial.
                 ExprKind::Param(_) => matches!(hir.types.view(part.ty), View::Con(Con::Arrow, _)),
                 _ => false,
             };
@@ -62,10 +65,11 @@ fn is_partial(hir: &Hir, expr: &Expr) -> bool {
     found
 }
 
-/// Turns the class `X` of a silent process into `X || (\_. \_. {}) o memory`.
-fn read(class: &mut Expr, memory: Expr, types: &mut Types) {
+/// Turns the class `X` of a silent process into `X || (\_. \_. {}) o memory`, which sends nothing
+/// more but depends on the state `memory`.
+fn add_read_of_memory(class: &mut Expr, memory: Expr, types: &mut Types) {
     if let ExprKind::Lambda(_, body) = &mut class.kind {
-        return read(body, memory, types);
+        return add_read_of_memory(body, memory, types);
     }
     let element = |class: &Expr| match types.view(class.ty) {
         View::Con(Con::Class, [element]) => *element,

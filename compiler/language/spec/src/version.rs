@@ -1,8 +1,8 @@
-//! The version of a specification: a digest of the words that determine what its processes do.
+//! The version of a specification: a digest of the tokens that determine what its processes do.
 //!
-//! It depends on the texts only, so that another evc, which may optimise more, computes the same
-//! version. Comments, layout, claims, `carry` and unused definitions do not count, and neither does
-//! the order of declarations where it cannot change their meaning.
+//! The version depends only on the source files, so that another release of evc, which may optimise
+//! more, computes the same version. Comments, layout, claims, `carry` and unused definitions do not
+//! count, and neither does the order of declarations where it cannot change their meaning.
 
 use std::collections::BTreeSet;
 
@@ -12,37 +12,39 @@ use evc_syntax::ast::{Item, ItemKind, Program};
 
 use crate::Analysis;
 
-/// The version of a sound specification.
-pub fn version(analysis: &Analysis) -> u128 {
-    let used: Vec<Span> = running(&analysis.hir).iter().map(|id| analysis.hir[*id].span).collect();
+/// Returns the version of a specification without errors: a digest of the tokens that determine
+/// what its processes do.
+pub fn version_digest(analysis: &Analysis) -> u128 {
+    let used: Vec<Span> =
+        running_definitions(&analysis.hir).iter().map(|id| analysis.hir[*id].span).collect();
     let included = analysis.included.iter().filter(|file| {
-        // A specification that is only refined does not run.
+        // A specification that is included only as the target of a refinement does not run.
         analysis.hir.defs.iter().any(|def| def.span.file == **file)
             || analysis.hir.messages.iter().any(|message| message.span.file == **file)
     });
     let included = included.map(|file| {
         let text = &analysis.sources.source(*file).text;
         let (program, _) = evc_syntax::parse_including(&analysis.fields, *file, text);
-        of_text(analysis, *file, &program, &used)
+        file_digest(analysis, *file, &program, &used)
     });
     let included: BTreeSet<String> = included.collect();
-    let main = of_text(analysis, analysis.file, &analysis.program, &used);
+    let main = file_digest(analysis, analysis.file, &analysis.program, &used);
     digest([&main].into_iter().chain(&included).map(String::as_str))
 }
 
-/// The tokens of a text.
+/// The tokens of a source file.
 pub(crate) struct Words<'a> {
     analysis: &'a Analysis,
     tokens: Vec<(Span, &'static str)>,
 }
 
 impl<'a> Words<'a> {
-    pub(crate) fn of(analysis: &'a Analysis, file: FileId) -> Self {
-        let (tokens, _) = evc_syntax::tokens(file, &analysis.sources.source(file).text);
+    pub(crate) fn of_file(analysis: &'a Analysis, file: FileId) -> Self {
+        let (tokens, _) = evc_syntax::classify_tokens(file, &analysis.sources.source(file).text);
         Self { analysis, tokens }
     }
 
-    /// The digest of the words in a part of the text, without documentation.
+    /// Returns the digest of the tokens inside `span`, without documentation comments.
     pub(crate) fn digest(&self, span: Span) -> String {
         let first = self.tokens.partition_point(|(token, _)| token.start < span.start);
         let inside = self.tokens.iter().skip(first).take_while(|(token, _)| token.end <= span.end);
@@ -51,13 +53,14 @@ impl<'a> Words<'a> {
     }
 }
 
-/// The definitions on which the processes of a specification depend.
-fn running(hir: &Hir) -> BTreeSet<DefId> {
-    hir.definitions_in(roots(hir))
+/// Returns the definitions on which the processes of a specification depend.
+fn running_definitions(hir: &Hir) -> BTreeSet<DefId> {
+    hir.definitions_used_by(root_expressions(hir))
 }
 
-/// The expressions outside definitions on which the processes of a specification depend.
-pub(crate) fn roots(hir: &Hir) -> Vec<&Expr> {
+/// Returns the expressions outside definitions on which the processes depend: `main`, the `enable`
+/// declarations, and computed message headers.
+pub(crate) fn root_expressions(hir: &Hir) -> Vec<&Expr> {
     let enables = hir.enables.iter().flat_map(|enable| enable.after.iter().chain([&enable.class]));
     let headers = hir.messages.iter().filter_map(|message| match &message.header {
         Header::Computed(header) => Some(&**header),
@@ -66,12 +69,13 @@ pub(crate) fn roots(hir: &Hir) -> Vec<&Expr> {
     hir.main.iter().chain(enables).chain(headers).collect()
 }
 
-/// The digest of one text. `used` are the places of the definitions that count.
-fn of_text(analysis: &Analysis, file: FileId, program: &Program, used: &[Span]) -> String {
-    let words = Words::of(analysis, file);
-    let counted = program.items.iter().filter(|item| counts(item, used));
+/// Returns the digest of the declarations in `file` that can affect what processes do. `used` holds
+/// the source locations of the definitions that the processes depend on.
+fn file_digest(analysis: &Analysis, file: FileId, program: &Program, used: &[Span]) -> String {
+    let words = Words::of_file(analysis, file);
+    let counted = program.items.iter().filter(|item| affects_behaviour(item, used));
     let mut parts: Vec<String> = counted.map(|item| words.digest(item.span)).collect();
-    if !is_ordered(&analysis.hir, file, program) {
+    if !is_order_significant(&analysis.hir, file, program) {
         parts.sort();
     }
     parts.extend(program.name.as_ref().map(|name| name.text.to_string()));
@@ -79,8 +83,9 @@ fn of_text(analysis: &Analysis, file: FileId, program: &Program, used: &[Span]) 
     format!("{:x}", digest(parts.iter().map(String::as_str)))
 }
 
-/// Whether a declaration can affect what processes do.
-fn counts(item: &Item, used: &[Span]) -> bool {
+/// Returns whether the declaration `item` can affect what processes do. A definition can only if it
+/// contains one of the `used` source locations.
+fn affects_behaviour(item: &Item, used: &[Span]) -> bool {
     match item.kind {
         ItemKind::Let(_)
         | ItemKind::LetRec(_)
@@ -100,9 +105,9 @@ fn counts(item: &Item, used: &[Span]) -> bool {
     }
 }
 
-/// Whether the order of declarations can matter: a name has two meanings, or operators get their
-/// precedence somewhere.
-fn is_ordered(hir: &Hir, file: FileId, program: &Program) -> bool {
+/// Returns whether the order of the declarations in `file` can matter, because a name is declared
+/// twice or the file declares the precedence of an operator.
+fn is_order_significant(hir: &Hir, file: FileId, program: &Program) -> bool {
     let imported = program.items.iter().flat_map(|item| match &item.kind {
         ItemKind::Import(names) => &names[..],
         _ => &[],
@@ -111,7 +116,7 @@ fn is_ordered(hir: &Hir, file: FileId, program: &Program) -> bool {
     declared
         .extend(hir.params.iter().filter(|param| param.span.file == file).map(|param| &param.name));
     let mut places = BTreeSet::new();
-    // A text that is included twice has each definition twice.
+    // A file that is included twice has each definition twice.
     let mut defs = hir.defs.iter().filter(|def| def.span.file == file);
     defs.any(|def| places.insert(def.span) && !declared.insert(&def.name))
         || program.items.iter().any(|item| matches!(item.kind, ItemKind::Fixity(_)))

@@ -16,15 +16,15 @@ use smol_str::SmolStr;
 use crate::ast::*;
 use crate::literal;
 
-/// A completely parsed part of a text.
+/// A completely parsed top-level part of a source file, such as a declaration.
 pub(crate) struct Part {
     /// Its kind.
     pub(crate) kind: PartKind,
-    /// Its place.
+    /// Its source location.
     pub(crate) span: Span,
 }
 
-/// The parts of a text.
+/// The kinds of top-level part in a source file.
 pub(crate) enum PartKind {
     /// `specification name`
     Specification(Name),
@@ -53,10 +53,10 @@ pub(crate) struct CompInputs {
     pub(crate) prior: Option<PriorSelf>,
 }
 
-/// The class after `with` of a property: pattern, class, state condition.
+/// The `with` clause of a property: the pattern, the class, and the condition on the state.
 pub(crate) type With = (Option<Box<Pattern>>, Name, Option<(Box<Pattern>, Box<Expr>)>);
 
-/// Collects what the parser reads.
+/// Collects the declarations and diagnostics that the parser produces.
 pub(crate) struct Builder {
     file: FileId,
     offset: u32,
@@ -68,7 +68,8 @@ pub(crate) struct Builder {
     pub(crate) expr: Option<Expr>,
     /// The type, if the text is a single type.
     pub(crate) ty: Option<Type>,
-    /// The number of diagnostics that remain even if the current declaration is parsed again.
+    /// The number of leading diagnostics that are kept even if the current declaration is parsed
+    /// again.
     pub(crate) settled: usize,
     /// All diagnostics.
     pub(crate) diagnostics: Vec<Diagnostic>,
@@ -80,7 +81,7 @@ pub(crate) fn unboxed<T>(boxes: Vec<Box<T>>) -> Vec<T> {
 }
 
 impl Builder {
-    /// The initial state; spans are shifted by `offset`.
+    /// Creates an empty builder whose spans are shifted by `offset`.
     pub(crate) fn new(file: FileId, offset: u32) -> Self {
         Self {
             file,
@@ -94,7 +95,7 @@ impl Builder {
         }
     }
 
-    /// The span between two offsets of the text.
+    /// Returns the span from offset `l` to offset `r` of the parsed text.
     pub(crate) fn span(&self, l: u32, r: u32) -> Span {
         Span::new(self.file, l + self.offset, r.max(l) + self.offset)
     }
@@ -105,37 +106,45 @@ impl Builder {
         self.settled = self.diagnostics.len();
     }
 
+    /// Reports a syntax error at `span`, with the hint `help`.
     fn syntax(&mut self, span: Span, message: impl Into<String>, help: &str) {
         self.diagnostics.push(Diagnostic::error(codes::SYNTAX, span, message).help(help));
     }
 
-    /// Adds a part. All diagnostics so far are about it or about earlier text, so they remain.
+    /// Adds a finished top-level part. All diagnostics so far concern it or earlier text, so they
+    /// are kept permanently.
     pub(crate) fn part(&mut self, l: u32, kind: PartKind, r: u32) {
         let span = self.span(l, r);
         self.parts.push(Part { kind, span });
         self.settled = self.diagnostics.len();
     }
 
+    /// Stores the result when the text is a single expression.
     pub(crate) fn whole_expr(&mut self, e: Box<Expr>) {
         self.expr = Some(*e);
     }
 
+    /// Stores the result when the text is a single type.
     pub(crate) fn whole_type(&mut self, t: Box<Type>) {
         self.ty = Some(*t);
     }
 
+    /// Records the header `specification name`.
     pub(crate) fn specification(&mut self, l: u32, name: Name, r: u32) {
         self.part(l, PartKind::Specification(name), r);
     }
 
+    /// Records a documentation comment.
     pub(crate) fn doc(&mut self, l: u32, text: &str, r: u32) {
         self.part(l, PartKind::Doc(text.to_owned()), r);
     }
 
+    /// Records a finished declaration.
     pub(crate) fn item(&mut self, l: u32, kind: Box<ItemKind>, r: u32) {
         self.part(l, PartKind::Item(*kind), r);
     }
 
+    /// Records the declaration `main e`.
     pub(crate) fn main(&mut self, l: u32, e: Box<Expr>, r: u32) {
         self.has_main = true;
         self.part(l, PartKind::Main(*e), r);
@@ -143,15 +152,18 @@ impl Builder {
 
     // ---- names and literals
 
+    /// Builds a name with the span from `l` to `r`.
     pub(crate) fn name(&self, l: u32, text: &str, r: u32) -> Name {
         Name { text: text.into(), span: self.span(l, r) }
     }
 
-    /// `m::base` is `m'base`.
+    /// Builds the name `m'base` from its alternative syntax `m::base`.
     pub(crate) fn member(&self, l: u32, text: &str, r: u32) -> Name {
         Name { text: text.replace("::", "'").into(), span: self.span(l, r) }
     }
 
+    /// Parses a decimal or hexadecimal integer with an optional sign. Reports an error and returns
+    /// 0 if it does not fit into 64 bits.
     fn integer(&mut self, l: u32, text: &str, r: u32) -> i64 {
         let (sign, digits) = match text.strip_prefix(['~', '-']) {
             Some(digits) => ("-", digits),
@@ -171,26 +183,33 @@ impl Builder {
         })
     }
 
+    /// Builds an integer literal from its source `text`.
     pub(crate) fn int(&mut self, l: u32, text: &str, r: u32) -> Literal {
         Literal::Int(self.integer(l, text, r))
     }
 
+    /// Builds a string literal from `text`, resolving its escapes.
     pub(crate) fn string(&self, text: &str) -> Literal {
         Literal::Str(literal::value(text))
     }
 
+    /// Builds a token literal from `text`, resolving its escapes.
     pub(crate) fn atom(&self, text: &str) -> Literal {
         Literal::Token(literal::value(text))
     }
 
+    /// Builds a token list literal by splitting `text` at white space.
     pub(crate) fn atoms(&self, text: &str) -> Literal {
         Literal::TokenList(literal::words(text))
     }
 
+    /// Builds the expression for a token list literal whose tokens are separated by white space in
+    /// `text`.
     pub(crate) fn token_list(&self, l: u32, text: &str, r: u32) -> Box<Expr> {
         self.expr(l, ExprKind::Lit(self.atoms(text)), r)
     }
 
+    /// Builds the expression for a token list literal with one token for each of `texts`.
     pub(crate) fn tokens(&self, l: u32, texts: Vec<&str>, r: u32) -> Box<Expr> {
         let tokens = texts.into_iter().map(literal::value).collect();
         self.expr(l, ExprKind::Lit(Literal::TokenList(tokens)), r)
@@ -198,6 +217,7 @@ impl Builder {
 
     // ---- declarations
 
+    /// Builds a message declaration, such as `input m : T`.
     pub(crate) fn message(
         &self,
         direction: Direction,
@@ -210,6 +230,8 @@ impl Builder {
         Box::new(ItemKind::Message { direction, fairness, name, header, ty: *ty })
     }
 
+    /// Builds the declaration of an infix `operator`. Reports an error if the `written` precedence
+    /// is not between 0 and 9.
     pub(crate) fn fixity(
         &mut self,
         right: bool,
@@ -233,6 +255,7 @@ impl Builder {
         Box::new(Fixity { right, precedence, operator })
     }
 
+    /// Builds the part of a binding before its `=`, and checks that its patterns are irrefutable.
     pub(crate) fn head(
         &mut self,
         fixity: Option<Box<Fixity>>,
@@ -249,6 +272,7 @@ impl Builder {
         Box::new(BindHead { fixity, target: *target, args, ty })
     }
 
+    /// Builds a binding from its `head` and its `body`.
     pub(crate) fn binding(
         &mut self,
         l: u32,
@@ -260,6 +284,7 @@ impl Builder {
         Box::new(Binding { fixity, target, args, ty, body: *body, span: self.span(l, r) })
     }
 
+    /// Reports an error if the `letrec` binding has no parameter.
     fn check_recursive(&mut self, binding: &Binding) {
         if binding.args.is_empty() {
             self.syntax(
@@ -270,11 +295,13 @@ impl Builder {
         }
     }
 
+    /// Builds a `letrec` declaration, and checks that it defines a function.
     pub(crate) fn letrec(&mut self, binding: Binding) -> ItemKind {
         self.check_recursive(&binding);
         ItemKind::LetRec(binding)
     }
 
+    /// Builds a `classrec` declaration, and checks that it has exactly one parameter.
     pub(crate) fn classrec(&mut self, binding: Binding) -> ItemKind {
         if binding.args.len() != 1 || binding.fixity.is_some() {
             self.syntax(
@@ -286,6 +313,7 @@ impl Builder {
         ItemKind::ClassRec(binding)
     }
 
+    /// Builds a `process` declaration, and checks that its parameters are irrefutable patterns.
     pub(crate) fn process(
         &mut self,
         name: Name,
@@ -293,10 +321,13 @@ impl Builder {
         init: Box<Expr>,
         handlers: Vec<Handler>,
     ) -> Box<ItemKind> {
-        args.iter().for_each(|arg| self.irrefutable(arg));
+        for arg in &args {
+            self.irrefutable(arg);
+        }
         Box::new(ItemKind::Process(Process { name, args, init: *init, handlers }))
     }
 
+    /// Builds the handler `on class args = body`, and checks that `args` are irrefutable patterns.
     pub(crate) fn handler(
         &mut self,
         l: u32,
@@ -305,10 +336,13 @@ impl Builder {
         body: Box<Expr>,
         r: u32,
     ) -> Box<Handler> {
-        args.iter().for_each(|arg| self.irrefutable(arg));
+        for arg in &args {
+            self.irrefutable(arg);
+        }
         Box::new(Handler { class: *class, args, body: *body, span: self.span(l, r) })
     }
 
+    /// Builds a property declaration, and checks that its patterns are irrefutable.
     pub(crate) fn property(
         &mut self,
         kind: PropertyKind,
@@ -340,8 +374,8 @@ impl Builder {
         Box::new(ItemKind::Property(property))
     }
 
-    /// An invariant, a convergence or a condition. `written` is the kind of its keyword, which the
-    /// head may refine: `invariant i on all m` is a [`PropertyKind::MapInvariant`].
+    /// Builds an invariant, a convergence or a condition. `written` is the kind of its keyword,
+    /// which the head may refine: `invariant i on all m` is a [`PropertyKind::MapInvariant`].
     #[allow(
         clippy::boxed_local,
         clippy::vec_box,
@@ -378,7 +412,9 @@ impl Builder {
                 name.text
             );
             self.diagnostics.push(Diagnostic::error(codes::SYNTAX, head, title).help(help));
-        } else if let Some(nodes) = nodes.as_ref().filter(|_| !kind.is_global()) {
+        } else if !kind.is_global()
+            && let Some(nodes) = &nodes
+        {
             let title = format!("this {keyword} cannot name its nodes");
             let help = if kind == PropertyKind::Invariant {
                 "write `on a and b` for any two of these nodes, or `on all m` for the map of their \
@@ -391,18 +427,19 @@ impl Builder {
         if kind.is_on_all() && (kind != PropertyKind::MapInvariant || !further.is_empty()) {
             self.reject_class_arguments(&observed.1);
         }
-        // After an error above, the property has the form that the later phases expect of its kind.
-        let second = second.filter(|_| !kind.is_on_all());
+        // Even after an error above, give the property the form that later phases expect for its
+        // kind.
+        let second = if kind.is_on_all() { None } else { second };
         let mut item = self.property(kind, name, first, second, observed, None, body);
         let ItemKind::Property(property) = &mut *item else { unreachable!("it is a property") };
-        property.nodes = nodes.filter(|_| kind.is_global()).map(|nodes| *nodes);
+        property.nodes = if kind.is_global() { nodes.map(|nodes| *nodes) } else { None };
         if kind.is_on_all() {
             property.further = further.into_iter().map(|binder| *binder).collect();
         }
         item
     }
 
-    /// `all y in Y @ nodes`, after an `and`.
+    /// Builds the binder `all y in Y @ nodes` that follows an `and` in the head of a property.
     #[allow(clippy::boxed_local, reason = "the parser keeps large values in boxes")]
     pub(crate) fn binder(
         &mut self,
@@ -423,16 +460,17 @@ impl Builder {
         Box::new(Binder { pattern: *pattern, class, nodes: nodes.map(|nodes| *nodes) })
     }
 
-    /// Reports the arguments of a class in a head that cannot quantify over them.
+    /// Reports an error if there are `args`, for a property head that cannot quantify over the
+    /// arguments of its class.
     fn reject_class_arguments(&mut self, args: &[Pattern]) {
         if let Some(first) = args.first() {
-            let title = "a class in this head cannot have arguments";
+            let title = "a class cannot have arguments in this kind of property";
             let help = "name the class with its arguments, as in `class First = Votes 1 ;;`";
             self.diagnostics.push(Diagnostic::error(codes::SYNTAX, first.span, title).help(help));
         }
     }
 
-    /// An argument of a constant.
+    /// Builds one declared argument of a `constant`.
     pub(crate) fn constant_arg(
         &self,
         name: Name,
@@ -444,15 +482,17 @@ impl Builder {
 
     // ---- patterns and types
 
+    /// Builds a pattern with the span from `l` to `r`.
     pub(crate) fn pattern(&self, l: u32, kind: PatternKind, r: u32) -> Box<Pattern> {
         Box::new(Pattern { kind, span: self.span(l, r) })
     }
 
-    /// A variable.
+    /// Builds the pattern that binds the variable `name`.
     pub(crate) fn var(&self, name: Name) -> Box<Pattern> {
         Box::new(Pattern { span: name.span, kind: PatternKind::Var(name) })
     }
 
+    /// Reports that `struct` patterns are not supported, and returns a wildcard in their place.
     pub(crate) fn struct_pattern(&mut self, l: u32, r: u32) -> Box<Pattern> {
         let span = self.span(l, r);
         let message = "`struct` patterns are not part of the language";
@@ -462,19 +502,21 @@ impl Builder {
         self.pattern(l, PatternKind::Wild, r)
     }
 
-    /// Checks a pattern of a `case` arm, where all forms are allowed.
+    /// Checks that the pattern of a `case` arm binds no variable twice, and returns it. All forms
+    /// of pattern are allowed there.
     pub(crate) fn case_pattern(&mut self, pattern: Pattern) -> Pattern {
         let mut names = Vec::new();
         self.distinct(&pattern, &mut names);
         pattern
     }
 
-    /// Checks a pattern outside `case`, which must match every value.
+    /// Checks that a pattern outside `case` matches every value and binds no variable twice.
     fn irrefutable(&mut self, pattern: &Pattern) {
         self.always_matches(pattern);
         self.distinct(pattern, &mut Vec::new());
     }
 
+    /// Reports each part of `pattern` that can fail to match, such as a literal or a constructor.
     fn always_matches(&mut self, pattern: &Pattern) {
         let what = match &pattern.kind {
             PatternKind::Wild | PatternKind::Var(_) | PatternKind::Unit => return,
@@ -497,6 +539,8 @@ impl Builder {
         self.diagnostics.push(error);
     }
 
+    /// Reports each variable of `pattern` that is already in `names`, and adds the variables to
+    /// `names`.
     fn distinct(&mut self, pattern: &Pattern, names: &mut Vec<Name>) {
         match &pattern.kind {
             // These names are constructors; `none` is one where it is imported.
@@ -535,11 +579,13 @@ impl Builder {
         }
     }
 
+    /// Builds a type with the span from `l` to `r`.
     pub(crate) fn ty(&self, l: u32, kind: TypeKind, r: u32) -> Box<Type> {
         Box::new(Type { kind, span: self.span(l, r) })
     }
 
-    /// `{e}` in the place of a type. It is parsed only for the sake of a clear message.
+    /// Reports `{e}` where a type is expected, and returns `Top`. The grammar accepts this form
+    /// only to give a clear error message.
     pub(crate) fn brace_type(&mut self, l: u32, r: u32) -> Box<Type> {
         let span = self.span(l, r);
         let help = "write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset";
@@ -550,16 +596,18 @@ impl Builder {
 
     // ---- expressions
 
+    /// Builds an expression with the span from `l` to `r`.
     pub(crate) fn expr(&self, l: u32, kind: ExprKind, r: u32) -> Box<Expr> {
         Box::new(Expr { kind, span: self.span(l, r) })
     }
 
-    /// `{a; b}` or `{a -> x; b -> y}`
+    /// Builds the bag `{a; b}` or the map `{a -> x; b -> y}`. Reports an error if the two forms are
+    /// mixed.
     pub(crate) fn braces(&mut self, l: u32, entries: Vec<Element>, r: u32) -> Box<Expr> {
         let alone = entries.iter().find(|(_, value)| value.is_none()).map(|(key, _)| key.span);
         let is_map = entries.iter().any(|(_, value)| value.is_some());
-        let kind = match alone.filter(|_| is_map) {
-            Some(alone) => {
+        let kind = match alone {
+            Some(alone) if is_map => {
                 let message = "this key of a map has no value";
                 self.syntax(alone, message, "write `->` and a value after the key");
                 ExprKind::Error
@@ -568,27 +616,29 @@ impl Builder {
                 let bound = |(key, value): Element| Some((key, value?));
                 ExprKind::Map(entries.into_iter().filter_map(bound).collect())
             }
-            None => ExprKind::Bag(entries.into_iter().map(|(element, _)| element).collect()),
+            _ => ExprKind::Bag(entries.into_iter().map(|(element, _)| element).collect()),
         };
         self.expr(l, kind, r)
     }
 
-    /// An expression in parentheses; its span includes them.
+    /// Extends the span of `inner` to include its parentheses.
     pub(crate) fn grouped(&self, l: u32, mut inner: Box<Expr>, r: u32) -> Box<Expr> {
         inner.span = self.span(l, r);
         inner
     }
 
+    /// Builds the expression that refers to `name`.
     pub(crate) fn value(&self, name: Name) -> Box<Expr> {
         Box::new(Expr { span: name.span, kind: ExprKind::Name(name) })
     }
 
-    /// A sequence of operands and operators. Even a single element stays a run until it is grouped,
-    /// so that an operator in parentheses is not mistaken for an infix one.
+    /// Builds an ungrouped sequence of operands and operators. Even a single element stays a run
+    /// until it is grouped, so that an operator in parentheses is not mistaken for an infix one.
     pub(crate) fn run(&self, l: u32, elements: Vec<Expr>, r: u32) -> Box<Expr> {
         self.expr(l, ExprKind::Run(elements), r)
     }
 
+    /// Builds `\pattern. body`, and checks that the pattern is irrefutable.
     pub(crate) fn lambda(
         &mut self,
         l: u32,
@@ -600,6 +650,7 @@ impl Builder {
         self.expr(l, ExprKind::Lambda(*pattern, body), r)
     }
 
+    /// Builds `x >> p >> y`, and checks that `p` is irrefutable.
     pub(crate) fn delegate(
         &mut self,
         l: u32,
@@ -612,6 +663,7 @@ impl Builder {
         self.expr(l, ExprKind::Delegate(x, *p, y), r)
     }
 
+    /// Builds a local definition such as `let binding in body`.
     pub(crate) fn local(
         &mut self,
         l: u32,
@@ -626,6 +678,7 @@ impl Builder {
         self.expr(l, ExprKind::Let(kind, binding, body), r)
     }
 
+    /// Builds a composition such as `f o (X, Y)`.
     pub(crate) fn compose(
         &self,
         l: u32,
@@ -637,11 +690,13 @@ impl Builder {
         self.expr(l, ExprKind::Compose { function, composition, inputs, prior }, r)
     }
 
+    /// Builds the component `Prior(self)` of a composition, with its optional default.
     pub(crate) fn prior_self(&self, l: u32, default: Option<Box<Expr>>, r: u32) -> PriorSelf {
         PriorSelf { default, span: self.span(l, r) }
     }
 
-    /// `State` and `Memory`: an initial value, followed by transitions and their classes.
+    /// Builds `State (…)` or `Memory (…)` from `args`, which must be an initial value followed by
+    /// pairs of a transition and its class.
     pub(crate) fn state(&mut self, l: u32, kind: StateKind, args: Vec<Expr>, r: u32) -> Box<Expr> {
         let word = match kind {
             StateKind::State => "State",
@@ -666,8 +721,8 @@ impl Builder {
     }
 }
 
-/// Takes `m` out of `all m`, and says whether the pattern had that form. No property could have
-/// such a pattern otherwise, so `all` is not reserved.
+/// Returns `(m, true)` for the pattern `all m`, and `(pattern, false)` otherwise. No property could
+/// have such a pattern for another reason, so `all` need not be reserved.
 fn without_all(pattern: Box<Pattern>) -> (Box<Pattern>, bool) {
     match pattern.kind {
         PatternKind::Constructor(word, inner) if word.text == "all" => (inner, true),

@@ -11,12 +11,12 @@ use smol_str::SmolStr;
 
 pub use self::property_kind::PropertyKind;
 
-/// A name as written, with its place.
+/// A name as written, with its source location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Name {
     /// The characters.
     pub text: SmolStr,
-    /// The place.
+    /// The source location.
     pub span: Span,
 }
 
@@ -29,7 +29,7 @@ pub struct Unread {
     pub fields: Vec<SmolStr>,
 }
 
-/// A whole source text.
+/// A whole source file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Program {
     /// The name after `specification`, which prefixes internal headers.
@@ -49,7 +49,7 @@ pub struct Item {
     pub doc: Option<String>,
     /// The declaration.
     pub kind: ItemKind,
-    /// From its first to its last token, without `;;`.
+    /// The span from its first to its last token, excluding `;;`.
     pub span: Span,
 }
 
@@ -62,11 +62,11 @@ pub enum Direction {
     Internal,
     /// Sent by the system to the environment.
     Output,
-    /// Without a sender: its occurrence is a step that a process takes by itself.
+    /// Has no sender: it is a step that a process takes by itself.
     Action,
 }
 
-/// The condition under which an action has to happen in the end.
+/// The condition under which an action must eventually happen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fairness {
     /// `fair`: it stays enabled.
@@ -114,7 +114,7 @@ pub enum ItemKind {
         /// The value type.
         value: Type,
     },
-    /// `constant f : T`, in any of its forms; describes a library.
+    /// `constant f : T`, in any of its forms. It declares a function or value of a library.
     Constant {
         /// The constant.
         name: Name,
@@ -154,7 +154,7 @@ pub enum ItemKind {
     },
     /// `variable x y : T`
     Variable {
-        /// The names that take the type wherever they are bound.
+        /// The names that have this type wherever they are bound.
         names: Vec<Name>,
         /// The type.
         ty: Type,
@@ -186,7 +186,7 @@ pub enum ItemKind {
     Options(Vec<Name>),
     /// `include F as a where …`
     Include {
-        /// The file as it is written, which [`Included::of`] reads.
+        /// The file as it is written. [`Included::parse`] parses it.
         file: Name,
         /// The name after `as`.
         alias: Option<Name>,
@@ -216,18 +216,18 @@ pub enum ItemKind {
     Enable {
         /// The action.
         action: Name,
-        /// The paces in milliseconds: none, the one after `after`, or both ends of `after t..u`.
+        /// The delays in milliseconds: none, the one in `after t`, or both ends of `after t..u`.
         after: Vec<Expr>,
-        /// Whether its one pace follows `within`.
+        /// Whether its single delay is written with `within`.
         is_deadline: bool,
         /// The class of the values with which the action may happen.
         class: Expr,
     },
     /// `carry X from Old by f`
     Carry {
-        /// The class whose state gets a value.
+        /// The class whose state is migrated.
         part: Expr,
-        /// The name of a part of the old version: a class of its text, or a string.
+        /// The name of the old version's state: the name of a class, or a string.
         from: Expr,
         /// The function from the location and the old value to the new one.
         by: Option<Expr>,
@@ -236,7 +236,7 @@ pub enum ItemKind {
     Volatile(Vec<Volatile>),
     /// `refines F where … with a from X and b from Y`
     Refines {
-        /// The file's name without its ending.
+        /// The file name without its extension.
         file: Name,
         /// The arguments after `where`.
         args: Vec<IncludeArg>,
@@ -250,12 +250,12 @@ pub enum ItemKind {
         name: Name,
         /// Its representation.
         ty: Type,
-        /// The bindings that see `abs_T` and `rep_T`.
+        /// The bindings in which `abs_T` and `rep_T` are in scope.
         bindings: Vec<Binding>,
     },
     /// `invariant`, `ordering`, `consistency`, `convergence`, `condition`, `progress`, `memory`
     Property(Property),
-    /// A declaration that could not be read; its error is already reported.
+    /// A declaration that could not be parsed. Its error has been reported.
     Error(Unread),
 }
 
@@ -273,26 +273,26 @@ pub struct ConstantArg {
 /// The alternatives of an overloaded constant (`declarations.md` of the manual).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overloads {
-    /// The type variables chosen together.
+    /// The type variables that each alternative instantiates together.
     pub vars: Vec<Name>,
-    /// Each choice: the library's own name for it, and one type for each variable.
+    /// The alternatives, each with the library's own name for it and one type for each variable.
     pub choices: Vec<(Option<Name>, Vec<Type>)>,
 }
 
 /// The file that an `include` names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Included {
-    /// `F`: the name of a file without its ending.
+    /// `F`: a file name without its extension.
     Name(SmolStr),
-    /// `"blocks/F.evml"`: a path from the folder of the including file.
+    /// `"blocks/F.evml"`: a path relative to the directory of the including file.
     Path(SmolStr),
     /// `std/F`: a building block that comes with evc.
     Standard(SmolStr),
 }
 
 impl Included {
-    /// Reads the text after `include`.
-    pub fn of(written: &str) -> Self {
+    /// Parses the file reference `written` that follows `include`.
+    pub fn parse(written: &str) -> Self {
         let quoted = written.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
         match (written.strip_prefix("std/"), quoted) {
             (Some(name), _) => Self::Standard(name.into()),
@@ -301,7 +301,7 @@ impl Included {
         }
     }
 
-    /// The name of the file, without its folder and ending.
+    /// Returns the file name without its directory and extension.
     pub fn stem(&self) -> &str {
         match self {
             Self::Name(name) | Self::Standard(name) => name,
@@ -338,9 +338,9 @@ pub struct Fixity {
 /// A definition of a function, a value or an operator (`declarations.md` of the manual).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Binding {
-    /// Set when the binding also declares its name an operator.
+    /// The fixity, if the binding also declares its name as an operator.
     pub fixity: Option<Fixity>,
-    /// The bound name, or the pattern that takes the value apart.
+    /// The bound name, or the pattern that destructures the value.
     pub target: Pattern,
     /// The curried arguments; none for a value.
     pub args: Vec<Pattern>,
@@ -348,7 +348,7 @@ pub struct Binding {
     pub ty: Option<Type>,
     /// The body.
     pub body: Expr,
-    /// From the target to the end of the body.
+    /// The span from the target to the end of the body.
     pub span: Span,
 }
 
@@ -374,11 +374,11 @@ pub struct Handler {
     pub args: Vec<Pattern>,
     /// The body.
     pub body: Expr,
-    /// From `on` to the end of the body.
+    /// The span from `on` to the end of the body.
     pub span: Span,
 }
 
-/// A state that a restart forgets.
+/// A state that is reset when the node restarts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Volatile {
     /// The process or class.
@@ -392,8 +392,8 @@ pub struct Volatile {
 pub struct Field<T> {
     /// Its name.
     pub name: Name,
-    /// The part after `:` or `:=`. The short form `g` has the variable `g` at the place of the
-    /// name.
+    /// The part after `:` or `:=`. For the short form `g`, this is the variable `g` with the span
+    /// of the name.
     pub value: T,
 }
 
@@ -444,12 +444,12 @@ pub struct PropertyWith {
     pub condition: Option<(Pattern, Expr)>,
 }
 
-/// A pattern with its place.
+/// A pattern with its source location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pattern {
     /// Its form.
     pub kind: PatternKind,
-    /// Its place.
+    /// Its source location.
     pub span: Span,
 }
 
@@ -478,12 +478,12 @@ pub enum PatternKind {
     Ascribe(Box<Pattern>, Type),
 }
 
-/// A type with its place.
+/// A type with its source location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Type {
     /// Its form.
     pub kind: TypeKind,
-    /// Its place.
+    /// Its source location.
     pub span: Span,
 }
 
@@ -531,16 +531,16 @@ pub enum Literal {
     TokenList(Vec<SmolStr>),
 }
 
-/// An expression with its place.
+/// An expression with its source location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expr {
     /// Its form.
     pub kind: ExprKind,
-    /// Its place.
+    /// Its source location.
     pub span: Span,
 }
 
-/// The binary connectives of layer 2 (`expressions.md` of the manual).
+/// The binary logical connectives, which form precedence layer 2 (`expressions.md` of the manual).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Connective {
     /// `&`
@@ -569,9 +569,9 @@ pub enum Quantifier {
 /// Which composition operator was written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Composition {
-    /// `f o (…)`: once for every combination of values.
+    /// `f o (…)`: applies `f` once for every combination of values.
     Simple,
-    /// `F O (…)` or `F oo (…)`: once, with the bags.
+    /// `F O (…)` or `F oo (…)`: applies `F` once, to the whole bags.
     General,
 }
 
@@ -580,7 +580,7 @@ pub enum Composition {
 pub struct PriorSelf {
     /// The default after `?`.
     pub default: Option<Box<Expr>>,
-    /// The place of `Prior(self)`.
+    /// The source location of `Prior(self)`.
     pub span: Span,
 }
 
@@ -626,7 +626,7 @@ pub enum ClassForm {
 pub enum Clause {
     /// `p in xs`
     Generator(Pattern, Expr),
-    /// A `Bool`.
+    /// A `Bool` condition that filters the values.
     Condition(Expr),
 }
 
@@ -750,6 +750,6 @@ pub enum ExprKind {
     Msg(Box<Expr>, Box<Expr>),
     /// `wait(t, e)`
     Wait(Box<Expr>, Box<Expr>),
-    /// An expression that could not be read; its error is already reported.
+    /// An expression that could not be parsed. Its error has been reported.
     Error,
 }

@@ -1,7 +1,7 @@
-//! Words that are reserved only where a declaration begins: `action`, `fair`, `strongly`, `enable`,
-//! `refines`, `carry`, `volatile`, `convergence` and `process`; and `after`, `from` and `by` inside
-//! such a declaration. Everywhere else they are names, so a text that uses them as names keeps its
-//! meaning.
+//! Recognises contextual keywords. `action`, `fair`, `strongly`, `enable`, `refines`, `carry`,
+//! `volatile`, `convergence` and `process` are reserved only where a declaration begins, and
+//! `after`, `from` and `by` only inside such a declaration. Everywhere else they are names, so a
+//! specification that uses them as names keeps its meaning.
 //!
 //! A declaration without `;;` ends where the next one begins. In such a declaration a type can
 //! continue with more names, because type application is postfix, as in `input m : T Set`. There, a
@@ -21,16 +21,18 @@ const HEAD_TOKENS_MAX: usize = 200;
 const AMBIGUOUS: [&str; 4] = ["enable", "carry", "strongly", "volatile"];
 
 /// Turns names into keywords where the context reserves them.
-pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
+pub(crate) fn reserve_keywords(text: &str, tokens: &mut [Spanned<'_>]) {
     reserve_in_includes(tokens);
     reserve_conditions(tokens);
-    let is_used =
-        |token: &Spanned<'_>| matches!(token.1, Token::Ident(name) if word(name).is_some());
+    let is_used = |token: &Spanned<'_>| match token.1 {
+        Token::Ident(name) => contextual_keyword(name).is_some(),
+        _ => false,
+    };
     if !tokens.iter().any(is_used) {
         return;
     }
     let mut scan = Scan {
-        never_names: never_names(text, tokens),
+        never_names: keyword_only_words(text, tokens),
         declared: AMBIGUOUS.into_iter().filter(|it| is_declared(tokens, it)).collect(),
         place: Place::Between,
         depth: 0,
@@ -43,15 +45,15 @@ pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
         if token == Token::Comment {
             continue;
         }
-        let reserved = scan.reserved(text, tokens, at);
+        let reserved = scan.keyword_at(text, tokens, at);
         if let (Some(reserved), Some(written)) = (reserved, tokens.get_mut(at)) {
             written.1 = reserved;
         }
-        scan.pass(reserved.unwrap_or(token));
+        scan.advance(reserved.unwrap_or(token));
     }
 }
 
-/// Reserves `std`, `/` and `as` after `include`, where no name could stand.
+/// Turns `std`, `/` and `as` into keywords after `include`, where they cannot be names.
 fn reserve_in_includes(tokens: &mut [Spanned<'_>]) {
     for at in 0..tokens.len() {
         if tokens.get(at).is_none_or(|(_, token, _)| *token != Token::Include) {
@@ -72,8 +74,8 @@ fn reserve_in_includes(tokens: &mut [Spanned<'_>]) {
     }
 }
 
-/// Marks each `condition` that begins a property. One after `and` continues a `progress`, so it
-/// must not end a declaration.
+/// Marks each `condition` token that begins a property. A `condition` after `and` continues a
+/// `progress`, so it must not end a declaration.
 fn reserve_conditions(tokens: &mut [Spanned<'_>]) {
     let mut previous = Token::Comment;
     for (_, token, _) in tokens.iter_mut().filter(|(_, token, _)| *token != Token::Comment) {
@@ -84,13 +86,13 @@ fn reserve_conditions(tokens: &mut [Spanned<'_>]) {
     }
 }
 
-/// Whether a name is a reserved word where a declaration begins.
-pub(crate) fn is_word(name: &str) -> bool {
-    word(name).is_some()
+/// Returns whether `name` is a keyword where a declaration begins.
+pub(crate) fn is_contextual_keyword(name: &str) -> bool {
+    contextual_keyword(name).is_some()
 }
 
-/// The reserved word for a name, if the name is reserved where a declaration begins.
-fn word(name: &str) -> Option<Token<'static>> {
+/// Returns the keyword token for `name`, if it is reserved where a declaration begins.
+fn contextual_keyword(name: &str) -> Option<Token<'static>> {
     Some(match name {
         "action" => Token::Action,
         "fair" => Token::Fair,
@@ -105,14 +107,15 @@ fn word(name: &str) -> Option<Token<'static>> {
     })
 }
 
-/// The part of a text in which a token stands.
+/// The syntactic context of a token.
 #[derive(Clone, Copy, Debug)]
 enum Place {
     /// Between two declarations.
     Between,
     /// In a declaration that `;;` ends.
     Terminated,
-    /// After `enable`, before the class: the number of tokens so far outside brackets.
+    /// After `enable` and before the class. `count` is the number of tokens so far outside
+    /// brackets.
     Enable { count: usize, is_paced: bool },
     /// After `refines`.
     Refines { is_step: bool },
@@ -129,7 +132,7 @@ enum Place {
 enum OpenKind {
     /// A declaration that ends in a type, while its `:` or `=` is still to come.
     Untyped,
-    /// The same, after its `:` or `=`.
+    /// A declaration that ends in a type, after its `:` or `=`.
     Typed,
     /// A `[map]`, before the colon.
     Map,
@@ -143,24 +146,24 @@ enum OpenKind {
 
 /// The state of one pass over the tokens.
 struct Scan<'s> {
-    /// The result of [`never_names`].
+    /// The result of [`keyword_only_words`].
     never_names: Vec<&'s str>,
-    /// The [`AMBIGUOUS`] words that the text declares as a type or value.
+    /// The [`AMBIGUOUS`] words that the source declares as a type or value.
     declared: Vec<&'static str>,
     place: Place,
     /// The number of open brackets.
     depth: usize,
     /// The last token.
     previous: Token<'s>,
-    /// The last token that is no name, comma or parenthesis.
+    /// The last token that is not a name, a comma or a parenthesis.
     decisive: Token<'s>,
     /// Whether the declaration contains a `=`.
     has_equal: bool,
 }
 
 impl<'s> Scan<'s> {
-    /// The reserved word for the name at `at`, if the name is reserved in that position.
-    fn reserved(&self, text: &str, tokens: &[Spanned<'s>], at: usize) -> Option<Token<'s>> {
+    /// Returns the keyword for the name at index `at`, if the name is reserved in that position.
+    fn keyword_at(&self, text: &str, tokens: &[Spanned<'s>], at: usize) -> Option<Token<'s>> {
         let Some(&(_, Token::Ident(name), _)) = tokens.get(at) else { return None };
         match self.place {
             Place::Enable { count: 1, .. } if name == "after" && self.depth == 0 => {
@@ -187,15 +190,15 @@ impl<'s> Scan<'s> {
             }
             _ => {}
         }
-        let word = word(name)?;
+        let word = contextual_keyword(name)?;
         // `convergence NAME on` can only begin a property.
-        if word == Token::Convergence && declares(tokens, at) {
+        if word == Token::Convergence && looks_like_declaration(tokens, at) {
             return Some(word);
         }
         // The name `strongly` can end the declaration before a `fair action`.
         if word == Token::Strongly && matches!(self.place, Place::Open { is_complete: true, .. }) {
             let is_word = begins_line(text, tokens, at) || !self.declared.contains(&name);
-            return (is_word && declares(tokens, at) && !ends_line(text, tokens, at))
+            return (is_word && looks_like_declaration(tokens, at) && !ends_line(text, tokens, at))
                 .then_some(word);
         }
         let is_unterminated = self.never_names.contains(&name)
@@ -204,13 +207,13 @@ impl<'s> Scan<'s> {
         (is_unterminated || self.begins_declaration(tokens, at, name)).then_some(word)
     }
 
-    /// Whether a name that can be a reserved word begins a declaration.
+    /// Returns whether the contextual keyword `name` at index `at` begins a declaration.
     fn begins_declaration(&self, tokens: &[Spanned<'_>], at: usize, name: &str) -> bool {
         let begins = |next: Token<'_>| {
             // The name of the property may be missing.
             is_name(&next) || name == "convergence" && next == Token::On
         };
-        if self.depth > 0 || !following(tokens, at, 1).is_some_and(begins) {
+        if self.depth > 0 || !peek_token(tokens, at, 1).is_some_and(begins) {
             return false;
         }
         match self.place {
@@ -220,17 +223,19 @@ impl<'s> Scan<'s> {
             Place::Between => true,
             // `T action a, V` can be the types of a `[map]`.
             Place::Open { kind: OpenKind::Key, is_complete: true } => {
-                declares(tokens, at) && following(tokens, at, 2) != Some(Token::Comma)
+                looks_like_declaration(tokens, at)
+                    && peek_token(tokens, at, 2) != Some(Token::Comma)
             }
             // `T enable a from b` can be a type, and `export f enable a from b` a list of names.
             Place::Open { is_complete: true, .. } => {
-                declares(tokens, at) && !self.declared.contains(&name)
+                looks_like_declaration(tokens, at) && !self.declared.contains(&name)
             }
             _ => false,
         }
     }
 
-    /// Whether a name that comes next must be an operand of an expression, not a new binding.
+    /// Returns whether a name that comes next must be an operand of an expression, rather than a
+    /// new binding.
     fn expects_operand(&self) -> bool {
         match self.decisive {
             // A property has patterns after these words, before its first `=`.
@@ -266,8 +271,8 @@ impl<'s> Scan<'s> {
         }
     }
 
-    /// Passes a token.
-    fn pass(&mut self, token: Token<'s>) {
+    /// Updates the state of the scan for the next `token`.
+    fn advance(&mut self, token: Token<'s>) {
         if matches!(token, Token::CloseParen | Token::CloseBracket | Token::CloseBrace) {
             self.depth = self.depth.saturating_sub(1);
         }
@@ -286,9 +291,9 @@ impl<'s> Scan<'s> {
         let is_end = token == Token::Semicolon && self.previous == Token::Semicolon;
         if is_end || is_reserved || matches!(token, Token::Doc(_)) {
             (self.depth, self.has_equal) = (0, false);
-            self.place = beginning(token).unwrap_or(Place::Between);
+            self.place = place_after_first_token(token).unwrap_or(Place::Between);
         } else if self.depth == 0 {
-            self.place = self.next(token);
+            self.place = self.place_after(token);
         }
         self.has_equal |= matches!(token, Token::Equal | Token::DoubleEqual);
         if matches!(token, Token::OpenParen | Token::OpenBracket | Token::OpenBrace) {
@@ -301,11 +306,11 @@ impl<'s> Scan<'s> {
         }
     }
 
-    /// The place after a token outside all brackets.
-    fn next(&self, token: Token<'_>) -> Place {
+    /// Returns the context after `token`, which is outside all brackets.
+    fn place_after(&self, token: Token<'_>) -> Place {
         match self.place {
             Place::Terminated => Place::Terminated,
-            Place::Between => beginning(token).unwrap_or(Place::Between),
+            Place::Between => place_after_first_token(token).unwrap_or(Place::Between),
             Place::Enable { .. } if token == Token::From => Place::Terminated,
             // Like `after`, it takes one operand.
             Place::Enable { is_paced: true, .. } if token == Token::DoubleDot => {
@@ -324,14 +329,14 @@ impl<'s> Scan<'s> {
                 is_step: is_name(&token) && matches!(self.previous, Token::With | Token::And),
             },
             Place::Open { kind, is_complete } => {
-                let begun = beginning(token).filter(|_| is_complete);
-                begun.unwrap_or_else(|| self.within(kind, token))
+                let begun = if is_complete { place_after_first_token(token) } else { None };
+                begun.unwrap_or_else(|| self.place_in_open_declaration(kind, token))
             }
         }
     }
 
-    /// The place after a token of a declaration without `;;`.
-    fn within(&self, kind: OpenKind, token: Token<'_>) -> Place {
+    /// Returns the context after `token` inside a declaration without `;;`.
+    fn place_in_open_declaration(&self, kind: OpenKind, token: Token<'_>) -> Place {
         let kind = match (kind, token) {
             (OpenKind::Untyped, Token::Colon | Token::Equal) => OpenKind::Typed,
             (OpenKind::Map, Token::Colon) => OpenKind::Key,
@@ -351,8 +356,8 @@ impl<'s> Scan<'s> {
     }
 }
 
-/// The place after a token that begins a declaration; `None` if the token cannot begin one.
-fn beginning(token: Token<'_>) -> Option<Place> {
+/// Returns the context after `token` if it begins a declaration, or `None` if it cannot begin one.
+fn place_after_first_token(token: Token<'_>) -> Option<Place> {
     let open = |kind| Some(Place::Open { kind, is_complete: false });
     match token {
         Token::Enable => Some(Place::Enable { count: 0, is_paced: false }),
@@ -385,10 +390,10 @@ fn beginning(token: Token<'_>) -> Option<Place> {
     }
 }
 
-/// Whether the tokens from `at` on have the form of the beginning of a declaration. If so, they can
-/// be identifiers only if the first one names a type or function.
-fn declares(tokens: &[Spanned<'_>], at: usize) -> bool {
-    let next = |count| following(tokens, at, count);
+/// Returns whether the tokens from `at` on look like the start of a declaration. If so, they can be
+/// identifiers only if the first one names a type or function.
+fn looks_like_declaration(tokens: &[Spanned<'_>], at: usize) -> bool {
+    let next = |count| peek_token(tokens, at, count);
     let is_named = |count| next(count).is_some_and(|name| is_name(&name));
     let is_message =
         |count| is_named(count) && matches!(next(count + 1), Some(Token::Colon | Token::Comma));
@@ -442,25 +447,26 @@ fn is_before_equal(tokens: &[Spanned<'_>], at: usize) -> bool {
     false
 }
 
-/// The words that `text` never uses as names: each occurrence begins a line and is followed by the
-/// rest of a declaration. Such a word after an expression shows that a `;;` is missing. Read as a
-/// name, the word would be undefined.
-fn never_names<'s>(text: &str, tokens: &[Spanned<'s>]) -> Vec<&'s str> {
+/// Returns the contextual keywords that `text` never uses as names: each occurrence begins a line
+/// and is followed by the rest of a declaration. Such a word after an expression shows that a `;;`
+/// is missing, because as a name it would be undefined.
+fn keyword_only_words<'s>(text: &str, tokens: &[Spanned<'s>]) -> Vec<&'s str> {
     let mut names: Vec<&str> = Vec::new();
     let mut others: Vec<&str> = Vec::new();
     let mut is_fair = false;
     for (at, (_, token, _)) in tokens.iter().enumerate() {
         if let Token::Ident(name) = token
-            && word(name).is_some()
+            && contextual_keyword(name).is_some()
         {
-            let declares = is_fair || begins_line(text, tokens, at) && declares(tokens, at);
+            let declares =
+                is_fair || begins_line(text, tokens, at) && looks_like_declaration(tokens, at);
             let list = if declares { &mut names } else { &mut others };
             if !list.contains(name) {
                 list.push(name);
             }
         }
         is_fair = *token == Token::Ident("fair")
-            || *token == Token::Ident("strongly") && declares(tokens, at);
+            || *token == Token::Ident("strongly") && looks_like_declaration(tokens, at);
     }
     names.retain(|name| !others.contains(name));
     names
@@ -480,8 +486,8 @@ fn ends_line(text: &str, tokens: &[Spanned<'_>], at: usize) -> bool {
     between.is_none_or(|between| between.contains('\n'))
 }
 
-/// The `count`-th token after the one at `at`, without comments.
-fn following<'s>(tokens: &[Spanned<'s>], at: usize, count: usize) -> Option<Token<'s>> {
+/// Returns the `count`-th token after the one at `at`, skipping comments.
+fn peek_token<'s>(tokens: &[Spanned<'s>], at: usize, count: usize) -> Option<Token<'s>> {
     let rest = tokens.get(at..)?.iter().map(|token| token.1);
     rest.filter(|token| *token != Token::Comment).nth(count)
 }
@@ -504,13 +510,13 @@ fn ends_declaration(token: &Token<'_>) -> bool {
     is_name(token) || nesting::ends_term(token)
 }
 
-/// Whether a text declares a type or a value of that name.
+/// Returns whether `tokens` declare a type or a value called `name`.
 fn is_declared(tokens: &[Spanned<'_>], name: &str) -> bool {
     let mut declares = false;
     tokens.iter().any(|(_, token, _)| {
         let found = declares && *token == Token::Ident(name);
         declares = match token {
-            // The arguments of a type stand before its name.
+            // The arguments of a type come before its name.
             Token::TyVar(_) | Token::OpenParen | Token::Comma | Token::CloseParen => declares,
             _ => matches!(
                 token,

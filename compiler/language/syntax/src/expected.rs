@@ -14,9 +14,10 @@ const CONTINUES: &[&str] = &[
     "exists", "\\", "fn", "_", "struct",
 ];
 
-/// The phrase for a list of quoted terminals of the grammar. `nested` says whether a bracket is
-/// open; inside brackets, `;` separates elements instead of ending a declaration.
-pub(crate) fn phrase(expected: &[String], nested: bool) -> String {
+/// Summarises the `expected` terminals of the grammar in a phrase such as "a pattern". `nested`
+/// says whether a bracket is open; inside brackets, `;` separates elements instead of ending a
+/// declaration.
+pub(crate) fn describe_expected(expected: &[String], nested: bool) -> String {
     let terminals: Vec<String> = expected.iter().map(|quoted| unquote(quoted)).collect();
     let has = |terminal: &str| terminals.iter().any(|t| t == terminal);
     if has("parameter") {
@@ -35,13 +36,13 @@ pub(crate) fn phrase(expected: &[String], nested: bool) -> String {
     let continues_type = has("->") && !has("TYVAR") && !has("Null");
     if continues_expression || continues_type {
         let infix_equal = continues_expression && !has("==");
-        let closing = closing(&terminals, nested, infix_equal);
+        let closing = describe_closing_tokens(&terminals, nested, infix_equal);
         return if closing.is_empty() && continues_type {
             "`->`".into()
         } else if closing.is_empty() {
             "the end of the expression".into()
         } else {
-            join(&closing)
+            join_alternatives(&closing)
         };
     }
     if has("infix") {
@@ -60,25 +61,29 @@ pub(crate) fn phrase(expected: &[String], nested: bool) -> String {
     if has("NAME") && has("[set]") {
         return "a name".into();
     }
-    let mut names: Vec<String> = terminals.iter().map(|t| describe(t, nested)).collect();
+    let mut names: Vec<String> = terminals.iter().map(|t| describe_terminal(t, nested)).collect();
     names.dedup();
-    join(&names)
+    join_alternatives(&names)
 }
 
-/// The tokens that may follow a finished expression or type.
-fn closing(terminals: &[String], nested: bool, infix_equal: bool) -> Vec<String> {
+/// Describes the `terminals` that can follow a finished expression or type, omitting those that
+/// would continue it.
+fn describe_closing_tokens(terminals: &[String], nested: bool, infix_equal: bool) -> Vec<String> {
     terminals
         .iter()
         .filter(|t| !(CONTINUES.contains(&t.as_str()) || infix_equal && *t == "="))
-        .map(|t| describe(t, nested))
+        .map(|t| describe_terminal(t, nested))
         .collect()
 }
 
+/// Removes the quotes and backslash escapes from a terminal's name as the generated parser reports
+/// it.
 pub(crate) fn unquote(quoted: &str) -> String {
     quoted.trim_matches('"').replace("\\\\", "\\")
 }
 
-fn describe(terminal: &str, nested: bool) -> String {
+/// Describes one `terminal` for an error message. For example, `INT` becomes "an integer".
+fn describe_terminal(terminal: &str, nested: bool) -> String {
     match terminal {
         "NAME" | "MEMBER" => "a name".into(),
         "TYVAR" => "a type variable".into(),
@@ -93,8 +98,8 @@ fn describe(terminal: &str, nested: bool) -> String {
     }
 }
 
-/// `a`, `b` or `c`
-fn join(names: &[String]) -> String {
+/// Joins `names` as "a, b or c". An empty list gives "the end of the text".
+fn join_alternatives(names: &[String]) -> String {
     match names {
         [] => "the end of the text".into(),
         [one] => one.clone(),

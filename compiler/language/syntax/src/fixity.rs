@@ -46,40 +46,40 @@ const ASSOCIATIVE: &[&str] = &["*", "/", "+", "-", "++", "||"];
 /// Chains of more operands than this are stored flat.
 const ROW_MIN: usize = 64;
 
-/// The greatest length of a chain whose operators are not associative.
+/// The maximum length of a chain whose operators are not associative.
 const ROW_MAX: usize = 200;
 
-/// Groups all expressions of a text that follows the declarations `before`, one declaration at a
-/// time.
+/// Groups the infix operators in all declarations of `program`. The operators of the earlier
+/// declarations `before` are in scope.
 pub(crate) fn group_program(
     before: &[Item],
     program: &mut Program,
     diagnostics: &mut Vec<Diagnostic>,
 ) {
-    let mut grouper = Grouper::behind(before, diagnostics);
+    let mut grouper = Grouper::after_items(before, diagnostics);
     for item in &mut program.items {
-        grouper.item(item);
+        grouper.visit_item(item);
     }
     if let Some(main) = &mut program.main {
-        grouper.expr(main);
+        grouper.visit_expr(main);
     }
     for property in &mut program.properties {
-        grouper.item(property);
+        grouper.visit_item(property);
     }
 }
 
 /// Groups one expression, with the predefined operators and those of the declarations `before`.
 pub(crate) fn group_expr(before: &[Item], expr: &mut Expr, diagnostics: &mut Vec<Diagnostic>) {
-    Grouper::behind(before, diagnostics).expr(expr);
+    Grouper::after_items(before, diagnostics).visit_expr(expr);
 }
 
 /// Groups the expressions inside a type.
 pub(crate) fn group_type(ty: &mut Type, diagnostics: &mut Vec<Diagnostic>) {
-    Grouper::new(diagnostics).ty(ty);
+    Grouper::new(diagnostics).visit_type(ty);
 }
 
-/// The operators in scope at one place of a text. Both the grouping and the printer traverse the
-/// tree with a scope, and enter and leave it at the same nodes.
+/// The operators in scope at one point of a source file. Both the grouping and the printer traverse
+/// the tree with a scope, and enter and leave it at the same nodes.
 #[derive(Debug, Default)]
 pub(crate) struct Scope {
     /// The declared strengths of each name, the innermost last.
@@ -89,8 +89,8 @@ pub(crate) struct Scope {
 }
 
 impl Scope {
-    /// The operators that are in scope after some declarations.
-    pub(crate) fn behind(before: &[Item]) -> Self {
+    /// Returns the operators that are in scope after the declarations `before`.
+    pub(crate) fn after_items(before: &[Item]) -> Self {
         let mut scope = Self::default();
         for item in before {
             match &item.kind {
@@ -99,11 +99,15 @@ impl Scope {
                 | ItemKind::LetRec(binding)
                 | ItemKind::Class { binding, .. }
                 | ItemKind::ClassRec(binding) => {
-                    binding.fixity.iter().for_each(|fixity| scope.declare(fixity));
+                    if let Some(fixity) = &binding.fixity {
+                        scope.declare(fixity);
+                    }
                 }
                 ItemKind::AbsType { bindings, .. } => {
                     let fixities = bindings.iter().filter_map(|binding| binding.fixity.as_ref());
-                    fixities.for_each(|fixity| scope.declare(fixity));
+                    for fixity in fixities {
+                        scope.declare(fixity);
+                    }
                 }
                 _ => {}
             }
@@ -118,7 +122,7 @@ impl Scope {
         self.declared.push(fixity.operator.text.clone());
     }
 
-    /// The strength of a name, if it is an operator here.
+    /// Returns the precedence and associativity of `name`, if it is an operator in this scope.
     pub(crate) fn strength(&self, name: &str) -> Option<Strength> {
         let declared = self.strengths.get(name).and_then(|strengths| strengths.last());
         declared.copied().or_else(|| {
@@ -145,6 +149,8 @@ impl Scope {
     }
 }
 
+/// Traverses a syntax tree, and replaces each ungrouped run by a tree of applications and infix
+/// operators.
 struct Grouper<'d> {
     scope: Scope,
     diagnostics: &'d mut Vec<Diagnostic>,
@@ -155,60 +161,78 @@ impl<'d> Grouper<'d> {
         Self { scope: Scope::default(), diagnostics }
     }
 
-    fn behind(before: &[Item], diagnostics: &'d mut Vec<Diagnostic>) -> Self {
-        Self { scope: Scope::behind(before), diagnostics }
+    /// Creates a grouper that knows the operators of the declarations `before`.
+    fn after_items(before: &[Item], diagnostics: &'d mut Vec<Diagnostic>) -> Self {
+        Self { scope: Scope::after_items(before), diagnostics }
     }
 
-    fn item(&mut self, item: &mut Item) {
+    /// Groups the infix operators in `item`, and declares any operators that it introduces.
+    fn visit_item(&mut self, item: &mut Item) {
         match &mut item.kind {
             ItemKind::Parameter { ty, constraint, .. } => {
-                self.ty(ty);
-                constraint.iter_mut().for_each(|e| self.expr(e));
+                self.visit_type(ty);
+                for e in constraint.iter_mut() {
+                    self.visit_expr(e);
+                }
             }
             ItemKind::TypeParameter { ty, .. }
             | ItemKind::SetParameter { element: ty, .. }
             | ItemKind::TypeConstant { ty, .. }
             | ItemKind::TypeAlias { ty, .. }
-            | ItemKind::Variable { ty, .. } => self.ty(ty),
+            | ItemKind::Variable { ty, .. } => self.visit_type(ty),
             ItemKind::MapParameter { key, value, .. } => {
-                self.ty(key);
-                self.ty(value);
+                self.visit_type(key);
+                self.visit_type(value);
             }
             ItemKind::Constant { args, ty, overloads, .. } => {
-                self.constant_args(args);
-                self.ty(ty);
+                self.visit_constant_args(args);
+                self.visit_type(ty);
                 let choices = overloads.iter_mut().flat_map(|o| &mut o.choices);
-                choices.for_each(|(_, types)| self.types(types));
+                for (_, types) in choices {
+                    self.visit_types(types);
+                }
             }
             ItemKind::Data { constructors, .. } => {
-                constructors.iter_mut().flat_map(|(_, ty)| ty).for_each(|ty| self.ty(ty));
+                for ty in constructors.iter_mut().flat_map(|(_, ty)| ty) {
+                    self.visit_type(ty);
+                }
             }
             ItemKind::Message { header, ty, .. } => {
-                header.iter_mut().for_each(|e| self.expr(e));
-                self.ty(ty);
+                for e in header.iter_mut() {
+                    self.visit_expr(e);
+                }
+                self.visit_type(ty);
             }
-            ItemKind::Include { args, .. } => self.include_args(args),
+            ItemKind::Include { args, .. } => self.visit_include_args(args),
             ItemKind::Refines { args, steps, .. } => {
-                self.include_args(args);
-                steps.iter_mut().for_each(|(_, class)| self.expr(class));
+                self.visit_include_args(args);
+                for (_, class) in steps.iter_mut() {
+                    self.visit_expr(class);
+                }
             }
             ItemKind::Fixity(fixity) => self.scope.declare(fixity),
             ItemKind::Let(binding)
             | ItemKind::LetRec(binding)
             | ItemKind::Class { binding, .. }
-            | ItemKind::ClassRec(binding) => self.binding(binding),
+            | ItemKind::ClassRec(binding) => self.visit_binding(binding),
             ItemKind::AbsType { ty, bindings, .. } => {
-                self.ty(ty);
-                bindings.iter_mut().for_each(|binding| self.binding(binding));
+                self.visit_type(ty);
+                for binding in bindings.iter_mut() {
+                    self.visit_binding(binding);
+                }
             }
-            ItemKind::Process(process) => self.process(process),
-            ItemKind::Property(property) => self.property(property),
+            ItemKind::Process(process) => self.visit_process(process),
+            ItemKind::Property(property) => self.visit_property(property),
             ItemKind::Carry { part, from, by } => {
-                [part, from].into_iter().chain(by).for_each(|expr| self.expr(expr));
+                for expr in [part, from].into_iter().chain(by) {
+                    self.visit_expr(expr);
+                }
             }
             ItemKind::Enable { after, class, .. } => {
-                after.iter_mut().for_each(|pace| self.expr(pace));
-                self.expr(class);
+                for pace in after.iter_mut() {
+                    self.visit_expr(pace);
+                }
+                self.visit_expr(class);
             }
             ItemKind::Import(_)
             | ItemKind::Volatile(_)
@@ -222,147 +246,174 @@ impl<'d> Grouper<'d> {
         }
     }
 
-    fn include_args(&mut self, args: &mut [IncludeArg]) {
+    fn visit_include_args(&mut self, args: &mut [IncludeArg]) {
         for arg in args {
             match arg {
-                IncludeArg::Value(_, e) | IncludeArg::Interface(_, e) => self.expr(e),
-                IncludeArg::Type(_, ty) => self.ty(ty),
+                IncludeArg::Value(_, e) | IncludeArg::Interface(_, e) => self.visit_expr(e),
+                IncludeArg::Type(_, ty) => self.visit_type(ty),
             }
         }
     }
 
-    fn constant_args(&mut self, args: &mut [ConstantArg]) {
+    fn visit_constant_args(&mut self, args: &mut [ConstantArg]) {
         for arg in args {
-            self.constant_args(&mut arg.args);
-            self.ty(&mut arg.ty);
+            self.visit_constant_args(&mut arg.args);
+            self.visit_type(&mut arg.ty);
         }
     }
 
-    fn process(&mut self, process: &mut Process) {
-        self.patterns(&mut process.args);
-        self.expr(&mut process.init);
+    fn visit_process(&mut self, process: &mut Process) {
+        self.visit_patterns(&mut process.args);
+        self.visit_expr(&mut process.init);
         for handler in &mut process.handlers {
-            self.expr(&mut handler.class);
-            self.patterns(&mut handler.args);
-            self.expr(&mut handler.body);
+            self.visit_expr(&mut handler.class);
+            self.visit_patterns(&mut handler.args);
+            self.visit_expr(&mut handler.body);
         }
     }
 
-    fn property(&mut self, property: &mut Property) {
-        property.nodes.iter_mut().for_each(|nodes| self.expr(nodes));
+    fn visit_property(&mut self, property: &mut Property) {
+        if let Some(nodes) = &mut property.nodes {
+            self.visit_expr(nodes);
+        }
         for nodes in property.further.iter_mut().flat_map(|binder| &mut binder.nodes) {
-            self.expr(nodes);
+            self.visit_expr(nodes);
         }
         let outside = self.scope.enter();
-        self.pattern(&mut property.first);
+        self.visit_pattern(&mut property.first);
         for binder in &mut property.further {
-            self.pattern(&mut binder.pattern);
+            self.visit_pattern(&mut binder.pattern);
         }
-        property.second.iter_mut().for_each(|p| self.pattern(p));
-        self.patterns(&mut property.args);
+        if let Some(p) = &mut property.second {
+            self.visit_pattern(p);
+        }
+        self.visit_patterns(&mut property.args);
         if let Some(with) = &mut property.with {
-            with.pattern.iter_mut().for_each(|p| self.pattern(p));
+            if let Some(p) = &mut with.pattern {
+                self.visit_pattern(p);
+            }
             if let Some((state, condition)) = &mut with.condition {
-                self.pattern(state);
-                self.expr(condition);
+                self.visit_pattern(state);
+                self.visit_expr(condition);
             }
         }
-        self.expr(&mut property.body);
+        self.visit_expr(&mut property.body);
         self.scope.leave(outside);
     }
 
     /// Groups a binding. An operator that it declares remains in scope; the caller ends the scope.
-    fn binding(&mut self, binding: &mut Binding) {
+    fn visit_binding(&mut self, binding: &mut Binding) {
         if let Some(fixity) = &binding.fixity {
             self.scope.declare(fixity);
         }
-        self.pattern(&mut binding.target);
-        self.patterns(&mut binding.args);
-        binding.ty.iter_mut().for_each(|ty| self.ty(ty));
-        self.expr(&mut binding.body);
+        self.visit_pattern(&mut binding.target);
+        self.visit_patterns(&mut binding.args);
+        if let Some(ty) = &mut binding.ty {
+            self.visit_type(ty);
+        }
+        self.visit_expr(&mut binding.body);
     }
 
-    fn patterns(&mut self, patterns: &mut [Pattern]) {
-        patterns.iter_mut().for_each(|pattern| self.pattern(pattern));
+    fn visit_patterns(&mut self, patterns: &mut [Pattern]) {
+        for pattern in patterns.iter_mut() {
+            self.visit_pattern(pattern);
+        }
     }
 
-    fn pattern(&mut self, pattern: &mut Pattern) {
+    /// Groups the infix operators in the type annotations of `pattern`.
+    fn visit_pattern(&mut self, pattern: &mut Pattern) {
         match &mut pattern.kind {
             PatternKind::Wild | PatternKind::Var(_) | PatternKind::Lit(_) | PatternKind::Unit => {}
-            PatternKind::Tuple(parts) | PatternKind::List(parts) => self.patterns(parts),
+            PatternKind::Tuple(parts) | PatternKind::List(parts) => self.visit_patterns(parts),
             PatternKind::Record(fields) => {
-                fields.iter_mut().for_each(|field| self.pattern(&mut field.value));
+                for field in fields.iter_mut() {
+                    self.visit_pattern(&mut field.value);
+                }
             }
             PatternKind::Cons(head, tail) => {
-                self.pattern(head);
-                self.pattern(tail);
+                self.visit_pattern(head);
+                self.visit_pattern(tail);
             }
-            PatternKind::Constructor(_, inner) => self.pattern(inner),
+            PatternKind::Constructor(_, inner) => self.visit_pattern(inner),
             PatternKind::Ascribe(inner, ty) => {
-                self.pattern(inner);
-                self.ty(ty);
+                self.visit_pattern(inner);
+                self.visit_type(ty);
             }
         }
     }
 
-    fn types(&mut self, types: &mut [Type]) {
-        types.iter_mut().for_each(|ty| self.ty(ty));
+    fn visit_types(&mut self, types: &mut [Type]) {
+        for ty in types.iter_mut() {
+            self.visit_type(ty);
+        }
     }
 
-    fn ty(&mut self, ty: &mut Type) {
+    /// Groups the infix operators in the subset predicates of `ty`.
+    fn visit_type(&mut self, ty: &mut Type) {
         match &mut ty.kind {
             TypeKind::Var(_) => {}
-            TypeKind::Constructor(_, args) | TypeKind::Product(args) => self.types(args),
+            TypeKind::Constructor(_, args) | TypeKind::Product(args) => self.visit_types(args),
             TypeKind::Record(fields) => {
-                fields.iter_mut().for_each(|field| self.ty(&mut field.value));
+                for field in fields.iter_mut() {
+                    self.visit_type(&mut field.value);
+                }
             }
             TypeKind::Sum(a, b) | TypeKind::Arrow(a, b) | TypeKind::DependentArrow(_, a, b) => {
-                self.ty(a);
-                self.ty(b);
+                self.visit_type(a);
+                self.visit_type(b);
             }
             TypeKind::Subset(_, base, condition) => {
-                self.ty(base);
-                self.expr(condition);
+                self.visit_type(base);
+                self.visit_expr(condition);
             }
         }
     }
 
-    fn exprs(&mut self, exprs: &mut [Expr]) {
-        exprs.iter_mut().for_each(|expr| self.expr(expr));
-    }
-
-    fn pairs(&mut self, pairs: &mut [(Expr, Expr)]) {
-        for (first, second) in pairs {
-            self.expr(first);
-            self.expr(second);
+    fn visit_exprs(&mut self, exprs: &mut [Expr]) {
+        for expr in exprs.iter_mut() {
+            self.visit_expr(expr);
         }
     }
 
-    fn fields(&mut self, fields: &mut [Field<Expr>]) {
-        fields.iter_mut().for_each(|field| self.expr(&mut field.value));
+    fn visit_expr_pairs(&mut self, pairs: &mut [(Expr, Expr)]) {
+        for (first, second) in pairs {
+            self.visit_expr(first);
+            self.visit_expr(second);
+        }
     }
 
-    fn clauses(&mut self, clauses: &mut [Clause]) {
+    fn visit_fields(&mut self, fields: &mut [Field<Expr>]) {
+        for field in fields.iter_mut() {
+            self.visit_expr(&mut field.value);
+        }
+    }
+
+    fn visit_clauses(&mut self, clauses: &mut [Clause]) {
         for clause in clauses {
             match clause {
-                Clause::Generator(pattern, source) => self.abstraction(pattern, source),
-                Clause::Condition(condition) => self.expr(condition),
+                Clause::Generator(pattern, source) => self.visit_pattern_and_body(pattern, source),
+                Clause::Condition(condition) => self.visit_expr(condition),
             }
         }
     }
 
-    fn comprehension(&mut self, collected: &mut Collected, clauses: &mut [Clause]) {
+    fn visit_comprehension(&mut self, collected: &mut Collected, clauses: &mut [Clause]) {
         match collected {
-            Collected::List(e) | Collected::Bag(e) | Collected::Set(e) => self.expr(e),
-            Collected::Map(key, value) => [key, value].into_iter().for_each(|e| self.expr(e)),
+            Collected::List(e) | Collected::Bag(e) | Collected::Set(e) => self.visit_expr(e),
+            Collected::Map(key, value) => {
+                for e in [key, value] {
+                    self.visit_expr(e);
+                }
+            }
         }
-        self.clauses(clauses);
+        self.visit_clauses(clauses);
     }
 
-    fn expr(&mut self, expr: &mut Expr) {
+    /// Replaces each ungrouped run in `expr` by a tree, and reports `_` used as a value.
+    fn visit_expr(&mut self, expr: &mut Expr) {
         match &mut expr.kind {
             ExprKind::Name(name) if name.text == "_" => {
-                self.diagnostics.push(wildcard_as_value(name.span));
+                self.diagnostics.push(wildcard_as_value_error(name.span));
                 expr.kind = ExprKind::Error;
             }
             ExprKind::Name(_)
@@ -373,111 +424,125 @@ impl<'d> Grouper<'d> {
             // The operands were grouped before the row was constructed.
             | ExprKind::Row(..)
             | ExprKind::Error => {}
-            ExprKind::TypeArg(ty) => self.ty(ty),
+            ExprKind::TypeArg(ty) => self.visit_type(ty),
             ExprKind::Tuple(parts)
             | ExprKind::List(parts)
             | ExprKind::Bag(parts)
-            | ExprKind::Set(parts) => self.exprs(parts),
-            ExprKind::Map(entries) => self.pairs(entries),
-            ExprKind::Record(fields) => self.fields(fields),
-            ExprKind::Update(record, fields) => self.update(record, fields),
-            ExprKind::Comprehension(collected, clauses) => self.comprehension(collected, clauses),
-            ExprKind::Bounded(_, clauses, body) => self.bounded(clauses, body),
+            | ExprKind::Set(parts) => self.visit_exprs(parts),
+            ExprKind::Map(entries) => self.visit_expr_pairs(entries),
+            ExprKind::Record(fields) => self.visit_fields(fields),
+            ExprKind::Update(record, fields) => self.visit_record_update(record, fields),
+            ExprKind::Comprehension(collected, clauses) => {
+                self.visit_comprehension(collected, clauses)
+            }
+            ExprKind::Bounded(_, clauses, body) => self.visit_bounded_quantifier(clauses, body),
             ExprKind::Access(e, _)
             | ExprKind::Negate(e)
             | ExprKind::ToBag(e)
             | ExprKind::ToInt(e)
             | ExprKind::Form(_, e)
-            | ExprKind::Any(e) => self.expr(e),
+            | ExprKind::Any(e) => self.visit_expr(e),
             ExprKind::Apply(a, b)
             | ExprKind::Infix(a, _, b)
             | ExprKind::Connective(_, a, b)
             | ExprKind::Msg(a, b)
             | ExprKind::Wait(a, b) => {
-                self.expr(a);
-                self.expr(b);
+                self.visit_expr(a);
+                self.visit_expr(b);
             }
             ExprKind::Observes(a, b, c) | ExprKind::If(a, b, c) | ExprKind::Local(a, b, c) => {
-                [a, b, c].into_iter().for_each(|part| self.expr(part));
+                for part in [a, b, c] {
+                    self.visit_expr(part);
+                }
             }
             ExprKind::Run(elements) => {
                 let mut elements = std::mem::take(elements);
-                self.exprs(&mut elements);
-                expr.kind = self.group(elements).kind;
+                self.visit_exprs(&mut elements);
+                expr.kind = self.group_run(elements).kind;
             }
             ExprKind::Ascribe(e, ty) | ExprKind::Quantified { ty, body: e, .. } => {
-                self.expr(e);
-                self.ty(ty);
+                self.visit_expr(e);
+                self.visit_type(ty);
             }
-            ExprKind::Lambda(pattern, body) => self.abstraction(pattern, body),
-            ExprKind::Let(_, binding, body) => self.definition(binding, body),
-            ExprKind::Case(value, arms) => self.case(value, arms),
+            ExprKind::Lambda(pattern, body) => self.visit_pattern_and_body(pattern, body),
+            ExprKind::Let(_, binding, body) => self.visit_let(binding, body),
+            ExprKind::Case(value, arms) => self.visit_case(value, arms),
             ExprKind::Compose { function, inputs, prior, .. } => {
-                self.compose(function, inputs, prior.as_mut());
+                self.visit_compose(function, inputs, prior.as_mut());
             }
             ExprKind::State { init, transitions, .. } => {
-                self.expr(init);
-                self.pairs(transitions);
+                self.visit_expr(init);
+                self.visit_expr_pairs(transitions);
             }
             ExprKind::Delegate(x, pattern, y) => {
-                self.expr(x);
-                self.abstraction(pattern, y);
+                self.visit_expr(x);
+                self.visit_pattern_and_body(pattern, y);
             }
         }
     }
 
-    fn update(&mut self, record: &mut Expr, fields: &mut [Field<Expr>]) {
-        self.expr(record);
-        self.fields(fields);
+    fn visit_record_update(&mut self, record: &mut Expr, fields: &mut [Field<Expr>]) {
+        self.visit_expr(record);
+        self.visit_fields(fields);
     }
 
-    fn bounded(&mut self, clauses: &mut [Clause], body: &mut Expr) {
-        self.clauses(clauses);
-        self.expr(body);
+    fn visit_bounded_quantifier(&mut self, clauses: &mut [Clause], body: &mut Expr) {
+        self.visit_clauses(clauses);
+        self.visit_expr(body);
     }
 
-    fn case(&mut self, value: &mut Expr, arms: &mut [(Pattern, Expr)]) {
-        self.expr(value);
+    /// Groups the operators in a `case`, and reports a wildcard arm that lacks its `of`.
+    fn visit_case(&mut self, value: &mut Expr, arms: &mut [(Pattern, Expr)]) {
+        self.visit_expr(value);
         for (pattern, body) in arms {
-            if let Some(span) = wildcard_arm(body) {
+            if let Some(span) = find_arm_without_of(body) {
                 let message = "each arm of a `case` begins with `of`";
                 let error = Diagnostic::error(codes::SYNTAX, span, message);
                 self.diagnostics.push(error.help("write `of` before `_`"));
                 body.kind = ExprKind::Error;
             }
-            self.abstraction(pattern, body);
+            self.visit_pattern_and_body(pattern, body);
         }
     }
 
-    fn definition(&mut self, binding: &mut Binding, body: &mut Expr) {
+    /// Groups the operators in `let binding in body`. An operator that `binding` declares is in
+    /// scope only there.
+    fn visit_let(&mut self, binding: &mut Binding, body: &mut Expr) {
         let outside = self.scope.enter();
-        self.binding(binding);
-        self.expr(body);
+        self.visit_binding(binding);
+        self.visit_expr(body);
         self.scope.leave(outside);
     }
 
-    fn abstraction(&mut self, pattern: &mut Pattern, body: &mut Expr) {
-        self.pattern(pattern);
-        self.expr(body);
+    fn visit_pattern_and_body(&mut self, pattern: &mut Pattern, body: &mut Expr) {
+        self.visit_pattern(pattern);
+        self.visit_expr(body);
     }
 
-    fn compose(&mut self, function: &mut Expr, inputs: &mut [Expr], prior: Option<&mut PriorSelf>) {
-        self.expr(function);
-        self.exprs(inputs);
+    fn visit_compose(
+        &mut self,
+        function: &mut Expr,
+        inputs: &mut [Expr],
+        prior: Option<&mut PriorSelf>,
+    ) {
+        self.visit_expr(function);
+        self.visit_exprs(inputs);
         if let Some(default) = prior.and_then(|prior| prior.default.as_mut()) {
-            self.expr(default);
+            self.visit_expr(default);
         }
     }
 
-    /// Groups one run: first application, then operators by precedence.
-    fn group(&mut self, elements: Vec<Expr>) -> Expr {
+    /// Groups the run `elements` into a tree: applications first, then operators by precedence.
+    /// Long chains are flattened.
+    fn group_run(&mut self, elements: Vec<Expr>) -> Expr {
         let is_long = elements.len() > ROW_MIN;
         let grouped = self.group_by_strength(elements);
-        if is_long { self.flat(grouped) } else { grouped }
+        if is_long { self.flatten_long_chains(grouped) } else { grouped }
     }
 
-    /// Flattens long chains of associative operators in a tree.
-    fn flat(&mut self, expr: Expr) -> Expr {
+    /// Replaces long chains of associative operators in `expr` by flat rows, and reports other
+    /// chains that are too long.
+    fn flatten_long_chains(&mut self, expr: Expr) -> Expr {
         let level = |this: &Self, kind: &ExprKind| match kind {
             ExprKind::Infix(_, operator, _) => this.scope.strength(&operator.text),
             _ => None,
@@ -490,19 +555,19 @@ impl<'d> Grouper<'d> {
         while level(self, &spine.kind) == Some(strength) {
             let ExprKind::Infix(a, operator, b) = spine.kind else { break };
             let (next, operand) = if strength.right { (b, a) } else { (a, b) };
-            beside.push((operator, self.flat(*operand)));
+            beside.push((operator, self.flatten_long_chains(*operand)));
             spine = *next;
         }
-        let last = self.flat(spine);
+        let last = self.flatten_long_chains(spine);
         let associates = |name: &Name| {
             let is_built_in = self.scope.is_built_in(&name.text);
             is_built_in && ASSOCIATIVE.contains(&name.text.as_str())
         };
         if beside.len() > ROW_MIN && beside.iter().all(|(operator, _)| associates(operator)) {
-            return row(strength.right, beside, last, span);
+            return build_row(strength.right, beside, last, span);
         }
         if let Some((operator, _)) = beside.get(ROW_MAX) {
-            self.diagnostics.push(too_long(operator.span));
+            self.diagnostics.push(chain_too_long_error(operator.span));
             return Expr { kind: ExprKind::Error, span };
         }
         beside.into_iter().rev().fold(last, |inner, (operator, operand)| {
@@ -512,6 +577,8 @@ impl<'d> Grouper<'d> {
         })
     }
 
+    /// Builds the tree for the run `elements` with the shunting-yard algorithm. For example,
+    /// `f x + y * z` becomes `(f x) + (y * z)`.
     fn group_by_strength(&mut self, elements: Vec<Expr>) -> Expr {
         let mut operands: Vec<Expr> = Vec::new();
         let mut operators: Vec<(Name, Strength)> = Vec::new();
@@ -519,23 +586,23 @@ impl<'d> Grouper<'d> {
         let alone = elements.len() == 1;
         for element in elements {
             let span = element.span;
-            let operator = self.operator(&element);
+            let operator = self.as_operator(&element);
             let Some((name, strength)) = operator else {
                 operand = Some(match operand {
-                    Some(f) => apply(f, element),
+                    Some(f) => build_application(f, element),
                     None => element,
                 });
                 continue;
             };
             let Some(left) = operand.take() else {
-                self.missing(&name, "left", alone);
+                self.report_missing_operand(&name, "left", alone);
                 return Expr { kind: ExprKind::Error, span };
             };
             operands.push(left);
             while operators.last().is_some_and(|(_, above)| {
                 above.level > strength.level || (above.level == strength.level && !strength.right)
             }) {
-                reduce(&mut operands, &mut operators);
+                reduce_top_operator(&mut operands, &mut operators);
             }
             operators.push((name, strength));
         }
@@ -544,18 +611,19 @@ impl<'d> Grouper<'d> {
             (None, Some((name, _))) => {
                 let span = name.span;
                 let name = name.clone();
-                self.missing(&name, "right", false);
+                self.report_missing_operand(&name, "right", false);
                 return Expr { kind: ExprKind::Error, span };
             }
             (None, None) => {}
         }
         while !operators.is_empty() {
-            reduce(&mut operands, &mut operators);
+            reduce_top_operator(&mut operands, &mut operators);
         }
         operands.pop().expect("the grammar makes no empty run")
     }
 
-    fn operator(&self, element: &Expr) -> Option<(Name, Strength)> {
+    /// Returns the name and strength of `element`, if it is an infix operator in the current scope.
+    fn as_operator(&self, element: &Expr) -> Option<(Name, Strength)> {
         match &element.kind {
             // A name in parentheses is an operand; its element has a wider span than the name.
             ExprKind::Name(name) if name.span == element.span => {
@@ -565,7 +633,9 @@ impl<'d> Grouper<'d> {
         }
     }
 
-    fn missing(&mut self, name: &Name, side: &str, alone: bool) {
+    /// Reports that the operator `name` has no operand on `side`. `alone` says whether the operator
+    /// is the whole expression.
+    fn report_missing_operand(&mut self, name: &Name, side: &str, alone: bool) {
         let text = &name.text;
         let message = format!("the operator `{text}` has no {side} operand");
         let error = Diagnostic::error(codes::BAD_FIXITY, name.span, message);
@@ -582,9 +652,9 @@ impl<'d> Grouper<'d> {
     }
 }
 
-/// Constructs a flat row from a chain of associative operators. `beside` contains operators and
-/// operands from the end of the chain, `last` is the innermost operand.
-fn row(right: bool, mut beside: Vec<(Name, Expr)>, last: Expr, span: Span) -> Expr {
+/// Builds a flat row from a chain of associative operators. `beside` lists the operators and
+/// operands from the outermost inwards, and `last` is the innermost operand.
+fn build_row(right: bool, mut beside: Vec<(Name, Expr)>, last: Expr, span: Span) -> Expr {
     if !right {
         beside.reverse();
         return Expr { kind: ExprKind::Row(last.into(), beside), span };
@@ -596,8 +666,9 @@ fn row(right: bool, mut beside: Vec<(Name, Expr)>, last: Expr, span: Span) -> Ex
     Expr { kind: ExprKind::Row(first.into(), operators.into_iter().zip(operands).collect()), span }
 }
 
-/// Reports a chain of operators that cannot be flat and would make the tree too deep.
-fn too_long(span: Span) -> Diagnostic {
+/// Returns the error for a chain of operators that cannot be flattened and would make the tree too
+/// deep.
+fn chain_too_long_error(span: Span) -> Diagnostic {
     let message = format!(
         "this chain of operators is nested too deeply: it has more than {ROW_MAX} operands"
     );
@@ -605,26 +676,27 @@ fn too_long(span: Span) -> Diagnostic {
         .help("name parts of the expression with `let`")
 }
 
-fn wildcard_as_value(span: Span) -> Diagnostic {
+fn wildcard_as_value_error(span: Span) -> Diagnostic {
     Diagnostic::error(codes::SYNTAX, span, "`_` is not a value, and no name begins with it")
         .help("write a name that begins with a letter; in a claim, bind it with a quantifier")
 }
 
-/// The place of the wildcard in `of p => e _ => f`, where the last arm lacks its `of`.
-fn wildcard_arm(body: &Expr) -> Option<Span> {
+/// Returns the span of the wildcard if `body` has the form `e _ => f`, which means that the next
+/// arm lacks its `of`.
+fn find_arm_without_of(body: &Expr) -> Option<Span> {
     let ExprKind::Connective(Connective::Implies, left, _) = &body.kind else { return None };
     let ExprKind::Run(operands) = &left.kind else { return None };
     let last = operands.last()?;
     matches!(&last.kind, ExprKind::Name(name) if name.text == "_").then_some(last.span)
 }
 
-fn apply(f: Expr, x: Expr) -> Expr {
+fn build_application(f: Expr, x: Expr) -> Expr {
     let span = f.span.to(x.span);
     Expr { kind: ExprKind::Apply(Box::new(f), Box::new(x)), span }
 }
 
 /// Applies the last operator to the last two operands.
-fn reduce(operands: &mut Vec<Expr>, operators: &mut Vec<(Name, Strength)>) {
+fn reduce_top_operator(operands: &mut Vec<Expr>, operators: &mut Vec<(Name, Strength)>) {
     let last = (operators.pop(), operands.pop(), operands.pop());
     if let (Some((name, _)), Some(b), Some(a)) = last {
         let span = a.span.to(b.span);

@@ -1,4 +1,4 @@
-//! Splits a text into tokens with their places, and reports invalid characters.
+//! Splits source text into tokens with their offsets, and reports invalid characters.
 //!
 //! An error inside a token does not stop the lexer: it returns the token and a diagnostic.
 //! Characters that begin no token become one [`Token::Error`]. No production accepts it, so the
@@ -12,8 +12,8 @@ use crate::token::{Problem, ProblemKind, Token};
 /// A token with the offsets of its start and its end.
 pub type Spanned<'s> = (u32, Token<'s>, u32);
 
-/// The names after `::` that make `m::base` a spelling of `m'base`. Anything else after `::` is
-/// a type argument, as in `f::Int`.
+/// The names after `::` for which `m::base` is another way to write `m'base`. Anything else after
+/// `::` is a type argument, as in `f::Int`.
 const MEMBERS: &[&str] = &[
     "add",
     "base",
@@ -36,8 +36,8 @@ const MEMBERS: &[&str] = &[
     "verify",
 ];
 
-/// All tokens of a text, and diagnostics about its characters. `offset` shifts the places of the
-/// diagnostics, but not those of the tokens.
+/// Returns all tokens of `text`, and diagnostics for invalid characters and literals. `offset`
+/// shifts the spans of the diagnostics, but not the offsets of the tokens.
 pub(crate) fn lex(file: FileId, text: &str, offset: u32) -> (Vec<Spanned<'_>>, Vec<Diagnostic>) {
     let mut lexer = Token::lexer(text);
     let mut tokens: Vec<Spanned<'_>> = Vec::new();
@@ -50,7 +50,7 @@ pub(crate) fn lex(file: FileId, text: &str, offset: u32) -> (Vec<Spanned<'_>>, V
             Ok(Token::Comment) => {}
             Ok(token) => {
                 tokens.push((start, token, end));
-                join_member(text, &mut tokens);
+                merge_member_tokens(text, &mut tokens);
             }
             Err(()) => {
                 match unknown.last_mut() {
@@ -62,24 +62,25 @@ pub(crate) fn lex(file: FileId, text: &str, offset: u32) -> (Vec<Spanned<'_>>, V
         }
     }
     let at = |start, end| Span::new(file, start + offset, end + offset);
-    join_quotes(text, &mut unknown);
+    merge_quoted_ranges(text, &mut unknown);
     let mut diagnostics: Vec<Diagnostic> = unknown
         .into_iter()
         .map(|(start, end)| {
             let characters = text.get(start as usize..end as usize).unwrap_or("");
-            unknown_characters(at(start, end), characters)
+            unknown_characters_error(at(start, end), characters)
         })
         .collect();
     for problem in &lexer.extras {
         let span = at(problem.start as u32, problem.end as u32);
-        diagnostics.push(report(problem, span, &tokens));
+        diagnostics.push(problem_diagnostic(problem, span, &tokens));
     }
     (tokens, diagnostics)
 }
 
-/// The spans of all tokens of a text, with their kinds as `evc dump --phase tokens` shows them, and
-/// diagnostics about its characters. Only white space and comments lie between the tokens.
-pub fn tokens(file: FileId, text: &str) -> (Vec<(Span, &'static str)>, Vec<Diagnostic>) {
+/// Returns the span and kind of each token of `text`, and the lexer's diagnostics. The kinds are
+/// those that `evc dump --phase tokens` shows. Only white space and comments lie between the
+/// tokens.
+pub fn classify_tokens(file: FileId, text: &str) -> (Vec<(Span, &'static str)>, Vec<Diagnostic>) {
     let (tokens, diagnostics) = lex(file, text, 0);
     let sort = |(start, token, end): &Spanned<'_>| {
         let slice = text.get(*start as usize..*end as usize).unwrap_or("");
@@ -88,8 +89,8 @@ pub fn tokens(file: FileId, text: &str) -> (Vec<(Span, &'static str)>, Vec<Diagn
     (tokens.iter().map(sort).collect(), diagnostics)
 }
 
-/// Joins `m`, `::` and `base` without blanks into one token.
-fn join_member<'s>(text: &'s str, tokens: &mut Vec<Spanned<'s>>) {
+/// Merges the last three tokens into one if they form a name such as `m::base`, without spaces.
+fn merge_member_tokens<'s>(text: &'s str, tokens: &mut Vec<Spanned<'s>>) {
     let &[
         ..,
         (start, Token::Ident(owner), a),
@@ -107,21 +108,23 @@ fn join_member<'s>(text: &'s str, tokens: &mut Vec<Spanned<'s>>) {
     }
 }
 
-/// Joins two typographic quotes on one line and the text between them into one place.
-fn join_quotes(text: &str, unknown: &mut Vec<(u32, u32)>) {
+/// Merges the ranges in `unknown` of two typographic quotes on one line, and the text between them,
+/// into one range.
+fn merge_quoted_ranges(text: &str, unknown: &mut Vec<(u32, u32)>) {
     let between = |start: u32, end: u32| text.get(start as usize..end as usize).unwrap_or("");
     let mut joined: Vec<(u32, u32)> = Vec::new();
     for &(start, end) in unknown.iter() {
         match joined.last_mut() {
-            Some(open) if quoted(between(open.0, end)).is_some() => open.1 = end,
+            Some(open) if strip_typographic_quotes(between(open.0, end)).is_some() => open.1 = end,
             _ => joined.push((start, end)),
         }
     }
     *unknown = joined;
 }
 
-/// The text between typographic quotes, and the ASCII quote that was meant.
-fn quoted(text: &str) -> Option<(&str, char)> {
+/// If `text` is enclosed in typographic quotes, returns the content and the ASCII quote that was
+/// meant.
+fn strip_typographic_quotes(text: &str) -> Option<(&str, char)> {
     const PAIRS: &[(&str, &str, char)] = &[("“”„«»", "“”«»", '"'), ("‘‚’´", "’‘´", '`')];
     let first = text.chars().next()?;
     let last = text.chars().next_back()?;
@@ -161,11 +164,13 @@ const LOOKALIKES: &[(&str, &str)] = &[
     ("）", ")"),
 ];
 
-fn unknown_characters(span: Span, characters: &str) -> Diagnostic {
-    if let Some((inside, sign)) = quoted(characters) {
+/// Returns the error for `characters` that begin no token, with a hint if they resemble a symbol of
+/// the language.
+fn unknown_characters_error(span: Span, characters: &str) -> Diagnostic {
+    if let Some((inside, sign)) = strip_typographic_quotes(characters) {
         let message = "typographic quotes do not begin a string or a token";
         let error = Diagnostic::error(codes::UNKNOWN_CHARACTER, span, message);
-        return error.help(format!("write {}", written_with(inside, sign)));
+        return error.help(format!("write {}", quoting_hint(inside, sign)));
     }
     let plural = if characters.chars().count() == 1 {
         "unexpected character"
@@ -189,15 +194,16 @@ fn unknown_characters(span: Span, characters: &str) -> Diagnostic {
     }
 }
 
-/// A quoted text as a hint shows it.
-fn written_with(inside: &str, sign: char) -> String {
+/// Returns the hint text that shows `inside` between the ASCII quotes `sign`.
+fn quoting_hint(inside: &str, sign: char) -> String {
     match sign {
         '`' => format!("`` `{inside}` `` for a token"),
         _ => format!("`{sign}{inside}{sign}` for a string"),
     }
 }
 
-fn report(problem: &Problem, span: Span, tokens: &[Spanned<'_>]) -> Diagnostic {
+/// Converts a `problem` that the lexer found in a comment or literal to a diagnostic.
+fn problem_diagnostic(problem: &Problem, span: Span, tokens: &[Spanned<'_>]) -> Diagnostic {
     let malformed = |message: String| Diagnostic::error(codes::MALFORMED_LITERAL, span, message);
     match problem.kind {
         ProblemKind::UnclosedComment => {

@@ -2,13 +2,13 @@
 //! (`types.md` of the manual).
 //!
 //! The lexer needs the end of a literal and its invalid escapes, the parser its value. Both use the
-//! same function [`step`], so they cannot disagree.
+//! same function [`read_char_or_escape`], so they cannot disagree.
 
 use smol_str::SmolStr;
 
 /// Where a literal ends.
 pub(crate) struct Scanned {
-    /// Bytes before the closing delimiter, or before the place where an unclosed literal ends.
+    /// The number of bytes before the closing delimiter, or before the end of an unclosed literal.
     pub(crate) length: usize,
     /// Whether the closing delimiter follows.
     pub(crate) closed: bool,
@@ -26,8 +26,9 @@ enum Step {
     Bad,
 }
 
-/// Reads the first character or escape of a non-empty text, and returns its length in bytes.
-fn step(text: &str) -> (usize, Step) {
+/// Reads the first character or escape of the non-empty `text`, and returns it with its length in
+/// bytes.
+fn read_char_or_escape(text: &str) -> (usize, Step) {
     let mut chars = text.chars();
     let Some(first) = chars.next() else { return (0, Step::Gap) };
     if first != '\\' {
@@ -43,16 +44,17 @@ fn step(text: &str) -> (usize, Step) {
         'f' => '\u{c}',
         'r' => '\r',
         '\\' | '"' | '`' => letter,
-        'u' => return numeric(text, 2, 4, 16),
-        '0'..='9' => return numeric(text, 1, 3, 10),
-        ' ' | '\t' | '\r' | '\n' => return gap(text),
+        'u' => return read_numeric_escape(text, 2, 4, 16),
+        '0'..='9' => return read_numeric_escape(text, 1, 3, 10),
+        ' ' | '\t' | '\r' | '\n' => return read_line_gap(text),
         _ => return (1 + letter.len_utf8(), Step::Bad),
     };
     (2, Step::Char(simple))
 }
 
-/// `\ddd` and `\uXXXX`: `count` digits after `skip` bytes.
-fn numeric(text: &str, skip: usize, count: usize, radix: u32) -> (usize, Step) {
+/// Reads the escape `\ddd` or `\uXXXX`, which has `count` digits in base `radix` after the first
+/// `skip` bytes.
+fn read_numeric_escape(text: &str, skip: usize, count: usize, radix: u32) -> (usize, Step) {
     let digits = text.get(skip..skip + count).unwrap_or("");
     let proper = digits.len() == count && digits.chars().all(|c| c.is_digit(radix));
     match u32::from_str_radix(digits, radix).ok().and_then(char::from_u32) {
@@ -61,8 +63,8 @@ fn numeric(text: &str, skip: usize, count: usize, radix: u32) -> (usize, Step) {
     }
 }
 
-/// A backslash, white space, a backslash.
-fn gap(text: &str) -> (usize, Step) {
+/// Reads a line gap, which is white space between two backslashes.
+fn read_line_gap(text: &str) -> (usize, Step) {
     let inside = text.get(1..).unwrap_or("");
     let rest = inside.trim_start_matches([' ', '\t', '\r', '\n']);
     if rest.starts_with('\\') {
@@ -72,10 +74,10 @@ fn gap(text: &str) -> (usize, Step) {
     }
 }
 
-/// Finds `close` in the text after an opening delimiter. An unclosed literal ends with its line. If
-/// `lines` holds, a literal may span several lines, but then it cannot contain `;;`: a single stray
-/// delimiter must not swallow all declarations up to the next literal.
-pub(crate) fn scan(text: &str, close: &str, lines: bool) -> Scanned {
+/// Finds the delimiter `close` in `text`, which follows an opening delimiter. An unclosed literal
+/// ends with its line. If `lines` is set, a literal may span several lines but then cannot contain
+/// `;;`, so that a stray delimiter does not swallow the following declarations.
+pub(crate) fn scan_literal(text: &str, close: &str, lines: bool) -> Scanned {
     let mut found = Scanned { length: 0, closed: false, bad_escapes: Vec::new() };
     let mut at = 0;
     while let Some(rest) = text.get(at..).filter(|rest| !rest.is_empty()) {
@@ -83,7 +85,7 @@ pub(crate) fn scan(text: &str, close: &str, lines: bool) -> Scanned {
             // Searches for the end of the line only if a line was passed, because lines can be
             // long.
             let inside = text.get(..at).unwrap_or("");
-            if inside.contains('\n') && inside.contains(";;") && at > line_end(text) {
+            if inside.contains('\n') && inside.contains(";;") && at > first_line_length(text) {
                 break;
             }
             found.length = at;
@@ -93,34 +95,35 @@ pub(crate) fn scan(text: &str, close: &str, lines: bool) -> Scanned {
         if rest.starts_with('\n') && !lines {
             break;
         }
-        let (length, step) = step(rest);
+        let (length, step) = read_char_or_escape(rest);
         if matches!(step, Step::Bad) {
             found.bad_escapes.push((at, at + length));
         }
         at += length;
     }
-    let line_end = line_end(text);
+    let line_end = first_line_length(text);
     found.length = at.min(line_end);
     found.bad_escapes.retain(|(_, end)| *end <= line_end);
     found
 }
 
-/// The end of the first line, without a final `;;`: an unclosed literal should not also cause an
-/// error about a missing `;;`.
-fn line_end(text: &str) -> usize {
+/// Returns the length of the first line without a final `;;`, so that an unclosed literal does not
+/// also cause an error about a missing `;;`.
+fn first_line_length(text: &str) -> usize {
     let line = text.lines().next().unwrap_or("").trim_end();
     line.strip_suffix(";;").unwrap_or(line).len()
 }
 
-/// The value of a literal. Invalid escapes, which the lexer has reported, are kept as written.
+/// Returns the content `text` of a literal with its escapes resolved. An invalid escape, which the
+/// lexer has reported, becomes a backslash.
 pub(crate) fn value(text: &str) -> SmolStr {
-    steps(text).map(|(_, c)| c).collect::<String>().into()
+    decoded_chars(text).map(|(_, c)| c).collect::<String>().into()
 }
 
-/// The tokens of a token list, which are separated by unescaped white space.
+/// Splits the content `text` of a token list at unescaped white space, and resolves the escapes.
 pub(crate) fn words(text: &str) -> Vec<SmolStr> {
     let mut words: Vec<String> = vec![String::new()];
-    for (escaped, c) in steps(text) {
+    for (escaped, c) in decoded_chars(text) {
         if c.is_whitespace() && !escaped {
             words.push(String::new());
         } else if let Some(last) = words.last_mut() {
@@ -130,13 +133,13 @@ pub(crate) fn words(text: &str) -> Vec<SmolStr> {
     words.into_iter().filter(|word| !word.is_empty()).map(SmolStr::from).collect()
 }
 
-/// The characters of a literal's value, and whether each was written as an escape.
-fn steps(text: &str) -> impl Iterator<Item = (bool, char)> + '_ {
+/// Returns the characters of a literal's value, each with whether it was written as an escape.
+fn decoded_chars(text: &str) -> impl Iterator<Item = (bool, char)> + '_ {
     let mut at = 0;
     std::iter::from_fn(move || {
         loop {
             let rest = text.get(at..).filter(|rest| !rest.is_empty())?;
-            let (length, step) = step(rest);
+            let (length, step) = read_char_or_escape(rest);
             at += length;
             match step {
                 Step::Char(c) => return Some((length > c.len_utf8(), c)),

@@ -12,28 +12,29 @@ use evc_base::{Diagnostic, FileId, Span, codes};
 use crate::lexer::Spanned;
 use crate::token::Token;
 
-/// The greatest height of a declaration.
+/// The maximum height of a declaration's syntax tree.
 pub(crate) const HEIGHT_MAX: usize = 400;
 
-/// The greatest height that a chain of associative operators adds.
+/// The maximum height that a chain of associative operators adds.
 const ROW_MAX: usize = 64;
 
-/// The height that a clause of a comprehension adds: it stands for a loop around all later ones.
+/// The height that a clause of a comprehension adds, because it becomes a loop around all later
+/// clauses.
 const CLAUSE_HEIGHT: usize = 6;
 
-/// One open bracket.
+/// The height estimate for the text inside one open bracket.
 #[derive(Default)]
 struct Frame {
     /// The index of the token that opened it.
     opened: usize,
-    /// The greatest height of the sections before the last separator, and of the arms of a `case`
-    /// before the last one.
+    /// The maximum height of the finished sections: those before the last separator, and the arms
+    /// of a `case` before the last arm.
     tallest: usize,
-    /// The greatest height of a bracket in the current section.
+    /// The maximum height of a bracket in the current section.
     below: usize,
     /// The number of nesting tokens in the current section.
     links: usize,
-    /// The length of the current row of operands, and of the longest one.
+    /// The length of the current row of operands. `row_max` is the length of the longest row.
     row: usize,
     row_max: usize,
     /// The number of associative operators in expressions.
@@ -58,27 +59,30 @@ struct Arm {
 }
 
 impl Frame {
+    /// Returns the estimated height of the text in this bracket so far.
     fn height(&self) -> usize {
         self.tallest.max(self.below + self.links + self.row_max + self.operators.min(ROW_MAX))
     }
 
-    fn separate(&mut self) {
+    /// Starts a new section after a separator. It is a sibling of the earlier sections.
+    fn start_section(&mut self) {
         let Self { opened, .. } = *self;
         *self = Self { opened, tallest: self.height(), ..Self::default() };
     }
 
-    fn link(&mut self, weight: usize) {
+    /// Counts a token that adds `weight` levels of nesting, and ends the current row of operands.
+    fn add_nesting(&mut self, weight: usize) {
         self.links += weight;
         self.row = 0;
     }
 
-    fn operand(&mut self) {
+    fn count_operand(&mut self) {
         self.row += 1;
         self.row_max = self.row_max.max(self.row);
     }
 
     /// Counts an associative operator.
-    fn operator(&mut self) {
+    fn count_operator(&mut self) {
         (self.row, self.operators) = (0, self.operators + 1);
     }
 
@@ -94,27 +98,28 @@ impl Frame {
     }
 
     /// Handles `=>`, which ends the pattern of an arm or is an operator.
-    fn fat_arrow(&mut self) {
+    fn count_fat_arrow(&mut self) {
         match &mut self.arm {
             Some(arm) if arm.in_pattern => {
                 arm.in_pattern = false;
-                self.link(0);
+                self.add_nesting(0);
             }
-            _ => self.link(1),
+            _ => self.add_nesting(1),
         }
     }
 
-    fn case(&mut self) {
+    /// Counts a `case` keyword, and records that the enclosing arm contains it.
+    fn count_case(&mut self) {
         if let Some(arm) = &mut self.arm {
             arm.holds_case = true;
         }
-        self.link(1);
+        self.add_nesting(1);
     }
 }
 
-/// Replaces each declaration that is higher than `height_max` by one [`Token::Error`], and reports
-/// it.
-pub(crate) fn limit(
+/// Reports each declaration whose tree would be higher than `height_max`, and replaces it by one
+/// [`Token::Error`].
+pub(crate) fn limit_height(
     height_max: usize,
     file: FileId,
     offset: u32,
@@ -126,7 +131,7 @@ pub(crate) fn limit(
         let end = declaration_end(tokens, start);
         let declaration = tokens.get_mut(start..end).unwrap_or_default();
         if let Some(&(l, _, r)) =
-            too_high(height_max, declaration).and_then(|at| declaration.get(at))
+            find_too_high(height_max, declaration).and_then(|at| declaration.get(at))
         {
             let span = Span::new(file, l + offset, r + offset);
             diagnostics.push(
@@ -149,8 +154,8 @@ pub(crate) fn limit(
     }
 }
 
-/// The first token after the declaration that starts at `start`. No tree of the grammar spans this
-/// token, so the heights on its two sides are not added.
+/// Returns the index of the first token after the declaration that starts at `start`. No tree of
+/// the grammar spans this boundary, so the heights on its two sides are not added.
 fn declaration_end(tokens: &[Spanned<'_>], start: usize) -> usize {
     let mut before = Before::default();
     let mut rest = tokens.iter().enumerate().skip(start).peekable();
@@ -160,12 +165,12 @@ fn declaration_end(tokens: &[Spanned<'_>], start: usize) -> usize {
         if at > start && (ends || before.is_ended_by(token)) {
             return at;
         }
-        before.pass(*token);
+        before.advance(*token);
     }
     tokens.len()
 }
 
-/// The text before a token, as far as it determines whether a declaration begins there.
+/// A summary of the preceding tokens, for deciding whether a declaration begins at the next token.
 #[derive(Default)]
 struct Before<'s> {
     /// The last token that is not a comment.
@@ -177,9 +182,8 @@ struct Before<'s> {
 }
 
 impl<'s> Before<'s> {
-    /// Whether no tree contains both this token and those before it. An expression cannot begin
-    /// after an operand. The words that declare messages are names in expressions, but not in
-    /// types.
+    /// Returns whether `token` must begin a new declaration. An expression cannot begin after an
+    /// operand. The words that declare messages are names in expressions, but not in types.
     fn is_ended_by(&self, token: &Token<'_>) -> bool {
         let Some(last) = &self.last else { return false };
         match token {
@@ -195,7 +199,8 @@ impl<'s> Before<'s> {
         }
     }
 
-    fn pass(&mut self, token: Token<'s>) {
+    /// Updates the summary for the next `token`.
+    fn advance(&mut self, token: Token<'s>) {
         match token {
             Token::Doc(_) | Token::Comment => return,
             Token::OpenParen | Token::OpenBracket | Token::OpenBrace => {
@@ -239,7 +244,7 @@ pub(crate) fn ends_term(token: &Token<'_>) -> bool {
     )
 }
 
-/// Whether a binding follows a token.
+/// Returns whether `token` introduces a binding, as `let` and `where` do.
 fn begins_binding(token: &Token<'_>) -> bool {
     matches!(
         token,
@@ -254,15 +259,16 @@ fn begins_binding(token: &Token<'_>) -> bool {
     )
 }
 
-/// The start of the first part that is too high, if there is one.
-fn too_high(height_max: usize, tokens: &[Spanned<'_>]) -> Option<usize> {
+/// Returns the index of the token that starts the first part higher than `height_max`, if there is
+/// one.
+fn find_too_high(height_max: usize, tokens: &[Spanned<'_>]) -> Option<usize> {
     let mut outer = Vec::new();
     let mut frame = Frame::default();
     let mut words = tokens.iter().map(|token| &token.1);
     let first =
         words.find(|token| !matches!(token, Token::Semicolon | Token::Doc(_) | Token::Comment));
-    let has_types = first.is_some_and(declares_type);
-    for (at, (_, token, _)) in tokens.iter().enumerate().skip(leading_names(tokens)) {
+    let has_types = first.is_some_and(may_contain_bare_types);
+    for (at, (_, token, _)) in tokens.iter().enumerate().skip(name_list_length(tokens)) {
         frame.in_type = match token {
             Token::Colon | Token::DoubleColon => true,
             _ => frame.in_type && continues_type(token),
@@ -279,27 +285,29 @@ fn too_high(height_max: usize, tokens: &[Spanned<'_>]) -> Option<usize> {
                 }
                 frame = outer.pop().unwrap_or_default();
                 frame.below = frame.below.max(height);
-                frame.operand();
+                frame.count_operand();
             }
-            Token::Comma if frame.in_clauses => frame.link(CLAUSE_HEIGHT),
-            Token::Comma | Token::Semicolon | Token::And | Token::On => frame.separate(),
+            Token::Comma if frame.in_clauses => frame.add_nesting(CLAUSE_HEIGHT),
+            Token::Comma | Token::Semicolon | Token::And | Token::On => frame.start_section(),
             Token::Bar if !outer.is_empty() => {
                 frame.in_clauses = true;
-                frame.link(CLAUSE_HEIGHT);
+                frame.add_nesting(CLAUSE_HEIGHT);
             }
             Token::Forall | Token::Exists if !is_typed_quantifier(tokens, at) => {
                 frame.in_clauses = true;
-                frame.link(CLAUSE_HEIGHT);
+                frame.add_nesting(CLAUSE_HEIGHT);
             }
             Token::Doc(_) | Token::Comment => {}
-            Token::Then | Token::Else | Token::In => frame.link(0),
+            Token::Then | Token::Else | Token::In => frame.add_nesting(0),
             Token::Of => frame.enter_arm(),
-            Token::FatArrow => frame.fat_arrow(),
-            Token::Case => frame.case(),
-            _ if nests(token) => frame.link(1),
+            Token::FatArrow => frame.count_fat_arrow(),
+            Token::Case => frame.count_case(),
+            _ if is_nesting_token(token) => frame.add_nesting(1),
             // The same symbols in types do nest.
-            _ if !has_types && !frame.in_type && associates(token) => frame.operator(),
-            _ => frame.operand(),
+            _ if !has_types && !frame.in_type && is_associative_operator(token) => {
+                frame.count_operator()
+            }
+            _ => frame.count_operand(),
         }
     }
     outer.push(frame);
@@ -313,12 +321,13 @@ fn is_typed_quantifier(tokens: &[Spanned<'_>], at: usize) -> bool {
 }
 
 /// Whether a token is an associative operator, whose chains stay flat.
-fn associates(token: &Token<'_>) -> bool {
+fn is_associative_operator(token: &Token<'_>) -> bool {
     matches!(token, Token::Plus | Token::Star | Token::Append | Token::Ident("-" | "/" | "||"))
 }
 
-/// Whether a declaration that begins with a token contains types that do not follow a colon.
-fn declares_type(token: &Token<'_>) -> bool {
+/// Returns whether a declaration that begins with `token` may contain types that do not follow a
+/// colon.
+fn may_contain_bare_types(token: &Token<'_>) -> bool {
     !matches!(
         token,
         Token::Let
@@ -356,8 +365,9 @@ fn continues_type(token: &Token<'_>) -> bool {
     )
 }
 
-/// The number of leading tokens of a declaration that form a list of names, as in `import`.
-fn leading_names(tokens: &[Spanned<'_>]) -> usize {
+/// Returns how many leading `tokens` of a declaration form a keyword with a list of names, as in
+/// `import a b`.
+fn name_list_length(tokens: &[Spanned<'_>]) -> usize {
     let lists = |token: &Token<'_>| {
         matches!(
             token,
@@ -379,8 +389,8 @@ fn leading_names(tokens: &[Spanned<'_>]) -> usize {
     1 + names.count()
 }
 
-/// Whether a token nests the text before or after it in a new node.
-fn nests(token: &Token<'_>) -> bool {
+/// Returns whether `token` nests the text before or after it in a new node.
+fn is_nesting_token(token: &Token<'_>) -> bool {
     matches!(
         token,
         Token::Backslash

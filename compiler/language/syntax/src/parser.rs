@@ -21,7 +21,7 @@ use crate::grammar::StartParser;
 use crate::lexer::{self, Spanned};
 use crate::nesting;
 use crate::parts;
-use crate::reading::{Fields, Names, Reading, settle};
+use crate::reading::{Fields, Names, Reading, parse_with_right_reading};
 use crate::relaxed;
 use crate::token::Token;
 use crate::traps::{self, Failure, Scene};
@@ -35,32 +35,36 @@ pub fn parse(file: FileId, text: &str) -> (Program, Vec<Diagnostic>) {
     parse_including(&Fields::default(), file, text)
 }
 
-/// Like [`parse`], for a text whose includes declare fields.
+/// Like [`parse`], for a source file whose includes declare the record fields `included`.
 pub fn parse_including(included: &Fields, file: FileId, text: &str) -> (Program, Vec<Diagnostic>) {
     let parse = |reading: Reading<'_>| {
         let mut session = match Session::open(Kind::Program, reading, file, text, 0) {
             Ok(session) => session,
             Err(too_large) => return (Program::empty(), vec![*too_large]),
         };
-        session.program();
+        session.parse_program();
         let Builder { parts, mut diagnostics, .. } = session.builder;
-        let mut program = assemble(parts, &mut diagnostics);
+        let mut program = assemble_program(parts, &mut diagnostics);
         fixity::group_program(&[], &mut program, &mut diagnostics);
-        sort(&mut diagnostics);
+        sort_diagnostics(&mut diagnostics);
         (program, diagnostics)
     };
-    let add = |program: &Program, names: &mut Names| program.parts().for_each(|it| names.add(it));
-    settle(text, &Names::before(&[], included), parse, add)
+    let add = |program: &Program, names: &mut Names| {
+        for it in program.parts() {
+            names.add_names_in(it);
+        }
+    };
+    parse_with_right_reading(text, &Names::from_items(&[], included), parse, add)
 }
 
 /// Parses a single expression, such as a value in a configuration. Spans are shifted by `offset`,
-/// the place of the text in `file`.
+/// the position of `text` in `file`.
 pub fn parse_expr(file: FileId, text: &str, offset: u32) -> (Expr, Vec<Diagnostic>) {
     parse_expr_within(&Fields::default(), nesting::HEIGHT_MAX, file, text, offset)
 }
 
-/// Like [`parse_expr`], with the fields of a specification and another limit on the height of the
-/// tree. Callers that allow higher trees need a larger stack.
+/// Like [`parse_expr`], but with the record `fields` of a specification and the limit `height_max`
+/// on the height of the tree. Callers that allow higher trees need a larger stack.
 pub fn parse_expr_within(
     fields: &Fields,
     height_max: usize,
@@ -70,19 +74,28 @@ pub fn parse_expr_within(
 ) -> (Expr, Vec<Diagnostic>) {
     let nothing = |at: u32| Expr { kind: ExprKind::Error, span: Span::new(file, at, at) };
     let parse = |reading: Reading<'_>| {
-        let session = Session::within(height_max, Kind::Fragment, reading, file, text, offset);
+        let session = Session::open_with_height_limit(
+            height_max,
+            Kind::Fragment,
+            reading,
+            file,
+            text,
+            offset,
+        );
         let mut session = match session {
             Ok(session) => session,
             Err(too_large) => return (nothing(offset), vec![*too_large]),
         };
-        session.fragment(Token::StartExpr);
+        session.parse_fragment(Token::StartExpr);
         let Builder { expr, mut diagnostics, .. } = session.builder;
         let mut expr = expr.unwrap_or_else(|| nothing(offset));
         fixity::group_expr(&[], &mut expr, &mut diagnostics);
-        sort(&mut diagnostics);
+        sort_diagnostics(&mut diagnostics);
         (expr, diagnostics)
     };
-    settle(text, &Names::outside(fields), parse, |expr, names| names.add(parts::Part::Expr(expr)))
+    parse_with_right_reading(text, &Names::for_standalone_expr(fields), parse, |expr, names| {
+        names.add_names_in(parts::Part::Expr(expr))
+    })
 }
 
 /// Parses a single type. Spans are shifted by `offset`. An invalid text gives the type `Top` and a
@@ -92,20 +105,21 @@ pub fn parse_type(file: FileId, text: &str, offset: u32) -> (Type, Vec<Diagnosti
     let top = Name { text: "Top".into(), span };
     let nothing = Type { kind: TypeKind::Constructor(top, Vec::new()), span };
     let names = Names::default();
-    let mut session = match Session::open(Kind::Fragment, Reading::of(&names), file, text, offset) {
-        Ok(session) => session,
-        Err(too_large) => return (nothing, vec![*too_large]),
-    };
-    session.fragment(Token::StartType);
+    let mut session =
+        match Session::open(Kind::Fragment, Reading::from_names(&names), file, text, offset) {
+            Ok(session) => session,
+            Err(too_large) => return (nothing, vec![*too_large]),
+        };
+    session.parse_fragment(Token::StartType);
     let Builder { ty, mut diagnostics, .. } = session.builder;
     let mut ty = ty.unwrap_or(nothing);
     fixity::group_type(&mut ty, &mut diagnostics);
-    sort(&mut diagnostics);
+    sort_diagnostics(&mut diagnostics);
     (ty, diagnostics)
 }
 
-/// The names that the tokens of a skipped declaration seem to declare.
-fn unread(skipped: &[Spanned<'_>]) -> Unread {
+/// Guesses which names the `skipped` tokens of an invalid declaration were meant to declare.
+fn guess_declared_names(skipped: &[Spanned<'_>]) -> Unread {
     let tokens = skipped.iter().map(|(_, token, _)| *token);
     let tokens: Vec<_> = tokens.filter(|token| !matches!(token, Token::Doc(_))).collect();
     let defined = match tokens[..] {
@@ -131,7 +145,8 @@ fn unread(skipped: &[Spanned<'_>]) -> Unread {
     Unread { defined, fields: tokens.windows(3).filter_map(field).collect() }
 }
 
-fn sort(diagnostics: &mut [Diagnostic]) {
+/// Sorts `diagnostics` by position and then by code.
+fn sort_diagnostics(diagnostics: &mut [Diagnostic]) {
     diagnostics.sort_by_key(|d| (d.primary.span.start, d.code));
 }
 
@@ -141,12 +156,12 @@ impl Program {
     }
 }
 
-/// The start symbol for a text.
+/// What kind of text is parsed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     /// Declarations.
     Program,
-    /// Declarations in which the words of `contextual` are names.
+    /// Declarations in which the contextual keywords are ordinary names.
     Names,
     /// An expression at the prompt.
     Entry,
@@ -169,6 +184,7 @@ struct Session<'s> {
 }
 
 impl<'s> Session<'s> {
+    /// Tokenises `text` and prepares to parse it. Fails if the text is 4 GiB or larger.
     fn open(
         kind: Kind,
         reading: Reading<'_>,
@@ -176,11 +192,11 @@ impl<'s> Session<'s> {
         text: &'s str,
         offset: u32,
     ) -> Result<Self, Box<Diagnostic>> {
-        Self::within(nesting::HEIGHT_MAX, kind, reading, file, text, offset)
+        Self::open_with_height_limit(nesting::HEIGHT_MAX, kind, reading, file, text, offset)
     }
 
-    /// Like [`Self::open`], with another limit on the height of the tree.
-    fn within(
+    /// Like [`Self::open`], with the limit `height_max` on the height of the tree.
+    fn open_with_height_limit(
         height_max: usize,
         kind: Kind,
         reading: Reading<'_>,
@@ -197,22 +213,23 @@ impl<'s> Session<'s> {
         }
         let mut builder = Builder::new(file, offset);
         let (mut tokens, mut diagnostics) = lexer::lex(file, text, offset);
-        traps::habits::break_off(file, offset, text, &mut tokens, &mut diagnostics);
-        reading.name_fields(text, &mut tokens);
-        relaxed::join_signs(text, &mut tokens);
+        traps::habits::repair_foreign_syntax(file, offset, text, &mut tokens, &mut diagnostics);
+        reading.unreserve_field_names(text, &mut tokens);
+        relaxed::merge_negative_numbers(text, &mut tokens);
         if kind == Kind::Program {
-            contextual::reserve(text, &mut tokens);
+            contextual::reserve_keywords(text, &mut tokens);
         }
         reading.reserve_becomes(&mut tokens);
         let field_dots = reading.field_dots(text, &tokens);
-        nesting::limit(height_max, file, offset, &mut tokens, &mut diagnostics);
+        nesting::limit_height(height_max, file, offset, &mut tokens, &mut diagnostics);
         builder.settled = diagnostics.len();
         builder.diagnostics = diagnostics;
         Ok(Self { text, tokens, field_dots, builder, main_passed: false, failed_at: usize::MAX })
     }
 
-    /// Parses a range of tokens, followed by a `;;` if `terminate` holds.
-    fn read(
+    /// Parses the tokens in `range` from the start symbol `start`. Appends a `;;` if `terminate` is
+    /// set.
+    fn parse_range(
         &mut self,
         start: Token<'s>,
         range: Range<usize>,
@@ -229,7 +246,7 @@ impl<'s> Session<'s> {
             }
             _ => (start, token, end),
         };
-        // Messages do not name the tokens that nobody can write.
+        // Error messages must not name the internal tokens that users cannot write.
         let visible = |mut expected: Vec<String>| {
             expected.retain(|terminal| terminal != "\"FIELD_DOT\"" && terminal != "\"SKIPPED\"");
             expected
@@ -253,14 +270,15 @@ impl<'s> Session<'s> {
     }
 
     /// Parses a text that is a single expression or type.
-    fn fragment(&mut self, start: Token<'s>) {
-        if let Err(failure) = self.read(start, 0..self.tokens.len(), false) {
-            self.report(0..0, &failure);
+    fn parse_fragment(&mut self, start: Token<'s>) {
+        if let Err(failure) = self.parse_range(start, 0..self.tokens.len(), false) {
+            self.report_failure(0..0, &failure);
         }
     }
 
-    /// The next start symbol: any declaration, or only those allowed after `main`.
-    fn start(&self) -> Token<'s> {
+    /// Returns the start symbol for the remaining declarations. After `main`, it allows only the
+    /// declarations that may follow `main`.
+    fn start_symbol(&self) -> Token<'s> {
         if self.builder.has_main && !self.main_passed {
             Token::StartProperties
         } else {
@@ -268,12 +286,12 @@ impl<'s> Session<'s> {
         }
     }
 
-    /// Parses a whole specification, one declaration at a time after an error.
-    fn program(&mut self) {
+    /// Parses a whole specification, and resumes at a later declaration after each error.
+    fn parse_program(&mut self) {
         let mut from = 0;
         loop {
             let all = from..self.tokens.len();
-            let Err(failure) = self.read(self.start(), all, false) else { return };
+            let Err(failure) = self.parse_range(self.start_symbol(), all, false) else { return };
             from = self.recover(from, &failure);
             if from >= self.tokens.len() {
                 return;
@@ -281,87 +299,92 @@ impl<'s> Session<'s> {
         }
     }
 
-    /// Recovers from a failure. Returns the token at which to continue. It lies after `from`,
-    /// unless a token was replaced or inserted, or the rules for declarations after `main` were
-    /// relaxed.
+    /// Reports `failure`, and returns the index of the token at which to resume parsing. That token
+    /// is after `from`, unless a token was replaced or inserted, or the rules for declarations
+    /// after `main` were relaxed.
     fn recover(&mut self, from: usize, failure: &Failure) -> usize {
         let at = failure.at;
         let mut begin = self.declaration_start(from, at);
-        let found = self.token(at);
+        let found = self.token_at(at);
         if found == Some(Token::Bar)
-            && let Some(data) = self.documented_constructor(begin, at)
+            && let Some(data) = self.recover_constructor_doc(begin, at)
         {
             return data;
         }
         if found == Some(Token::Doc("")) && begin < at && !self.declaration_follows(at) {
-            self.misplaced_doc(at);
+            self.recover_misplaced_doc(at);
             return begin;
         }
-        if found == Some(Token::Let) && self.missing_in(begin, failure) {
+        if found == Some(Token::Let) && self.recover_missing_in(begin, failure) {
             return begin;
         }
-        if found == Some(Token::DoubleEqual) && self.doubled_equal(begin, failure) {
+        if found == Some(Token::DoubleEqual) && self.recover_double_equal(begin, failure) {
             return begin;
         }
-        if let Some(message) = self.swallowed_message(begin, at)
-            && self.retry(begin..message, true)
+        if let Some(message) = self.find_swallowed_message(begin, at)
+            && self.try_reparse(begin..message, true)
         {
-            self.missing_terminator(begin, message);
+            self.report_missing_terminator(begin, message);
             return message;
         }
-        if failure.expected == ["\";\""] && self.single(begin, at) {
+        if failure.expected == ["\";\""] && self.recover_single_semicolon(begin, at) {
             return at;
         }
         let declaration = begin;
-        let complete = begin < at && self.retry(begin..at, false);
+        let complete = begin < at && self.try_reparse(begin..at, false);
         if complete {
             begin = at;
         } else if begin < at
             && (found.is_none() || found.is_some_and(|token| token.begins_item()))
-            && self.retry(begin..at, true)
+            && self.try_reparse(begin..at, true)
         {
-            self.missing_terminator(begin, at);
+            self.report_missing_terminator(begin, at);
             return at;
         }
         if begin == at
-            && self.start() == Token::StartProperties
+            && self.start_symbol() == Token::StartProperties
             && found.is_some_and(|token| token.begins_item())
         {
-            self.declaration_after_main(at);
+            self.report_item_after_main(at);
             return at;
         }
         if found.is_none() && begin == at {
             return at;
         }
-        // A reserved word in the place of a name begins no declaration, unless it starts a line.
+        // A reserved word where a name is expected does not begin a declaration, unless it starts a
+        // line.
         let named = failure.expected.iter().any(|terminal| terminal == "\"NAME\"");
         let is_name = named && !self.begins_line(at);
-        let mut next = self.synchronise(begin, if is_name { at + 1 } else { at });
-        // The uses of such a name in brackets are the same mistake.
-        while is_name && self.token(next) == self.token(at) && self.is_enclosed(next) {
-            next = self.synchronise(begin, next + 1);
+        let mut next = self.next_declaration_start(begin, if is_name { at + 1 } else { at });
+        // Later uses of that word inside brackets are the same error, so skip them too.
+        while is_name && self.token_at(next) == self.token_at(at) && self.is_enclosed(next) {
+            next = self.next_declaration_start(begin, next + 1);
         }
-        if let Some(part) = self.part_of_process(begin..next, at) {
+        if let Some(part) = self.enclosing_process_part(begin..next, at) {
             self.report_before_repair(begin, failure);
-            self.skip_part(part, next);
+            self.skip_process_part(part, next);
             return begin;
         }
-        if !self.continues_failed(begin, at) {
-            self.report(declaration..begin, failure);
+        if !self.is_follow_on_error(begin, at) {
+            self.report_failure(declaration..begin, failure);
         }
         self.failed_at = at;
         let skipped = self.tokens.get(begin..next).unwrap_or_default();
         if let (Some(first), Some(last)) = (skipped.first(), skipped.last()) {
-            self.builder.part(first.0, PartKind::Item(ItemKind::Error(unread(skipped))), last.2);
+            self.builder.part(
+                first.0,
+                PartKind::Item(ItemKind::Error(guess_declared_names(skipped))),
+                last.2,
+            );
         }
         next
     }
 
-    /// The tokens of the handler after its `on`, or of the initial state, that contain the token
-    /// `at`; `None` if the declaration is not a process. Only an `on` that is first on its line
-    /// ends them, because another one may be meant as a name.
-    fn part_of_process(&self, declaration: Range<usize>, at: usize) -> Option<Range<usize>> {
-        let is = |at: &usize, wanted| self.token(*at) == Some(wanted);
+    /// If `declaration` is a process, returns the token range of the handler (after its `on`) or
+    /// the initial state that contains the token `at`. Only an `on` that is first on its line ends
+    /// the range, because any other `on` may be meant as a name.
+    fn enclosing_process_part(&self, declaration: Range<usize>, at: usize) -> Option<Range<usize>> {
+        let is = |at: &usize, wanted| self.token_at(*at) == Some(wanted);
         if !is(&declaration.start, Token::Process) {
             return None;
         }
@@ -378,9 +401,9 @@ impl<'s> Session<'s> {
         (start < end && !is(&start, Token::Skipped)).then_some(start..end)
     }
 
-    /// Replaces a part of the process that ends before the token `end`. The last part includes the
-    /// `;;`, which is restored.
-    fn skip_part(&mut self, part: Range<usize>, end: usize) {
+    /// Replaces the tokens `part` of a process by one `Token::Skipped`. The process ends before the
+    /// token `end`, and its `;;` is restored if `part` includes it.
+    fn skip_process_part(&mut self, part: Range<usize>, end: usize) {
         let Some(tokens @ [(l, ..), ..]) = self.tokens.get(part.clone()) else { return };
         let r = tokens.iter().rfind(|token| token.1 != Token::Comment).map_or(*l, |last| last.2);
         let semicolons = if part.end == end { 2 } else { 0 };
@@ -392,7 +415,7 @@ impl<'s> Session<'s> {
     /// Whether a failure at the first token of a declaration is caused by the previous declaration,
     /// which failed at its `;;`, as in `let x = let y = 1 ;; y ;;`. A declaration that starts a
     /// line is independent.
-    fn continues_failed(&self, begin: usize, at: usize) -> bool {
+    fn is_follow_on_error(&self, begin: usize, at: usize) -> bool {
         let semicolons = self.tokens.get(self.failed_at..begin).unwrap_or_default();
         begin == at
             && semicolons.len() == 2
@@ -400,11 +423,14 @@ impl<'s> Session<'s> {
             && !self.begins_line(at)
     }
 
-    /// Accepts a declaration that ends with a single `;`, and reports it. Returns whether it did.
-    fn single(&mut self, begin: usize, at: usize) -> bool {
+    /// Accepts a declaration that ends with a single `;`, and reports it. Returns whether the
+    /// declaration had that form.
+    fn recover_single_semicolon(&mut self, begin: usize, at: usize) -> bool {
         let Some(sign) = at.checked_sub(1) else { return false };
-        if self.token(sign) != Some(Token::Semicolon)
-            || begin < sign && !self.retry(begin..sign, true) && !self.retry(begin..sign, false)
+        if self.token_at(sign) != Some(Token::Semicolon)
+            || begin < sign
+                && !self.try_reparse(begin..sign, true)
+                && !self.try_reparse(begin..sign, false)
         {
             return false;
         }
@@ -417,15 +443,15 @@ impl<'s> Session<'s> {
         true
     }
 
-    /// The token at an index, without the text of documentation comments.
-    fn token(&self, at: usize) -> Option<Token<'s>> {
+    /// Returns the token at index `at`. A documentation comment is returned without its text.
+    fn token_at(&self, at: usize) -> Option<Token<'s>> {
         match self.tokens.get(at)?.1 {
             Token::Doc(_) => Some(Token::Doc("")),
             token => Some(token),
         }
     }
 
-    /// The first token of the declaration that contains the token `at`.
+    /// Returns the index of the first token of the declaration that contains the token `at`.
     fn declaration_start(&self, from: usize, at: usize) -> usize {
         let start = match self.builder.parts.last() {
             Some(part) => self
@@ -434,7 +460,7 @@ impl<'s> Session<'s> {
             None => 0,
         };
         let skipped =
-            |at: &usize| matches!(self.token(*at), Some(Token::Semicolon | Token::Comment));
+            |at: &usize| matches!(self.token_at(*at), Some(Token::Semicolon | Token::Comment));
         let mut start = start.max(from);
         while start < at && skipped(&start) {
             start += 1;
@@ -444,10 +470,10 @@ impl<'s> Session<'s> {
 
     /// Finds a declaration such as `input m : T` that was parsed as the end of an expression,
     /// because `input` is a name there and the `;;` before it is missing.
-    fn swallowed_message(&self, begin: usize, at: usize) -> Option<usize> {
+    fn find_swallowed_message(&self, begin: usize, at: usize) -> Option<usize> {
         (begin + 1..at).find(|&word| {
             let message = matches!(
-                self.token(word),
+                self.token_at(word),
                 Some(
                     Token::InputMessage
                         | Token::OutputMessage
@@ -458,8 +484,8 @@ impl<'s> Session<'s> {
             );
             message
                 && self.begins_line(word)
-                && matches!(self.token(word + 1), Some(Token::Ident(_)))
-                && matches!(self.token(word + 2), Some(Token::Colon | Token::Comma))
+                && matches!(self.token_at(word + 1), Some(Token::Ident(_)))
+                && matches!(self.token_at(word + 2), Some(Token::Colon | Token::Comma))
         })
     }
 
@@ -479,7 +505,9 @@ impl<'s> Session<'s> {
                 }
                 Token::CloseParen | Token::CloseBracket | Token::CloseBrace => depth -= 1,
                 _ if self.begins_line(at) => return false,
-                Token::Semicolon if self.token(at + 1) == Some(Token::Semicolon) => return false,
+                Token::Semicolon if self.token_at(at + 1) == Some(Token::Semicolon) => {
+                    return false;
+                }
                 Token::OpenParen | Token::OpenBracket | Token::OpenBrace => depth += 1,
                 _ => {}
             }
@@ -494,13 +522,14 @@ impl<'s> Session<'s> {
         after.next().is_none_or(|token| token.1.begins_item())
     }
 
-    /// Parses one declaration again, on its own. A failure has no effect.
-    fn retry(&mut self, range: Range<usize>, terminate: bool) -> bool {
+    /// Parses the declaration in `range` again on its own, and returns whether that succeeded. A
+    /// failure has no effect.
+    fn try_reparse(&mut self, range: Range<usize>, terminate: bool) -> bool {
         let parts = self.builder.parts.len();
         let has_main = self.builder.has_main;
         let settled = self.builder.settled;
         let earlier = self.builder.diagnostics.split_off(settled);
-        if self.read(self.start(), range, terminate).is_ok() {
+        if self.parse_range(self.start_symbol(), range, terminate).is_ok() {
             return true;
         }
         self.builder.parts.truncate(parts);
@@ -511,9 +540,9 @@ impl<'s> Session<'s> {
         false
     }
 
-    /// Reports a failure in the declaration that follows the range `complete`. If a complete
-    /// declaration comes directly before the failed one, the range contains it.
-    fn report(&mut self, complete: Range<usize>, failure: &Failure) {
+    /// Reports `failure` in the declaration that follows the token range `complete`. That range
+    /// holds the complete declaration directly before the failed one, if there is one.
+    fn report_failure(&mut self, complete: Range<usize>, failure: &Failure) {
         let found = self.tokens.get(failure.at).copied();
         if found.is_some_and(|token| token.1 == Token::Error) {
             return;
@@ -524,11 +553,11 @@ impl<'s> Session<'s> {
             before: self.tokens.get(complete.end..failure.at).unwrap_or_default(),
             found,
             is_enclosed: self.is_enclosed(failure.at),
-            next: self.token(failure.at + 1),
+            next: self.token_at(failure.at + 1),
             begins_line: self.begins_line(failure.at),
             span: &|l, r| self.builder.span(l, r),
         };
-        let error = traps::explain(&scene, failure);
+        let error = traps::explain_failure(&scene, failure);
         // A token that was replaced may fail again.
         let last = self.builder.diagnostics.last();
         if last.is_none_or(|last| !last.is_error() || last.primary.span != error.primary.span) {
@@ -539,7 +568,7 @@ impl<'s> Session<'s> {
     /// Handles a `|` after a documentation comment between the constructors of a `data`
     /// declaration: the parser took the comment for the end of the declaration. Reports the
     /// comment, and returns the first token of the declaration, at which parsing continues.
-    fn documented_constructor(&mut self, begin: usize, at: usize) -> Option<usize> {
+    fn recover_constructor_doc(&mut self, begin: usize, at: usize) -> Option<usize> {
         let data = self.builder.parts.last()?;
         let between = self.tokens.get(begin..at)?;
         let documented = between.iter().all(|t| matches!(t.1, Token::Doc(_) | Token::Comment));
@@ -551,11 +580,13 @@ impl<'s> Session<'s> {
         let first =
             self.tokens.partition_point(|token| self.builder.span(token.0, token.0).start < start);
         self.builder.parts.pop();
-        self.misplaced_doc(begin + comment);
+        self.recover_misplaced_doc(begin + comment);
         Some(first)
     }
 
-    fn misplaced_doc(&mut self, at: usize) {
+    /// Reports the documentation comment at `at`, which is inside a declaration, and turns it into
+    /// an ordinary comment.
+    fn recover_misplaced_doc(&mut self, at: usize) {
         // The declaration will be parsed again, which repeats its diagnostics.
         self.builder.diagnostics.truncate(self.builder.settled);
         if let Some((l, token, r)) = self.tokens.get_mut(at) {
@@ -569,7 +600,7 @@ impl<'s> Session<'s> {
 
     /// Reports a missing `in` before an indented `let`, and inserts it, so that the other errors of
     /// the declaration are found too. Returns whether it did.
-    fn missing_in(&mut self, begin: usize, failure: &Failure) -> bool {
+    fn recover_missing_in(&mut self, begin: usize, failure: &Failure) -> bool {
         let at = failure.at;
         let is_expected = failure.expected.iter().any(|terminal| terminal == "\"in\"");
         if at <= begin || !is_expected || self.begins_line(at) {
@@ -582,7 +613,7 @@ impl<'s> Session<'s> {
     }
 
     /// Reports `==` after an operand, and replaces it by `=`. Returns whether it did.
-    fn doubled_equal(&mut self, begin: usize, failure: &Failure) -> bool {
+    fn recover_double_equal(&mut self, begin: usize, failure: &Failure) -> bool {
         let before = self.tokens.get(begin..failure.at).unwrap_or_default();
         if !relaxed::ends_operand(before) {
             return false;
@@ -592,19 +623,20 @@ impl<'s> Session<'s> {
         true
     }
 
-    /// Reports a failure in a declaration that will be parsed again, which repeats its other
-    /// diagnostics.
+    /// Reports `failure` in a declaration that will be parsed again. Drops the declaration's other
+    /// diagnostics, because that parse repeats them.
     fn report_before_repair(&mut self, begin: usize, failure: &Failure) {
         self.builder.diagnostics.truncate(self.builder.settled);
-        self.report(begin..begin, failure);
+        self.report_failure(begin..begin, failure);
     }
 
-    fn missing_terminator(&mut self, begin: usize, at: usize) {
+    /// Reports that the declaration in the tokens `begin..at` lacks its `;;`.
+    fn report_missing_terminator(&mut self, begin: usize, at: usize) {
         let declaration = self.tokens.get(begin..at).unwrap_or_default();
         let mut declaration = declaration.iter().filter(|t| t.1 != Token::Comment);
         if let Some(first) = declaration.next() {
             let last = declaration.next_back().unwrap_or(first);
-            let error = not_terminated(
+            let error = missing_terminator_error(
                 self.builder.span(first.0, first.2),
                 self.builder.span(last.0, last.2),
             );
@@ -612,7 +644,9 @@ impl<'s> Session<'s> {
         }
     }
 
-    fn declaration_after_main(&mut self, at: usize) {
+    /// Reports the declaration at `at` that may not follow `main`, and allows all further
+    /// declarations.
+    fn report_item_after_main(&mut self, at: usize) {
         self.main_passed = true;
         let Some((l, token, r)) = self.tokens.get(at) else { return };
         let span = self.builder.span(*l, *r);
@@ -623,15 +657,15 @@ impl<'s> Session<'s> {
         }
     }
 
-    /// The first token at or after `at`, and after `begin`, where a declaration certainly begins:
-    /// after `;;`, at a word that has no other use, or at any word that can begin a declaration if
-    /// it is the first on its line.
-    fn synchronise(&self, begin: usize, at: usize) -> usize {
+    /// Returns the first token at or after `at`, and after `begin`, where a declaration certainly
+    /// begins. That is after `;;`, at a keyword that has no other use, or at a word that can begin
+    /// a declaration and is the first on its line.
+    fn next_declaration_start(&self, begin: usize, at: usize) -> usize {
         let mut next = at.max(begin + 1);
         while let Some((_, token, _)) = self.tokens.get(next) {
             let terminated = next >= begin + 2
-                && self.token(next - 1) == Some(Token::Semicolon)
-                && self.token(next - 2) == Some(Token::Semicolon);
+                && self.token_at(next - 1) == Some(Token::Semicolon)
+                && self.token_at(next - 2) == Some(Token::Semicolon);
             if terminated
                 || token.begins_declaration()
                 || self.begins_line(next) && token.begins_item()
@@ -644,7 +678,9 @@ impl<'s> Session<'s> {
     }
 }
 
-fn not_terminated(first: Span, last: Span) -> Diagnostic {
+/// Returns the error for a missing `;;` in the declaration from the token at `first` to the token
+/// at `last`.
+fn missing_terminator_error(first: Span, last: Span) -> Diagnostic {
     let message = "the declaration is not ended by `;;`";
     Diagnostic::error(codes::MISSING_TERMINATOR, last.after(), message)
         .label(first, "it begins here")
@@ -652,13 +688,14 @@ fn not_terminated(first: Span, last: Span) -> Diagnostic {
         .instead(" ;;")
 }
 
-/// Assembles a program from the parts of a text, and attaches documentation comments.
-fn assemble(parts: Vec<Part>, diagnostics: &mut Vec<Diagnostic>) -> Program {
+/// Assembles a program from its top-level `parts`, and attaches documentation comments to their
+/// declarations.
+fn assemble_program(parts: Vec<Part>, diagnostics: &mut Vec<Diagnostic>) -> Program {
     let mut program = Program::empty();
     let mut doc: Option<String> = None;
     for Part { kind, span } in parts {
         match kind {
-            PartKind::Doc(text) => doc = documentation(doc, &text),
+            PartKind::Doc(text) => doc = append_documentation(doc, &text),
             PartKind::Specification(name) => {
                 if program.name.is_some() || !program.items.is_empty() {
                     let message = "`specification` must come first, and only once";
@@ -694,8 +731,9 @@ fn assemble(parts: Vec<Part>, diagnostics: &mut Vec<Diagnostic>) -> Program {
     program
 }
 
-/// Appends a documentation comment to the previous ones; a line of stars is not documentation.
-fn documentation(before: Option<String>, text: &str) -> Option<String> {
+/// Appends the documentation comment `text` to the earlier comments `before`. A banner of `*`, `-`
+/// or `=` is ignored.
+fn append_documentation(before: Option<String>, text: &str) -> Option<String> {
     let text = text.trim().trim_matches('*').trim();
     let banner = text.chars().all(|c| c.is_whitespace() || "*-=".contains(c));
     match before {

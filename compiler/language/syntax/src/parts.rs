@@ -1,4 +1,5 @@
-//! A uniform view of all parts of a syntax tree, for tools that search it for a place.
+//! A uniform view of all parts of a syntax tree, for tools that search the tree for a source
+//! position.
 
 use evc_base::Span;
 
@@ -14,7 +15,7 @@ pub enum Part<'t> {
     Item(&'t Item),
     /// A definition.
     Binding(&'t Binding),
-    /// A name that is bound, or that stands alone in a declaration.
+    /// A name that is being bound, or that appears by itself in a declaration.
     Name(&'t Name),
     /// A pattern.
     Pattern(&'t Pattern),
@@ -37,7 +38,7 @@ impl Program {
 }
 
 impl<'t> Part<'t> {
-    /// Its place.
+    /// Returns its source location.
     pub fn span(self) -> Span {
         match self {
             Self::Item(item) => item.span,
@@ -53,37 +54,44 @@ impl<'t> Part<'t> {
 
     /// Visits the direct children. Binders come before the parts in which their variables are in
     /// scope.
-    pub fn each_child(self, visit: &mut dyn FnMut(Part<'t>)) {
+    pub fn for_each_child(self, visit: &mut dyn FnMut(Part<'t>)) {
         match self {
-            Self::Item(item) => in_item(&item.kind, visit),
+            Self::Item(item) => visit_item_children(&item.kind, visit),
             Self::Binding(binding) => {
                 visit(Part::Pattern(&binding.target));
-                binding.args.iter().for_each(|arg| visit(Part::Pattern(arg)));
-                binding.ty.iter().for_each(|ty| visit(Part::Type(ty)));
+                for arg in &binding.args {
+                    visit(Part::Pattern(arg));
+                }
+                if let Some(ty) = &binding.ty {
+                    visit(Part::Type(ty));
+                }
                 visit(Part::Expr(&binding.body));
             }
             Self::Name(_) => {}
-            Self::Pattern(pattern) => in_pattern(&pattern.kind, visit),
-            Self::Type(ty) => in_type(&ty.kind, visit),
-            Self::Expr(expr) => in_expr(&expr.kind, visit),
+            Self::Pattern(pattern) => visit_pattern_children(&pattern.kind, visit),
+            Self::Type(ty) => visit_type_children(&ty.kind, visit),
+            Self::Expr(expr) => visit_expr_children(&expr.kind, visit),
             Self::Arm((pattern, body)) => {
                 visit(Part::Pattern(pattern));
                 visit(Part::Expr(body));
             }
             Self::Handler(handler) => {
                 visit(Part::Expr(&handler.class));
-                handler.args.iter().for_each(|arg| visit(Part::Pattern(arg)));
+                for arg in &handler.args {
+                    visit(Part::Pattern(arg));
+                }
                 visit(Part::Expr(&handler.body));
             }
         }
     }
 
-    /// The nested parts that contain a place, from this one to the innermost.
-    pub fn path(self, offset: u32) -> Vec<Self> {
+    /// Returns the nested parts that contain the position `offset`, from this part to the
+    /// innermost.
+    pub fn path_to_offset(self, offset: u32) -> Vec<Self> {
         let mut path = vec![self];
         let mut next = Some(self);
         while let Some(part) = next.take() {
-            part.each_child(&mut |child| {
+            part.for_each_child(&mut |child| {
                 let span = child.span();
                 if span.start <= offset && offset <= span.end {
                     next = Some(child);
@@ -95,17 +103,21 @@ impl<'t> Part<'t> {
     }
 }
 
-fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_item_children<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
     match item {
         ItemKind::Parameter { name, ty, constraint } => {
             visit(Part::Name(name));
             visit(Part::Type(ty));
-            constraint.iter().for_each(|constraint| visit(Part::Expr(constraint)));
+            if let Some(constraint) = constraint {
+                visit(Part::Expr(constraint));
+            }
         }
         ItemKind::TypeParameter { name, decider, ty, .. }
         | ItemKind::TypeConstant { name, decider, ty, .. } => {
             visit(Part::Name(name));
-            decider.iter().for_each(|decider| visit(Part::Name(decider)));
+            if let Some(decider) = decider {
+                visit(Part::Name(decider));
+            }
             visit(Part::Type(ty));
         }
         ItemKind::SetParameter { name, element: ty } | ItemKind::TypeAlias { name, ty, .. } => {
@@ -114,25 +126,35 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
         }
         ItemKind::MapParameter { name, key, value } => {
             visit(Part::Name(name));
-            [key, value].into_iter().for_each(|ty| visit(Part::Type(ty)));
+            for ty in [key, value] {
+                visit(Part::Type(ty));
+            }
         }
         ItemKind::Constant { name, args, ty, overloads } => {
             visit(Part::Name(name));
-            args.iter().for_each(|arg| in_argument(arg, visit));
+            for arg in args {
+                visit_constant_arg(arg, visit);
+            }
             visit(Part::Type(ty));
-            overloads.iter().for_each(|overloads| in_overloads(overloads, visit));
+            if let Some(overloads) = overloads {
+                visit_overload_types(overloads, visit);
+            }
         }
         ItemKind::Data { name, constructors } => {
             visit(Part::Name(name));
-            in_constructors(constructors, visit);
+            visit_constructors(constructors, visit);
         }
         ItemKind::Variable { names, ty } => {
-            names.iter().for_each(|name| visit(Part::Name(name)));
+            for name in names {
+                visit(Part::Name(name));
+            }
             visit(Part::Type(ty));
         }
         ItemKind::Message { name, header, ty, .. } => {
             visit(Part::Name(name));
-            header.iter().for_each(|header| visit(Part::Expr(header)));
+            if let Some(header) = header {
+                visit(Part::Expr(header));
+            }
             visit(Part::Type(ty));
         }
         ItemKind::Import(names)
@@ -140,16 +162,26 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
         | ItemKind::Export(names)
         | ItemKind::Assume(names)
         | ItemKind::Guarantee(names)
-        | ItemKind::Options(names) => names.iter().for_each(|name| visit(Part::Name(name))),
+        | ItemKind::Options(names) => {
+            for name in names {
+                visit(Part::Name(name));
+            }
+        }
         ItemKind::Include { file, alias, args } => {
             visit(Part::Name(file));
-            alias.iter().for_each(|alias| visit(Part::Name(alias)));
-            args.iter().for_each(|arg| in_include(arg, visit));
+            if let Some(alias) = alias {
+                visit(Part::Name(alias));
+            }
+            for arg in args {
+                visit_include_arg(arg, visit);
+            }
         }
         ItemKind::TypeOf(name) => visit(Part::Name(name)),
         ItemKind::Volatile(states) => {
             let names = states.iter().flat_map(|it| [&it.class].into_iter().chain(&it.field));
-            names.for_each(|name| visit(Part::Name(name)));
+            for name in names {
+                visit(Part::Name(name));
+            }
         }
         ItemKind::Let(binding)
         | ItemKind::LetRec(binding)
@@ -158,37 +190,49 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
         ItemKind::Process(_)
         | ItemKind::Enable { .. }
         | ItemKind::Refines { .. }
-        | ItemKind::Carry { .. } => in_behaviour(item, visit),
+        | ItemKind::Carry { .. } => visit_behaviour_children(item, visit),
         ItemKind::AbsType { name, ty, bindings } => {
             visit(Part::Name(name));
             visit(Part::Type(ty));
-            bindings.iter().for_each(|binding| visit(Part::Binding(binding)));
+            for binding in bindings {
+                visit(Part::Binding(binding));
+            }
         }
-        ItemKind::Property(property) => in_property(property, visit),
+        ItemKind::Property(property) => visit_property_children(property, visit),
         ItemKind::Fixity(_) | ItemKind::Error(_) => {}
     }
 }
 
-/// Visits the parts of a declaration about states and steps.
-fn in_behaviour<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
+/// Visits the children of a `process`, `carry`, `enable` or `refines` declaration.
+fn visit_behaviour_children<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
     match item {
         ItemKind::Process(process) => {
             visit(Part::Name(&process.name));
-            process.args.iter().for_each(|arg| visit(Part::Pattern(arg)));
+            for arg in &process.args {
+                visit(Part::Pattern(arg));
+            }
             visit(Part::Expr(&process.init));
-            process.handlers.iter().for_each(|handler| visit(Part::Handler(handler)));
+            for handler in &process.handlers {
+                visit(Part::Handler(handler));
+            }
         }
         ItemKind::Carry { part, from, by } => {
-            [part, from].into_iter().chain(by).for_each(|expr| visit(Part::Expr(expr)));
+            for expr in [part, from].into_iter().chain(by) {
+                visit(Part::Expr(expr));
+            }
         }
         ItemKind::Enable { action, after, class, .. } => {
             visit(Part::Name(action));
-            after.iter().for_each(|pace| visit(Part::Expr(pace)));
+            for pace in after {
+                visit(Part::Expr(pace));
+            }
             visit(Part::Expr(class));
         }
         ItemKind::Refines { file, args, steps } => {
             visit(Part::Name(file));
-            args.iter().for_each(|arg| in_include(arg, visit));
+            for arg in args {
+                visit_include_arg(arg, visit);
+            }
             for (action, class) in steps {
                 visit(Part::Name(action));
                 visit(Part::Expr(class));
@@ -198,13 +242,15 @@ fn in_behaviour<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
     }
 }
 
-fn in_argument<'t>(arg: &'t ConstantArg, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_constant_arg<'t>(arg: &'t ConstantArg, visit: &mut dyn FnMut(Part<'t>)) {
     visit(Part::Name(&arg.name));
-    arg.args.iter().for_each(|arg| in_argument(arg, visit));
+    for arg in &arg.args {
+        visit_constant_arg(arg, visit);
+    }
     visit(Part::Type(&arg.ty));
 }
 
-fn in_include<'t>(arg: &'t IncludeArg, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_include_arg<'t>(arg: &'t IncludeArg, visit: &mut dyn FnMut(Part<'t>)) {
     match arg {
         IncludeArg::Value(name, value) | IncludeArg::Interface(name, value) => {
             visit(Part::Name(name));
@@ -217,13 +263,19 @@ fn in_include<'t>(arg: &'t IncludeArg, visit: &mut dyn FnMut(Part<'t>)) {
     }
 }
 
-fn in_property<'t>(property: &'t Property, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_property_children<'t>(property: &'t Property, visit: &mut dyn FnMut(Part<'t>)) {
     visit(Part::Name(&property.name));
     visit(Part::Pattern(&property.first));
-    property.second.iter().for_each(|pattern| visit(Part::Pattern(pattern)));
+    if let Some(pattern) = &property.second {
+        visit(Part::Pattern(pattern));
+    }
     visit(Part::Name(&property.class));
-    property.args.iter().for_each(|arg| visit(Part::Pattern(arg)));
-    property.nodes.iter().for_each(|nodes| visit(Part::Expr(nodes)));
+    for arg in &property.args {
+        visit(Part::Pattern(arg));
+    }
+    if let Some(nodes) = &property.nodes {
+        visit(Part::Expr(nodes));
+    }
     for binder in &property.further {
         visit(Part::Pattern(&binder.pattern));
         visit(Part::Name(&binder.class));
@@ -232,7 +284,9 @@ fn in_property<'t>(property: &'t Property, visit: &mut dyn FnMut(Part<'t>)) {
         }
     }
     if let Some(with) = &property.with {
-        with.pattern.iter().for_each(|pattern| visit(Part::Pattern(pattern)));
+        if let Some(pattern) = &with.pattern {
+            visit(Part::Pattern(pattern));
+        }
         visit(Part::Name(&with.class));
         if let Some((pattern, condition)) = &with.condition {
             visit(Part::Pattern(pattern));
@@ -242,13 +296,17 @@ fn in_property<'t>(property: &'t Property, visit: &mut dyn FnMut(Part<'t>)) {
     visit(Part::Expr(&property.body));
 }
 
-fn in_pattern<'t>(pattern: &'t PatternKind, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_pattern_children<'t>(pattern: &'t PatternKind, visit: &mut dyn FnMut(Part<'t>)) {
     match pattern {
         PatternKind::Tuple(parts) | PatternKind::List(parts) => {
-            parts.iter().for_each(|part| visit(Part::Pattern(part)));
+            for part in parts {
+                visit(Part::Pattern(part));
+            }
         }
         PatternKind::Record(fields) => {
-            fields.iter().for_each(|field| visit(Part::Pattern(&field.value)));
+            for field in fields {
+                visit(Part::Pattern(&field.value));
+            }
         }
         PatternKind::Cons(head, tail) => {
             visit(Part::Pattern(head));
@@ -266,13 +324,19 @@ fn in_pattern<'t>(pattern: &'t PatternKind, visit: &mut dyn FnMut(Part<'t>)) {
     }
 }
 
-fn in_type<'t>(ty: &'t TypeKind, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_type_children<'t>(ty: &'t TypeKind, visit: &mut dyn FnMut(Part<'t>)) {
     match ty {
         TypeKind::Var(_) => {}
         TypeKind::Constructor(_, parts) | TypeKind::Product(parts) => {
-            parts.iter().for_each(|part| visit(Part::Type(part)));
+            for part in parts {
+                visit(Part::Type(part));
+            }
         }
-        TypeKind::Record(fields) => fields.iter().for_each(|field| visit(Part::Type(&field.value))),
+        TypeKind::Record(fields) => {
+            for field in fields {
+                visit(Part::Type(&field.value));
+            }
+        }
         TypeKind::Sum(one, other)
         | TypeKind::Arrow(one, other)
         | TypeKind::DependentArrow(_, one, other) => {
@@ -287,7 +351,7 @@ fn in_type<'t>(ty: &'t TypeKind, visit: &mut dyn FnMut(Part<'t>)) {
     }
 }
 
-fn in_expr<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_expr_children<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
     let mut all = |parts: &[&'t Expr]| parts.iter().for_each(|part| visit(Part::Expr(part)));
     match expr {
         ExprKind::Name(_)
@@ -301,8 +365,16 @@ fn in_expr<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
         | ExprKind::List(parts)
         | ExprKind::Bag(parts)
         | ExprKind::Set(parts)
-        | ExprKind::Run(parts) => parts.iter().for_each(|part| visit(Part::Expr(part))),
-        ExprKind::Map(entries) => entries.iter().for_each(|(key, value)| all(&[key, value])),
+        | ExprKind::Run(parts) => {
+            for part in parts {
+                visit(Part::Expr(part));
+            }
+        }
+        ExprKind::Map(entries) => {
+            for (key, value) in entries {
+                all(&[key, value]);
+            }
+        }
         ExprKind::Access(a, _)
         | ExprKind::Negate(a)
         | ExprKind::ToBag(a)
@@ -318,12 +390,14 @@ fn in_expr<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
             visit(Part::Name(operator));
             visit(Part::Expr(b));
         }
-        ExprKind::Row(first, rest) => in_row(first, rest, visit),
+        ExprKind::Row(first, rest) => visit_row_children(first, rest, visit),
         ExprKind::If(a, b, c) | ExprKind::Observes(a, b, c) | ExprKind::Local(a, b, c) => {
             all(&[a, b, c]);
         }
         ExprKind::Quantified { names, ty, body, .. } => {
-            names.iter().for_each(|name| visit(Part::Name(name)));
+            for name in names {
+                visit(Part::Name(name));
+            }
             visit(Part::Type(ty));
             visit(Part::Expr(body));
         }
@@ -341,32 +415,51 @@ fn in_expr<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
         }
         ExprKind::Case(value, arms) => {
             visit(Part::Expr(value));
-            arms.iter().for_each(|arm| visit(Part::Arm(arm)));
+            for arm in arms {
+                visit(Part::Arm(arm));
+            }
         }
-        ExprKind::Record(fields) => fields.iter().for_each(|field| all(&[&field.value])),
+        ExprKind::Record(fields) => {
+            for field in fields {
+                all(&[&field.value]);
+            }
+        }
         ExprKind::Update(record, fields) => {
             all(&[record]);
-            fields.iter().for_each(|field| all(&[&field.value]));
+            for field in fields {
+                all(&[&field.value]);
+            }
         }
-        ExprKind::Comprehension(..) | ExprKind::Bounded(..) => in_clauses(expr, visit),
+        ExprKind::Comprehension(..) | ExprKind::Bounded(..) => visit_clauses_and_body(expr, visit),
         ExprKind::Compose { .. } | ExprKind::State { .. } | ExprKind::Delegate(..) => {
-            in_class(expr, visit);
+            visit_class_children(expr, visit);
         }
     }
 }
 
-fn in_overloads<'t>(overloads: &'t Overloads, visit: &mut dyn FnMut(Part<'t>)) {
-    overloads.choices.iter().flat_map(|(_, types)| types).for_each(|ty| visit(Part::Type(ty)));
+fn visit_overload_types<'t>(overloads: &'t Overloads, visit: &mut dyn FnMut(Part<'t>)) {
+    for ty in overloads.choices.iter().flat_map(|(_, types)| types) {
+        visit(Part::Type(ty));
+    }
 }
 
-fn in_constructors<'t>(constructors: &'t [(Name, Option<Type>)], visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_constructors<'t>(
+    constructors: &'t [(Name, Option<Type>)],
+    visit: &mut dyn FnMut(Part<'t>),
+) {
     for (name, ty) in constructors {
         visit(Part::Name(name));
-        ty.iter().for_each(|ty| visit(Part::Type(ty)));
+        if let Some(ty) = ty {
+            visit(Part::Type(ty));
+        }
     }
 }
 
-fn in_row<'t>(first: &'t Expr, rest: &'t [(Name, Expr)], visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_row_children<'t>(
+    first: &'t Expr,
+    rest: &'t [(Name, Expr)],
+    visit: &mut dyn FnMut(Part<'t>),
+) {
     visit(Part::Expr(first));
     for (operator, operand) in rest {
         visit(Part::Name(operator));
@@ -375,7 +468,7 @@ fn in_row<'t>(first: &'t Expr, rest: &'t [(Name, Expr)], visit: &mut dyn FnMut(P
 }
 
 /// Visits the parts of a comprehension or bounded quantifier.
-fn in_clauses<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_clauses_and_body<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
     let (ExprKind::Comprehension(_, clauses) | ExprKind::Bounded(_, clauses, _)) = expr else {
         return;
     };
@@ -402,7 +495,7 @@ fn in_clauses<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
 }
 
 /// Visits the parts of a composition, state or delegation.
-fn in_class<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
+fn visit_class_children<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
     match expr {
         ExprKind::Delegate(class, pattern, body) => {
             visit(Part::Expr(class));
@@ -411,9 +504,13 @@ fn in_class<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
         }
         ExprKind::Compose { function, inputs, prior, .. } => {
             visit(Part::Expr(function));
-            inputs.iter().for_each(|input| visit(Part::Expr(input)));
+            for input in inputs {
+                visit(Part::Expr(input));
+            }
             let default = prior.iter().filter_map(|prior| prior.default.as_deref());
-            default.for_each(|default| visit(Part::Expr(default)));
+            for default in default {
+                visit(Part::Expr(default));
+            }
         }
         ExprKind::State { init, transitions, .. } => {
             visit(Part::Expr(init));

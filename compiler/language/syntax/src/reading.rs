@@ -1,9 +1,10 @@
-//! The two signs of records, whose meaning depends on the declarations of a text.
+//! Decides how to read `.` and `:=`, the two symbols of records, whose meaning depends on the
+//! declarations of a source file.
 //!
 //! In EventML `x.xs` is a cons and `:=` is a name. So `e.f` is an access only if a record type has
-//! the field `f`, and `:=` is reserved only if the text does not define it. The parser needs both
-//! facts before it has read the declarations: it first assumes that the signs are those of records,
-//! and reads the text again if the tree contradicts that.
+//! the field `f`, and `:=` is reserved only if the file does not define it. The parser needs both
+//! facts before it has read the declarations. So it first assumes that the symbols belong to
+//! records, and parses the file again if the tree contradicts that.
 
 use std::collections::BTreeSet;
 
@@ -19,19 +20,21 @@ use crate::token::Token;
 /// The predefined names that can begin a list.
 const PREDEFINED: &[&str] = &["nil", "fst", "snd"];
 
-/// The names of the fields that other texts declare, such as those that a text includes.
+/// The names of the record fields that other source files declare, such as included files.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fields(BTreeSet<SmolStr>);
 
 impl Fields {
-    /// The fields of all record types in some texts.
-    pub fn of<'p>(programs: impl IntoIterator<Item = &'p Program>) -> Self {
+    /// Collects the fields of all record types in `programs`.
+    pub fn from_programs<'p>(programs: impl IntoIterator<Item = &'p Program>) -> Self {
         let mut names = Names::default();
-        programs.into_iter().flat_map(Program::parts).for_each(|part| names.add(part));
+        for part in programs.into_iter().flat_map(Program::parts) {
+            names.add_names_in(part);
+        }
         Self(names.fields)
     }
 
-    /// Whether there are none.
+    /// Returns whether there are no fields.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -43,7 +46,7 @@ impl FromIterator<SmolStr> for Fields {
     }
 }
 
-/// The names in a text.
+/// The names that a source file declares and uses, as far as they affect how `.` and `:=` are read.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Names {
     /// The fields of record types.
@@ -52,26 +55,29 @@ pub(crate) struct Names {
     bound: BTreeSet<SmolStr>,
     /// The names that were read as fields after a dot.
     accessed: BTreeSet<SmolStr>,
-    /// Whether the text may use values that it does not bind, such as locations.
+    /// Whether the source may use values that it does not bind, such as locations.
     has_free_names: bool,
 }
 
 impl Names {
-    /// The names that are known before a text begins.
-    pub(crate) fn before(items: &[Item], included: &Fields) -> Self {
+    /// Collects the names that the earlier declarations `items` and the fields `included` provide.
+    pub(crate) fn from_items(items: &[Item], included: &Fields) -> Self {
         let mut names = Self { fields: included.0.clone(), ..Self::default() };
-        items.iter().for_each(|item| names.add(Part::Item(item)));
+        for item in items {
+            names.add_names_in(Part::Item(item));
+        }
         names.accessed.clear();
         names
     }
 
-    /// The names that are known before an expression outside a specification.
-    pub(crate) fn outside(fields: &Fields) -> Self {
-        Self { has_free_names: true, ..Self::before(&[], fields) }
+    /// Returns the names for an expression outside a specification, which may use the `fields` and
+    /// unbound values.
+    pub(crate) fn for_standalone_expr(fields: &Fields) -> Self {
+        Self { has_free_names: true, ..Self::from_items(&[], fields) }
     }
 
-    /// Adds the names in a part of a tree.
-    pub(crate) fn add(&mut self, part: Part<'_>) {
+    /// Adds the fields and bound names that occur in `part`.
+    pub(crate) fn add_names_in(&mut self, part: Part<'_>) {
         match part {
             Part::Type(Type { kind: TypeKind::Record(fields), .. }) => {
                 self.fields.extend(fields.iter().map(|field| field.name.text.clone()));
@@ -87,17 +93,17 @@ impl Names {
             }
             _ => {}
         }
-        part.each_child(&mut |child| match child {
+        part.for_each_child(&mut |child| match child {
             // The name of an operator is a use.
-            Part::Name(_) if matches!(part, Part::Expr(expr) if is_operation(expr)) => {}
+            Part::Name(_) if matches!(part, Part::Expr(expr) if is_infix_expr(expr)) => {}
             Part::Name(name) => {
                 self.bound.insert(name.text.clone());
             }
-            _ => self.add(child),
+            _ => self.add_names_in(child),
         });
     }
 
-    /// Whether a name directly after a dot is that of a field. In a text with records, a name that
+    /// Returns whether `name`, directly after a dot, is a field. If there are records, a name that
     /// is neither a field nor bound counts as a misspelt field.
     fn is_field(&self, name: &str) -> bool {
         let is_value = self.has_free_names
@@ -109,11 +115,11 @@ impl Names {
     }
 }
 
-fn is_operation(expr: &Expr) -> bool {
+fn is_infix_expr(expr: &Expr) -> bool {
     matches!(expr.kind, ExprKind::Infix(..) | ExprKind::Row(..))
 }
 
-/// One way to read the signs of records.
+/// One interpretation of the record symbols `.` and `:=`.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reading<'n> {
     is_becomes_reserved: bool,
@@ -126,20 +132,21 @@ impl<'n> Reading<'n> {
     /// The reading that is tried first.
     pub(crate) const ASSUMED: Self = Self { is_becomes_reserved: true, names: None };
 
-    /// The reading of a text that adds nothing to these names.
-    pub(crate) fn of(names: &'n Names) -> Self {
+    /// Returns the interpretation that is correct if `names` are all the declared names.
+    pub(crate) fn from_names(names: &'n Names) -> Self {
         Self { is_becomes_reserved: !names.bound.contains(":="), names: Some(names) }
     }
 
     /// Turns the reserved words that name fields into names.
-    pub(crate) fn name_fields<'s>(self, text: &'s str, tokens: &mut [Spanned<'s>]) {
+    pub(crate) fn unreserve_field_names<'s>(self, text: &'s str, tokens: &mut [Spanned<'s>]) {
         if self.is_becomes_reserved {
             let is_field = |word: &str| self.names.is_some_and(|names| names.fields.contains(word));
-            relaxed::name_fields(text, tokens, &is_field);
+            relaxed::unreserve_field_names(text, tokens, &is_field);
         }
     }
 
-    /// Replaces each `:=` that follows the name of a field in braces.
+    /// Turns each `:=` that follows a field name in braces into `Token::Becomes`, if this
+    /// interpretation reserves it.
     pub(crate) fn reserve_becomes(self, tokens: &mut [Spanned<'_>]) {
         if !self.is_becomes_reserved {
             return;
@@ -169,7 +176,8 @@ impl<'n> Reading<'n> {
         }
     }
 
-    /// The offsets of the dots that begin an access if an expression precedes them, ascending.
+    /// Returns the ascending offsets of the dots that begin a field access if an expression
+    /// precedes them.
     pub(crate) fn field_dots(self, text: &str, tokens: &[Spanned<'_>]) -> Vec<u32> {
         let word = |(start, token, end): &Spanned<'_>| {
             let is_name = matches!(
@@ -187,16 +195,20 @@ impl<'n> Reading<'n> {
             let is_closed =
                 matches!(record.1, Token::CloseParen | Token::CloseBracket | Token::CloseBrace);
             let is_tight = record.2 == *start && field.0 == *end;
-            let name = word(field).filter(|_| is_tight && (is_closed || word(record).is_some()))?;
+            let name = word(field)?;
+            let follows_operand = is_closed || word(record).is_some();
+            if !is_tight || !follows_operand {
+                return None;
+            }
             self.names.is_none_or(|names| names.is_field(name)).then_some(*start)
         };
         tokens.windows(3).filter_map(dot).collect()
     }
 }
 
-/// Parses a text with the reading that its declarations and the declarations `before` require.
-/// `add` adds the names of a tree.
-pub(crate) fn settle<Tree>(
+/// Parses `text` with `parse`, and parses it again if its declarations and the names `before`
+/// require another interpretation of `.` or `:=`. `add` collects the names of a tree.
+pub(crate) fn parse_with_right_reading<Tree>(
     text: &str,
     before: &Names,
     parse: impl Fn(Reading<'_>) -> (Tree, Vec<Diagnostic>),
@@ -225,17 +237,20 @@ pub(crate) fn settle<Tree>(
             names = other_names;
         }
     }
-    let is_settled = match has_errors(&parsed.1) {
+    let is_settled = if has_errors(&parsed.1) {
         // The fields may be declared in a declaration that failed to parse.
-        true => has_becomes && reading.is_becomes_reserved,
-        false => names.accessed.iter().all(|name| names.is_field(name)),
+
+        has_becomes && reading.is_becomes_reserved
+    } else {
+        names.accessed.iter().all(|name| names.is_field(name))
     };
     if is_settled { parsed } else { parse(Reading { names: Some(&names), ..reading }) }
 }
 
-/// The first cons without blanks before a name: it would be an access if a record had that field.
-pub fn tight_cons(program: &Program) -> Option<Span> {
-    fn first(part: Part<'_>) -> Option<Span> {
+/// Returns the span of the first cons that is written without spaces, as in `x.xs`. It would be a
+/// field access if a record had that field.
+pub fn find_tight_cons(program: &Program) -> Option<Span> {
+    fn first_tight_cons(part: Part<'_>) -> Option<Span> {
         if let Part::Expr(Expr { kind: ExprKind::Infix(left, dot, right), .. }) = part
             && dot.text == "."
             && left.span.end == dot.span.start
@@ -245,10 +260,10 @@ pub fn tight_cons(program: &Program) -> Option<Span> {
             return Some(dot.span);
         }
         let mut found = None;
-        part.each_child(&mut |child| found = found.or_else(|| first(child)));
+        part.for_each_child(&mut |child| found = found.or_else(|| first_tight_cons(child)));
         found
     }
-    program.parts().find_map(first)
+    program.parts().find_map(first_tight_cons)
 }
 
 /// Whether a text has a dot between a visible character and a letter.

@@ -1,5 +1,5 @@
-//! Spellings that evml allows where EventML has no meaning for them: reserved words as the names of
-//! fields, and `-1` for `~1`.
+//! Syntax that evml allows where EventML gives it no meaning: reserved words as field names, and
+//! `-1` for `~1`.
 
 use std::collections::BTreeSet;
 
@@ -12,9 +12,9 @@ use crate::token::Token;
 /// The predefined operators that are names to the lexer.
 const OPERATORS: [&str; 10] = ["-", "/", "<", ">", "<=", ">=", "<>", "||", ":=", ">>="];
 
-/// Turns the reserved words that name fields into names. `is_field` tells the fields that the text
-/// is already known to have.
-pub(crate) fn name_fields<'s>(
+/// Turns the reserved words that name fields into names. `is_field` says which fields are already
+/// known.
+pub(crate) fn unreserve_field_names<'s>(
     text: &'s str,
     tokens: &mut [Spanned<'s>],
     is_field: &dyn Fn(&str) -> bool,
@@ -22,36 +22,38 @@ pub(crate) fn name_fields<'s>(
     let mut fields = BTreeSet::new();
     let mut open = Vec::new();
     for at in 0..tokens.len() {
-        match token(tokens, Some(at)) {
+        match token_at(tokens, Some(at)) {
             bracket @ Some(Token::OpenParen | Token::OpenBracket | Token::OpenBrace) => {
                 open.push(bracket);
             }
             Some(Token::CloseParen | Token::CloseBracket | Token::CloseBrace) => _ = open.pop(),
             _ => {}
         }
-        let before = token(tokens, at.checked_sub(1));
+        let before = token_at(tokens, at.checked_sub(1));
         if open.last() == Some(&Some(Token::OpenBrace))
             && matches!(before, Some(Token::OpenBrace | Token::Semicolon | Token::With))
-            && matches!(token(tokens, Some(at + 1)), Some(Token::Colon | Token::Ident(":=")))
+            && matches!(token_at(tokens, Some(at + 1)), Some(Token::Colon | Token::Ident(":=")))
             && let Some(word) = tokens.get(at).and_then(|it| reserved_word(text, it))
         {
             fields.insert(word);
-            rename(tokens, at, word);
+            replace_with_name(tokens, at, word);
         }
     }
     for at in 0..tokens.len() {
         let Some(word) = tokens.get(at).and_then(|it| reserved_word(text, it)) else { continue };
-        let is_known = || (fields.contains(word) || is_field(word)) && !begins_body(tokens, at);
+        let is_known =
+            || (fields.contains(word) || is_field(word)) && !begins_lambda_body(tokens, at);
         if follows_tight_dot(tokens, at)
-            && (token(tokens, Some(at)).is_some_and(begins_no_operand) || is_known())
+            && (token_at(tokens, Some(at)).is_some_and(cannot_begin_operand) || is_known())
         {
-            rename(tokens, at, word);
+            replace_with_name(tokens, at, word);
         }
     }
 }
 
-/// Joins a minus sign with the digits directly after it, where it has no left operand.
-pub(crate) fn join_signs<'s>(text: &'s str, tokens: &mut Vec<Spanned<'s>>) {
+/// Merges each minus sign that has no left operand with the digits directly after it, giving a
+/// negative number.
+pub(crate) fn merge_negative_numbers<'s>(text: &'s str, tokens: &mut Vec<Spanned<'s>>) {
     let mut joined: Vec<Spanned<'s>> = Vec::with_capacity(tokens.len());
     for (start, own, end) in tokens.drain(..) {
         if let (Token::Int(digits), [before @ .., (sign, Token::Ident("-"), sign_end)]) =
@@ -72,14 +74,14 @@ pub(crate) fn join_signs<'s>(text: &'s str, tokens: &mut Vec<Spanned<'s>>) {
 }
 
 /// Finds the offsets of the minus signs that begin a number, as in `f (-1)` but not in `n -1`.
-pub fn signs_of_numbers(text: &str) -> BTreeSet<u32> {
+pub fn negative_sign_offsets(text: &str) -> BTreeSet<u32> {
     let (mut tokens, _) = lex(FileId(0), text, 0);
-    join_signs(text, &mut tokens);
+    merge_negative_numbers(text, &mut tokens);
     tokens.retain(|(_, token, _)| matches!(token, Token::Int(number) if number.starts_with('-')));
     tokens.into_iter().map(|(start, ..)| start).collect()
 }
 
-/// Whether a minus sign after some tokens is an operator.
+/// Returns whether `tokens` end in an operand, so that a following minus sign is a subtraction.
 pub(crate) fn ends_operand(tokens: &[Spanned<'_>]) -> bool {
     let Some(((_, last, _), before)) = tokens.split_last() else { return false };
     match last {
@@ -91,20 +93,22 @@ pub(crate) fn ends_operand(tokens: &[Spanned<'_>]) -> bool {
     }
 }
 
-fn token<'s>(tokens: &[Spanned<'s>], at: Option<usize>) -> Option<Token<'s>> {
+fn token_at<'s>(tokens: &[Spanned<'s>], at: Option<usize>) -> Option<Token<'s>> {
     Some(tokens.get(at?)?.1)
 }
 
-fn rename<'s>(tokens: &mut [Spanned<'s>], at: usize, name: &'s str) {
+fn replace_with_name<'s>(tokens: &mut [Spanned<'s>], at: usize, name: &'s str) {
     tokens.get_mut(at).expect("the word is there").1 = Token::Ident(name);
 }
 
-/// Whether a word is a name only where [`name_fields`] makes it one.
+/// Returns whether `word` is a reserved word, which is a name only where [`unreserve_field_names`]
+/// makes it one.
 pub(crate) fn is_reserved(word: &str) -> bool {
     matches!(&lex(FileId(0), word, 0).0[..], [token] if reserved_word(word, token).is_some())
 }
 
-/// The text of a token, if it is a reserved word that is no expression or name by itself.
+/// Returns the text of the token if it is a reserved word that is not an expression or a name by
+/// itself.
 fn reserved_word<'s>(text: &'s str, (start, token, end): &Spanned<'s>) -> Option<&'s str> {
     let written = text.get(*start as usize..*end as usize)?;
     let is_word = written.chars().all(|letter| letter.is_ascii_alphabetic());
@@ -113,7 +117,7 @@ fn reserved_word<'s>(text: &'s str, (start, token, end): &Spanned<'s>) -> Option
     (is_word && !is_name && !ends_term(token) && !matches!(token, Token::Error)).then_some(written)
 }
 
-/// Whether a token is part of `a.b`, without blanks, as its `b`.
+/// Returns whether the token at `at` is the `b` of `a.b`, written without spaces.
 fn follows_tight_dot(tokens: &[Spanned<'_>], at: usize) -> bool {
     match at.checked_sub(2).and_then(|first| tokens.get(first..=at)) {
         Some([record, (start, Token::Dot, end), field]) => record.2 == *start && field.0 == *end,
@@ -121,22 +125,23 @@ fn follows_tight_dot(tokens: &[Spanned<'_>], at: usize) -> bool {
     }
 }
 
-/// Whether the token after a dot begins the body of a function, as in `\(a, b).if …`.
-fn begins_body(tokens: &[Spanned<'_>], at: usize) -> bool {
+/// Returns whether the token at `at`, which follows a dot, begins the body of a lambda, as in
+/// `\(a, b).if …`.
+fn begins_lambda_body(tokens: &[Spanned<'_>], at: usize) -> bool {
     let mut depth = 0_usize;
     let pattern = (0..at.saturating_sub(1)).rev().find(|at| {
-        match token(tokens, Some(*at)) {
+        match token_at(tokens, Some(*at)) {
             Some(Token::CloseParen | Token::CloseBrace) => depth += 1,
             Some(Token::OpenParen | Token::OpenBrace) => depth = depth.saturating_sub(1),
             _ => {}
         }
         depth == 0
     });
-    token(tokens, pattern.and_then(|at| at.checked_sub(1))) == Some(Token::Backslash)
+    token_at(tokens, pattern.and_then(|at| at.checked_sub(1))) == Some(Token::Backslash)
 }
 
-/// Whether a reserved word cannot stand at the beginning of an expression.
-fn begins_no_operand(word: Token<'_>) -> bool {
+/// Returns whether the reserved `word` cannot begin an expression.
+fn cannot_begin_operand(word: Token<'_>) -> bool {
     word.begins_declaration()
         || matches!(
             word,

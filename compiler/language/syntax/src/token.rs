@@ -8,7 +8,7 @@ use logos::{Filter, Lexer, Logos, Skip};
 
 use crate::literal;
 
-/// An error inside a token; offsets are bytes of the text.
+/// An error inside a token. Its offsets are byte offsets in the source text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
     /// The offset of its first byte.
@@ -32,7 +32,7 @@ pub enum ProblemKind {
     EmptyToken,
     /// An invalid escape.
     BadEscape,
-    /// `0w12`: a token as in EventML, but no type contains it.
+    /// A word literal such as `0w12`. EventML has this token, but no type contains it.
     Word,
 }
 
@@ -451,8 +451,9 @@ impl Token<'_> {
         }
     }
 
-    /// The name of this token in a message about an unexpected token.
-    pub fn found(&self, text: &str) -> String {
+    /// Describes this token, written as `text`, for an error message about an unexpected token, as
+    /// in "a string".
+    pub fn describe_for_error(&self, text: &str) -> String {
         let sort = match self {
             Self::Ident(_) | Self::Member(_) => "the name ",
             Self::TyVar(_) => "the type variable ",
@@ -535,21 +536,24 @@ impl Token<'_> {
 }
 
 /// Records an error in the part of the token that has been read.
-fn note<'s>(lex: &mut Lexer<'s, Token<'s>>, kind: ProblemKind) {
+fn record_problem<'s>(lex: &mut Lexer<'s, Token<'s>>, kind: ProblemKind) {
     let span = lex.span();
     lex.extras.push(Problem { start: span.start, end: span.end, kind });
 }
 
+/// Lexer callback that reports a word literal such as `0w12`, and returns `0` in its place.
 fn word<'s>(lex: &mut Lexer<'s, Token<'s>>) -> &'s str {
-    note(lex, ProblemKind::Word);
+    record_problem(lex, ProblemKind::Word);
     "0"
 }
 
+/// Lexer callback that reports a `*)` outside any comment.
 fn stray<'s>(lex: &mut Lexer<'s, Token<'s>>) {
-    note(lex, ProblemKind::StrayCommentEnd);
+    record_problem(lex, ProblemKind::StrayCommentEnd);
 }
 
-/// The length of a comment after its `(*`; `None` if it is not closed.
+/// Returns the length of a possibly nested comment in `rest`, which follows its `(*`, including the
+/// `*)`. Returns `None` if it is not closed.
 pub(crate) fn comment_length(rest: &str) -> Option<usize> {
     let bytes = rest.as_bytes();
     let mut depth = 1usize;
@@ -579,18 +583,20 @@ fn skip_comment<'s>(lex: &mut Lexer<'s, Token<'s>>) -> &'s str {
         lex.bump(length);
         rest.get(..length.saturating_sub(2)).unwrap_or("")
     } else {
-        note(lex, ProblemKind::UnclosedComment);
+        record_problem(lex, ProblemKind::UnclosedComment);
         lex.bump(rest.len());
         rest
     }
 }
 
+/// Lexer callback that skips an ordinary comment.
 fn comment<'s>(lex: &mut Lexer<'s, Token<'s>>) -> Skip {
     skip_comment(lex);
     Skip
 }
 
-/// `(**)` is an empty ordinary comment, `(***)` an empty documentation comment.
+/// Lexer callback that reads a documentation comment. `(**)` is an empty ordinary comment, and
+/// `(***)` is an empty documentation comment.
 fn doc<'s>(lex: &mut Lexer<'s, Token<'s>>) -> Filter<&'s str> {
     if lex.remainder().starts_with(')') {
         lex.bump(1);
@@ -599,8 +605,9 @@ fn doc<'s>(lex: &mut Lexer<'s, Token<'s>>) -> Filter<&'s str> {
     Filter::Emit(skip_comment(lex))
 }
 
-/// Reads up to `close` and consumes it. The text before it is the token's payload.
-fn delimited<'s>(
+/// Consumes a literal up to and including the delimiter `close`, records its errors, and returns
+/// its content. `what` names the literal in errors, and `lines` allows line breaks.
+fn lex_delimited_literal<'s>(
     lex: &mut Lexer<'s, Token<'s>>,
     close: &str,
     what: &'static str,
@@ -608,7 +615,7 @@ fn delimited<'s>(
 ) -> &'s str {
     let rest = lex.remainder();
     let start = lex.span().end;
-    let scanned = literal::scan(rest, close, lines);
+    let scanned = literal::scan_literal(rest, close, lines);
     for (from, to) in scanned.bad_escapes {
         let end = start + to;
         let start = start + from;
@@ -618,23 +625,26 @@ fn delimited<'s>(
     if scanned.closed {
         lex.bump(close.len());
     } else {
-        note(lex, ProblemKind::Unclosed(what));
+        record_problem(lex, ProblemKind::Unclosed(what));
     }
     rest.get(..scanned.length).unwrap_or("")
 }
 
+/// Lexer callback that reads a string, and returns its content.
 fn string<'s>(lex: &mut Lexer<'s, Token<'s>>) -> &'s str {
-    delimited(lex, "\"", "string", false)
+    lex_delimited_literal(lex, "\"", "string", false)
 }
 
+/// Lexer callback that reads a token literal, and returns its content. An empty token is an error.
 fn atom<'s>(lex: &mut Lexer<'s, Token<'s>>) -> &'s str {
-    let text = delimited(lex, "`", "token", false);
+    let text = lex_delimited_literal(lex, "`", "token", false);
     if text.is_empty() {
-        note(lex, ProblemKind::EmptyToken);
+        record_problem(lex, ProblemKind::EmptyToken);
     }
     text
 }
 
+/// Lexer callback that reads a token list, which may span several lines, and returns its content.
 fn atoms<'s>(lex: &mut Lexer<'s, Token<'s>>) -> &'s str {
-    delimited(lex, "``", "token list", true)
+    lex_delimited_literal(lex, "``", "token list", true)
 }

@@ -1,10 +1,10 @@
-//! Messages about tokens that the grammar does not allow.
+//! Builds the error messages for tokens that the grammar does not allow.
 //!
-//! Besides the general message, there are messages for common mistakes. Most are valid syntax in
-//! another language, so the message says what to write in evml. `declarations` handles mistakes at
-//! the beginning of a declaration, `expressions` those inside, and `forms` those in records,
-//! comprehensions and processes. Mistakes that the grammar accepts, because they consist of names,
-//! are found by `habits` before parsing.
+//! Besides the general message, there are specific messages for common errors, called traps. Most
+//! are valid syntax in another language, so the message says what to write in evml. `declarations`
+//! handles errors at the beginning of a declaration, `expressions` handles errors inside one, and
+//! `forms` handles errors in records, comprehensions and processes. `habits` runs before parsing,
+//! and finds errors that the grammar accepts because they consist of names.
 
 mod declarations;
 mod expressions;
@@ -17,7 +17,7 @@ use crate::expected;
 use crate::lexer::Spanned;
 use crate::token::Token;
 
-/// The place where parsing failed.
+/// A parse error: where parsing failed, and what was expected there.
 pub(crate) struct Failure {
     /// The index of the invalid token, or the number of tokens at the end of the text.
     pub(crate) at: usize,
@@ -29,32 +29,35 @@ pub(crate) struct Failure {
 pub(crate) struct Allowed<'a>(&'a [String]);
 
 impl Allowed<'_> {
-    fn has(&self, terminal: &str) -> bool {
+    /// Returns whether `terminal` would be valid at the failure.
+    fn contains(&self, terminal: &str) -> bool {
         self.0.iter().any(|quoted| expected::unquote(quoted) == terminal)
     }
 
-    fn only(&self, terminal: &str) -> bool {
-        self.0.len() == 1 && self.has(terminal)
+    /// Returns whether `terminal` is the only valid terminal at the failure.
+    fn contains_only(&self, terminal: &str) -> bool {
+        self.0.len() == 1 && self.contains(terminal)
     }
 
-    /// Whether a pattern may begin here, and no expression.
+    /// Returns whether a pattern may begin here, but an expression may not.
     fn begins_pattern(&self) -> bool {
-        self.has("_") && !self.has("Null")
+        self.contains("_") && !self.contains("Null")
     }
 
-    /// Whether an operator of layer 2 may follow, that is, whether an expression has ended.
+    /// Returns whether an expression has just ended, which shows in that a logical connective may
+    /// follow.
     fn ends_expression(&self) -> bool {
-        self.has("<=>")
+        self.contains("<=>")
     }
 }
 
-/// A common mistake: a message, and what to write instead.
+/// A recognised common error, with its message and what to write instead.
 struct Trap {
     message: String,
     help: String,
     /// The replacement for the invalid token, if replacing it is the whole correction.
     instead: Option<String>,
-    /// The range of offsets that only lacks parentheses, if there is one.
+    /// The range of offsets to put in parentheses, if that is the whole correction.
     enclosed: Option<(u32, u32)>,
 }
 
@@ -64,28 +67,29 @@ impl Trap {
     }
 
     /// Sets the replacement for the invalid token.
-    fn instead(self, right: &str) -> Self {
+    fn with_replacement(self, right: &str) -> Self {
         Self { instead: Some(right.to_owned()), ..self }
     }
 
-    /// A mistake in which a symbol is written for another one: `wrong` is the invalid token.
-    fn sign(message: impl Into<String>, right: &str, wrong: &str) -> Option<Self> {
+    /// Creates a trap for the symbol `wrong`, which is the invalid token, written instead of
+    /// `right`.
+    fn wrong_symbol(message: impl Into<String>, right: &str, wrong: &str) -> Option<Self> {
         let help = format!("write `{right}` instead of `{wrong}`");
-        Self::new(message, help).map(|trap| trap.instead(right))
+        Self::new(message, help).map(|trap| trap.with_replacement(right))
     }
 }
 
-/// The common mistake at a failure, if it is a known one.
-fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
-    expressions::behind_composition(scene)
-        .or_else(|| forms::trap(scene, allowed))
-        .or_else(|| declarations::trap(scene, allowed))
-        .or_else(|| expressions::trap(scene, allowed))
+/// Returns the common error that explains the parse failure in `scene`, if one is recognised.
+fn find_trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+    expressions::after_composition_trap(scene)
+        .or_else(|| forms::find_form_trap(scene, allowed))
+        .or_else(|| declarations::find_declaration_trap(scene, allowed))
+        .or_else(|| expressions::find_expression_trap(scene, allowed))
 }
 
-/// The context of a failure.
+/// The tokens and source text around a parse failure.
 pub(crate) struct Scene<'a, 's> {
-    /// The text.
+    /// The whole source text.
     pub(crate) text: &'s str,
     /// The tokens of the complete declaration directly before the invalid token, if there is one.
     pub(crate) complete: &'a [Spanned<'s>],
@@ -104,17 +108,18 @@ pub(crate) struct Scene<'a, 's> {
 }
 
 impl<'s> Scene<'_, 's> {
-    fn slice(&self, token: &Spanned<'s>) -> &'s str {
+    fn token_text(&self, token: &Spanned<'s>) -> &'s str {
         self.text.get(token.0 as usize..token.2 as usize).unwrap_or("")
     }
 
-    /// The token `back` tokens before the last one that precedes the invalid token.
+    /// Returns a token before the invalid token, skipping comments. `back` is 0 for the nearest.
     fn previous(&self, back: usize) -> Option<&Spanned<'s>> {
         self.before.iter().rev().filter(|t| t.1 != Token::Comment).nth(back)
     }
 
-    /// The operands directly before the invalid token, as in `f x (y, z)`.
-    fn operands(&self) -> &'s str {
+    /// Returns the source text of the operands directly before the invalid token, such as
+    /// `f x (y, z)`.
+    fn preceding_operands_text(&self) -> &'s str {
         let mut depth = 0_usize;
         let mut first = self.before.len();
         for (at, token) in self.before.iter().enumerate().rev() {
@@ -127,11 +132,12 @@ impl<'s> Scene<'_, 's> {
             }
             first = at;
         }
-        self.between(first)
+        self.text_since(first)
     }
 
-    /// The text from a token of the declaration, given by index, up to the invalid one.
-    fn between(&self, from: usize) -> &'s str {
+    /// Returns the source text from the declaration's token at index `from` up to the invalid
+    /// token.
+    fn text_since(&self, from: usize) -> &'s str {
         let start = self.before.get(from).map_or(0, |token| token.0 as usize);
         let end = self.previous(0).map_or(0, |token| token.2 as usize);
         self.text.get(start..end).unwrap_or("")
@@ -152,18 +158,21 @@ impl<'s> Scene<'_, 's> {
         open
     }
 
-    /// Whether the declaration contains such a token before the invalid one.
+    /// Returns whether the declaration has a token that satisfies `wanted` before the invalid
+    /// token.
     fn has_before(&self, wanted: impl Fn(&Token<'s>) -> bool) -> bool {
         self.before.iter().any(|token| wanted(&token.1))
     }
 
     /// Whether the invalid token, a semicolon, is next to another one.
-    fn beside_semicolon(&self) -> bool {
+    fn is_beside_semicolon(&self) -> bool {
         self.next == Some(Token::Semicolon)
             || self.previous(0).is_some_and(|token| token.1 == Token::Semicolon)
     }
 
-    fn place(&self) -> Span {
+    /// Returns the span of the invalid token, or an empty span after the last token if the text has
+    /// ended.
+    fn error_span(&self) -> Span {
         match (self.found, self.before.last()) {
             (Some((l, _, r)), _) => (self.span)(l, r),
             (None, Some(last)) => (self.span)(last.2, last.2),
@@ -171,26 +180,28 @@ impl<'s> Scene<'_, 's> {
         }
     }
 
-    fn found_name(&self) -> String {
+    /// Describes the invalid token for an error message.
+    fn describe_found_token(&self) -> String {
         match &self.found {
-            Some((_, Token::Semicolon, _)) if self.beside_semicolon() => "`;;`".into(),
-            Some(token) => token.1.found(self.slice(token)),
+            Some((_, Token::Semicolon, _)) if self.is_beside_semicolon() => "`;;`".into(),
+            Some(token) => token.1.describe_for_error(self.token_text(token)),
             None => "the end of the text".into(),
         }
     }
 }
 
-/// The diagnostic for a failure.
-pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
-    let found = scene.found_name();
+/// Builds the diagnostic for the parse `failure`. It names a recognised common error or an unclosed
+/// bracket if possible, and otherwise the unexpected token.
+pub(crate) fn explain_failure(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
+    let found = scene.describe_found_token();
     let open = scene.open_brackets();
-    let phrase = expected::phrase(&failure.expected, !open.is_empty());
+    let phrase = expected::describe_expected(&failure.expected, !open.is_empty());
     let error = |message: String| {
-        Diagnostic::error(codes::SYNTAX, scene.place(), message).expected(&phrase, &found)
+        Diagnostic::error(codes::SYNTAX, scene.error_span(), message).expected(&phrase, &found)
     };
     let allowed = Allowed(&failure.expected);
-    if let Some(Trap { message, help, instead, enclosed }) = trap(scene, &allowed) {
-        let error = Diagnostic::error(codes::SYNTAX, scene.place(), message).help(help);
+    if let Some(Trap { message, help, instead, enclosed }) = find_trap(scene, &allowed) {
+        let error = Diagnostic::error(codes::SYNTAX, scene.error_span(), message).help(help);
         let error = instead.into_iter().fold(error, Diagnostic::instead);
         let insert = |at, text: &str| Edit::Replace((scene.span)(at, at), text.to_owned());
         return enclosed.into_iter().fold(error, |error, (start, end)| {
@@ -200,11 +211,14 @@ pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
     let ended = match scene.found {
         None => true,
         Some((_, token, _)) => {
-            token.begins_declaration() || token == Token::Semicolon && scene.beside_semicolon()
+            token.begins_declaration() || token == Token::Semicolon && scene.is_beside_semicolon()
         }
     };
-    if let Some(bracket) = open.last().filter(|_| ended && !scene.is_enclosed) {
-        let opening = scene.slice(bracket);
+    if ended
+        && !scene.is_enclosed
+        && let Some(bracket) = open.last()
+    {
+        let opening = scene.token_text(bracket);
         let closing = match opening {
             "(" => ")",
             "[" => "]",
@@ -222,9 +236,9 @@ pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
     let general = error(format!("unexpected {unexpected}"));
     let naming = phrase.contains("a name") || phrase.contains("a pattern");
     // The first word of a declaration has no meaning in brackets, so it is meant as a name.
-    let is_operand = ended && scene.is_enclosed && allowed.has("NAME");
+    let is_operand = ended && scene.is_enclosed && allowed.contains("NAME");
     match scene.found {
-        Some(_) if (naming && !scene.begins_line || is_operand) && is_word(&found) => {
+        Some(_) if (naming && !scene.begins_line || is_operand) && describes_keyword(&found) => {
             general.help(format!("{found} is a reserved word: choose another name"))
         }
         Some(_) if phrase == "a name" && found == "a string" => {
@@ -238,7 +252,8 @@ pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
     }
 }
 
-/// Whether the description of a token is that of a reserved word: the word in backticks.
-fn is_word(found: &str) -> bool {
+/// Returns whether the token description `found` is a reserved word, which is described as the word
+/// in backticks.
+fn describes_keyword(found: &str) -> bool {
     found.strip_prefix('`').is_some_and(|f| f.starts_with(|c: char| c.is_ascii_alphabetic()))
 }

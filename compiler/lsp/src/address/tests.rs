@@ -3,8 +3,8 @@ use super::*;
 #[track_caller]
 fn same(uris: &[&str], wanted: &str) {
     for uri in uris {
-        assert_eq!(Address::of(uri).as_str(), wanted, "{uri}");
-        assert_eq!(Address::of(wanted), Address::of(uri));
+        assert_eq!(Address::from_uri(uri).as_str(), wanted, "{uri}");
+        assert_eq!(Address::from_uri(wanted), Address::from_uri(uri));
     }
 }
 
@@ -22,7 +22,7 @@ fn all_uris_of_one_file_are_one_address() {
     same(&["file:///C:/a.evml", "file:///c%3A/a.evml"], "file:///c%3A/a.evml");
     same(&["file://server/share/a%20b.evml"], "file://server/share/a%20b.evml");
     same(&["untitled:Untitled-1"], "untitled:Untitled-1");
-    assert_ne!(Address::of("file:///a/b.evml"), Address::of("file:///a/B.evml"));
+    assert_ne!(Address::from_uri("file:///a/b.evml"), Address::from_uri("file:///a/B.evml"));
 }
 
 #[test]
@@ -35,16 +35,22 @@ fn uris_are_paths_of_this_machine() {
         ("untitled:Untitled-1", None),
         ("https://example.org/a.evml", None),
     ] {
-        assert_eq!(path(uri).as_deref(), wanted, "{uri}");
+        assert_eq!(uri_to_path(uri).as_deref(), wanted, "{uri}");
     }
     let folder = Path::new("C:\\Users\\Ann\\c++");
-    assert_eq!(Address::of_path(folder).as_str(), "file:///c%3A/Users/Ann/c%2B%2B");
+    assert_eq!(Address::from_path(folder).as_str(), "file:///c%3A/Users/Ann/c%2B%2B");
 }
 
 #[test]
 fn an_address_is_written_as_the_editor_writes_its_folder() {
-    let address = Address::of("file:///a/c%2B%2B/b%2B.evml");
-    assert_eq!(address.within("file:///a/c++/").as_deref(), Some("file:///a/c++/b%2B.evml"));
-    assert_eq!(address.within("file:///a").as_deref(), Some("file:///a/c%2B%2B/b%2B.evml"));
-    assert_eq!(address.within("file:///a/c"), None);
+    let address = Address::from_uri("file:///a/c%2B%2B/b%2B.evml");
+    assert_eq!(
+        address.uri_within_folder("file:///a/c++/").as_deref(),
+        Some("file:///a/c++/b%2B.evml")
+    );
+    assert_eq!(
+        address.uri_within_folder("file:///a").as_deref(),
+        Some("file:///a/c%2B%2B/b%2B.evml")
+    );
+    assert_eq!(address.uri_within_folder("file:///a/c"), None);
 }

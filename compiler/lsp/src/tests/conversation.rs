@@ -138,7 +138,7 @@ fn parting_without_the_due_words_is_an_error() {
 fn lines_end_as_editors_end_them() {
     let lines = Lines::new("a\rb\r\nc\u{1d11e}d\n");
     let place = |offset, encoding| {
-        let Place { line, column } = lines.place(offset, encoding);
+        let Place { line, column } = lines.position_of(offset, encoding);
         (line, column)
     };
     assert_eq!(place(0, Encoding::Utf16), (0, 0));
@@ -150,7 +150,7 @@ fn lines_end_as_editors_end_them() {
     assert_eq!(place(8, Encoding::Utf16), (2, 1));
     assert_eq!(place(12, Encoding::Utf16), (3, 0));
     assert_eq!(place(999, Encoding::Utf16), (3, 0));
-    assert_eq!(Lines::new("").place(0, Encoding::Utf8), Place { line: 0, column: 0 });
+    assert_eq!(Lines::new("").position_of(0, Encoding::Utf8), Place { line: 0, column: 0 });
 }
 
 #[test]
@@ -159,16 +159,16 @@ fn offsets_are_found_again() {
     let lines = Lines::new(text);
     for encoding in [Encoding::Utf8, Encoding::Utf16] {
         for (at, _) in text.char_indices() {
-            let place = lines.place(at as u32, encoding);
+            let place = lines.position_of(at as u32, encoding);
             // There is no position between the two characters of a line end.
             let expected = if at == 4 { 3 } else { at as u32 };
-            assert_eq!(lines.offset(place, encoding), expected);
+            assert_eq!(lines.offset_of(place, encoding), expected);
         }
-        let beyond = |line, column| lines.offset(Place { line, column }, encoding);
+        let beyond = |line, column| lines.offset_of(Place { line, column }, encoding);
         assert_eq!((beyond(1, 99), beyond(9, 0)), (3, text.len() as u32));
     }
     assert_eq!(
-        lines.offset(Place { line: 2, column: 2 }, Encoding::Utf16),
+        lines.offset_of(Place { line: 2, column: 2 }, Encoding::Utf16),
         6,
         "inside a character"
     );

@@ -93,7 +93,7 @@ fn definitions_are_found_here_and_in_the_library() {
     assert_eq!(found["range"]["start"]["line"], 20, "{found}");
     // The library's text is returned as a file, with the name at the returned place.
     let found = editor.at_cursor("textDocument/definition", &behind("import bag-m"));
-    let path = crate::address::path(found["uri"].as_str().unwrap()).unwrap();
+    let path = crate::address::uri_to_path(found["uri"].as_str().unwrap()).unwrap();
     let text = std::fs::read_to_string(&path).unwrap();
     let start = &found["range"]["start"];
     let line = text.lines().nth(start["line"].as_u64().unwrap() as usize).unwrap();

@@ -37,7 +37,7 @@ impl Folder {
     }
 
     fn uri(&self, file: &str) -> String {
-        Address::of_path(&self.0.join(file)).as_str().to_owned()
+        Address::from_path(&self.0.join(file)).as_str().to_owned()
     }
 }
 

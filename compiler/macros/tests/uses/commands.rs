@@ -27,7 +27,7 @@ fn analyse(path: &str) -> Analysis {
 fn items(analysis: &Analysis) -> String {
     let system = evc_driver::lower(analysis).expect("the specification compiles");
     let rust = evc_codegen::generate(&system, &analysis.sources).expect("it has a module");
-    rust.in_place(|usual| evc_driver::as_written(analysis, usual)).tokens().to_string()
+    rust.in_place(|usual| evc_driver::lower_keeping_functions(analysis, usual)).tokens().to_string()
 }
 
 /// Returns a crate with all macros expanded, as its tokens without white space.

@@ -2,7 +2,8 @@
 
 #![expect(unsafe_code, reason = "imports are foreign functions")]
 
-/// What the host does for the module. Each service gets a text and bytes, and may have a reply.
+/// A service that the JavaScript host provides to the module. Each service receives a text and
+/// bytes, and may reply.
 #[derive(Clone, Copy)]
 #[repr(u32)]
 pub enum Service {
@@ -16,16 +17,16 @@ pub enum Service {
     Progress,
     /// Replies with the bytes of the file at a path, if there is one.
     Read,
-    /// Replies with the names in the folder at a path, if there is one. Each ends in NUL, and the
-    /// name of a folder in `/` before that.
+    /// Replies with the names in the directory at a path, if it exists. Each name ends in NUL, and
+    /// the name of a subdirectory has a `/` before the NUL.
     List,
-    /// Replies with a text that changes with the file at a path, if there is one.
+    /// Replies with a stamp that changes whenever the file at a path changes, if the file exists.
     Stamp,
     /// Writes the bytes to the file at a path. Replies with the reason if that fails.
     Write,
     /// Replies with the absolute form of a path.
     Resolve,
-    /// Replies with the path of the user's cache folder, if there is one.
+    /// Replies with the path of the user's cache directory, if there is one.
     Cache,
 }
 
@@ -39,7 +40,7 @@ unsafe extern "C" {
     pub safe fn now_ms() -> f64;
 }
 
-/// The reply of a service.
+/// Calls the host's `service` with `text` and `bytes`, and returns its reply, if any.
 pub fn ask(service: Service, text: &str, bytes: &[u8]) -> Option<Vec<u8>> {
     // SAFETY: the host only reads these two slices, and does not keep their addresses.
     let length =
@@ -51,12 +52,12 @@ pub fn ask(service: Service, text: &str, bytes: &[u8]) -> Option<Vec<u8>> {
     Some(reply)
 }
 
-/// The reply of a service that needs no bytes, and replies with a text.
+/// Calls the host's `service` with `text`, and returns its reply as a string, if any.
 pub fn ask_text(service: Service, text: &str) -> Option<String> {
     ask(service, text, &[]).map(|reply| String::from_utf8(reply).expect("the host writes UTF-8"))
 }
 
-/// Calls a service without a reply.
+/// Calls the host's `service` with `text`, and ignores any reply.
 pub fn tell(service: Service, text: &str) {
     ask(service, text, &[]);
 }

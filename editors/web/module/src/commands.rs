@@ -1,10 +1,10 @@
-//! The commands of the module. Each prints the same bytes as the program.
+//! The commands of the WebAssembly module. Each prints the same bytes as the native `evc` program.
 
 use std::path::Path;
 
 use clap::Parser;
 use evc_api::{Answer, Error, Host, Specification};
-use evc_options::frontend::needs_program;
+use evc_options::frontend::needs_program_error;
 use evc_options::output::{MessageFormat, Options};
 use evc_options::{Frontend, check, explain, graph, sim, verify};
 
@@ -37,7 +37,7 @@ enum Command {
     Other(Vec<String>),
 }
 
-/// Runs the command with these words after `evc`, and returns its exit status.
+/// Runs the command line `words`, without the leading `evc`, and returns its exit status.
 pub fn run<'w>(words: impl Iterator<Item = &'w str>) -> u8 {
     let Line { output, command } = match Line::try_parse_from(["evc"].into_iter().chain(words)) {
         Ok(line) => line,
@@ -56,11 +56,12 @@ pub fn run<'w>(words: impl Iterator<Item = &'w str>) -> u8 {
         }
         Command::Graph(arguments) => graph::run(arguments, &host),
         Command::Explain { code } => {
-            host.print(&explain::text(code.as_deref())?).map(|()| Answer::Yes)
+            host.print(&explain::explanation_text(code.as_deref())?).map(|()| Answer::Yes)
         }
-        Command::Other(words) => {
-            Err(needs_program(&format!("evc {}", words.first().expect("a command has a name"))))
-        }
+        Command::Other(words) => Err(needs_program_error(&format!(
+            "evc {}",
+            words.first().expect("a command has a name")
+        ))),
     });
     answer.map(Answer::exit_status).unwrap_or_else(|error| {
         match &error {
@@ -71,7 +72,8 @@ pub fn run<'w>(words: impl Iterator<Item = &'w str>) -> u8 {
     })
 }
 
-/// Prints the diagnostics of a configuration as JSON; none while the specification has errors.
+/// Prints the diagnostics of a configuration as JSON. Prints nothing if the specification has
+/// errors.
 pub fn diagnose(specification: &str, configuration: &str) {
     let reading = Specification::load(HostFiles, specification)
         .and_then(|specification| specification.read_configuration(Path::new(configuration)));

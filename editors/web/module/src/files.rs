@@ -12,8 +12,8 @@ use crate::abi::{self, Service};
 #[derive(Clone, Copy)]
 pub struct HostFiles;
 
-/// The entries of a folder; `None` if there is no such folder.
-fn list(folder: &Path) -> Option<Vec<Entry>> {
+/// Lists the entries of the host's directory `folder`, or returns `None` if it does not exist.
+fn list_directory(folder: &Path) -> Option<Vec<Entry>> {
     let names = abi::ask_text(Service::List, &folder.to_string_lossy())?;
     let entry = |name: &str| match name.strip_suffix('/') {
         Some(name) => Entry::Folder(folder.join(name)),
@@ -38,11 +38,11 @@ impl Files for HostFiles {
     }
 
     fn is_folder(&self, path: &Path) -> bool {
-        list(path).is_some()
+        list_directory(path).is_some()
     }
 
     fn entries(&self, folder: &Path) -> io::Result<Vec<PathBuf>> {
-        let entries = list(folder).ok_or(io::ErrorKind::NotFound)?;
+        let entries = list_directory(folder).ok_or(io::ErrorKind::NotFound)?;
         Ok(entries.into_iter().map(|(Entry::File(path) | Entry::Folder(path))| path).collect())
     }
 
@@ -54,7 +54,7 @@ impl Files for HostFiles {
 
 impl Storage for HostFiles {
     fn entries(&self, folder: &Path) -> Vec<Entry> {
-        list(folder).into_iter().flatten().collect()
+        list_directory(folder).into_iter().flatten().collect()
     }
 
     fn stamp(&self, path: &str) -> Option<Stamp> {

@@ -13,16 +13,17 @@ use evc_verify::{Bounds, Meter, Round, RunCounts, Supervisor};
 use crate::abi::{self, Service};
 use crate::files::HostFiles;
 
-/// The memory of a search. A module has at most 4 GiB, and a table that doubles needs both sizes.
+/// The memory limit of a search. A WebAssembly module has at most 4 GiB, and a table that doubles
+/// needs its old and its new size at once.
 const MEMORY_BYTES: u64 = 1 << 30;
 
 /// The interval between two lines of progress.
 const PERIOD_MS: f64 = 200.0;
 
-/// The time that evc may spend on finding out what grows, after the time limit.
+/// How long after the time limit evc may keep working to find out what makes the state space grow.
 const LINGERING_MS: f64 = 1000.0;
 
-/// The services of the module, as the options of a command choose them.
+/// The host services of the WebAssembly module, configured by a command's options.
 #[derive(Clone, Copy)]
 pub struct Module {
     is_coloured: bool,
@@ -32,13 +33,14 @@ pub struct Module {
 }
 
 impl Module {
-    /// The host for a command with these options. The module has no terminal.
+    /// Creates the host for a command with `options`. The module has no terminal, so colours are
+    /// used only on request.
     pub fn new(options: &Options) -> Self {
         let is_coloured = options.color == Color::Always;
         Self { is_coloured, format: options.message_format, tells_progress: false }
     }
 
-    /// The same host, with progress on standard error or not.
+    /// Sets whether progress is printed to standard error.
     pub fn with_progress(self, tells_progress: bool) -> Self {
         Self { tells_progress, ..self }
     }
@@ -107,13 +109,15 @@ struct Watch {
 }
 
 impl Watch {
-    /// The milliseconds since the time limit, if it has passed.
+    /// Returns the milliseconds since the time limit passed, or `None` if it has not passed.
     fn overtime_ms(&self) -> Option<f64> {
         let end_ms = self.began_ms + self.seconds_max? as f64 * 1000.0;
         Some(abi::now_ms() - end_ms).filter(|overtime| *overtime >= 0.0)
     }
 
-    fn tell(&mut self, line: impl FnOnce() -> String) {
+    /// Prints the progress line that `line` returns, unless one was printed within the last
+    /// `PERIOD_MS`.
+    fn report_progress(&mut self, line: impl FnOnce() -> String) {
         if abi::now_ms() - self.told_ms >= PERIOD_MS {
             abi::tell(self.service, &line());
             self.told_ms = abi::now_ms();
@@ -122,11 +126,11 @@ impl Watch {
 
     /// Doubles the memory of the module before the search needs it. The allocator would grow it by
     /// 64 KiB at a time, which takes longer than the search.
-    fn reserve(&mut self, used_bytes: u64) {
+    fn reserve_memory(&mut self, used_bytes: u64) {
         if used_bytes * 2 > self.reserved_bytes && self.reserved_bytes < MEMORY_BYTES / 4 {
             self.reserved_bytes = (used_bytes * 4).clamp(16 << 20, MEMORY_BYTES / 4);
             let mut room = Vec::<u8>::new();
-            // Without the room, the search is only slower.
+            // If the reservation fails, the search is only slower.
             let _ = room.try_reserve_exact(self.reserved_bytes as usize);
             std::hint::black_box(room);
         }
@@ -154,18 +158,22 @@ impl Meter for Watch {
 
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
         let Progress { states, waiting, depth, memory_bytes, .. } = progress;
-        self.reserve(*memory_bytes);
+        self.reserve_memory(*memory_bytes);
         let mib = memory_bytes >> 20;
-        self.tell(|| format!("{states} states, {waiting} waiting, depth {depth}, {mib} MiB\n"));
+        self.report_progress(|| {
+            format!("{states} states, {waiting} waiting, depth {depth}, {mib} MiB\n")
+        });
         self.poll()
     }
 
     fn analysis(&mut self, steps: u64) {
-        self.tell(|| format!("{steps} local transitions: analysing each process alone\n"));
+        self.report_progress(|| {
+            format!("{steps} local transitions: analysing each process alone\n")
+        });
     }
 
     fn runs(&mut self, RunCounts { runs, steps, .. }: &RunCounts) {
-        self.tell(|| format!("{runs} mixed runs, {steps} steps\n"));
+        self.report_progress(|| format!("{runs} mixed runs, {steps} steps\n"));
     }
 
     fn poll(&mut self) -> ControlFlow<()> {

@@ -1,8 +1,8 @@
 //! evc as a WebAssembly module: the commands that need no other program, and the language server.
 //!
-//! The module has no files, output or clock. It asks the surrounding JavaScript for them through
-//! `abi`, whose other side is `editors/web/src/module.ts`. `files` and `host` make these services
-//! into a front end for [`evc_options`], and `commands` runs a command line with it.
+//! The module has no files, output or clock. It requests them from the surrounding JavaScript
+//! through `abi`, whose other side is `editors/web/src/module.ts`. `files` and `host` turn these
+//! services into a front end for [`evc_options`], and `commands` runs a command line with it.
 
 mod abi;
 mod commands;
@@ -19,8 +19,9 @@ thread_local! {
     static SERVER: RefCell<Embedded> = RefCell::new(Embedded::new(HostFiles));
 }
 
-/// The text with which the host has called the module. From now on, a panic is reported.
-fn input() -> String {
+/// Installs a hook that reports panics to the host, and returns the input text of the host's
+/// current call.
+fn read_call_input() -> String {
     std::panic::set_hook(Box::new(|panic| abi::tell(Service::Errors, &format!("{panic}\n"))));
     abi::ask_text(Service::Input, "").expect("the host has an input for each call")
 }
@@ -29,7 +30,7 @@ fn input() -> String {
 #[expect(unsafe_code, reason = "no other symbol begins with `evc_`")]
 #[unsafe(no_mangle)]
 pub extern "C" fn evc_command() -> u8 {
-    commands::run(input().split('\0'))
+    commands::run(read_call_input().split('\0'))
 }
 
 /// Prints the diagnostics of a configuration as JSON. The input has the paths of the specification
@@ -37,19 +38,21 @@ pub extern "C" fn evc_command() -> u8 {
 #[expect(unsafe_code, reason = "no other symbol begins with `evc_`")]
 #[unsafe(no_mangle)]
 pub extern "C" fn evc_diagnose() {
-    let input = input();
+    let input = read_call_input();
     let (specification, configuration) = input.split_once('\0').expect("the input has two paths");
     commands::diagnose(specification, configuration);
 }
 
-/// Passes the input to the language server, and prints each of its messages. An empty input is a
-/// pause in typing.
+/// Passes the input to the language server, and prints each message that the server sends. An empty
+/// input signals a pause in typing.
 #[expect(unsafe_code, reason = "no other symbol begins with `evc_`")]
 #[unsafe(no_mangle)]
 pub extern "C" fn evc_serve() {
-    let messages = SERVER.with_borrow_mut(|server| match input().as_str() {
-        "" => server.pause(),
-        message => server.handle(message),
+    let messages = SERVER.with_borrow_mut(|server| match read_call_input().as_str() {
+        "" => server.handle_pause(),
+        message => server.handle_message(message),
     });
-    messages.iter().for_each(|message| abi::tell(Service::Output, message));
+    for message in &messages {
+        abi::tell(Service::Output, message);
+    }
 }

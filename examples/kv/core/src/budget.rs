@@ -3,21 +3,21 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// The bytes of a share that the budget does not count. So a few clients with large buffers cannot
-/// keep others from sending small commands.
+/// The number of bytes per share that do not count against the budget, so that a few clients with
+/// large buffers cannot keep others from sending small commands.
 const FREE_BYTES: usize = 32 << 10;
 
-/// The bytes that are left for shares.
+/// A shared counter of the bytes that buffers may still reserve.
 #[derive(Clone, Debug)]
 pub struct Budget(Arc<AtomicUsize>);
 
 impl Budget {
-    /// A budget of so many bytes.
+    /// Creates a budget of `bytes` bytes.
     pub fn new(bytes: usize) -> Self {
         Self(Arc::new(AtomicUsize::new(bytes)))
     }
 
-    /// An empty share.
+    /// Returns a new share of this budget, with no bytes reserved.
     pub fn share(&self) -> Share {
         Share { budget: self.clone(), taken: 0 }
     }
@@ -31,8 +31,8 @@ pub struct Share {
 }
 
 impl Share {
-    /// Makes the share cover so many bytes. `false` if the budget is too small; then the share
-    /// stays as it is.
+    /// Changes the share to cover a buffer of `bytes` bytes. Returns `false`, and leaves the share
+    /// unchanged, if the budget is too small.
     #[must_use]
     pub fn resize(&mut self, bytes: usize) -> bool {
         let wanted = bytes.saturating_sub(FREE_BYTES);

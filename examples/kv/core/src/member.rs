@@ -1,8 +1,8 @@
-//! A member of the replicated log, as connections use it.
+//! A member of the replicated log, with the interface that client connections use.
 //!
-//! Requests that only read are answered from the member's own [`table`], after the log has
-//! confirmed that this is up to date. All others become a [`Script`], which the [`machine`] of each
-//! member performs.
+//! Read-only requests are answered from the member's own [`table`], after the log has confirmed
+//! that the table is up to date. All other requests become a [`Script`], which the [`machine`] of
+//! each member executes.
 
 pub mod admin;
 pub mod clock;
@@ -32,8 +32,8 @@ use self::time::{REPORTS_VERSION, Report};
 use crate::order::{Failure, Replies};
 use crate::resp::Version;
 
-/// The interval between the reports of a member. No count has to wait if a report is committed
-/// within half of the [lead](time::LEAD).
+/// The interval at which a member reports its clock. No clock has to pause if each report is
+/// committed within half of the [lead](time::LEAD).
 const REPORT_INTERVAL: Duration = Duration::from_millis(200);
 
 /// A member with the settings of its server. Clones share it.
@@ -42,7 +42,7 @@ pub struct Member<L = Log<Machine>> {
     log: L,
     clock: Clock,
     quota_bytes: u64,
-    /// The file for backups, locked while one is written.
+    /// The path of the backup file. It is locked while a backup is written.
     backup: Arc<Mutex<Box<Path>>>,
 }
 
@@ -51,7 +51,8 @@ impl From<CallError> for Failure {
         match error {
             CallError::Busy | CallError::Behind => Self::Busy,
             CallError::NotSent => Self::NoQuorum,
-            CallError::Removed | CallError::Stopped => Self::NoMember,
+            CallError::Removed => Self::NoMember,
+            CallError::Stopped => Self::Stopping,
             CallError::Unsupported { .. } => Self::NotUpgraded,
             CallError::Invalid(why) => unreachable!("scripts are short and can be decoded: {why}"),
             _ => Self::Timeout,
@@ -60,13 +61,14 @@ impl From<CallError> for Failure {
 }
 
 impl<L: ScriptLog> Member<L> {
-    /// The member that `log` runs, with the clock of its machine.
+    /// Creates a member on top of `log`. `clock` must be the clock of the log's state machine.
     pub fn new(log: L, clock: Clock, quota_bytes: u64, backup: PathBuf) -> Self {
         let backup = Arc::new(Mutex::new(backup.into()));
         Self { log, clock, quota_bytes, backup }
     }
 
-    /// Performs requests together; nothing if a watched key has changed.
+    /// Executes `requests` atomically, and returns their replies. Returns `None`, and executes
+    /// nothing, if a key in `watches` has changed.
     ///
     /// # Errors
     /// If the log gives no result.
@@ -82,12 +84,13 @@ impl<L: ScriptLog> Member<L> {
         if script.only_reads() {
             return Ok(self.log.read(move |machine| machine.read(&script)).await?);
         }
+        // The table has no clock report yet, so the script that sets a TTL first needs a time base.
         if self.clock.count().is_none() && script.has_lifetime() {
             if self.needs_timestamps().await? {
                 script.time = timestamps::for_lifetime(&self.clock);
             } else {
-                self.report().await.map_err(|error| match error {
-                    // Only the report was sent, and not the script that waits for it.
+                self.propose_clock_report().await.map_err(|error| match error {
+                    // Only the report was sent, so the client's script is known to have no effect.
                     CallError::Unknown => CallError::NotSent,
                     error => error,
                 })?;
@@ -96,15 +99,17 @@ impl<L: ScriptLog> Member<L> {
         Ok(self.log.propose(script).await?)
     }
 
-    /// Whether an earlier version has written to the table, and a member may still run it.
+    /// Returns whether the table's time must still be advanced by timestamps: an earlier version
+    /// has written to the table, and some member may still run that version.
     async fn needs_timestamps(&self) -> Result<bool, CallError> {
         Ok(self.clock.count().is_none()
             && self.log.read(Machine::has_timestamps).await?
             && self.log.status().command_version < REPORTS_VERSION)
     }
 
-    /// Reports the count of this member. A table's first report only makes the members count.
-    async fn report(&self) -> Result<(), CallError> {
+    /// Proposes a report with this member's clock count. A table's first report only starts the
+    /// members' clocks.
+    async fn propose_clock_report(&self) -> Result<(), CallError> {
         let status = self.log.status();
         let voters = status.members.into_iter().filter(|member| member.votes);
         let voters = voters.map(|member| member.name).collect();
@@ -112,30 +117,30 @@ impl<L: ScriptLog> Member<L> {
         self.log.propose(Script { report: Some(report), ..Script::default() }).await.map(drop)
     }
 
-    /// Proposes a script that advances the time, and removes keys that have expired.
-    async fn tick(&self) -> Result<(), CallError> {
+    /// Proposes a script that advances the table's time and removes expired keys.
+    async fn advance_time(&self) -> Result<(), CallError> {
         if !self.needs_timestamps().await? {
-            return self.report().await;
+            return self.propose_clock_report().await;
         }
         let script = Script { time: self.clock.timestamp(), ..Script::default() };
         self.log.propose(script).await.map(drop)
     }
 
-    /// Advances the time whenever a key has a lifetime. It never returns.
+    /// Advances the table's time periodically while any key has a TTL. Never returns.
     pub async fn keep_time(self) {
         let mut ticks = interval(REPORT_INTERVAL);
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
         loop {
             ticks.tick().await;
             if self.clock.has_expiries()
-                && let Err(error) = self.tick().await
+                && let Err(error) = self.advance_time().await
             {
                 debug!("lifetimes wait for the next report: {error}");
             }
         }
     }
 
-    /// Watches keys from now on.
+    /// Returns a `Watch` for each of `keys`, which detects changes from now on.
     ///
     /// # Errors
     /// If the log gives no result.

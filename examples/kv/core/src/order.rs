@@ -1,20 +1,20 @@
-//! The requests of a connection to the part that has the data, and their answers.
+//! Orders: the batches of requests that a connection sends to the back end, and their replies.
 
 use tokio::sync::oneshot;
 
 use crate::budget::Share;
 use crate::resp::Version;
 
-/// How many orders of connections are taken at a time.
+/// How many orders the back end takes from its queue at a time.
 pub const ORDERS_MAX: usize = 64;
 
 /// How many bytes the replies to one order may have.
 pub const REPLIES_BYTES_MAX: usize = 64 << 20;
 
-/// The request of one connection.
+/// A batch of requests from one connection.
 pub struct Order {
-    /// Requests in the form of [`put_request`](crate::resp::put_request), with commands on the
-    /// data. They have as many bytes as one request may have, at most.
+    /// Data commands, encoded by [`put_request`](crate::resp::put_request). Together they are no
+    /// longer than the limit for a single request.
     pub requests: Vec<u8>,
     /// The version of the protocol in which the replies are written.
     pub version: Version,
@@ -22,9 +22,9 @@ pub struct Order {
     pub answer: Answer,
 }
 
-/// The way back to a connection that waits.
+/// The reply channel to a waiting connection.
 pub struct Answer {
-    /// It is closed when the connection has given up.
+    /// The channel for the result. It is closed when the connection has given up.
     pub sender: oneshot::Sender<Result<Replies, Failure>>,
     /// The memory for the replies.
     pub share: Share,
@@ -37,7 +37,7 @@ impl Answer {
         drop(self.sender.send(Ok(Replies::new(bytes, self.share))));
     }
 
-    /// Says why there are none.
+    /// Sends `failure` to the connection instead of replies.
     pub fn fail(self, failure: Failure) {
         // The client may be gone.
         drop(self.sender.send(Err(failure)));
@@ -48,49 +48,54 @@ impl Answer {
 pub struct Replies {
     /// One reply for each request.
     pub bytes: Vec<u8>,
+    /// Whether all writes were refused, because one would add to data that have reached the quota.
+    pub is_over_quota: bool,
     _share: Share,
 }
 
 impl Replies {
-    /// Replies whose memory a share covers.
+    /// Wraps the reply `bytes` together with the `share` of the memory budget that covers them.
     pub fn new(bytes: Vec<u8>, share: Share) -> Self {
-        Self { bytes, _share: share }
+        Self { bytes, is_over_quota: false, _share: share }
     }
 }
 
-/// Why an order has no replies. The text is the error for each of its commands: after `UNKNOWN` the
-/// command may take effect, and after `UNAVAILABLE` or `BUSY` it never does.
+/// The reason why an order has no replies. Its message is the error for each command of the order:
+/// after `UNKNOWN` the command may take effect, and after `UNAVAILABLE` or `BUSY` it never does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Failure {
-    /// The time limit is over.
+    /// The time limit has passed.
     #[error("UNKNOWN no quorum has answered in time; the outcome of the command is unknown")]
     Timeout,
-    /// The replica has dropped out while the order was on its way.
+    /// The replica dropped out of its cluster while the order was in flight.
     #[error(
         "UNKNOWN this server has dropped out of its cluster; the outcome of the command is unknown"
     )]
     Abandoned,
-    /// The replica is left behind.
+    /// The replica lags so far that the other servers have discarded the messages that it needs.
     #[error("UNAVAILABLE this server is left behind and performs no commands; use another one")]
     LeftBehind,
     /// The node has lost its data folder, or has an old copy.
     #[error("UNAVAILABLE this server has lost its state and performs no commands; use another one")]
     LostState,
-    /// The member of a log has not sent the command.
+    /// The Raft member has reached no quorum, and has not sent the command.
     #[error("UNAVAILABLE this server reaches no quorum; the command is not performed")]
     NoQuorum,
-    /// The server is removed from its cluster, has lost its data, or stops.
+    /// The member has begun to stop.
+    #[error("UNAVAILABLE this server is stopping; the command is not performed")]
+    Stopping,
+    /// The server is removed from its cluster, or has lost its data.
     #[error("UNAVAILABLE this server is no longer a member of its cluster; use another one")]
     NoMember,
-    /// The members have not agreed on the version of commands that lifetimes need.
+    /// The members have not agreed on the command version that TTLs need.
     #[error(
         "UNAVAILABLE the first lifetime needs all servers; start, upgrade or remove the others"
     )]
     NotUpgraded,
-    /// The member has too many open calls.
+    /// The member has too many pending calls.
     #[error("BUSY this server has too many open commands; the command is not performed")]
     Busy,
-    /// The replies have come, but do not fit the budget.
+    /// The replies have arrived, but do not fit the memory budget.
     #[error("OOM the command is performed, but the server has no memory for the reply")]
     NoMemory,
 }

@@ -1,11 +1,11 @@
 //! RESP, the protocol of Redis: requests from clients and replies to them.
 //!
 //! A request is an array of strings, `*2\r\n$3\r\nGET\r\n$1\r\na\r\n`, or a [line](read_line) of
-//! words for people at a terminal, `GET a`. Strings are any bytes. Replies are those of version 2
-//! of the protocol, which every client speaks, or of version 3 if a client asks for it.
+//! words typed at a terminal, `GET a`. Strings may contain any bytes. Replies use version 2 of the
+//! protocol, which every client speaks, or version 3 if a client asks for it.
 //!
-//! Input is bounded before memory is reserved for it. Any input is a request, the beginning of one,
-//! or an error that the client is told.
+//! Lengths are checked before memory is reserved. Every input is a request, a prefix of a request,
+//! or an error that is reported to the client.
 
 mod line;
 #[cfg(test)]
@@ -16,20 +16,20 @@ pub use line::read_line;
 /// How many bytes a request may have.
 pub const REQUEST_BYTES_MAX: usize = 128 << 10;
 
-/// How many bytes a request may have that is a line.
+/// The maximum length of an inline request, which is a line of words.
 pub const LINE_BYTES_MAX: usize = 64 << 10;
 
-/// How many strings a request may have. Replicas also read scripts with this limit, so servers
-/// with different limits would get different data.
+/// How many strings a request may have. Replicas also parse scripts with this limit, so servers
+/// with different limits would diverge.
 pub const ARGUMENTS_MAX: usize = 4096;
 
-/// How many bytes a number with its line end may have.
+/// The maximum length of a line that holds a number, including its line end.
 const NUMBER_BYTES_MAX: usize = 16;
 
-/// Why bytes are no request.
+/// The reason why the input is not a valid request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Malformed {
-    /// The number of strings is no number.
+    /// The count of strings is not a number.
     #[error("invalid multibulk length")]
     ArgumentCount,
     /// There are too many strings.
@@ -38,31 +38,31 @@ pub enum Malformed {
     /// A string does not begin with `$`.
     #[error("expected '$'")]
     NoString,
-    /// The length of a string is no number, or the string is too long.
+    /// The length of a string is no number.
     #[error("invalid bulk length")]
     Length,
-    /// There is more in a string than its length says.
+    /// A string is longer than its declared length.
     #[error("expected a line end behind a string")]
     NoEnd,
-    /// A quote does not end, or has more of the word behind it.
+    /// A quote is not closed, or the word continues after the closing quote.
     #[error("unbalanced quotes in request")]
     Quotes,
     /// The request is too long.
-    #[error("too big request")]
+    #[error("too big request: a command has at most {} KiB", REQUEST_BYTES_MAX >> 10)]
     TooLong,
 }
 
-/// A request and how many bytes it has.
+/// The strings of a request, and its encoded length in bytes.
 pub type Request<'a> = (Vec<&'a [u8]>, usize);
 
-/// The first byte of a request that is an array; any other begins a line.
+/// The first byte of a request that is an array. Any other byte begins an inline request.
 pub const ARRAY: u8 = b'*';
 
-/// Reads the array of strings at the beginning of `bytes`; nothing if its end is still to come. An
-/// empty request, which clients may send, has no strings.
+/// Parses the array of strings at the beginning of `bytes`. Returns `None` if the array is
+/// incomplete. An empty request, which clients may send, has no strings.
 ///
 /// # Errors
-/// If these bytes are the beginning of no array.
+/// If `bytes` is not the beginning of a valid array.
 pub fn read(bytes: &[u8]) -> Result<Option<Request<'_>>, Malformed> {
     match read_array(bytes)? {
         Some((_, length)) if length > REQUEST_BYTES_MAX => Err(Malformed::TooLong),
@@ -71,8 +71,8 @@ pub fn read(bytes: &[u8]) -> Result<Option<Request<'_>>, Malformed> {
     }
 }
 
-/// The strings of each request in some bytes, and how many bytes the request has. It ends early at
-/// bytes that are no request, which no server of this cluster sends.
+/// Iterates over the requests in `rest`, yielding the strings and the length of each. Stops early
+/// at malformed bytes, which no server of this cluster sends.
 pub fn requests(mut rest: &[u8]) -> impl Iterator<Item = Request<'_>> {
     std::iter::from_fn(move || {
         let (arguments, length) = read(rest).ok()??;
@@ -81,19 +81,21 @@ pub fn requests(mut rest: &[u8]) -> impl Iterator<Item = Request<'_>> {
     })
 }
 
+/// Parses the array of strings at the beginning of `bytes`, without a limit on its total length.
+/// Returns `None` if the array is incomplete.
 fn read_array(bytes: &[u8]) -> Result<Option<Request<'_>>, Malformed> {
     if bytes.first().is_some_and(|first| *first != ARRAY) {
         return Err(Malformed::ArgumentCount);
     }
-    let Some((count, mut rest)) = number(bytes, Malformed::ArgumentCount)? else {
+    let Some((count, mut rest)) = read_number_line(bytes, Malformed::ArgumentCount)? else {
         return Ok(None);
     };
-    // Redis takes a count below zero for none.
+    // Redis treats a negative count as zero.
     let count = usize::try_from(count).unwrap_or(0);
     if count > ARGUMENTS_MAX {
         return Err(Malformed::TooMany);
     }
-    // Only strings that have come take memory.
+    // Do not reserve `count` entries, so that only strings that have arrived take memory.
     let mut arguments = Vec::new();
     for _ in 0..count {
         match rest.first() {
@@ -101,10 +103,12 @@ fn read_array(bytes: &[u8]) -> Result<Option<Request<'_>>, Malformed> {
             Some(b'$') => {}
             Some(_) => return Err(Malformed::NoString),
         }
-        let Some((length, behind)) = number(rest, Malformed::Length)? else { return Ok(None) };
+        let Some((length, behind)) = read_number_line(rest, Malformed::Length)? else {
+            return Ok(None);
+        };
         let length = usize::try_from(length).map_err(|_| Malformed::Length)?;
         if length > REQUEST_BYTES_MAX {
-            return Err(Malformed::Length);
+            return Err(Malformed::TooLong);
         }
         let Some((argument, behind)) = behind.split_at_checked(length) else { return Ok(None) };
         let Some((end, behind)) = behind.split_at_checked(2) else { return Ok(None) };
@@ -117,8 +121,9 @@ fn read_array(bytes: &[u8]) -> Result<Option<Request<'_>>, Malformed> {
     Ok(Some((arguments, bytes.len() - rest.len())))
 }
 
-/// The number behind the first byte, and what is behind its line end.
-fn number(bytes: &[u8], wrong: Malformed) -> Result<Option<(i64, &[u8])>, Malformed> {
+/// Parses a line such as `*2\r\n`, and returns its number and the bytes after the line. Returns
+/// `None` if the line is incomplete, and the error `wrong` if it is malformed.
+fn read_number_line(bytes: &[u8], wrong: Malformed) -> Result<Option<(i64, &[u8])>, Malformed> {
     let head = bytes.get(..NUMBER_BYTES_MAX).unwrap_or(bytes);
     let Some(end) = head.iter().position(|byte| *byte == b'\n') else {
         return if head.len() < NUMBER_BYTES_MAX { Ok(None) } else { Err(wrong) };
@@ -128,18 +133,20 @@ fn number(bytes: &[u8], wrong: Malformed) -> Result<Option<(i64, &[u8])>, Malfor
     Ok(Some((number, bytes.get(end + 1..).unwrap_or_default())))
 }
 
-/// The integer that is written so, in the only way in which it is.
+/// Parses `text` as an integer in canonical decimal form. For example, `-5` is accepted, but `+5`
+/// and `05` are not.
 pub fn integer(text: &[u8]) -> Option<i64> {
     let number: i64 = std::str::from_utf8(text).ok()?.parse().ok()?;
     (number.to_string().as_bytes() == text).then_some(number)
 }
 
-/// Appends the beginning of an array, behind which its elements are to follow.
+/// Appends the header of an array with `length` elements, such as `*2\r\n`. The elements must
+/// follow.
 pub fn put_array(length: usize, out: &mut Vec<u8>) {
     put_line(ARRAY, length, out);
 }
 
-/// Appends a request.
+/// Appends `arguments` as a request, which is an array of strings.
 pub fn put_request(arguments: &[&[u8]], out: &mut Vec<u8>) {
     put_array(arguments.len(), out);
     for argument in arguments {
@@ -150,19 +157,19 @@ pub fn put_request(arguments: &[&[u8]], out: &mut Vec<u8>) {
 /// A version of the protocol, which decides what replies look like.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Version {
-    /// The one that a connection begins with.
+    /// RESP2, with which every connection begins.
     #[default]
     Two,
-    /// The one that has maps and a value for nothing.
+    /// RESP3, which adds maps and a null value.
     Three,
 }
 
 /// A reply to a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply<'a> {
-    /// One of the words that say that something is done.
+    /// A status word such as `OK` or `PONG`.
     Done(&'static str),
-    /// A mistake: a word that tells its kind, and a sentence.
+    /// An error: a word for its kind, followed by a message.
     Error(String),
     /// An integer.
     Integer(i64),
@@ -170,7 +177,7 @@ pub enum Reply<'a> {
     String(Option<&'a [u8]>),
     /// A string that the server has composed.
     Text(String),
-    /// The absence of an array: a transaction was not performed.
+    /// The null array, which means that a transaction was not executed.
     Aborted,
     /// Several replies.
     Array(Vec<Reply<'a>>),
@@ -179,7 +186,7 @@ pub enum Reply<'a> {
 }
 
 impl Reply<'_> {
-    /// How many bytes its strings have together.
+    /// Returns the total length of the strings in the reply.
     pub fn string_bytes(&self) -> usize {
         match self {
             Self::Done(_) | Self::Error(_) | Self::Integer(_) | Self::Aborted => 0,
@@ -190,11 +197,11 @@ impl Reply<'_> {
         }
     }
 
-    /// Appends the reply.
+    /// Appends the reply to `out`, encoded for the protocol `version`.
     pub fn write(&self, version: Version, out: &mut Vec<u8>) {
         match self {
             Self::Done(word) => put_line(b'+', word, out),
-            // A line end within would be taken for that of the reply.
+            // A line break in the text would end the reply early.
             Self::Error(text) => put_line(b'-', text.replace(['\r', '\n'], " "), out),
             Self::Integer(number) => put_line(b':', number, out),
             Self::String(None) => out.extend(match version {
@@ -207,7 +214,9 @@ impl Reply<'_> {
             Self::Aborted => Self::String(None).write(version, out),
             Self::Array(replies) => {
                 put_array(replies.len(), out);
-                replies.iter().for_each(|reply| reply.write(version, out));
+                for reply in replies {
+                    reply.write(version, out);
+                }
             }
             Self::Map(entries) => {
                 match version {

@@ -1,7 +1,7 @@
 //! The keys and their values, and the commands on them.
 //!
-//! Every replica performs the same commands in the same order, so nothing here may depend on
-//! anything else: no clock, no chance.
+//! Every replica executes the same commands in the same order, so this module must be
+//! deterministic: it uses no clock and no randomness.
 
 #[cfg(test)]
 mod tests;
@@ -21,36 +21,36 @@ const NAMES: [&[u8]; 11] = [
 /// The error for a read whose reply does not fit.
 const TOO_LARGE: &str = "OOM the reply is too large for the memory that is left; read less at once";
 
-/// A command on the data.
+/// A command that reads or writes keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command<'a> {
-    /// The value of a key.
+    /// Returns the value of a key.
     Get(&'a [u8]),
-    /// Gives a key a value.
+    /// Sets the value of a key.
     Set(&'a [u8], &'a [u8]),
-    /// Gives keys values: each key is followed by its value.
+    /// Sets several keys. Each key in the list is followed by its value.
     MSet(&'a [&'a [u8]]),
-    /// Adds one to the integer that a key has.
+    /// Adds one to the integer value of a key.
     Incr(&'a [u8]),
-    /// Subtracts one.
+    /// Subtracts one from the integer value of a key.
     Decr(&'a [u8]),
-    /// Adds an integer.
+    /// Adds an integer to the value of a key.
     IncrBy(&'a [u8], &'a [u8]),
-    /// Subtracts an integer.
+    /// Subtracts an integer from the value of a key.
     DecrBy(&'a [u8], &'a [u8]),
-    /// Removes keys; how many there were.
+    /// Removes keys, and returns how many existed.
     Del(&'a [&'a [u8]]),
-    /// How many of the keys there are.
+    /// Returns how many of the keys exist.
     Exists(&'a [&'a [u8]]),
-    /// The values of keys.
+    /// Returns the values of several keys.
     MGet(&'a [&'a [u8]]),
 }
 
 impl<'a> Command<'a> {
-    /// The command that a request asks for; nothing if it asks for none on the data.
+    /// Parses `request` as a data command. Returns `None` if it is a different kind of command.
     ///
     /// # Errors
-    /// The mistake in its arguments.
+    /// The error message for the client, if the arguments are wrong.
     pub fn read(request: &'a [&'a [u8]]) -> Result<Option<Self>, String> {
         let Some((name, arguments)) = request.split_first() else { return Ok(None) };
         let lower = name.to_ascii_lowercase();
@@ -72,7 +72,7 @@ impl<'a> Command<'a> {
         Ok(Some(command))
     }
 
-    /// Whether it leaves the data as they are.
+    /// Returns whether the command leaves the data unchanged.
     pub fn only_reads(&self) -> bool {
         matches!(self, Self::Get(_) | Self::Exists(_) | Self::MGet(_))
     }
@@ -84,24 +84,25 @@ pub fn wrong_number(name: &[u8]) -> String {
     format!("ERR wrong number of arguments for '{name}' command")
 }
 
-/// Keys with their values, in whatever form.
+/// A map from keys to values, on which commands run.
 pub trait Keys {
     /// The value of a key.
     fn value(&self, key: &[u8]) -> Option<&[u8]>;
 
-    /// Gives a key a value.
+    /// Sets `key` to `value`.
     fn set(&mut self, key: &[u8], value: &[u8]);
 
-    /// Gives a key a value that is computed from its old one, so an expiry stays.
+    /// Sets `key` to a `value` that was computed from its old value. Unlike `set`, this keeps a
+    /// TTL.
     fn update(&mut self, key: &[u8], value: &[u8]) {
         self.set(key, value);
     }
 
-    /// Removes a key; whether it was there.
+    /// Removes `key`, and returns whether it existed.
     fn forget(&mut self, key: &[u8]) -> bool;
 }
 
-/// Changed in place, and without copies.
+/// The default key-value map, which is updated in place and never copied.
 type Table = BTreeMap<Vec<u8>, Vec<u8>>;
 
 impl Keys for Table {
@@ -123,7 +124,7 @@ impl Keys for Table {
 pub struct Store<K = Table>(K);
 
 impl Store {
-    /// Its keys with their values.
+    /// Iterates over the keys with their values.
     pub fn entries(&self) -> impl Iterator<Item = (&[u8], &[u8])> {
         self.0.iter().map(|(key, value)| (&key[..], &value[..]))
     }
@@ -137,10 +138,10 @@ impl Store {
         }
     }
 
-    /// Reads them.
+    /// Reads a store that `encode` has written.
     ///
     /// # Errors
-    /// If there is something else.
+    /// If `input` does not contain an encoded store.
     pub fn decode(input: &mut Reader<'_>) -> Result<Self, WireError> {
         let mut data = BTreeMap::new();
         for _ in 0..input.take_len()? {
@@ -155,17 +156,18 @@ impl Store {
 }
 
 impl<K: Keys> Store<K> {
-    /// A store of those keys.
+    /// Creates a store that holds the map `keys`.
     pub fn of(keys: K) -> Self {
         Self(keys)
     }
 
-    /// Its keys.
+    /// Returns the store's key-value map.
     pub fn into_keys(self) -> K {
         self.0
     }
 
-    /// Performs the commands among some requests, for which no client waits.
+    /// Executes the data commands in `requests` and discards the replies, for when no client is
+    /// waiting.
     pub fn apply(&mut self, requests: &[u8]) {
         for (request, _) in resp::requests(requests) {
             if let Ok(Some(command)) = Command::read(&request) {
@@ -174,9 +176,9 @@ impl<K: Keys> Store<K> {
         }
     }
 
-    /// Performs the commands among some requests, and returns the replies. `fits` says whether the
-    /// replies may grow to so many bytes. If not, a read gets an error in place of its values;
-    /// other replies are short.
+    /// Executes the data commands in `requests`, and returns the encoded replies. `fits` reports
+    /// whether the replies may grow to a given number of bytes. If not, a read receives an error
+    /// instead of its values; other replies are short.
     pub fn answer(
         &mut self,
         requests: &[u8],
@@ -197,7 +199,8 @@ impl<K: Keys> Store<K> {
     }
 }
 
-/// Appends a reply, or an error in its place if `fits` does not let `out` grow by its strings.
+/// Appends `reply` to `out`. If `fits` rejects the length that `out` would reach with the reply's
+/// strings, appends an error instead.
 pub fn write_if_it_fits(
     reply: &Reply<'_>,
     version: Version,
@@ -211,7 +214,7 @@ pub fn write_if_it_fits(
 }
 
 impl Command<'_> {
-    /// Performs the command.
+    /// Executes the command on `data`, and returns its reply.
     pub fn perform(self, data: &mut impl Keys) -> Reply<'_> {
         match self {
             Self::Get(key) => Reply::String(data.value(key)),
@@ -227,12 +230,12 @@ impl Command<'_> {
                 }
                 Reply::Done("OK")
             }
-            Self::Incr(key) => add(data, key, Some(1)),
-            Self::Decr(key) => add(data, key, Some(-1)),
-            Self::IncrBy(key, amount) => add(data, key, integer(amount)),
+            Self::Incr(key) => increment_key(data, key, Some(1)),
+            Self::Decr(key) => increment_key(data, key, Some(-1)),
+            Self::IncrBy(key, amount) => increment_key(data, key, integer(amount)),
             Self::DecrBy(key, amount) => match integer(amount) {
                 Some(i64::MIN) => Reply::Error("ERR decrement would overflow".to_owned()),
-                amount => add(data, key, amount.map(|amount| -amount)),
+                amount => increment_key(data, key, amount.map(|amount| -amount)),
             },
             Self::Del(keys) => {
                 let removed = keys.iter().filter(|key| data.forget(key)).count();
@@ -249,8 +252,9 @@ impl Command<'_> {
     }
 }
 
-/// Adds an integer, or says that there is none, to that of a key.
-fn add(data: &mut impl Keys, key: &[u8], amount: Option<i64>) -> Reply<'static> {
+/// Adds `amount` to the integer value of `key`, and returns the sum as a reply. Replies with an
+/// error if `amount` is `None`, the value is not an integer, or the sum overflows.
+fn increment_key(data: &mut impl Keys, key: &[u8], amount: Option<i64>) -> Reply<'static> {
     let value = data.value(key).map_or(Some(0), integer);
     let Some((value, amount)) = value.zip(amount) else {
         return Reply::Error("ERR value is not an integer or out of range".to_owned());

@@ -1,11 +1,11 @@
 //! The broadcasts of a replica: their numbers, and the connections that wait for them.
 //!
-//! A replica that is started again does not know which of its last broadcasts are on their way. It
-//! broadcasts something empty under their numbers, so that each number is delivered once.
+//! A restarted replica does not know which of its last broadcasts are still in flight. It
+//! broadcasts an empty script under each of their numbers, so that each number is delivered once.
 //!
-//! After a start from an old copy of the data folder, later numbers may be used already, too. So
-//! each broadcast begins with a nonce of the run, and answers connections only if it is delivered
-//! with that nonce.
+//! After a start from an old copy of the data folder, later numbers may also be in use already. So
+//! each broadcast begins with a nonce of the current run, and its connections are answered only if
+//! it is delivered with that nonce.
 
 #[cfg(test)]
 mod tests;
@@ -19,19 +19,19 @@ use tokio::time::Instant;
 
 use crate::script::Script;
 
-/// How many bytes of a replica's broadcasts may be on their way. All that waits at all replicas is
-/// proposed in one message, which has to fit a frame.
+/// How many bytes of a replica's broadcasts may be in flight. The pending broadcasts of all
+/// replicas are proposed in one message, which has to fit a frame.
 const FLIGHT_BYTES_MAX: usize = REQUEST_BYTES_MAX;
 
-/// How many of a replica's broadcasts may be on their way.
+/// How many of a replica's broadcasts may be in flight.
 const FLIGHTS_MAX: usize = 64;
 
-/// After what time a broadcast is repeated that is not delivered.
+/// The time after which an undelivered broadcast is sent again.
 const REPEAT_AFTER: Duration = Duration::from_millis(250);
 
 /// A connection that waits for replies to a part of a broadcast.
 pub struct Waiter {
-    /// Where its requests are in the script.
+    /// The byte range of the connection's requests in the script.
     pub requests: std::ops::Range<usize>,
     /// The version of the protocol in which the replies are written.
     pub version: Version,
@@ -44,28 +44,28 @@ struct Flight {
     script: Script,
     /// The connections that wait for the replies, in the order of the requests.
     waiting: Vec<Waiter>,
-    /// When it is sent next.
+    /// When the broadcast is next sent.
     due: Instant,
 }
 
-/// Which broadcasts of a replica are delivered: all up to a number, and some behind it.
+/// The numbers of a replica's delivered broadcasts: all up to `before`, and some after it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Delivered {
     /// The last number before the first gap.
     pub before: i64,
-    /// The numbers behind that gap.
+    /// The delivered numbers after the first gap.
     pub behind: BTreeSet<i64>,
 }
 
 impl Delivered {
-    fn add(&mut self, number: i64) {
+    fn insert(&mut self, number: i64) {
         self.behind.insert(number);
         while self.behind.remove(&(self.before + 1)) {
             self.before += 1;
         }
     }
 
-    fn has(&self, number: i64) -> bool {
+    fn contains(&self, number: i64) -> bool {
         number <= self.before || self.behind.contains(&number)
     }
 
@@ -76,41 +76,43 @@ impl Delivered {
 
 /// The broadcasts of one run of a replica.
 pub struct Broadcasts {
-    /// A request that is no command, so that every version of the server skips it.
+    /// A request that is unique to this run. It is not a command, so every version of the server
+    /// skips it.
     nonce: Vec<u8>,
     delivered: Delivered,
-    /// The greatest number that this run has used.
+    /// The highest number that this run has used.
     last: i64,
-    /// Those that are on their way, by number.
+    /// The broadcasts in flight, by number.
     flights: BTreeMap<i64, Flight>,
 }
 
 impl Broadcasts {
-    /// The broadcasts of a run, which has a random number.
+    /// Creates the state for a new run. `run` is a random number for the nonce, and `delivered` has
+    /// the numbers from earlier runs.
     pub fn new(run: u64, delivered: Delivered) -> Self {
         let mut nonce = Vec::new();
         put_request(&[format!("#{run:x}").as_bytes()], &mut nonce);
         Self { nonce, last: delivered.before, delivered, flights: BTreeMap::new() }
     }
 
-    /// Those that are delivered, in all runs.
+    /// Returns the numbers that have been delivered, in this run or an earlier run.
     pub fn delivered(&self) -> &Delivered {
         &self.delivered
     }
 
-    /// Fills the numbers of broadcasts that may be on their way since an earlier run: not more than
-    /// there may be at once.
-    pub fn resume(&mut self) {
+    /// Queues an empty broadcast for each number that an earlier run may have left in flight, which
+    /// are at most `FLIGHTS_MAX` numbers.
+    pub fn fill_earlier_numbers(&mut self) {
         let end = self.delivered.count() + FLIGHTS_MAX as i64;
         self.last = self.delivered.before;
         while self.next_number() <= end {
-            self.launch(Script::new(&[]), Vec::new());
+            self.start_broadcast(Script::new(&[]), Vec::new());
         }
     }
 
-    /// Makes one broadcast of the first orders of a queue, as far as there is room. Drops orders
-    /// whose connections have given up.
-    pub fn take(&mut self, queue: &mut VecDeque<Order>) {
+    /// Combines the first orders in `queue` into one broadcast, as far as the in-flight limits
+    /// allow. Drops orders whose connections have given up.
+    pub fn take_orders(&mut self, queue: &mut VecDeque<Order>) {
         queue.retain(|order| !order.answer.sender.is_closed());
         if queue.is_empty() || self.flights.len() >= FLIGHTS_MAX {
             return;
@@ -127,22 +129,27 @@ impl Broadcasts {
             waiting.push(Waiter { requests: begin..script.len(), version, answer });
         }
         if !waiting.is_empty() {
-            self.launch(Script::new(&script), waiting);
+            self.start_broadcast(Script::new(&script), waiting);
         }
     }
 
+    /// Returns the next broadcast number that is neither used by this run nor delivered.
     fn next_number(&self) -> i64 {
         let first = self.last.max(self.delivered.before) + 1;
-        (first..).find(|number| !self.delivered.has(*number)).expect("few numbers are delivered")
+        (first..)
+            .find(|number| !self.delivered.contains(*number))
+            .expect("few numbers are delivered")
     }
 
-    fn launch(&mut self, script: Script, waiting: Vec<Waiter>) {
+    /// Assigns the next number to `script`, and schedules it to be sent at once.
+    fn start_broadcast(&mut self, script: Script, waiting: Vec<Waiter>) {
         self.last = self.next_number();
         self.flights.insert(self.last, Flight { script, waiting, due: Instant::now() });
     }
 
-    /// The broadcasts that have to be sent now, for the first time or again, with their numbers.
-    pub fn due(&mut self) -> Vec<(i64, Script)> {
+    /// Returns the broadcasts that must be sent or resent now, with their numbers, and schedules
+    /// their next retransmission.
+    pub fn take_due(&mut self) -> Vec<(i64, Script)> {
         let now = Instant::now();
         let due = self.flights.iter_mut().filter(|(_, flight)| flight.due <= now);
         let postpone = |(number, flight): (&i64, &mut Flight)| {
@@ -152,29 +159,31 @@ impl Broadcasts {
         due.map(postpone).collect()
     }
 
-    /// When the next one has to be sent.
+    /// Returns the time at which the next broadcast must be sent or resent.
     pub fn next_due(&self) -> Option<Instant> {
         self.flights.values().map(|flight| flight.due).min()
     }
 
-    /// Notes that a script is delivered under a number of this replica, and returns the connections
-    /// that wait for it.
-    pub fn deliver(&mut self, number: i64, script: &Script) -> Vec<Waiter> {
-        self.delivered.add(number);
+    /// Records that `script` was delivered under this replica's `number`, and returns the
+    /// connections that wait for it.
+    pub fn mark_delivered(&mut self, number: i64, script: &Script) -> Vec<Waiter> {
+        self.delivered.insert(number);
         match self.flights.remove(&number) {
             Some(flight) if flight.script == *script => return flight.waiting,
-            // An earlier run has used the number, so this script is never delivered under it.
+            // An earlier run has used this number, so the pending script needs a new number.
             Some(flight) if !flight.waiting.is_empty() => {
-                self.launch(flight.script, flight.waiting)
+                self.start_broadcast(flight.script, flight.waiting)
             }
             _ => {}
         }
         Vec::new()
     }
 
-    /// Tells all connections that wait why they get no replies.
-    pub fn fail(&mut self, failure: Failure) {
+    /// Sends `failure` to all waiting connections.
+    pub fn fail_waiters(&mut self, failure: Failure) {
         let waiting = self.flights.values_mut().flat_map(|flight| flight.waiting.drain(..));
-        waiting.for_each(|waiter| waiter.answer.fail(failure));
+        for waiter in waiting {
+            waiter.answer.fail(failure);
+        }
     }
 }

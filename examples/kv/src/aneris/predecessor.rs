@@ -1,21 +1,21 @@
-//! The versions of Aneris that this program takes over from: those of earlier releases, and the one
-//! that it was built with, if any.
+//! The earlier versions of Aneris whose state this program can take over: the released versions,
+//! and an optional version that is chosen at build time.
 
 use evc_net::{Config, Predecessor};
 use evc_runtime::{Fixed, Function};
 
-use crate::aneris::service::with_limit;
+use crate::aneris::service::with_default_limit;
 use crate::script::Script;
 
-/// The version that `build.rs` has compiled into a folder, with the parameters of a configuration
-/// or of a data folder.
+/// Creates a `Predecessor` from the module that `build.rs` has generated in `$folder`. Its
+/// parameters come from a configuration or from a data folder.
 macro_rules! version {
     ($name:literal, $folder:literal, $config:expr) => {{
         mod old {
             include!(concat!(env!("OUT_DIR"), "/", $folder, "/aneris.rs"));
         }
         Predecessor::new($name, $config.clone(), |config, at| {
-            let values = with_limit(config).values(old::Params::<Script>::NAMES);
+            let values = with_default_limit(config).values(old::Params::<Script>::NAMES);
             let params = old::Params::from_values(&values.map_err(|error| error.to_string())?)?;
             let params = Fixed::new(old::Params { opeq: Function::equality(), ..params });
             let process = old::at(&params, at).map_err(|fault| fault.to_string())?;
@@ -24,7 +24,7 @@ macro_rules! version {
     }};
 }
 
-/// All these versions.
+/// Returns all earlier versions of Aneris whose state this program can take over.
 pub fn of(config: &Config) -> Predecessor {
     let released = version!("kv 0.1.0", "0.1.0", config).released();
     #[cfg(takes_over)]

@@ -1,11 +1,11 @@
-//! A replica of the store: performs what aneris delivers, and answers the clients of its own.
+//! A replica of the store: it executes what Aneris delivers, and answers its own clients.
 //!
-//! It is the client of the aneris replica beside it. It broadcasts the commands of its own clients,
-//! reads too, to all replicas. When one is delivered, the store has performed all earlier commands,
-//! and gives the answer. So all clients of all replicas see one store that does one command after
-//! the other.
+//! It is the client of the Aneris node in the same process. It broadcasts the commands of its own
+//! clients, including reads, to all replicas. When a command is delivered, the store has executed
+//! all earlier commands, and computes the reply. So all clients of all replicas see one store that
+//! executes commands one at a time.
 //!
-//! With a data folder, the store is kept with the state of the aneris replica.
+//! With a data folder, the store is saved together with the state of the Aneris node.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -34,7 +34,7 @@ const SEGMENTS: usize = 8;
 /// The memory that a message takes in the history apart from its commands, roughly.
 const MESSAGE_BYTES: usize = 64;
 
-/// Why a replica must not go on.
+/// The error for a gap in the delivered messages, after which a replica must stop.
 #[derive(Debug, thiserror::Error)]
 #[error("{at}: message {number} is delivered, but {last} was the last one")]
 pub struct Gap {
@@ -43,7 +43,7 @@ pub struct Gap {
     last: i64,
 }
 
-/// Why a replica cannot go on with its state from the data folder.
+/// The error for a state in the data folder that a replica cannot decode.
 #[derive(Debug, thiserror::Error)]
 #[error("{at}: the stored data cannot be read: {error}")]
 pub struct Damaged {
@@ -60,7 +60,7 @@ struct Kept {
 }
 
 impl Kept {
-    fn read(bytes: &[u8]) -> Result<Self, WireError> {
+    fn decode(bytes: &[u8]) -> Result<Self, WireError> {
         let mut input = Reader::trusting(bytes);
         let last = input.take_i64()?;
         let before = input.take_i64()?;
@@ -74,15 +74,15 @@ impl Kept {
 /// A replica of the store.
 pub struct Replica {
     at: Loc,
-    /// The location of the aneris replica beside it.
+    /// The location of the Aneris node that delivers to this replica.
     node: Loc,
     client: Companion<Messages<Script>>,
-    /// The counters of that node, with its readiness.
+    /// The counters and the readiness of the Aneris node.
     counters: Arc<Counters>,
     /// The replicas of aneris.
     replicas: Vec<Loc>,
     orders: mpsc::Receiver<Order>,
-    /// Those that are not broadcast.
+    /// The orders that have not been broadcast yet.
     queue: VecDeque<Order>,
     broadcasts: Broadcasts,
     store: Store,
@@ -90,14 +90,15 @@ pub struct Replica {
     last: i64,
     /// Whether the other servers have discarded the next message.
     is_behind: bool,
-    /// The bytes in the current segment of the history, and in a full one.
+    /// The bytes in the current segment of the history, and the size at which a segment is full.
     segment_bytes: usize,
     segment_bytes_max: usize,
 }
 
 impl Replica {
-    /// A replica, which is `client` at `at` and belongs to `node`, and where it takes its orders.
-    /// It has the data that are stored, if any. Servers keep `history_bytes` of commands.
+    /// Creates a replica with its stored data, if any, and returns it with the sender for its
+    /// orders. The replica runs at `at`, and talks to the Aneris node `node` through `client`.
+    /// Servers keep `history_bytes` of commands.
     ///
     /// # Errors
     /// If the data cannot be read.
@@ -110,7 +111,7 @@ impl Replica {
         history_bytes: usize,
     ) -> Result<(Self, mpsc::Sender<Order>), Damaged> {
         let (sender, orders) = mpsc::channel(ORDERS_MAX);
-        let kept = client.state().map_or(Ok(Kept::default()), |state| Kept::read(&state));
+        let kept = client.state().map_or(Ok(Kept::default()), |state| Kept::decode(&state));
         let Kept { store, last, delivered } = kept.map_err(|error| Damaged { at, error })?;
         let replica = Self {
             at,
@@ -130,41 +131,41 @@ impl Replica {
         Ok((replica, sender))
     }
 
-    /// Performs the commands that the node has delivered since the stored state, and returns the
-    /// data.
+    /// Executes the commands that the node has delivered since the state was stored, and returns
+    /// the data.
     ///
     /// # Errors
     /// If a message is missing in the order.
-    pub async fn restore(&mut self) -> Result<&Store, Gap> {
+    pub async fn replay_deliveries(&mut self) -> Result<&Store, Gap> {
         while self.client.forgotten() > 0
             && let Some(turn) = self.client.next().await
         {
-            self.take(turn)?;
+            self.handle_turn(turn)?;
         }
         Ok(&self.store)
     }
 
-    /// Works until the nodes of this program stop.
+    /// Broadcasts orders and executes delivered commands, until the nodes of this program stop.
     ///
     /// # Errors
     /// If a message is missing in the order: the store would differ from the others.
     pub async fn run(mut self) -> Result<(), Gap> {
-        self.restore().await?;
+        self.replay_deliveries().await?;
         // An earlier run has counted these messages.
         self.segment_bytes = 0;
         if self.client.has_run() {
-            self.broadcasts.resume();
+            self.broadcasts.fill_earlier_numbers();
         }
         let mut orders = Vec::new();
         loop {
-            let obstacle = self.obstacle();
+            let obstacle = self.unavailable_reason();
             match obstacle {
-                Some(failure) => self.refuse(failure),
-                None => self.broadcast(),
+                Some(failure) => self.fail_all_orders(failure),
+                None => self.send_broadcasts(),
             }
-            self.rotate();
+            self.rotate_history_if_full();
             let idle = self.queue.is_empty();
-            let due = self.broadcasts.next_due().filter(|_| obstacle.is_none());
+            let due = if obstacle.is_none() { self.broadcasts.next_due() } else { None };
             let late = async {
                 match due {
                     Some(due) => sleep_until(due).await,
@@ -174,7 +175,7 @@ impl Replica {
             tokio::select! {
                 biased;
                 turn = self.client.next() => match turn {
-                    Some(turn) => self.take(turn)?,
+                    Some(turn) => self.handle_turn(turn)?,
                     None => return Ok(()),
                 },
                 count = self.orders.recv_many(&mut orders, ORDERS_MAX), if idle => {
@@ -188,18 +189,20 @@ impl Replica {
         }
     }
 
-    fn take(&mut self, turn: Turn<Msg<Script>>) -> Result<(), Gap> {
+    /// Handles one output of the node: a delivery, a notice that the replica is left behind, or a
+    /// request to save the state.
+    fn handle_turn(&mut self, turn: Turn<Msg<Script>>) -> Result<(), Gap> {
         match turn {
-            Turn::Message(Msg::Deliver(number, id, what)) => self.deliver(number, id, what)?,
-            Turn::Message(Msg::Behind(number)) => self.fall_behind(number),
+            Turn::Message(Msg::Deliver(number, id, what)) => self.on_delivery(number, id, what)?,
+            Turn::Message(Msg::Behind(number)) => self.mark_left_behind(number),
             Turn::Message(msg) => warn!("{}: its node sent {msg:?}", self.at),
-            Turn::Save(save) => save.with(self.kept()),
+            Turn::Save(save) => save.with(self.encode_state()),
         }
         Ok(())
     }
 
-    /// The bytes that [`Kept::read`] reads.
-    fn kept(&self) -> Vec<u8> {
+    /// Encodes the replica's state for the data folder, in the format that [`Kept::decode`] reads.
+    fn encode_state(&self) -> Vec<u8> {
         let mut out = Vec::new();
         let delivered = self.broadcasts.delivered();
         for number in [self.last, delivered.before] {
@@ -210,10 +213,11 @@ impl Replica {
         out
     }
 
-    /// Broadcasts what is ordered, as far as there is room, and repeats broadcasts that are late.
-    fn broadcast(&mut self) {
-        self.broadcasts.take(&mut self.queue);
-        for (number, script) in self.broadcasts.due() {
+    /// Broadcasts queued orders as far as the in-flight limits allow, and resends overdue
+    /// broadcasts.
+    fn send_broadcasts(&mut self) {
+        self.broadcasts.take_orders(&mut self.queue);
+        for (number, script) in self.broadcasts.take_due() {
             let msg = Msg::Broadcast((self.at, number), script);
             for to in &self.replicas {
                 // A lost message is repeated.
@@ -222,29 +226,33 @@ impl Replica {
         }
     }
 
-    /// The reason for which the replica broadcasts nothing, if there is one.
-    fn obstacle(&self) -> Option<Failure> {
+    /// Returns the reason why the replica cannot broadcast, if there is one.
+    fn unavailable_reason(&self) -> Option<Failure> {
         let has_lost_state = self.counters.readiness().has(Unready::LostState);
         has_lost_state
             .then_some(Failure::LostState)
             .or(self.is_behind.then_some(Failure::LeftBehind))
     }
 
-    /// Answers all connections that wait with an error.
-    fn refuse(&mut self, failure: Failure) {
-        self.queue.drain(..).for_each(|order| order.answer.fail(failure));
-        self.broadcasts.fail(Failure::Abandoned);
+    /// Fails the queued orders with `failure`, and the orders in flight with `Abandoned`.
+    fn fail_all_orders(&mut self, failure: Failure) {
+        for order in self.queue.drain(..) {
+            order.answer.fail(failure);
+        }
+        self.broadcasts.fail_waiters(Failure::Abandoned);
     }
 
     /// Ends the current segment of the history if it is full.
-    fn rotate(&mut self) {
+    fn rotate_history_if_full(&mut self) {
         let is_full = self.segment_bytes >= self.segment_bytes_max;
         if is_full && self.client.send(self.node, &Msg::Rotate).is_ok() {
             self.segment_bytes = 0;
         }
     }
 
-    fn fall_behind(&mut self, number: i64) {
+    /// Marks the replica as left behind and not ready, because the other servers have discarded
+    /// message `number`.
+    fn mark_left_behind(&mut self, number: i64) {
         if std::mem::replace(&mut self.is_behind, true) {
             return;
         }
@@ -257,7 +265,9 @@ impl Replica {
         self.counters.readiness().set(Unready::LeftBehind, true);
     }
 
-    fn deliver(
+    /// Handles the delivered message `number`, which is a protocol switch or a script to execute.
+    /// Fails if it does not directly follow the last message.
+    fn on_delivery(
         &mut self,
         number: i64,
         id: (Loc, i64),
@@ -276,16 +286,16 @@ impl Replica {
             Sum::Inr(script) => {
                 self.segment_bytes += MESSAGE_BYTES + script.len();
                 let is_own = id.0 == self.at;
-                let waiting = is_own.then(|| self.broadcasts.deliver(id.1, &script));
-                self.perform(&script, waiting.unwrap_or_default());
+                let waiting = is_own.then(|| self.broadcasts.mark_delivered(id.1, &script));
+                self.execute_script(&script, waiting.unwrap_or_default());
             }
         }
         Ok(())
     }
 
-    /// Performs the commands, and answers the connections that wait: either one for each command,
-    /// or none.
-    fn perform(&mut self, script: &Script, waiting: Vec<Waiter>) {
+    /// Executes `script`, and answers the connections in `waiting`. Either `waiting` is empty, or
+    /// it covers every command of the script.
+    fn execute_script(&mut self, script: &Script, waiting: Vec<Waiter>) {
         if waiting.is_empty() {
             self.store.apply(script.bytes());
         }

@@ -1,6 +1,5 @@
 //! The compiled specification, with the values of a configuration.
 
-use std::str::FromStr;
 use std::time::Duration;
 
 use evc_net::config::Parameter;
@@ -8,6 +7,7 @@ use evc_net::{Client, Config};
 use evc_runtime::{Fixed, Function, Loc, Tok};
 use tracing::warn;
 
+use crate::options::Protocol;
 use crate::script::Script;
 use crate::trouble::ServiceError;
 
@@ -19,29 +19,9 @@ pub mod spec {
 /// How long the monitor tries to reach a replica.
 const SWAP_TIME_MAX: Duration = Duration::from_secs(1);
 
-/// How replicas agree.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Protocol {
-    /// 2/3-consensus, with which Aneris begins.
-    TwoThirds,
-    /// Paxos.
-    Paxos,
-}
-
-impl FromStr for Protocol {
-    type Err = &'static str;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        match text {
-            "2/3" => Ok(Self::TwoThirds),
-            "paxos" => Ok(Self::Paxos),
-            _ => Err("the protocols are `2/3` and `paxos`"),
-        }
-    }
-}
-
-/// A configuration with the parameter `limit`. If it has none, no slot is handed over.
-pub fn with_limit(config: &Config) -> Config {
+/// Returns a copy of `config` that has the parameter `limit`. A missing `limit` becomes 0, so that
+/// no slot is handed over.
+pub fn with_default_limit(config: &Config) -> Config {
     let mut config = config.clone();
     if config.parameters.iter().all(|parameter| parameter.name != "limit") {
         let limit = Parameter { name: "limit".to_owned(), text: "0".to_owned(), line: 0 };
@@ -50,51 +30,52 @@ pub fn with_limit(config: &Config) -> Config {
     config
 }
 
-/// The service as one configuration has it.
+/// The Aneris specification, instantiated with the parameters of a configuration.
 pub struct Service(Fixed<spec::Params<Script>>);
 
 impl Service {
     /// Reads the parameters of a configuration.
     ///
     /// # Errors
-    /// If one is missing or of a wrong type.
+    /// If a parameter is missing or has the wrong type.
     pub fn new(config: &Config) -> Result<Self, ServiceError> {
-        let values = with_limit(config).values(spec::Params::<Script>::NAMES)?;
+        let values = with_default_limit(config).values(spec::Params::<Script>::NAMES)?;
         let params = spec::Params::from_values(&values)
             .map_err(|problem| ServiceError::Parameters { file: config.file.clone(), problem })?;
-        // The same as the configuration's, without a detour through its values.
+        // Native equality gives the same results as the configured `opeq`, without converting
+        // scripts to values.
         Ok(Self(Fixed::new(spec::Params { opeq: Function::equality(), ..params })))
     }
 
-    /// The process at a location, if any.
+    /// Creates the process for the location `loc`, or returns `None` if it has no process.
     ///
     /// # Errors
     /// If a function of the configuration has no value for the location.
-    pub fn at(&self, loc: Loc) -> Result<Option<spec::Node<Script>>, ServiceError> {
+    pub fn process_at(&self, loc: Loc) -> Result<Option<spec::Node<Script>>, ServiceError> {
         spec::at(&self.0, loc).map_err(|fault| ServiceError::Placement { loc, fault })
     }
 
-    /// Where replicas are.
+    /// Returns the locations of the replicas.
     pub fn replicas(&self) -> Vec<Loc> {
         self.0.replicas.iter().copied().collect()
     }
 
-    /// The clients that the replica at `loc` tells what it delivers.
+    /// Returns the clients to which the replica at `loc` delivers messages.
     ///
     /// # Errors
-    /// If the configuration does not say it.
-    pub fn clients(&self, loc: Loc) -> Result<Vec<Loc>, ServiceError> {
+    /// If the configuration has no clients for `loc`.
+    pub fn clients_of(&self, loc: Loc) -> Result<Vec<Loc>, ServiceError> {
         let clients = self.0.clients.call(loc);
         let clients = clients.map_err(|fault| ServiceError::Placement { loc, fault })?;
         Ok(clients.iter().copied().collect())
     }
 
-    /// Asks all replicas, as the monitor, for another protocol. That is its request `number`,
-    /// counted from 1.
+    /// Acts as the monitor, and asks all replicas to switch to `protocol`. `number` counts the
+    /// monitor's requests, from 1.
     ///
     /// # Errors
     /// If no replica has taken the request.
-    pub async fn swap(
+    pub async fn switch_protocol(
         &self,
         config: &Config,
         number: i64,
@@ -118,7 +99,7 @@ impl Service {
                 }
             }
         }
-        // One is enough: what it proposes, all deliver.
+        // One replica is enough, because all replicas deliver what it proposes.
         match refused {
             Some(error) if !taken => Err(error.into()),
             _ => Ok(()),

@@ -1,9 +1,9 @@
-//! The data of a replica, of which a copy costs nothing.
+//! The data of a replica, which can be copied in constant time.
 //!
-//! Replicas keep the data as they were at checkpoints. So this is a tree whose copies share all
-//! that is equal, and whose parts remember their hashes (R. Merkle, 1987), by which two are
-//! compared. The places of keys in the tree follow from their hashes, so equal data have equal
-//! trees, in whatever order they came.
+//! Replicas keep the data as they were at checkpoints. So the data are a persistent tree: copies
+//! share all unchanged subtrees, and each subtree caches its hash (R. Merkle, 1987), by which trees
+//! are compared. A key's position in the tree follows from its hash, so equal data have equal
+//! trees, whatever the order of insertion.
 
 #[cfg(test)]
 mod tests;
@@ -19,10 +19,10 @@ use sha2::{Digest as _, Sha256};
 
 use crate::bytes;
 
-/// How many keys a part has at most that has no parts.
+/// The maximum number of keys in a leaf.
 const LEAF_MAX: usize = 8;
 
-/// How many parts there are in a part: one for each half of a byte.
+/// The number of children of an inner node: one for each value of four bits.
 const PARTS: u8 = 16;
 
 type Hash = [u8; 32];
@@ -30,9 +30,9 @@ type Hash = [u8; 32];
 /// A key with its value.
 #[derive(Debug)]
 struct Entry {
-    /// The hash of the key, whose beginning says where the entry is.
+    /// The hash of the key, whose leading bits give the entry's path in the tree.
     place: Hash,
-    /// The hash of both.
+    /// The hash of the key and the value.
     digest: Hash,
     key: Box<[u8]>,
     value: Box<[u8]>,
@@ -40,48 +40,49 @@ struct Entry {
 
 impl Entry {
     fn new(key: &[u8], value: &[u8]) -> Self {
-        let place = place(key);
+        let place = hash_key(key);
         let digest = Sha256::new().chain_update(place).chain_update(value).finalize().into();
         Self { place, digest, key: key.into(), value: value.into() }
     }
 }
 
-fn place(key: &[u8]) -> Hash {
+fn hash_key(key: &[u8]) -> Hash {
     Sha256::digest(key).into()
 }
 
-/// In which of the parts at this depth a key is.
-fn part(place: &Hash, depth: usize) -> u8 {
+/// Returns the index of the child, in a node at `depth`, that holds the key with the hash `place`.
+fn child_index(place: &Hash, depth: usize) -> u8 {
     let byte = place.get(depth / 2).copied().expect("no two keys have the same hash");
     if depth.is_multiple_of(2) { byte >> 4 } else { byte & 15 }
 }
 
 #[derive(Clone, Debug)]
 enum Parts {
-    /// Entries in the order of their places.
+    /// The entries of a leaf, sorted by the hashes of their keys.
     Few(Vec<Arc<Entry>>),
     Many(Vec<Arc<Node>>),
 }
 
-/// A part of the data.
+/// A subtree of the Merkle tree.
 #[derive(Clone, Debug)]
 struct Node {
-    /// How many keys it has.
+    /// The number of keys in the subtree.
     count: usize,
     parts: Parts,
-    /// Its digest, computed on first use.
+    /// The digest of the subtree, computed on first use.
     digest: OnceLock<Hash>,
 }
 
 impl Node {
-    /// The part at that depth with these entries, which are in order.
+    /// Builds the subtree at `depth` from `entries`, which must be sorted by the hashes of their
+    /// keys.
     fn new(entries: Vec<Arc<Entry>>, depth: usize) -> Self {
         let count = entries.len();
         let parts = if count <= LEAF_MAX {
             Parts::Few(entries)
         } else {
             let within = |number| {
-                let all = entries.iter().filter(|entry| part(&entry.place, depth) == number);
+                let all = entries.iter().filter(|entry| child_index(&entry.place, depth) == number);
                 Arc::new(Self::new(all.cloned().collect(), depth + 1))
             };
             Parts::Many((0..PARTS).map(within).collect())
@@ -94,7 +95,9 @@ impl Node {
             Parts::Few(entries) => {
                 entries.iter().find(|entry| entry.place == *place).map(|entry| &**entry)
             }
-            Parts::Many(parts) => parts.get(usize::from(part(place, depth)))?.get(place, depth + 1),
+            Parts::Many(parts) => {
+                parts.get(usize::from(child_index(place, depth)))?.get(place, depth + 1)
+            }
         }
     }
 
@@ -110,7 +113,7 @@ impl Node {
                 *self = Self::new(std::mem::take(entries), depth);
             }
             Parts::Many(parts) => {
-                let number = usize::from(part(&entry.place, depth));
+                let number = usize::from(child_index(&entry.place, depth));
                 let node = Arc::make_mut(parts.get_mut(number).expect("there are 16"));
                 let before = node.count;
                 node.insert(entry, depth + 1);
@@ -120,30 +123,35 @@ impl Node {
         }
     }
 
-    /// Removes a key that is there.
+    /// Removes the entry whose key has the hash `place`. The entry must exist.
     fn remove(&mut self, place: &Hash, depth: usize) {
         self.count -= 1;
         self.digest = OnceLock::new();
         match &mut self.parts {
             Parts::Few(entries) => entries.retain(|entry| entry.place != *place),
             Parts::Many(parts) => {
-                let number = usize::from(part(place, depth));
+                let number = usize::from(child_index(place, depth));
                 let node = parts.get_mut(number).expect("there are 16");
                 Arc::make_mut(node).remove(place, depth + 1);
                 if self.count <= LEAF_MAX {
-                    // As if there had never been more.
+                    // Collapse the subtree into a leaf, so that its shape depends only on its
+                    // content.
                     let mut entries = Vec::new();
-                    self.each(&mut |entry| entries.push(Arc::clone(entry)));
+                    self.for_each_entry(&mut |entry| entries.push(Arc::clone(entry)));
                     self.parts = Parts::Few(entries);
                 }
             }
         }
     }
 
-    fn each<'a>(&'a self, visit: &mut dyn FnMut(&'a Arc<Entry>)) {
+    fn for_each_entry<'a>(&'a self, visit: &mut dyn FnMut(&'a Arc<Entry>)) {
         match &self.parts {
             Parts::Few(entries) => entries.iter().for_each(visit),
-            Parts::Many(parts) => parts.iter().for_each(|node| node.each(visit)),
+            Parts::Many(parts) => {
+                for node in parts.iter() {
+                    node.for_each_entry(visit);
+                }
+            }
         }
     }
 
@@ -153,11 +161,15 @@ impl Node {
             match &self.parts {
                 Parts::Few(entries) => {
                     hash.update([0]);
-                    entries.iter().for_each(|entry| hash.update(entry.digest));
+                    for entry in entries.iter() {
+                        hash.update(entry.digest);
+                    }
                 }
                 Parts::Many(parts) => {
                     hash.update([1]);
-                    parts.iter().for_each(|node| hash.update(node.digest()));
+                    for node in parts.iter() {
+                        hash.update(node.digest());
+                    }
                 }
             }
             hash.finalize().into()
@@ -172,7 +184,7 @@ pub struct Data(Arc<Node>);
 impl Data {
     fn entries(&self) -> Vec<&Entry> {
         let mut entries = Vec::with_capacity(self.0.count);
-        self.0.each(&mut |entry| entries.push(&**entry));
+        self.0.for_each_entry(&mut |entry| entries.push(&**entry));
         entries
     }
 }
@@ -185,7 +197,7 @@ impl Default for Data {
 
 impl Keys for Data {
     fn value(&self, key: &[u8]) -> Option<&[u8]> {
-        self.0.get(&place(key), 0).map(|entry| &*entry.value)
+        self.0.get(&hash_key(key), 0).map(|entry| &*entry.value)
     }
 
     fn set(&mut self, key: &[u8], value: &[u8]) {
@@ -193,7 +205,7 @@ impl Keys for Data {
     }
 
     fn forget(&mut self, key: &[u8]) -> bool {
-        let place = place(key);
+        let place = hash_key(key);
         let found = self.0.get(&place, 0).is_some();
         if found {
             Arc::make_mut(&mut self.0).remove(&place, 0);
@@ -202,7 +214,7 @@ impl Keys for Data {
     }
 }
 
-/// Finding other data with the same digest is infeasible.
+/// Compares only the digests, because it is infeasible to find different data with the same digest.
 impl PartialEq for Data {
     fn eq(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0) || self.0.digest() == other.0.digest()

@@ -10,18 +10,19 @@ use rcgen::{KeyPair, PKCS_ED25519};
 
 use crate::trouble::Trouble;
 
-/// Has every node of a configuration sign with a key in `folder`, which is made if it is not there.
+/// Configures every node in `config` to sign with a key in `folder`, and generates the keys that
+/// are missing.
 ///
 /// # Errors
-/// If a key cannot be made, written or read.
-pub fn make(config: &mut Config, folder: &Path) -> Result<(), Trouble> {
+/// If a key cannot be generated, written or read.
+pub fn set_up_keys(config: &mut Config, folder: &Path) -> Result<(), Trouble> {
     let failed = |source| Trouble::Keys { folder: folder.display().to_string(), source };
     config.keys = folder.join("{name}.key");
     config.signers.clear();
     for loc in config.internal().collect::<Vec<_>>() {
         let path = config::of(&config.keys, &file_name(loc));
         if !path.exists() {
-            save(&path).map_err(failed)?;
+            generate_key_file(&path).map_err(failed)?;
         }
         let bytes = public_key(&path).map_err(crate::trouble::ServiceError::from)?;
         config.signers.push(PublicKey { loc, bytes, line: 0 });
@@ -29,8 +30,8 @@ pub fn make(config: &mut Config, folder: &Path) -> Result<(), Trouble> {
     Ok(())
 }
 
-/// Writes a new key to a file that only its owner can read.
-fn save(path: &Path) -> io::Result<()> {
+/// Generates an Ed25519 key, and writes it to a new file at `path` that only its owner can read.
+fn generate_key_file(path: &Path) -> io::Result<()> {
     let pair = KeyPair::generate_for(&PKCS_ED25519).map_err(io::Error::other)?;
     let text = portable(&pair.serialize_pem()).map_err(io::Error::other)?;
     if let Some(folder) = path.parent() {

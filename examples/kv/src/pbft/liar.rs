@@ -1,8 +1,8 @@
-//! A replica that may lie: to see that clients do not notice.
+//! A replica that can act as a Byzantine node, to show that clients do not notice.
 //!
-//! It follows the specification, but tells each of the others something else: that it votes for
-//! another batch, that it has other data, and as the primary that there is nothing to do. Clients
-//! it tells wrong results.
+//! It runs the specification, but falsifies its messages differently for each peer: it votes for
+//! another batch, reports other data in checkpoints, and as the primary proposes an empty batch. It
+//! sends wrong results to clients.
 
 use evc_runtime::digest::Digest;
 use evc_runtime::saved::Storage;
@@ -23,19 +23,19 @@ pub struct Server {
 type Message = <Node as Process>::Msg;
 
 impl Server {
-    /// The process `node` at `at`, which may lie.
+    /// Wraps the process `node` at `at`. If `lies` is set, its outgoing messages are falsified.
     pub fn new(at: Loc, node: Node, lies: bool) -> Self {
         Self { at, node, lies }
     }
 
-    /// The message that it sends to `to` instead of the right one. Only some replicas get its
-    /// proposals.
-    fn lie(&self, to: Loc, msg: Message, is_told: bool) -> Message {
+    /// Returns the Byzantine message to send to `to` instead of `msg`. A proposal stays intact if
+    /// `is_told`, and is otherwise replaced by an empty batch.
+    fn falsify_message(&self, to: Loc, msg: Message, is_told: bool) -> Message {
         let other = Digest::of(&to);
         match msg {
             Msg::ReplyTo(reply) => {
                 let reply = reply.content();
-                let wrong = ReplyTo { result: reply.result.wrong(), ..*reply };
+                let wrong = ReplyTo { result: reply.result.falsified(), ..*reply };
                 Msg::ReplyTo(Signed::new(self.at, wrong))
             }
             Msg::Vote(vote) => {
@@ -62,9 +62,10 @@ impl Process for Server {
         self.node.step(msg, fx)?;
         if self.lies {
             for (index, send) in fx.drain().collect::<Vec<_>>().into_iter().enumerate() {
-                let msg = match send.to == self.at {
-                    true => send.msg,
-                    false => self.lie(send.to, send.msg, index.is_multiple_of(2)),
+                let msg = if send.to == self.at {
+                    send.msg
+                } else {
+                    self.falsify_message(send.to, send.msg, index.is_multiple_of(2))
                 };
                 fx.send_after(send.delay_ms, send.to, msg);
             }

@@ -1,8 +1,8 @@
 //! The requests of a server to the replicas, and their answers.
 //!
-//! They are the types `Op` and `Result` of the specification. A server asks for the orders of all
-//! connections that wait, together, so that one signature is for many. Both types are the bytes
-//! that they are, which cost the same to copy however many there are.
+//! They are the types `Op` and `Result` of the specification. A server submits the orders of all
+//! waiting connections together, so that one signature covers many. Both types are shared byte
+//! strings, so a copy takes constant time.
 
 use std::sync::Arc;
 
@@ -19,10 +19,10 @@ use crate::script::COMMANDS_VERSION;
 /// How many bytes of values the replies to [`Orders`] may have. They have to fit a frame.
 const REPLIES_BYTES_MAX: usize = 8 << 20;
 
-/// Orders of connections.
+/// An encoded batch of orders from several connections.
 ///
-/// They begin with a nonce, by which the server recognises the replies. Each order is
-/// the version of the protocol, and the requests.
+/// The batch begins with a nonce, by which the server recognises the replies. Each order consists
+/// of the RESP version and the requests.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Orders(Arc<[u8]>);
 
@@ -31,7 +31,7 @@ pub struct Orders(Arc<[u8]>);
 pub struct Replies(Arc<[u8]>);
 
 impl Orders {
-    /// Those orders, with a nonce.
+    /// Encodes `orders` as one batch that begins with `nonce`.
     pub fn new<'o>(nonce: i64, orders: impl IntoIterator<Item = &'o Order>) -> Self {
         let mut out = Vec::new();
         wire::put_i64(nonce, &mut out);
@@ -42,11 +42,11 @@ impl Orders {
         Self(out.into())
     }
 
-    /// Whether they leave all data as they are.
-    pub fn only_read(&self) -> bool {
+    /// Returns whether all commands in the batch leave the data unchanged.
+    pub fn is_read_only(&self) -> bool {
         let mut input = Reader::new(&self.0);
         let _ = input.take_i64();
-        while let Ok((_, script)) = order(&mut input) {
+        while let Ok((_, script)) = read_order(&mut input) {
             let reads = |request: &[&[u8]]| {
                 Command::read(request)
                     .is_ok_and(|it| it.is_some_and(|command| command.only_reads()))
@@ -58,14 +58,14 @@ impl Orders {
         true
     }
 
-    /// Performs them: what is answered, and the data after that. They end early at what is no
-    /// order, which only a server that lies can send.
-    pub fn perform(&self, data: Data) -> (Replies, Data) {
+    /// Executes the orders on `data`, and returns the replies and the new data. Stops early at a
+    /// malformed order, which only a Byzantine server can send.
+    pub fn execute(&self, data: Data) -> (Replies, Data) {
         let mut input = Reader::new(&self.0);
         let mut store = Store::of(data);
         let mut out = Vec::new();
         wire::put_i64(input.take_i64().unwrap_or_default(), &mut out);
-        while let Ok((version, script)) = order(&mut input) {
+        while let Ok((version, script)) = read_order(&mut input) {
             let fits = |bytes| out.len() + bytes <= REPLIES_BYTES_MAX;
             let replies = store.answer(script, version, fits);
             bytes::encode(&replies, &mut out);
@@ -74,17 +74,18 @@ impl Orders {
     }
 }
 
-fn order<'a>(input: &mut Reader<'a>) -> Result<(Version, &'a [u8]), WireError> {
+/// Reads one order from `input`: its RESP version and its requests.
+fn read_order<'a>(input: &mut Reader<'a>) -> Result<(Version, &'a [u8]), WireError> {
     let version = if input.take_bool()? { Version::Three } else { Version::Two };
     Ok((version, bytes::decode(input)?))
 }
 
 impl Replies {
-    /// The nonce of the orders that are answered, and the replies for each connection.
+    /// Decodes the nonce of the answered batch, and the replies for each connection.
     ///
     /// # Errors
-    /// If they are not what [`Orders::perform`] has written.
-    pub fn read(&self) -> Result<(i64, Vec<Vec<u8>>), WireError> {
+    /// If the bytes are not in the format that [`Orders::execute`] writes.
+    pub fn split_by_connection(&self) -> Result<(i64, Vec<Vec<u8>>), WireError> {
         let mut input = Reader::new(&self.0);
         let nonce = input.take_i64()?;
         let mut replies = Vec::new();
@@ -94,13 +95,15 @@ impl Replies {
         Ok((nonce, replies))
     }
 
-    /// Others, which a replica that lies may tell.
-    pub fn wrong(&self) -> Self {
-        match self.read() {
+    /// Returns wrong replies with the same nonce, for a Byzantine replica to send.
+    pub fn falsified(&self) -> Self {
+        match self.split_by_connection() {
             Ok((nonce, replies)) => {
                 let mut out = Vec::new();
                 wire::put_i64(nonce, &mut out);
-                replies.iter().for_each(|_| bytes::encode(b"$3\r\nlie\r\n", &mut out));
+                for _ in replies.iter() {
+                    bytes::encode(b"$3\r\nlie\r\n", &mut out);
+                }
                 Self(out.into())
             }
             Err(_) => Self([].into()),
@@ -108,7 +111,7 @@ impl Replies {
     }
 }
 
-/// Both are bytes.
+/// Implements `Datum` and `Parameter` for types that wrap a byte string.
 macro_rules! data {
     ($($Type:ty: $name:literal),*) => {$(
         impl Datum for $Type {
@@ -144,5 +147,5 @@ macro_rules! data {
     )*};
 }
 
-// Earlier programs and their folders know the orders by this path.
+// Earlier programs and their data folders identify the type `Orders` by this name.
 data!(Orders: "kv::pbft::orders::Orders<2>", Replies: "Replies");

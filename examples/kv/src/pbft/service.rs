@@ -52,7 +52,7 @@ impl Settings {
     }
 }
 
-/// The parameters of a generated module.
+/// Builds the `Params` of the generated module `$module` from `$settings`.
 macro_rules! params_of {
     ($module:ident, $settings:expr) => {{
         let settings: Settings = $settings;
@@ -64,10 +64,10 @@ macro_rules! params_of {
             // All clients may do everything.
             perform: Function::new(|_: Loc| {
                 Ok(Function::new(|orders: Orders| {
-                    Ok(Function::new(move |data: Data| Ok(orders.perform(data))))
+                    Ok(Function::new(move |data: Data| Ok(orders.execute(data))))
                 }))
             }),
-            only_reads: Function::new(|orders: Orders| Ok(orders.only_read())),
+            only_reads: Function::new(|orders: Orders| Ok(orders.is_read_only())),
             replicas: settings.replicas,
             faults: settings.faults,
             proxies: settings.proxies,
@@ -81,14 +81,14 @@ macro_rules! params_of {
     }};
 }
 
-/// The service as one configuration has it.
+/// The PBFT specification, instantiated with the parameters of a configuration.
 pub struct Service(Fixed<spec::Params<Orders, Data, Replies>>);
 
 impl Service {
     /// Reads the parameters of a configuration.
     ///
     /// # Errors
-    /// If one is missing or of a wrong type, or a location that signs has no key.
+    /// If a parameter is missing or has the wrong type, or a location that signs has no key.
     pub fn new(config: &Config) -> Result<Self, ServiceError> {
         let params = params_of!(spec, Settings::read(config)?);
         for loc in params.replicas.iter().chain(params.proxies.iter()) {
@@ -100,29 +100,29 @@ impl Service {
         Ok(Self(Fixed::new(params)))
     }
 
-    /// The process at a location, if any.
+    /// Creates the process for the location `loc`, or returns `None` if it has no process.
     ///
     /// # Errors
     /// If a function of the configuration has no value for the location.
-    pub fn at(&self, loc: Loc) -> Result<Option<Node>, ServiceError> {
+    pub fn process_at(&self, loc: Loc) -> Result<Option<Node>, ServiceError> {
         spec::at(&self.0, loc).map_err(|fault| ServiceError::Placement { loc, fault })
     }
 
-    /// Whether there is a proxy at a location, which asks for clients.
+    /// Returns whether `loc` runs a proxy, which submits requests on behalf of clients.
     pub fn has_proxy(&self, loc: Loc) -> bool {
         self.0.proxies.contains(&loc)
     }
 
-    /// The client of the proxy at a location.
+    /// Returns the location of the client of the proxy at `loc`.
     ///
     /// # Errors
-    /// If the configuration does not say it.
-    pub fn client(&self, loc: Loc) -> Result<Loc, ServiceError> {
+    /// If the configuration has no client for `loc`.
+    pub fn client_of(&self, loc: Loc) -> Result<Loc, ServiceError> {
         self.0.client.call(loc).map_err(|fault| ServiceError::Placement { loc, fault })
     }
 }
 
-/// The protocol of a release.
+/// Creates a `Predecessor` from the PBFT module of the release `$version`.
 macro_rules! release {
     ($version:literal, $config:expr) => {{
         mod old {
@@ -137,7 +137,8 @@ macro_rules! release {
     }};
 }
 
-/// The protocols of earlier releases, with which a node that was killed then repeats its events.
-pub fn released(config: &Config) -> Predecessor {
+/// Returns the protocols of earlier releases, with which a node replays its events if it was killed
+/// while running such a release.
+pub fn earlier_protocols(config: &Config) -> Predecessor {
     release!("0.1.0", config).and(Some(release!("0.1.1", config)))
 }

@@ -6,10 +6,10 @@ use evc_log::{Backup, Failure, check_backup};
 use kv_core::member::table::Table;
 use kv_core::member::time::REPORTS_VERSION;
 
-/// Decodes a backup, and describes its content.
+/// Decodes the backup at `path`, and returns a summary of its content.
 ///
 /// # Errors
-/// If this program could not restore it.
+/// If this program could not restore the backup.
 pub fn check(path: &Path) -> Result<String, Failure> {
     let Backup { index, command_version, state, .. } = check_backup(path, Table::read)?;
     if command_version > REPORTS_VERSION {

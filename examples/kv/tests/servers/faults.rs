@@ -48,7 +48,9 @@ fn endure(name: &str, clients: usize, pause: Duration, limit: Limit) {
     };
     // With a limit of one tick, each phase lasts until the replicas have left 2/3-consensus again.
     let mut go_on = |cluster: &Cluster, protocol: Option<&str>, what: &str| {
-        protocol.iter().for_each(|protocol| swap(cluster, protocol));
+        for protocol in protocol.iter() {
+            swap(cluster, protocol);
+        }
         wait(what);
         if limit == Limit::OneTick {
             let before = cluster.switches_to_paxos();

@@ -107,8 +107,12 @@ impl Machines {
     /// Starts or resumes all servers, and waits until they have read their folders. They may still
     /// ask their peers about these.
     pub fn start_all(&mut self) {
-        SERVERS.into_iter().for_each(|name| self.start(name));
-        SERVERS.into_iter().for_each(|name| self.await_start(name));
+        for name in SERVERS {
+            self.start(name);
+        }
+        for name in SERVERS {
+            self.await_start(name);
+        }
     }
 
     /// Waits until a server has read its folder.

@@ -3,8 +3,11 @@
 mod backups;
 mod commands;
 mod exits;
+mod machine;
 mod members;
+mod recipes;
 mod rounds;
 mod services;
+mod site;
 mod sizes;
 mod trio;

@@ -170,9 +170,10 @@ impl Client for Worker {
             }
             (asked, Err(error)) => {
                 self.replica += 1;
-                match may_take_effect(&error) && !matches!(asked, Call::Get(_)) {
-                    true => Step::Unknown((key, asked)),
-                    false => Step::Nothing,
+                if may_take_effect(&error) && !matches!(asked, Call::Get(_)) {
+                    Step::Unknown((key, asked))
+                } else {
+                    Step::Nothing
                 }
             }
         }

@@ -7,8 +7,8 @@
 //! cargo test -p kv --test servers upgrade:: -- --ignored --nocapture
 //! ```
 //!
-//! If a program is built already, `KV_RELEASED` names that of the last release, `KV_FIRST` that
-//! of the first, and `KV_OLD` that of the oldest stored clusters.
+//! If a program is built already, `KV_FIRST`, `KV_SECOND` and `KV_RELEASED` name those of the three
+//! releases, and `KV_OLD` that of the oldest stored clusters.
 
 mod killed;
 mod programs;
@@ -31,9 +31,10 @@ use crate::store::{KEYS, Reader, Work, Worker, judge};
 use programs::{Programs, program_of};
 use stored::{ANERIS, PBFT, RAFT, Stored, WRITER};
 
-/// The commits of versions 0.1.0 and 0.1.1.
+/// The commits of versions 0.1.0, 0.1.1 and 0.1.2.
 const FIRST_RELEASE: &str = "e2fec022";
-const LAST_RELEASE: &str = "a762c6d4";
+const SECOND_RELEASE: &str = "a762c6d4";
+const LAST_RELEASE: &str = "c90a03d7";
 
 /// The number of clients. So many calls can be under way when a server is killed.
 const CLIENTS: usize = 3;
@@ -216,6 +217,12 @@ fn upgrade_release(commit: &str, variable: &str, expected: &str) {
 #[ignore = "long"]
 fn clusters_of_the_first_release_are_upgraded_under_load() {
     upgrade_release(FIRST_RELEASE, "KV_FIRST", "takes over from");
+}
+
+#[test]
+#[ignore = "long"]
+fn clusters_of_the_second_release_are_upgraded_under_load() {
+    upgrade_release(SECOND_RELEASE, "KV_SECOND", " events");
 }
 
 #[test]

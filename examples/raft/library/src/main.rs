@@ -53,7 +53,9 @@ fn fields(msg: &Message) -> Value {
 /// Stores what a server has changed, and sends its messages.
 fn flush(server: &mut Server, network: &mut Vec<Message>) -> Done {
     let mut send = |server: &Server, all: Vec<Message>| {
-        all.iter().for_each(|msg| log(server, "send", fields(msg)));
+        for msg in &all {
+            log(server, "send", fields(msg));
+        }
         network.extend(all);
     };
     while server.has_ready() {

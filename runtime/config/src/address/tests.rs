@@ -1,6 +1,6 @@
 //! Addresses.
 
-use super::{SOCKET_PATH_BYTES_MAX, fault, unix_socket};
+use super::{SOCKET_PATH_BYTES_MAX, syntax_error, unix_socket_path};
 
 #[test]
 fn addresses_are_hosts_with_ports_or_paths_of_sockets() {
@@ -16,7 +16,7 @@ fn addresses_are_hosts_with_ports_or_paths_of_sockets() {
         &longest,
     ];
     for right in right {
-        assert_eq!(fault(right), None, "{right}");
+        assert_eq!(syntax_error(right), None, "{right}");
     }
     let wrong = [
         "",
@@ -43,14 +43,14 @@ fn addresses_are_hosts_with_ports_or_paths_of_sockets() {
         "unix:/a\0b",
     ];
     for wrong in wrong {
-        assert!(fault(wrong).is_some(), "{wrong}");
+        assert!(syntax_error(wrong).is_some(), "{wrong}");
     }
     let too_long = format!("longer than {SOCKET_PATH_BYTES_MAX} bytes");
-    assert_eq!(fault(&(longest + "p")).unwrap().here, too_long);
+    assert_eq!(syntax_error(&(longest + "p")).unwrap().here, too_long);
 }
 
 #[test]
 fn a_host_may_have_the_name_unix() {
-    assert_eq!(unix_socket("unix:/run/a"), Some("/run/a"));
-    assert_eq!(unix_socket("unix:7001"), None);
+    assert_eq!(unix_socket_path("unix:/run/a"), Some("/run/a"));
+    assert_eq!(unix_socket_path("unix:7001"), None);
 }

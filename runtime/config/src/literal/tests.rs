@@ -2,16 +2,16 @@
 
 use evc_base::FileId;
 
-use super::offsets;
+use super::value_offsets;
 use crate::text::Text;
 
 /// The source of each character of a value, one per line.
 fn written(raw: &str, value: &str) -> String {
     let offset = 7;
-    let text = Text::new(FileId(0), value.to_owned(), offsets(raw, offset), offset);
+    let text = Text::new(FileId(0), value.to_owned(), value_offsets(raw, offset), offset);
     let ends = value.char_indices().map(|(at, c)| (c, at, at + c.len_utf8()));
     let shown = ends.map(|(c, start, end)| {
-        let place = text.place(start, end);
+        let place = text.span_of_bytes(start, end);
         let start = place.start as usize - offset;
         let end = place.end as usize - offset;
         format!("{c:?} {}", raw[start..end].escape_debug())
@@ -39,6 +39,6 @@ fn places_of_characters() {
 #[test]
 fn a_string_that_is_read_differently_is_shown_as_a_whole() {
     let text = "something else".to_owned();
-    let text = Text::new(FileId(0), text, offsets("\"abc\"", 3), 3);
+    let text = Text::new(FileId(0), text, value_offsets("\"abc\"", 3), 3);
     assert_eq!((text.span().start, text.span().end), (3, 3));
 }

@@ -1,4 +1,4 @@
-//! Converts a configuration for a node, which knows no types.
+//! Converts a parsed document to the `Config` of a node, which has no type information.
 
 use std::path::Path;
 
@@ -8,40 +8,42 @@ use evc_runtime::{Header, Loc};
 
 use super::{Config, ConfigError, Finding, Initial, Parameter, Place, PublicKey, Tls, keys};
 
-/// Reads the text of a configuration file.
-pub(super) fn read(file: &str, text: &str) -> Result<Config, ConfigError> {
+/// Parses and checks `text`, the content of the configuration `file`.
+pub(super) fn parse_config(file: &str, text: &str) -> Result<Config, ConfigError> {
     let mut sources = SourceMap::new();
     let id = sources.add(file, text);
     let (document, mut found) = crate::read(Reader::Node, id, text);
     let line = |span: Span| sources.position(span).line as usize;
     if let Some(document) = document {
-        let (places, errors) = Places::of(&document);
+        let (places, errors) = Places::resolve(&document);
         found.extend(errors);
         for message in &document.messages {
-            found.extend(message.to.as_ref().and_then(|to| places.undeclared(to)));
-            found.extend(places.unsignable(message.signed));
+            found.extend(message.to.as_ref().and_then(|to| places.undeclared_error(to)));
+            found.extend(places.unsignable_error(message.signed));
         }
         if found.is_empty() {
-            return Ok(config(file, &document, &places, line));
+            return Ok(build_config(file, &document, &places, line));
         }
     }
     found.sort_by_key(|finding| finding.primary.span);
-    let findings = found
-        .iter()
-        .map(|finding| Finding { line: line(finding.primary.span), text: on_one_line(finding) });
+    let findings = found.iter().map(|finding| Finding {
+        line: line(finding.primary.span),
+        text: format_on_one_line(finding),
+    });
     Err(ConfigError::Invalid { file: file.to_owned(), findings: findings.collect() })
 }
 
-/// The text of a finding, without an excerpt of the file.
-fn on_one_line(finding: &Diagnostic) -> String {
+/// Formats the diagnostic `finding` on one line, with its notes and its hint, but without a source
+/// excerpt.
+fn format_on_one_line(finding: &Diagnostic) -> String {
     let notes: Vec<_> = finding.notes.iter().map(|note| note.trim()).collect();
     let notes = if notes.is_empty() { String::new() } else { format!(": {}", notes.join(", ")) };
     let help = finding.help.as_ref().map(|help| format!("; {help}")).unwrap_or_default();
     format!("{}{notes}{help}", finding.message)
 }
 
-/// A document without errors as a configuration.
-fn config(
+/// Builds the `Config` from a `document` without errors. `line` returns the line number of a span.
+fn build_config(
     file: &str,
     document: &Document,
     places: &Places,

@@ -4,16 +4,16 @@ use crate::hexadecimal;
 use evc_runtime::Loc;
 use sha2::{Digest, Sha256};
 
-/// The name of the authority's files; no location has it.
+/// The file name of the certificate authority, which no location may use.
 const AUTHORITY: &str = "authority";
 
 /// The prefix of names in hexadecimal.
 const WRITTEN_OUT: &str = "x-";
 
-/// The greatest length of a label of a DNS name.
+/// The maximum length of a label of a DNS name.
 const LABEL_BYTES_MAX: usize = 63;
 
-/// The greatest length of a file's name without its ending, `.pem` or `.key`.
+/// The maximum length of a file name without its extension, `.pem` or `.key`.
 const FILE_BYTES_MAX: usize = 251;
 
 /// The prefix of names that are digests.
@@ -22,7 +22,7 @@ const DIGEST: &str = "x-sha256-";
 /// The number of bytes of the digest in a name.
 const DIGEST_BYTES: usize = 24;
 
-/// The file name of a location, without ending.
+/// Returns the name of the key and certificate files of `loc`, without an extension.
 ///
 /// This is the location's name if it consists of lower-case letters, digits, `-` and `_` and starts
 /// with a letter. Any other name is encoded as `x-` and its bytes in hexadecimal, with a dot after
@@ -43,19 +43,21 @@ pub fn file_name(loc: Loc) -> String {
     }
     let parts: Vec<String> = name.as_bytes().chunks(30).map(hexadecimal).collect();
     let written = format!("{WRITTEN_OUT}{}", parts.join("."));
-    if written.len() <= FILE_BYTES_MAX { written } else { digest(name) }
+    if written.len() <= FILE_BYTES_MAX { written } else { hashed_name(name) }
 }
 
-/// The DNS name of a location in certificates. It is the [file name](file_name), unless its last
-/// label consists of digits only, as in an IPv4 address, which is not allowed in DNS names; then it
-/// is the digest.
+/// Returns the DNS name of `loc` in certificates. It is the [file name](file_name), unless the last
+/// label of that name has only digits, like an IPv4 address. DNS names do not allow that, so the
+/// digest form is used instead.
 pub fn dns_name(loc: Loc) -> String {
     let name = file_name(loc);
     let last = name.rsplit('.').next().unwrap_or_default();
-    if last.bytes().all(|byte| byte.is_ascii_digit()) { digest(loc.name()) } else { name }
+    if last.bytes().all(|byte| byte.is_ascii_digit()) { hashed_name(loc.name()) } else { name }
 }
 
-fn digest(name: &str) -> String {
+/// Returns `x-sha256-` followed by the first 24 bytes of the SHA-256 digest of `name`, in
+/// hexadecimal.
+fn hashed_name(name: &str) -> String {
     let digest = Sha256::digest(name);
     format!("{DIGEST}{}", hexadecimal(digest.get(..DIGEST_BYTES).unwrap_or(&digest)))
 }

@@ -1,4 +1,5 @@
-//! The wire form of values whose type the reader does not know: each contains its form.
+//! A self-describing wire encoding, for values whose type the reader does not know. Each value
+//! starts with a tag for its variant.
 
 use std::sync::Arc;
 
@@ -8,7 +9,8 @@ use crate::record::Fields;
 use crate::value::{Msg, Value};
 use crate::wire::{self, Reader, WireError};
 
-/// The numbers of the forms. Functions have one too, so that they can be refused.
+/// The wire tags of the variants of `Value`. Functions also have a tag, so that the decoder can
+/// reject them.
 pub(crate) mod form {
     pub(crate) const UNIT: u32 = 0;
     pub(crate) const BOOL: u32 = 1;
@@ -31,8 +33,8 @@ pub(crate) mod form {
     pub(crate) const RECORD: u32 = 18;
 }
 
-/// A value of unknown type: a number for its form precedes each part. Functions have no wire form
-/// that can be read.
+/// Encodes a value of unknown type by writing a tag before each of its parts. A function can be
+/// encoded, but not decoded.
 impl Datum for Value {
     fn to_value(&self) -> Value {
         self.clone()
@@ -54,7 +56,7 @@ impl Datum for Value {
             Self::Tok(token) => put(form::TOK, &|out| token.encode(out)),
             Self::Loc(loc) => put(form::LOC, &|out| loc.encode(out)),
             Self::Str(text) => put(form::STR, &|out| text.encode(out)),
-            Self::Tuple(parts) => put(form::TUPLE, &|out| put_all(parts, out)),
+            Self::Tuple(parts) => put(form::TUPLE, &|out| encode_values(parts, out)),
             Self::Record(record) => put(form::RECORD, &|out| {
                 wire::put_len(record.values().len(), out);
                 for (field, value) in record.entries() {
@@ -62,8 +64,8 @@ impl Datum for Value {
                     value.encode(out);
                 }
             }),
-            Self::List(parts) => put(form::LIST, &|out| put_all(parts, out)),
-            Self::Bag(parts) => put(form::BAG, &|out| put_all(parts, out)),
+            Self::List(parts) => put(form::LIST, &|out| encode_values(parts, out)),
+            Self::Bag(parts) => put(form::BAG, &|out| encode_values(parts, out)),
             Self::Inl(inner) => put(form::INL, &|out| inner.encode(out)),
             Self::Inr(inner) => put(form::INR, &|out| inner.encode(out)),
             Self::Data(name, inner) => put(form::DATA, &|out| {
@@ -93,10 +95,10 @@ impl Datum for Value {
             form::TOK => Self::Tok(Datum::decode(input)?),
             form::LOC => Self::Loc(Datum::decode(input)?),
             form::STR => Self::Str(Datum::decode(input)?),
-            form::TUPLE => Self::tuple(take_all(input)?),
-            form::RECORD => take_record(input)?,
-            form::LIST => Self::list(take_all(input)?),
-            form::BAG => Self::bag(take_all(input)?),
+            form::TUPLE => Self::tuple(decode_values(input)?),
+            form::RECORD => decode_record(input)?,
+            form::LIST => Self::list(decode_values(input)?),
+            form::BAG => Self::bag(decode_values(input)?),
             form::INL => Self::Inl(Arc::new(input.nested(Self::decode)?)),
             form::INR => Self::Inr(Arc::new(input.nested(Self::decode)?)),
             form::DATA => {
@@ -104,7 +106,7 @@ impl Datum for Value {
                 Self::Data(name, Arc::new(input.nested(Self::decode)?))
             }
             form::REAL => Self::Real(Datum::decode(input)?),
-            form::MAP => Self::Map(take_entries(input)?.into_iter().collect()),
+            form::MAP => Self::Map(decode_map_entries(input)?.into_iter().collect()),
             form::MSG => Self::Msg(Arc::new(input.nested(Msg::decode)?)),
             form::SIGNED => Self::Signed(input.nested(Datum::decode)?),
             form::DIGEST => Self::Digest(Datum::decode(input)?),
@@ -114,14 +116,16 @@ impl Datum for Value {
 }
 
 impl Msg {
-    /// Appends the wire form: header, body, and whether it is authentic.
+    /// Appends the wire encoding of the message to `out`: its header, its body, and its `authentic`
+    /// flag.
     fn encode(&self, out: &mut Vec<u8>) {
-        self.put_header(out);
+        self.encode_header(out);
         self.body.encode(out);
         self.authentic.encode(out);
     }
 
-    pub(crate) fn put_header(&self, out: &mut Vec<u8>) {
+    /// Appends the header to `out`: the number of tokens, followed by each token.
+    pub(crate) fn encode_header(&self, out: &mut Vec<u8>) {
         wire::put_len(self.header.tokens().len(), out);
         self.header.tokens().iter().for_each(|token| token.encode(out));
     }
@@ -133,12 +137,16 @@ impl Msg {
     }
 }
 
-fn put_all(parts: &[Value], out: &mut Vec<u8>) {
+/// Appends the number of `parts` to `out`, followed by the encoding of each part.
+fn encode_values(parts: &[Value], out: &mut Vec<u8>) {
     wire::put_len(parts.len(), out);
-    parts.iter().for_each(|part| part.encode(out));
+    for part in parts {
+        part.encode(out);
+    }
 }
 
-fn take_all(input: &mut Reader<'_>) -> Result<Vec<Value>, WireError> {
+/// Decodes a length, followed by that many values.
+fn decode_values(input: &mut Reader<'_>) -> Result<Vec<Value>, WireError> {
     let length = input.take_len()?;
     let mut parts = Vec::with_capacity(input.capacity::<Value>(length));
     for _ in 0..length {
@@ -147,7 +155,8 @@ fn take_all(input: &mut Reader<'_>) -> Result<Vec<Value>, WireError> {
     Ok(parts)
 }
 
-fn take_record(input: &mut Reader<'_>) -> Result<Value, WireError> {
+/// Decodes the field names and values of a record. A record without fields is rejected.
+fn decode_record(input: &mut Reader<'_>) -> Result<Value, WireError> {
     let length = input.take_len()?;
     if length == 0 {
         return Err(WireError::UnknownVariant(form::RECORD));
@@ -161,7 +170,7 @@ fn take_record(input: &mut Reader<'_>) -> Result<Value, WireError> {
     Ok(Fields::new(fields.iter().map(Tok::as_str)).with(values))
 }
 
-fn take_entries(input: &mut Reader<'_>) -> Result<Vec<(Value, Value)>, WireError> {
+fn decode_map_entries(input: &mut Reader<'_>) -> Result<Vec<(Value, Value)>, WireError> {
     let length = input.take_len()?;
     let mut entries = Vec::with_capacity(input.capacity::<(Value, Value)>(length));
     for _ in 0..length {

@@ -4,7 +4,7 @@ use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 
-/// A bag.
+/// A finite multiset.
 ///
 /// Elements keep the order in which they were produced, so that runs are reproducible, but
 /// equality, order and hash are those of the multiset: `{1; 2} = {2; 1}`.
@@ -22,19 +22,19 @@ impl<T> Bag<T> {
         self.0.push(element);
     }
 
-    /// Returns its elements in order, for a change in place.
+    /// Returns the underlying vector of elements, for updates in place.
     pub fn as_mut_vec(&mut self) -> &mut Vec<T> {
         &mut self.0
     }
 
-    /// Its elements in order, as a list.
+    /// Converts the bag to a vector, with the elements in the order in which they were added.
     pub fn into_vec(self) -> Vec<T> {
         self.0
     }
 }
 
 impl<T: Ord> Bag<T> {
-    fn sorted(&self) -> Vec<&T> {
+    fn sorted_elements(&self) -> Vec<&T> {
         let mut elements: Vec<&T> = self.0.iter().collect();
         elements.sort();
         elements
@@ -99,7 +99,8 @@ impl<'a, T> IntoIterator for &'a Bag<T> {
 
 impl<T: Ord> PartialEq for Bag<T> {
     fn eq(&self, other: &Self) -> bool {
-        self.len() == other.len() && (self.0 == other.0 || self.sorted() == other.sorted())
+        self.len() == other.len()
+            && (self.0 == other.0 || self.sorted_elements() == other.sorted_elements())
     }
 }
 
@@ -107,7 +108,11 @@ impl<T: Ord> Eq for Bag<T> {}
 
 impl<T: Ord> Ord for Bag<T> {
     fn cmp(&self, other: &Self) -> Ordering {
-        if self.0 == other.0 { Ordering::Equal } else { self.sorted().cmp(&other.sorted()) }
+        if self.0 == other.0 {
+            Ordering::Equal
+        } else {
+            self.sorted_elements().cmp(&other.sorted_elements())
+        }
     }
 }
 
@@ -119,6 +124,6 @@ impl<T: Ord> PartialOrd for Bag<T> {
 
 impl<T: Ord + Hash> Hash for Bag<T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.sorted().hash(state);
+        self.sorted_elements().hash(state);
     }
 }

@@ -1,4 +1,4 @@
-//! Finite maps.
+//! Implements `Datum` for finite maps.
 
 use crate::datum::Datum;
 use crate::datum::canonical::Visit;
@@ -7,7 +7,8 @@ use crate::rust_type::RustType;
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
 
-/// A map of evml. Its keys must have the same order in Rust as when they are converted to `Value`.
+/// `Map` represents an evml map. Its keys must sort in the same order in Rust as after conversion
+/// to `Value`.
 impl<K: Datum, V: Datum> Datum for Map<K, V> {
     fn rust_types() -> Vec<RustType> {
         [K::rust_types(), V::rust_types()].concat()

@@ -1,4 +1,4 @@
-//! Real numbers, with which evml computes nothing.
+//! Real numbers. evml can pass them around, but has no arithmetic on them.
 
 use std::sync::Arc;
 
@@ -6,12 +6,12 @@ use crate::datum::Datum;
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
 
-/// A real number as it was written.
+/// A real number, stored as the text of its literal.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Real(Arc<str>);
 
 impl Real {
-    /// The number with those digits.
+    /// Creates a real number from the text of its literal.
     pub fn new(digits: &str) -> Self {
         Self(digits.into())
     }

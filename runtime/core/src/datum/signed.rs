@@ -1,4 +1,4 @@
-//! Signed values and digests.
+//! The wire encoding of signed values and digests.
 
 use std::sync::Arc;
 
@@ -13,15 +13,17 @@ use crate::wire::{self, Reader, WireError};
 #[cfg(test)]
 mod tests;
 
-/// The bytes that say which proof follows.
+/// The tag for a signed value without a proof. `ALONE` and `AMONG` are the tags for a signature of
+/// this value only and for a signature of several values.
 const NONE: u8 = 0;
 const ALONE: u8 = 1;
 const AMONG: u8 = 2;
 
 impl<T> Signed<T> {
-    /// Appends the wire form: the signer, the content, which `write` appends, and a byte that says
-    /// which proof follows. The byte is 0 for no proof, 1 for a signature, and 2 for a signature of
-    /// several values with the place of this value among them.
+    /// Appends the wire encoding to `out`: the signer, the content (which `write` appends), a tag
+    /// byte and the proof. The tag is 0 for no proof and 1 for a signature of this value only. It
+    /// is 2 for a signature of several values, which is followed by the position of this value
+    /// among them.
     pub fn write(&self, out: &mut Vec<u8>, write: impl FnOnce(&T, &mut Vec<u8>)) {
         self.signer().encode(out);
         write(self.content(), out);
@@ -35,8 +37,8 @@ impl<T> Signed<T> {
         }
     }
 
-    /// Reads the wire form; `read` reads the content. Does not verify the proof, but makes the
-    /// reader [remember](Reader::has_signed) that there is a proof to verify.
+    /// Decodes a signed value from `input`, using `read` for the content. Does not verify the
+    /// proof, but [records](Reader::has_signed) in the reader that there is a proof to verify.
     ///
     /// # Errors
     /// If the bytes are not of this form.
@@ -44,14 +46,14 @@ impl<T> Signed<T> {
         input: &mut Reader<'_>,
         read: impl FnOnce(&mut Reader<'_>) -> Result<T, WireError>,
     ) -> Result<Self, WireError> {
-        input.note_signed();
+        input.mark_has_signed();
         let signed = Self::new(input.take_loc()?, read(input)?);
         let kind = input.take_byte()?;
         match kind {
             NONE => {}
-            ALONE => signed.prove(take::<SIGNATURE_BYTES>(input)?),
+            ALONE => signed.prove(take_byte_array::<SIGNATURE_BYTES>(input)?),
             AMONG => {
-                let signature = take(input)?;
+                let signature = take_byte_array(input)?;
                 let place = Place::read(input)?;
                 signed.prove(Proof { signature, place: Some(Arc::new(place)) });
             }
@@ -63,14 +65,15 @@ impl<T> Signed<T> {
 
 impl Place {
     fn read(input: &mut Reader<'_>) -> Result<Self, WireError> {
-        let salt = take(input)?;
+        let salt = take_byte_array(input)?;
         let levels = input.take_len()?;
-        let beside = (0..levels).map(|_| take(input)).collect::<Result<_, _>>()?;
+        let beside = (0..levels).map(|_| take_byte_array(input)).collect::<Result<_, _>>()?;
         Ok(Self { salt, beside })
     }
 }
 
-fn take<const LENGTH: usize>(input: &mut Reader<'_>) -> Result<[u8; LENGTH], WireError> {
+/// Reads exactly `LENGTH` bytes from `input`.
+fn take_byte_array<const LENGTH: usize>(input: &mut Reader<'_>) -> Result<[u8; LENGTH], WireError> {
     input.take_bytes(LENGTH)?.try_into().map_err(|_| WireError::Truncated)
 }
 
@@ -80,12 +83,12 @@ impl<T: Datum> Datum for Signed<T> {
     }
 
     fn to_value(&self) -> Value {
-        Value::Signed(self.with(self.content().to_value()))
+        Value::Signed(self.with_content(self.content().to_value()))
     }
 
     fn from_value(value: &Value) -> Option<Self> {
         let Value::Signed(signed) = value else { return None };
-        T::from_value(signed.content()).map(|content| signed.with(content))
+        T::from_value(signed.content()).map(|content| signed.with_content(content))
     }
 
     fn encode(&self, out: &mut Vec<u8>) {
@@ -98,7 +101,7 @@ impl<T: Datum> Datum for Signed<T> {
 
     fn each_signed(&self, visit: &mut Visit<'_>) {
         self.content().each_signed(visit);
-        visit(&self.with(()), self.digest_or(Digest::of));
+        visit(&self.with_content(()), self.digest_or_compute(Digest::of));
     }
 }
 

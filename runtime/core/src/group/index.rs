@@ -10,18 +10,18 @@ use std::mem;
 #[cfg(test)]
 mod tests;
 
-/// The positions of items with the same key.
+/// A hash table from each key to the positions of the items with that key.
 ///
 /// It is only used for lookups and never iterated, so its order has no effect.
 #[derive(Clone, Debug)]
 pub struct Index<K> {
-    /// At least half of them are free.
+    /// The slots of the hash table. At least half of them are free.
     buckets: Vec<Option<(K, Places)>>,
     /// The number of keys.
     len: usize,
 }
 
-/// Most keys belong to one item.
+/// The positions for one key. Most keys belong to a single item, which needs no allocation.
 #[derive(Clone, Debug)]
 enum Places {
     One(usize),
@@ -29,19 +29,20 @@ enum Places {
 }
 
 impl<K: Eq + Hash> Index<K> {
-    /// Nothing yet.
+    /// Creates an empty index.
     pub const fn new() -> Self {
         Self { buckets: Vec::new(), len: 0 }
     }
 
-    /// Adds the position of an item, which is greater than all earlier ones.
+    /// Adds the position `place` under `key`. It must be greater than all positions that were added
+    /// before.
     #[inline]
     pub fn add(&mut self, key: K, place: usize) {
         if 2 * self.len == self.buckets.len() {
             self.grow();
         }
-        let (at, _) = self.search(&key);
-        match self.bucket(at) {
+        let (at, _) = self.find_bucket(&key);
+        match self.bucket_mut(at) {
             free @ None => {
                 *free = Some((key, Places::One(place)));
                 self.len += 1;
@@ -50,11 +51,11 @@ impl<K: Eq + Hash> Index<K> {
         }
     }
 
-    /// Removes the position of an item.
+    /// Removes the position `place` from the entry for `key`.
     #[inline(always)]
     pub fn remove(&mut self, key: &K, place: usize) {
-        let (at, Some(_)) = self.search(key) else { return };
-        match self.bucket(at) {
+        let (at, Some(_)) = self.find_bucket(key) else { return };
+        match self.bucket_mut(at) {
             Some((_, Places::Several(all))) if *all != [place] => {
                 all.retain(|other| *other != place)
             }
@@ -66,73 +67,77 @@ impl<K: Eq + Hash> Index<K> {
         }
     }
 
-    /// The positions of the items with a key, in order.
+    /// Returns the positions of the items with `key`, in ascending order.
     #[inline(always)]
     pub fn of(&self, key: &K) -> &[usize] {
-        match self.search(key) {
+        match self.find_bucket(key) {
             (_, None) => &[],
             (_, Some(Places::One(place))) => std::slice::from_ref(place),
             (_, Some(Places::Several(all))) => all,
         }
     }
 
-    /// Forgets everything.
+    /// Removes all entries.
     pub fn clear(&mut self) {
         *self = Self::new();
     }
 
-    /// The bucket that has a key or would get it, and the positions in it.
+    /// Returns the index of the bucket that contains `key`, with its positions. If the key is
+    /// absent, returns the free bucket in which it would be inserted.
     #[inline(always)]
-    fn search(&self, key: &K) -> (usize, Option<&Places>) {
-        let mut at = self.home(key);
+    fn find_bucket(&self, key: &K) -> (usize, Option<&Places>) {
+        let mut at = self.home_bucket(key);
         while let Some(Some((other, places))) = self.buckets.get(at) {
             if *other == *key {
                 return (at, Some(places));
             }
-            at = self.wrapped(at + 1);
+            at = self.wrap_index(at + 1);
         }
         (at, None)
     }
 
-    /// The bucket at which the search for a key begins. The highest bits of a hash are its best.
+    /// Returns the index of the bucket at which probing for `key` begins. It uses the high bits of
+    /// the hash, which are the best distributed.
     #[inline(always)]
-    fn home(&self, key: &K) -> usize {
+    fn home_bucket(&self, key: &K) -> usize {
         let mut mixer = Mixer(0);
         key.hash(&mut mixer);
         ((u128::from(mixer.finish()) * self.buckets.len() as u128) >> u64::BITS) as usize
     }
 
-    /// A number modulo the number of buckets, which is a power of two.
+    /// Returns `number` modulo the number of buckets, which is a power of two.
     #[inline(always)]
-    fn wrapped(&self, number: usize) -> usize {
+    fn wrap_index(&self, number: usize) -> usize {
         number & (self.buckets.len() - 1)
     }
 
-    fn bucket(&mut self, at: usize) -> &mut Option<(K, Places)> {
+    fn bucket_mut(&mut self, at: usize) -> &mut Option<(K, Places)> {
         self.buckets.get_mut(at).expect("a search ends at a bucket")
     }
 
-    /// Moves back the keys whose search would end at a bucket that has become free.
+    /// Moves later keys back into the freed bucket `gap` if their probe sequence passes through it,
+    /// so that lookups still find them.
     #[inline(always)]
     fn close_gap(&mut self, mut gap: usize) {
-        let mut at = self.wrapped(gap + 1);
+        let mut at = self.wrap_index(gap + 1);
         while let Some(Some((key, _))) = self.buckets.get(at) {
-            let distance = |from: usize| self.wrapped(at.wrapping_sub(from));
-            if distance(self.home(key)) >= distance(gap) {
+            let distance = |from: usize| self.wrap_index(at.wrapping_sub(from));
+            if distance(self.home_bucket(key)) >= distance(gap) {
                 self.buckets.swap(gap, at);
                 gap = at;
             }
-            at = self.wrapped(at + 1);
+            at = self.wrap_index(at + 1);
         }
     }
 
+    /// Doubles the number of buckets, and reinserts all keys.
     #[cold]
     fn grow(&mut self) {
         let old = mem::take(&mut self.buckets);
         self.buckets.resize_with(usize::max(4, 2 * old.len()), || None);
         for (key, places) in old.into_iter().flatten() {
-            let (at, _) = self.search(&key);
-            *self.bucket(at) = Some((key, places));
+            let (at, _) = self.find_bucket(&key);
+            *self.bucket_mut(at) = Some((key, places));
         }
     }
 }
@@ -153,9 +158,9 @@ impl Places {
     }
 }
 
-/// Hashes keys, which consist of a few numbers, with one multiplication per number. An attacker
-/// that chooses keys can make them collide. Lookups are then as slow as asking every machine, but
-/// no slower.
+/// Hashes keys, which consist of a few numbers, with one multiplication per number. An attacker who
+/// chooses keys can make them collide. Lookups are then as slow as a scan of all machines, but no
+/// slower.
 struct Mixer(u64);
 
 impl Hasher for Mixer {

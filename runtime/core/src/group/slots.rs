@@ -19,11 +19,11 @@ pub struct Slots<T> {
     gaps: usize,
 }
 
-/// The number of gaps up to which they are not closed.
+/// Up to this many gaps are never compacted.
 const FEW: usize = 16;
 
 impl<T> Slots<T> {
-    /// Nothing yet.
+    /// Creates an empty collection.
     pub const fn new() -> Self {
         Self { first: 0, items: Vec::new(), unused: 0, gaps: 0 }
     }
@@ -38,7 +38,7 @@ impl<T> Slots<T> {
         self.len() == 0
     }
 
-    /// The position of the next item.
+    /// Returns the position that the next pushed item will have.
     pub fn next(&self) -> usize {
         self.first + self.items.len()
     }
@@ -55,7 +55,7 @@ impl<T> Slots<T> {
         self.items.get_mut(place.wrapping_sub(self.first))?.as_mut()
     }
 
-    /// Puts an item back at a position, replacing the one that is there.
+    /// Replaces the item at position `place` with `item`. Does nothing if that position is empty.
     pub fn set(&mut self, place: usize, item: T) {
         if let Some(slot) = self.get_mut(place) {
             *slot = item;
@@ -73,25 +73,27 @@ impl<T> Slots<T> {
             self.gaps -= 1;
         }
         if 2 * self.unused > self.items.len() {
-            self.shift();
+            self.drop_unused_prefix();
         }
     }
 
-    /// Removes the unused slots. They are most of the slots, so this takes constant amortised time.
+    /// Removes the free slots before the oldest item. It is called when they are the majority, so
+    /// it takes constant amortised time.
     #[inline(never)]
-    fn shift(&mut self) {
+    fn drop_unused_prefix(&mut self) {
         self.items.drain(..self.unused);
         self.first += std::mem::take(&mut self.unused);
     }
 
-    /// The index in `items` of the first slot from a position on.
-    fn index_from(&self, place: usize) -> usize {
+    /// Converts the position `place` to an index into `items`, clamped to the slots from the oldest
+    /// item to the end.
+    fn clamped_index(&self, place: usize) -> usize {
         place.saturating_sub(self.first).clamp(self.unused, self.items.len())
     }
 
-    /// Removes the items from a position on; their positions are reused.
+    /// Removes and returns the items at position `from` and later. Their positions are reused.
     pub fn truncate(&mut self, from: usize) -> impl Iterator<Item = T> {
-        let end = self.items.split_off(self.index_from(from));
+        let end = self.items.split_off(self.clamped_index(from));
         self.gaps -= end.iter().filter(|item| item.is_none()).count();
         end.into_iter().flatten()
     }
@@ -101,9 +103,9 @@ impl<T> Slots<T> {
         self.items.iter().flatten()
     }
 
-    /// The items from a position on, each with its position.
+    /// Iterates mutably over the items at position `from` and later, each with its position.
     pub fn range_mut(&mut self, from: usize) -> impl Iterator<Item = (usize, &mut T)> {
-        let start = self.index_from(from);
+        let start = self.clamped_index(from);
         let items = (self.first + start..).zip(self.items.split_at_mut(start).1);
         items.filter_map(|(place, item)| Some((place, item.as_mut()?)))
     }
@@ -113,8 +115,8 @@ impl<T> Slots<T> {
         self.gaps > FEW && self.gaps > self.len()
     }
 
-    /// Closes the gaps if most positions are gaps, and numbers the items from 0; returns whether it
-    /// has done so.
+    /// Compacts the collection if most positions are gaps, which renumbers the items from 0.
+    /// Returns whether it was compacted.
     pub fn close(&mut self) -> bool {
         let is_sparse = self.is_sparse();
         if is_sparse {

@@ -4,7 +4,7 @@ use std::fmt;
 
 /// A parsed JSON text. It may be nested as deeply as values are.
 ///
-/// The order of the members of an object does not affect equality.
+/// The order of the fields of an object does not affect equality.
 #[derive(Debug)]
 pub enum Json {
     /// `null`
@@ -17,14 +17,14 @@ pub enum Json {
     Str(String),
     /// An array.
     Array(Vec<Json>),
-    /// An object, its members in the order they are written.
+    /// An object, with its fields in the order in which they are written.
     Object(Vec<(String, Json)>),
 }
 
 /// Why a text is not JSON.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum JsonError {
-    /// It ends too early.
+    /// The input ends too early.
     End,
     /// An invalid character.
     Unexpected(char),
@@ -48,12 +48,12 @@ impl Json {
     /// If the text is not one JSON value.
     pub fn parse(text: &str) -> Result<Self, JsonError> {
         let mut reader = Reader { rest: text };
-        let value = reader.value()?;
-        reader.end()?;
+        let value = reader.parse_value()?;
+        reader.expect_end()?;
         Ok(value)
     }
 
-    /// The first member of that name, if this is an object that has one.
+    /// Returns the value of the first field called `name`, if this is an object with such a field.
     pub fn get(&self, name: &str) -> Option<&Json> {
         let Self::Object(members) = self else { return None };
         members.iter().find(|(member, _)| member == name).map(|(_, value)| value)
@@ -64,57 +64,58 @@ impl Json {
         if let Self::Number(digits) = self { digits.parse().ok() } else { None }
     }
 
-    /// The string, if it is one.
+    /// Returns the contents if this is a JSON string.
     pub fn as_str(&self) -> Option<&str> {
         if let Self::Str(text) = self { Some(text) } else { None }
     }
 }
 
-/// The members of an object: their names with the text of their values.
+/// Splits the JSON object in `text` into its fields. Returns each name with the unparsed text of
+/// its value.
 ///
 /// # Errors
-/// If the text is no object.
+/// If `text` is not a JSON object.
 pub fn members(text: &str) -> Result<Vec<(String, &str)>, JsonError> {
     let mut reader = Reader { rest: text };
     reader.expect('{')?;
     let mut found = Vec::new();
-    let mut next = reader.after('{')?;
+    let mut next = reader.parse_field_name('{')?;
     while let Some(name) = next {
-        reader.peek_solid();
+        reader.peek_non_space();
         let start = reader.rest;
-        drop(reader.value()?);
+        drop(reader.parse_value()?);
         let length = start.len() - reader.rest.len();
         found.push((name, start.get(..length).unwrap_or_default()));
-        next = reader.after(',')?;
+        next = reader.parse_field_name(',')?;
     }
-    reader.end()?;
+    reader.expect_end()?;
     Ok(found)
 }
 
-/// The texts of the elements of an array.
+/// Splits the JSON array in `text` into the unparsed texts of its elements.
 ///
 /// # Errors
-/// If the text is no array.
+/// If `text` is not a JSON array.
 pub fn elements(text: &str) -> Result<Vec<&str>, JsonError> {
     let mut reader = Reader { rest: text };
     reader.expect('[')?;
     let mut found = Vec::new();
-    while reader.peek_solid() != Some(']') {
+    while reader.peek_non_space() != Some(']') {
         if !found.is_empty() {
             reader.expect(',')?;
-            reader.peek_solid();
+            reader.peek_non_space();
         }
         let start = reader.rest;
-        drop(reader.value()?);
+        drop(reader.parse_value()?);
         let length = start.len() - reader.rest.len();
         found.push(start.get(..length).unwrap_or_default());
     }
     reader.expect(']')?;
-    reader.end()?;
+    reader.expect_end()?;
     Ok(found)
 }
 
-/// Whether two texts are equal, or JSON with the same meaning.
+/// Returns whether `one` and `other` are identical strings, or parse to equal JSON values.
 pub fn same(one: &str, other: &str) -> bool {
     let equal = || Some(Json::parse(one).ok()? == Json::parse(other).ok()?);
     one == other || equal().unwrap_or(false)
@@ -122,7 +123,8 @@ pub fn same(one: &str, other: &str) -> bool {
 
 impl PartialEq for Json {
     fn eq(&self, other: &Self) -> bool {
-        // Pairs that must be equal: values may be nested too deeply for recursion.
+        // A work list holds the pairs that must be equal, because values may be nested too deeply
+        // for recursion.
         let mut left = vec![(self, other)];
         while let Some(pair) = left.pop() {
             let is_equal = match pair {
@@ -158,16 +160,16 @@ impl Eq for Json {}
 impl Drop for Json {
     fn drop(&mut self) {
         let mut left = Vec::new();
-        self.empty(&mut left);
+        self.move_children_to(&mut left);
         while let Some(mut inner) = left.pop() {
-            inner.empty(&mut left);
+            inner.move_children_to(&mut left);
         }
     }
 }
 
 impl Json {
-    /// Moves the nested values to `left`.
-    fn empty(&mut self, left: &mut Vec<Self>) {
+    /// Moves the children of this array or object to the work list `left`.
+    fn move_children_to(&mut self, left: &mut Vec<Self>) {
         match self {
             Self::Array(elements) => left.append(elements),
             Self::Object(members) => left.extend(members.drain(..).map(|(_, value)| value)),
@@ -179,10 +181,11 @@ impl Json {
 /// An unfinished array or object.
 enum Open {
     Array(Vec<Json>),
-    /// The members so far, and the name of the next one.
+    /// The fields parsed so far, and the name of the next field.
     Object(Vec<(String, Json)>, String),
 }
 
+/// A JSON parser that holds the remaining input.
 struct Reader<'t> {
     rest: &'t str,
 }
@@ -204,37 +207,41 @@ impl Reader<'_> {
         if self.peek().is_some_and(wanted) { self.next() } else { None }
     }
 
-    /// The next character that is not a space, without consuming it.
-    fn peek_solid(&mut self) -> Option<char> {
+    /// Skips white space, and returns the next character without consuming it.
+    fn peek_non_space(&mut self) -> Option<char> {
         self.rest = self.rest.trim_start_matches([' ', '\t', '\n', '\r']);
         self.peek()
     }
 
-    fn next_solid(&mut self) -> Option<char> {
-        self.peek_solid()?;
+    /// Skips white space, then consumes and returns the next character.
+    fn next_non_space(&mut self) -> Option<char> {
+        self.peek_non_space()?;
         self.next()
     }
 
+    /// Skips white space and consumes the character `wanted`, or fails.
     fn expect(&mut self, wanted: char) -> Result<(), JsonError> {
-        match self.next_solid() {
+        match self.next_non_space() {
             Some(c) if c == wanted => Ok(()),
             Some(c) => Err(JsonError::Unexpected(c)),
             None => Err(JsonError::End),
         }
     }
 
-    /// Only spaces may follow.
-    fn end(&mut self) -> Result<(), JsonError> {
-        self.next_solid().map_or(Ok(()), |c| Err(JsonError::Unexpected(c)))
+    /// Fails unless the remaining input is only white space.
+    fn expect_end(&mut self) -> Result<(), JsonError> {
+        self.next_non_space().map_or(Ok(()), |c| Err(JsonError::Unexpected(c)))
     }
 
-    fn value(&mut self) -> Result<Json, JsonError> {
+    /// Parses one JSON value. It keeps the open arrays and objects on an explicit stack, so that
+    /// deep nesting needs no recursion.
+    fn parse_value(&mut self) -> Result<Json, JsonError> {
         let mut open = Vec::new();
         loop {
-            let mut value = match self.peek_solid().ok_or(JsonError::End)? {
+            let mut value = match self.peek_non_space().ok_or(JsonError::End)? {
                 '{' => {
                     self.expect('{')?;
-                    match self.after('{')? {
+                    match self.parse_field_name('{')? {
                         Some(name) => {
                             open.push(Open::Object(Vec::new(), name));
                             continue;
@@ -244,18 +251,18 @@ impl Reader<'_> {
                 }
                 '[' => {
                     self.expect('[')?;
-                    if self.peek_solid() != Some(']') {
+                    if self.peek_non_space() != Some(']') {
                         open.push(Open::Array(Vec::new()));
                         continue;
                     }
                     self.expect(']')?;
                     Json::Array(Vec::new())
                 }
-                '"' => self.string().map(Json::Str)?,
-                't' => self.word("true", Json::Bool(true))?,
-                'f' => self.word("false", Json::Bool(false))?,
-                'n' => self.word("null", Json::Null)?,
-                '-' | '0'..='9' => self.number()?,
+                '"' => self.parse_string().map(Json::Str)?,
+                't' => self.parse_literal("true", Json::Bool(true))?,
+                'f' => self.parse_literal("false", Json::Bool(false))?,
+                'n' => self.parse_literal("null", Json::Null)?,
+                '-' | '0'..='9' => self.parse_number()?,
                 c => return Err(JsonError::Unexpected(c)),
             };
             // This value may complete its parent, which may complete its own parent, and so on.
@@ -264,7 +271,7 @@ impl Reader<'_> {
                     None => return Ok(value),
                     Some(Open::Array(mut elements)) => {
                         elements.push(value);
-                        match self.next_solid().ok_or(JsonError::End)? {
+                        match self.next_non_space().ok_or(JsonError::End)? {
                             ',' => {
                                 open.push(Open::Array(elements));
                                 break;
@@ -275,7 +282,7 @@ impl Reader<'_> {
                     }
                     Some(Open::Object(mut members, name)) => {
                         members.push((name, value));
-                        match self.after(',')? {
+                        match self.parse_field_name(',')? {
                             Some(name) => {
                                 open.push(Open::Object(members, name));
                                 break;
@@ -288,26 +295,28 @@ impl Reader<'_> {
         }
     }
 
-    /// The name and colon of the next member of an object, after `{` or a required `,`; `None` at
-    /// the end of the object.
-    fn after(&mut self, before: char) -> Result<Option<String>, JsonError> {
-        if self.peek_solid() == Some('}') {
+    /// Parses the name and the colon of an object's next field, or consumes the closing `}` and
+    /// returns `None`. `before` is `{` for the first field, and `,` for later fields, whose comma
+    /// is consumed here.
+    fn parse_field_name(&mut self, before: char) -> Result<Option<String>, JsonError> {
+        if self.peek_non_space() == Some('}') {
             self.expect('}')?;
             return Ok(None);
         }
         if before == ',' {
             self.expect(',')?;
         }
-        match self.peek_solid().ok_or(JsonError::End)? {
+        match self.peek_non_space().ok_or(JsonError::End)? {
             '"' => {}
             c => return Err(JsonError::Unexpected(c)),
         }
-        let name = self.string()?;
+        let name = self.parse_string()?;
         self.expect(':')?;
         Ok(Some(name))
     }
 
-    fn word(&mut self, word: &str, value: Json) -> Result<Json, JsonError> {
+    /// Consumes the characters of `word`, such as `true`, and returns `value`.
+    fn parse_literal(&mut self, word: &str, value: Json) -> Result<Json, JsonError> {
         for wanted in word.chars() {
             match self.next() {
                 Some(c) if c == wanted => {}
@@ -318,28 +327,28 @@ impl Reader<'_> {
         Ok(value)
     }
 
-    fn number(&mut self) -> Result<Json, JsonError> {
+    fn parse_number(&mut self) -> Result<Json, JsonError> {
         let mut text = String::new();
         text.extend(self.next_if(|c| c == '-'));
         if let Some(zero) = self.next_if(|c| c == '0') {
             text.push(zero);
         } else {
-            self.digits(&mut text)?;
+            self.parse_digits(&mut text)?;
         }
         if let Some(point) = self.next_if(|c| c == '.') {
             text.push(point);
-            self.digits(&mut text)?;
+            self.parse_digits(&mut text)?;
         }
         if let Some(exponent) = self.next_if(|c| matches!(c, 'e' | 'E')) {
             text.push(exponent);
             text.extend(self.next_if(|c| matches!(c, '+' | '-')));
-            self.digits(&mut text)?;
+            self.parse_digits(&mut text)?;
         }
         Ok(Json::Number(text))
     }
 
-    /// One digit or more.
-    fn digits(&mut self, text: &mut String) -> Result<(), JsonError> {
+    /// Consumes one or more digits, and appends them to `text`.
+    fn parse_digits(&mut self, text: &mut String) -> Result<(), JsonError> {
         match self.next() {
             Some(c) if c.is_ascii_digit() => text.push(c),
             Some(c) => return Err(JsonError::Unexpected(c)),
@@ -351,20 +360,21 @@ impl Reader<'_> {
         Ok(())
     }
 
-    fn string(&mut self) -> Result<String, JsonError> {
+    fn parse_string(&mut self) -> Result<String, JsonError> {
         self.expect('"')?;
         let mut text = String::new();
         loop {
             match self.next().ok_or(JsonError::End)? {
                 '"' => return Ok(text),
-                '\\' => text.push(self.escape()?),
+                '\\' => text.push(self.parse_escape()?),
                 c @ '\0'..='\u{1f}' => return Err(JsonError::Unexpected(c)),
                 c => text.push(c),
             }
         }
     }
 
-    fn escape(&mut self) -> Result<char, JsonError> {
+    /// Parses the escape sequence after a backslash, and returns the character that it denotes.
+    fn parse_escape(&mut self) -> Result<char, JsonError> {
         Ok(match self.next().ok_or(JsonError::End)? {
             c @ ('"' | '\\' | '/') => c,
             'b' => '\u{8}',
@@ -373,10 +383,11 @@ impl Reader<'_> {
             'r' => '\r',
             't' => '\t',
             'u' => {
-                let first = self.unit()?;
+                let first = self.parse_code_unit()?;
                 let code = if (0xd800..0xdc00).contains(&first) {
-                    self.word("\\u", Json::Null)?;
-                    let second = self.unit()?;
+                    // A high surrogate must be followed by a second escape with the low surrogate.
+                    self.parse_literal("\\u", Json::Null)?;
+                    let second = self.parse_code_unit()?;
                     let low = second.checked_sub(0xdc00).filter(|low| *low < 0x400);
                     let low = low.ok_or(JsonError::Unexpected('u'))?;
                     0x1_0000 + ((first - 0xd800) << 10) + low
@@ -389,8 +400,8 @@ impl Reader<'_> {
         })
     }
 
-    /// The four digits of an escape.
-    fn unit(&mut self) -> Result<u32, JsonError> {
+    /// Parses the four hexadecimal digits of a `\u` escape into a UTF-16 code unit.
+    fn parse_code_unit(&mut self) -> Result<u32, JsonError> {
         let mut unit = 0;
         for _ in 0..4 {
             let c = self.next().ok_or(JsonError::End)?;

@@ -1,4 +1,4 @@
-//! Cuts the ends of a list, and keeps what a fault needs in order to restore them.
+//! Changes the ends of a list in place, with an undo log for the rollback after a run-time error.
 
 /// Returns the index at which `take` and `drop` cut a list: 0 for a negative count, and the length
 /// for a count beyond it.
@@ -6,33 +6,34 @@ pub(super) fn cut_position<T>(count: i64, list: &[T]) -> usize {
     usize::try_from(count.max(0)).map_or(list.len(), |count| count.min(list.len()))
 }
 
-/// The record of an event's changes to the ends of one list.
+/// An undo log of one event's changes to the ends of a list.
 ///
-/// The list consists of `added` new elements, then `kept` old ones, and then further new ones. An
-/// append needs no entry in the record. Each other change must go through one of its methods.
+/// The list consists of `added` new elements, then `kept` old elements, and then further new
+/// elements. An append needs no log entry. Every other change must go through a method of this
+/// type.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct OldEnds<T> {
     added: usize,
     kept: usize,
-    /// The old elements that came before the kept ones.
+    /// The original elements that were removed from the front of the list.
     front: Vec<T>,
-    /// The old elements that came after the kept ones, from the last to the first.
+    /// The original elements that were removed from the back of the list, in reverse order.
     back: Vec<T>,
 }
 
 impl<T> OldEnds<T> {
-    /// Begins the record for a list that has not changed yet.
+    /// Starts an undo log for `list`, which has not changed yet.
     pub fn of(list: &[T]) -> Self {
         Self { added: 0, kept: list.len(), front: Vec::new(), back: Vec::new() }
     }
 
-    /// Puts an element before the list.
+    /// Prepends `element` to `list`, and logs the change.
     pub fn prepend(&mut self, element: T, list: &mut Vec<T>) {
         list.insert(0, element);
         self.added += 1;
     }
 
-    /// Keeps only the first elements of the list.
+    /// Truncates `list` to its first `count` elements, and logs the removed elements.
     pub fn keep_first(&mut self, count: i64, list: &mut Vec<T>) {
         let cut = cut_position(count, list);
         let still_kept = cut.saturating_sub(self.added).min(self.kept);
@@ -42,7 +43,7 @@ impl<T> OldEnds<T> {
         self.kept = still_kept;
     }
 
-    /// Removes the first elements of the list.
+    /// Removes the first `count` elements of `list`, and logs them.
     pub fn remove_first(&mut self, count: i64, list: &mut Vec<T>) {
         let cut = cut_position(count, list);
         let new = cut.min(self.added);
@@ -52,7 +53,7 @@ impl<T> OldEnds<T> {
         self.kept -= old;
     }
 
-    /// Gives the list the elements that it had when the record began.
+    /// Restores `list` to its contents at the start of the undo log.
     pub fn restore(self, list: &mut Vec<T>) {
         list.truncate(self.added + self.kept);
         list.splice(..self.added, self.front);

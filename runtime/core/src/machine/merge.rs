@@ -17,11 +17,11 @@ use std::borrow::Cow;
 use super::table::{State, Step, Table};
 
 impl<M: Clone> Table<M> {
-    /// Merges equivalent states. Returns the smaller table, and for each state of this one the
-    /// index of the state that it became. States keep their order: the first of several equivalent
-    /// ones represents them.
+    /// Minimises the table by merging equivalent states. Returns the smaller table, and the new
+    /// index of each old state. States keep their order, and the first state of each equivalence
+    /// class represents the class.
     pub fn merged(&self) -> (Self, Vec<u32>) {
-        let classes = self.classes();
+        let classes = self.equivalence_classes();
         let mut numbers = vec![u32::MAX; self.len()];
         let mut firsts = Vec::new();
         let mut same = Vec::with_capacity(self.len());
@@ -51,35 +51,35 @@ impl<M: Clone> Table<M> {
         (table, same)
     }
 
-    /// For each state, the number of its class.
-    fn classes(&self) -> Vec<u32> {
+    /// Computes the index of each state's equivalence class, by partition refinement.
+    fn equivalence_classes(&self) -> Vec<u32> {
         let owners: Vec<u32> = (0..self.len())
             .flat_map(|at| std::iter::repeat_n(at as u32, self.steps(at).len()))
             .collect();
         let mut states =
-            Partition::by(self.len(), |at| (self.states[at].offers, self.states[at].halted));
-        let mut steps = Partition::by(self.steps.len(), |at| {
+            Partition::by_key(self.len(), |at| (self.states[at].offers, self.states[at].halted));
+        let mut steps = Partition::by_key(self.steps.len(), |at| {
             let step = self.steps[at];
             (step.message, step.effect, step.next == Step::BEYOND)
         });
-        let before = Incoming::of(self);
+        let before = Incoming::from_table(self);
         // The first class of states need not split the steps: the other classes together split them
         // in the same way.
         let mut step_class = 0;
         let mut state_class = 1;
         while step_class < steps.len() {
-            for at in steps.members(step_class) {
+            for at in steps.member_range(step_class) {
                 states.mark(owners[steps.order[at] as usize]);
             }
-            states.split();
+            states.split_marked();
             step_class += 1;
             while state_class < states.len() {
-                for at in states.members(state_class) {
-                    for step in before.steps(states.order[at] as usize) {
+                for at in states.member_range(state_class) {
+                    for step in before.steps_into(states.order[at] as usize) {
                         steps.mark(*step);
                     }
                 }
-                steps.split();
+                steps.split_marked();
                 state_class += 1;
             }
         }
@@ -95,14 +95,16 @@ struct Incoming {
 }
 
 impl Incoming {
-    fn of<M>(table: &Table<M>) -> Self {
+    /// Groups the steps of `table` by their target state, with a counting sort.
+    fn from_table<M>(table: &Table<M>) -> Self {
         let inside =
             || table.steps.iter().enumerate().filter(|(_, step)| step.next != Step::BEYOND);
         let mut ends = vec![0; table.len()];
         inside().for_each(|(_, step)| ends[step.next as usize] += 1);
         let mut sum = 0;
         for end in &mut ends {
-            // For now, where the part of the state begins.
+            // Until the steps are filled in, each entry is the start of the state's range, not its
+            // end.
             sum += std::mem::replace(end, sum);
         }
         let mut steps = vec![0; sum];
@@ -114,7 +116,8 @@ impl Incoming {
         Self { ends, steps }
     }
 
-    fn steps(&self, state: usize) -> &[u32] {
+    /// Returns the indices of the steps that lead to `state`.
+    fn steps_into(&self, state: usize) -> &[u32] {
         let first = state.checked_sub(1).map_or(0, |before| self.ends[before]);
         &self.steps[first..self.ends[state]]
     }
@@ -122,9 +125,9 @@ impl Incoming {
 
 /// A partition of the numbers below a bound into classes. It can only be refined.
 struct Partition {
-    /// The numbers, class by class. Marked ones are the first of their class.
+    /// The numbers, grouped by class. Within a class, the marked numbers come first.
     order: Vec<u32>,
-    /// For each number, its place in `order`.
+    /// For each number, its index in `order`.
     place: Vec<usize>,
     /// For each number, its class.
     class: Vec<u32>,
@@ -137,8 +140,9 @@ struct Partition {
 }
 
 impl Partition {
-    /// Numbers with the same key are in one class.
-    fn by<K: Ord>(count: usize, key: impl Fn(usize) -> K) -> Self {
+    /// Partitions the numbers below `count`, so that numbers with the same `key` are in the same
+    /// class.
+    fn by_key<K: Ord>(count: usize, key: impl Fn(usize) -> K) -> Self {
         let mut order: Vec<u32> = (0..count as u32).collect();
         order.sort_by_key(|number| key(*number as usize));
         let mut place = vec![0; count];
@@ -162,12 +166,12 @@ impl Partition {
         self.ranges.len()
     }
 
-    /// The places of the members of a class in the order.
-    fn members(&self, class: usize) -> std::ops::Range<usize> {
+    /// Returns the range of `order` that holds the members of `class`.
+    fn member_range(&self, class: usize) -> std::ops::Range<usize> {
         self.ranges[class].0..self.ranges[class].1
     }
 
-    /// Marks a number. A number can be marked again.
+    /// Marks `number` for the next split. Marking it again has no effect.
     fn mark(&mut self, number: u32) {
         let class = self.class[number as usize] as usize;
         let at = self.place[number as usize];
@@ -187,7 +191,7 @@ impl Partition {
 
     /// Separates the marked numbers of each class from the others, and removes the marks. The
     /// smaller part becomes the new class.
-    fn split(&mut self) {
+    fn split_marked(&mut self) {
         while let Some(class) = self.touched.pop() {
             let (first, end) = self.ranges[class];
             let border = first + std::mem::take(&mut self.marked[class]);

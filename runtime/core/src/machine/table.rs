@@ -9,9 +9,10 @@ use crate::fault::Fault;
 /// The effects of a step besides the change of the state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Effect<M> {
-    /// The messages that it sends, in order.
+    /// The messages that the step sends, in order.
     pub sends: Vec<Send<M>>,
-    /// The fault with which it ends. It then sends nothing and does not change the state.
+    /// The run-time error of the step, if it fails. A failed step sends nothing and does not change
+    /// the state.
     pub fault: Option<Fault>,
 }
 
@@ -32,19 +33,20 @@ pub struct Step {
 }
 
 impl Step {
-    /// The next state is beyond the bound of the exploration, and not in the table.
+    /// The value of `next` for a state that is outside the bound of the exploration, and so is not
+    /// in the table.
     pub const BEYOND: u32 = u32::MAX;
 }
 
-/// A state.
+/// A state in a transition table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
-    /// The end of its range of steps, exclusive. The range begins where that of the previous state
-    /// ends.
+    /// The exclusive end of this state's range in the table's steps. The range begins at the `end`
+    /// of the previous state.
     pub end: u32,
     /// The index of the effect that lists the actions that the state offers.
     pub offers: u32,
-    /// Whether it is the state of a process that has halted.
+    /// Whether the process has halted in this state.
     pub halted: bool,
 }
 
@@ -53,16 +55,16 @@ pub struct State {
 /// A state has no step for a message that it ignores: such a message changes and sends nothing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Table<M> {
-    /// The messages that a process may get, ascending.
+    /// The messages that the process may receive, in ascending order.
     pub(super) messages: Vec<M>,
     /// The distinct effects; the first is [`Effect::NONE`].
     pub(super) effects: Vec<Effect<M>>,
     pub(super) states: Cow<'static, [State]>,
-    /// The steps of all states; those of a state are in the order of their messages.
+    /// The steps of all states. The steps of each state are sorted by message.
     pub(super) steps: Cow<'static, [Step]>,
 }
 
-/// Why parts are not a table.
+/// The reason why the arguments of `Table::new` do not form a valid table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TableError {
     /// There is no state.
@@ -89,10 +91,10 @@ impl fmt::Display for TableError {
 impl std::error::Error for TableError {}
 
 impl<M: Ord> Table<M> {
-    /// The table with these parts, as printed by `evc machine --format rust`.
+    /// Builds a table from its parts, as `evc machine --format rust` prints them.
     ///
     /// # Errors
-    /// If they are not a table.
+    /// If the parts do not form a valid table.
     pub fn new(
         messages: Vec<M>,
         effects: Vec<Effect<M>>,
@@ -111,15 +113,17 @@ impl<M: Ord> Table<M> {
         }
         let is_complete =
             table.states.last().is_some_and(|state| state.end as usize == table.steps.len());
-        match (0..table.len()).find(|state| !table.is_valid(*state)) {
+        match (0..table.len()).find(|state| !table.is_valid_state(*state)) {
             Some(state) => Err(TableError::State(state)),
             None if is_complete => Ok(table),
             None => Err(TableError::State(table.len() - 1)),
         }
     }
 
-    fn is_valid(&self, state: usize) -> bool {
-        let (first, end) = self.range(state);
+    /// Returns whether all indices in `state` and its steps are in range, and its steps are sorted
+    /// by message.
+    fn is_valid_state(&self, state: usize) -> bool {
+        let (first, end) = self.step_range(state);
         let steps = self.steps.get(first..end);
         let is_valid = |step: &Step| {
             (step.message as usize) < self.messages.len()
@@ -134,8 +138,8 @@ impl<M: Ord> Table<M> {
             })
     }
 
-    /// The index of a message.
-    pub(super) fn place(&self, message: &M) -> Option<u32> {
+    /// Returns the index of `message`, or `None` if the table does not contain it.
+    pub(super) fn message_index(&self, message: &M) -> Option<u32> {
         // A linear search is quicker than a binary search for the few messages that most processes
         // have.
         let place = match self.messages.len() {
@@ -153,7 +157,7 @@ impl<M> Table<M> {
         self.states.len()
     }
 
-    /// The messages that a process may get, in order.
+    /// Returns the messages that the process may receive, in ascending order.
     pub fn messages(&self) -> &[M] {
         &self.messages
     }
@@ -168,9 +172,10 @@ impl<M> Table<M> {
         &self.states
     }
 
-    /// The steps of a state, in the order of their messages; none if there is no such state.
+    /// Returns the transitions from `state`, sorted by message. The result is empty if there is no
+    /// such state.
     pub fn steps(&self, state: usize) -> &[Step] {
-        let (first, end) = self.range(state);
+        let (first, end) = self.step_range(state);
         self.steps.get(first..end).unwrap_or(&[])
     }
 
@@ -179,12 +184,13 @@ impl<M> Table<M> {
         &self.steps
     }
 
-    /// The effect with that index.
+    /// Returns the effect with the index `effect`.
     pub fn effect(&self, effect: u32) -> &Effect<M> {
         self.effects.get(effect as usize).expect("a table refers to its own effects")
     }
 
-    fn range(&self, state: usize) -> (usize, usize) {
+    /// Returns the start and the exclusive end of the steps of `state`.
+    fn step_range(&self, state: usize) -> (usize, usize) {
         let end = |state: usize| self.states.get(state).map_or(0, |state| state.end as usize);
         (state.checked_sub(1).map_or(0, end), end(state))
     }

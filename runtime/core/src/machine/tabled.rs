@@ -15,8 +15,8 @@ use crate::wire::{self, Reader, WireError};
 
 /// A process that follows a [`Table`]: it behaves like the process from which the table was made.
 ///
-/// A message that is not among the messages of the table is a fault, and so is a step to a state
-/// beyond the bound of the table.
+/// A message that is not in the table causes a run-time error, and so does a step to a state
+/// outside the table's bound.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Tabled<M> {
     table: Fixed<Table<M>>,
@@ -24,27 +24,28 @@ pub struct Tabled<M> {
 }
 
 impl<M> Tabled<M> {
-    /// The process in the initial state of a table, which several processes may share.
+    /// Creates a process in the initial state of `table`, which several processes may share.
     pub const fn new(table: Fixed<Table<M>>) -> Self {
         Self { table, state: 0 }
     }
 
-    /// The index of its state.
+    /// Returns the index of the current state.
     pub const fn place(&self) -> usize {
         self.state as usize
     }
 }
 
 impl<M> Table<M> {
-    /// A process in the initial state.
+    /// Turns the table into a process that starts in the initial state.
     pub fn process(self) -> Tabled<M> {
         Tabled::new(Fixed::new(self))
     }
 }
 
-/// The fault of a step that the table does not describe.
+/// Creates the run-time error, with the message `what`, for a step that the table does not
+/// describe.
 #[cold]
-fn missing(what: &str) -> Fault {
+fn missing_step_error(what: &str) -> Fault {
     Fault::new(FaultKind::Raised(what.to_owned()), Site::new("finite-state machine", 0, 0))
 }
 
@@ -57,8 +58,8 @@ where
     #[inline]
     fn step(&mut self, msg: M, fx: &mut Effects<M>) -> Result<(), Fault> {
         let table = &*self.table;
-        let Some(message) = table.place(&msg) else {
-            return Err(missing("it was made without this message"));
+        let Some(message) = table.message_index(&msg) else {
+            return Err(missing_step_error("it was made without this message"));
         };
         let steps = table.steps(self.state as usize);
         let Some(step) = steps.iter().find(|step| step.message == message) else {
@@ -69,7 +70,7 @@ where
             return Err(fault.clone());
         }
         if step.next == Step::BEYOND {
-            return Err(missing("the next state is beyond its bound"));
+            return Err(missing_step_error("the next state is beyond its bound"));
         }
         for send in &effect.sends {
             fx.send_after(send.delay_ms, send.to, send.msg.clone());
@@ -93,10 +94,11 @@ where
 
     fn storage(&self) -> Storage {
         let mut digest = Fnv::new();
-        // Digests take any text.
+        // Writing to the hash cannot fail.
         let _ = write!(digest, "{:?}", *self.table);
         let behaviour = digest.value();
-        // A number means the same state only in the same table.
+        // A state index is only meaningful for the same table, so the stored shape includes the
+        // table's hash.
         Storage::new(behaviour, &[&format!("state of table {behaviour:x}")])
     }
 

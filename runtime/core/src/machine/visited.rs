@@ -1,29 +1,29 @@
-//! The set of visited processes: an open hash table of their indices.
+//! The set of visited process states, as an open-addressing hash table of their indices.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-/// The state of a free slot.
+/// The value that marks a free slot.
 const FREE: u32 = u32::MAX;
 
-/// Finds the indices of processes, which the caller stores.
+/// A hash index from process states to their indices. The caller stores the states themselves.
 pub struct Visited {
     /// The slots, each with the index of a process or [`FREE`]. The number of slots is a power of
     /// two, or 0.
     slots: Vec<u32>,
     /// For each process, its hash.
     hashes: Vec<u64>,
-    /// The number of processes at the start that a lookup never finds.
+    /// The number of initial processes that lookups ignore.
     hidden: usize,
 }
 
 impl Visited {
-    /// A set in which a lookup never finds the first `hidden` processes.
+    /// Creates a set whose first `hidden` indices are reserved for processes that lookups ignore.
     pub fn hiding(hidden: usize) -> Self {
         Self { slots: Vec::new(), hashes: vec![0; hidden], hidden }
     }
 
-    /// The index of a process. If it is new, this is the next index, and `true` is returned with
-    /// it: the caller then stores the process.
+    /// Looks `process` up among the `known` processes, and returns its index and whether it is new.
+    /// A new process receives the next index, and the caller must then append it to `known`.
     pub fn place<P: Eq + Hash>(&mut self, process: &P, known: &[P]) -> (u32, bool) {
         if 2 * self.hashes.len() >= self.slots.len() {
             self.grow();
@@ -45,8 +45,8 @@ impl Visited {
         (index, true)
     }
 
-    /// Probes from the slot of `hash`, and returns the first slot that is free or has the index
-    /// sought.
+    /// Probes from the slot of `hash`, and returns the first slot that is free or whose index
+    /// satisfies `is_same`.
     fn probe(&self, hash: u64, is_same: impl Fn(u32) -> bool) -> usize {
         let mask = self.slots.len() - 1;
         let mut slot = hash as usize & mask;
@@ -56,6 +56,7 @@ impl Visited {
         slot
     }
 
+    /// Doubles the number of slots, and reinserts all indices.
     fn grow(&mut self) {
         self.slots = vec![FREE; (2 * self.slots.len()).max(64)];
         for (at, hash) in self.hashes.iter().enumerate().skip(self.hidden) {

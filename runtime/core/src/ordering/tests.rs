@@ -92,8 +92,7 @@ fn runs() -> impl Strategy<Value = Vec<(usize, Option<u64>)>> {
     let event = (0..6usize, any::<Option<u64>>());
     prop::collection::vec(event, 0..60).prop_map(|events| {
         let numbered = (0..).zip(events);
-        let earlier =
-            |event: u64, cause: Option<u64>| cause.filter(|_| event > 0)?.checked_rem(event);
+        let earlier = |event: u64, cause: Option<u64>| cause?.checked_rem(event);
         numbered.map(|(event, (location, cause))| (location, earlier(event, cause))).collect()
     })
 }

@@ -1,4 +1,4 @@
-//! The end of the pipes that asks the other program to step its processes.
+//! The client end of the pipes, which requests steps from the remote program.
 
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
@@ -15,20 +15,21 @@ use crate::{
 };
 
 use super::{
-    Installed, Numbered, Posted, Question, Stepped, decoded, fault, offered, read, record, sent,
-    write,
+    Installed, Numbered, Posted, Question, Stepped, decode_payload, fault_from_wire,
+    offers_from_wire, read_frame, record_sends, send_from_wire, write_frame,
 };
 
-/// A program whose processes are stepped from here.
+/// A connection to another program, whose processes this program steps.
 #[derive(Clone)]
 pub struct Remote(Arc<Mutex<Link>>);
 
+/// The pipes to the remote program, and the state of the connection.
 pub(super) struct Link {
     input: BufReader<Box<dyn Read + marker::Send>>,
     output: BufWriter<Box<dyn Write + marker::Send>>,
-    /// How many processes there have been.
+    /// The number of processes created so far, which is also the next process ID.
     installed: i64,
-    /// Why the program can no longer be asked.
+    /// The I/O error that has broken the connection, if any.
     failure: Option<io::Error>,
 }
 
@@ -44,7 +45,7 @@ pub struct RemoteProcess {
 /// A message of another program.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Msg {
-    /// Its number there.
+    /// The ID of the message in the remote program.
     pub(super) number: i64,
     header: Header,
     body: Value,
@@ -64,14 +65,14 @@ pub struct Messages {
 }
 
 impl Messages {
-    /// The same schema, in which the actions with these headers have a range. The other program
-    /// does not say that.
+    /// Returns the schema with `ranges` as the headers of the actions whose wait is a range. The
+    /// remote program does not report them.
     #[must_use]
     pub fn with_ranges(self, ranges: Vec<Header>) -> Self {
         Self { ranges, ..self }
     }
 
-    /// The same schema, in which the actions with these headers are deadlines.
+    /// Returns the schema with `deadlines` as the headers of the actions that are deadlines.
     #[must_use]
     pub fn with_deadlines(self, deadlines: Vec<Header>) -> Self {
         Self { deadlines, ..self }
@@ -79,26 +80,29 @@ impl Messages {
 }
 
 impl Link {
-    fn tell(&mut self, question: &Question) -> io::Result<()> {
-        write(&mut self.output, |out| question.encode(out))
+    /// Writes the request `question` to the output buffer, without waiting for a reply.
+    fn send_request(&mut self, question: &Question) -> io::Result<()> {
+        write_frame(&mut self.output, |out| question.encode(out))
     }
 
-    pub(super) fn ask<T: Datum>(&mut self, question: &Question) -> io::Result<T> {
-        self.tell(question)?;
+    /// Sends the request `question`, then waits for the reply and decodes it.
+    pub(super) fn request_reply<T: Datum>(&mut self, question: &Question) -> io::Result<T> {
+        self.send_request(question)?;
         self.output.flush()?;
         let ended = || io::Error::new(io::ErrorKind::UnexpectedEof, "it has ended");
-        let answer = read(&mut self.input)?.ok_or_else(ended)?;
-        decoded(&answer, T::decode)
+        let answer = read_frame(&mut self.input)?.ok_or_else(ended)?;
+        decode_payload(&answer, T::decode)
     }
 
-    /// The number of the process that is being installed or copied.
-    fn number(&mut self) -> i64 {
+    /// Allocates the ID of a process that is being installed or copied.
+    fn allocate_process_id(&mut self) -> i64 {
         self.installed += 1;
         self.installed - 1
     }
 
-    /// Notes the number of a stored process, which may be new.
-    pub(super) fn kept(&mut self, number: i64) {
+    /// Records that the remote program has used the ID `number` for a stored process, so that it is
+    /// not allocated again.
+    pub(super) fn mark_id_used(&mut self, number: i64) {
         self.installed = self.installed.max(number + 1);
     }
 }
@@ -118,25 +122,26 @@ impl Remote {
         })))
     }
 
-    /// The process for a location, if any.
+    /// Installs the process for `loc` in the remote program, and returns a handle to it. Returns
+    /// `None` if the location has no process.
     ///
     /// # Errors
-    /// A fault while the process is computed.
+    /// If a run-time error occurs while the process is created.
     pub fn at(&self, loc: Loc) -> Result<Option<RemoteProcess>, Fault> {
-        self.speak(|link| {
-            let installed: Installed = link.ask(&Question::Install(loc))?;
+        self.with_link(|link| {
+            let installed: Installed = link.request_reply(&Question::Install(loc))?;
             Ok(match installed {
                 Sum::Inl(process) => Ok(process.into_iter().next().map(|(halted, offers)| {
-                    let number = link.number();
-                    let offers = offered(offers);
+                    let number = link.allocate_process_id();
+                    let offers = offers_from_wire(offers);
                     RemoteProcess { remote: self.clone(), loc, number, halted, offers }
                 })),
-                Sum::Inr(complaint) => Err(fault(complaint)),
+                Sum::Inr(complaint) => Err(fault_from_wire(complaint)),
             })
         })?
     }
 
-    /// The schema of its messages.
+    /// Returns the schema of the remote program's messages.
     pub fn schema(&self) -> Messages {
         let header = Header::boot();
         let body = Value::Unit;
@@ -144,15 +149,16 @@ impl Remote {
         Messages { remote: self.clone(), boot, ranges: Vec::new(), deadlines: Vec::new() }
     }
 
-    /// Why the program can no longer be asked, if that has happened. All later questions have
-    /// resulted in faults.
+    /// Returns the error that has broken the connection, if any. Every later request has returned a
+    /// `Fault`.
     pub fn failure(&self) -> Option<String> {
         let link = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         link.failure.as_ref().map(ToString::to_string)
     }
 
-    /// Communicates with the program, unless that has failed before.
-    pub(super) fn speak<T>(
+    /// Locks the connection and runs `speak` on it. An I/O error breaks the connection: this call
+    /// and all later calls then return a `Fault`.
+    pub(super) fn with_link<T>(
         &self,
         speak: impl FnOnce(&mut Link) -> io::Result<T>,
     ) -> Result<T, Fault> {
@@ -173,19 +179,19 @@ impl Process for RemoteProcess {
 
     fn step(&mut self, msg: Msg, fx: &mut Effects<Msg>) -> Result<(), Fault> {
         let question = Question::Step(self.number, msg.number);
-        let stepped: Stepped = self.remote.speak(|link| link.ask(&question))?;
+        let stepped: Stepped = self.remote.with_link(|link| link.request_reply(&question))?;
         match stepped {
             Sum::Inl((halted, sends, offers)) => {
-                (self.halted, self.offers) = (halted, offered(offers));
-                record(sends.into_iter().map(sent), fx);
+                (self.halted, self.offers) = (halted, offers_from_wire(offers));
+                record_sends(sends.into_iter().map(send_from_wire), fx);
                 Ok(())
             }
-            Sum::Inr(complaint) => Err(fault(complaint)),
+            Sum::Inr(complaint) => Err(fault_from_wire(complaint)),
         }
     }
 
     fn offer(&self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
-        record(self.offers.clone()?.iter().cloned(), fx);
+        record_sends(self.offers.clone()?.iter().cloned(), fx);
         Ok(())
     }
 
@@ -195,18 +201,18 @@ impl Process for RemoteProcess {
 
     fn state(&self) -> Vec<(String, Value)> {
         let question = Question::State(self.number);
-        self.remote.speak(|link| link.ask(&question)).unwrap_or_default()
+        self.remote.with_link(|link| link.request_reply(&question)).unwrap_or_default()
     }
 }
 
 /// The copy is a separate process in the other program too.
 impl Clone for RemoteProcess {
     fn clone(&self) -> Self {
-        let copied = self.remote.speak(|link| {
-            link.tell(&Question::Copy(self.number))?;
-            Ok(link.number())
+        let copied = self.remote.with_link(|link| {
+            link.send_request(&Question::Copy(self.number))?;
+            Ok(link.allocate_process_id())
         });
-        // After a failure, the number does not matter.
+        // If the connection is broken, the ID does not matter.
         let number = copied.unwrap_or(self.number);
         let remote = self.remote.clone();
         let offers = self.offers.clone();
@@ -216,8 +222,8 @@ impl Clone for RemoteProcess {
 
 impl Drop for RemoteProcess {
     fn drop(&mut self) {
-        // After a failure, there is nothing to drop.
-        drop(self.remote.speak(|link| link.tell(&Question::Forget(self.number))));
+        // If the connection is broken, there is nothing to drop.
+        drop(self.remote.with_link(|link| link.send_request(&Question::Forget(self.number))));
     }
 }
 
@@ -289,15 +295,17 @@ impl Schema for Messages {
     }
 
     fn mark(&self, msg: Msg, authentic: bool) -> Msg {
-        // The other program assigns the numbers of messages.
-        match msg.authentic == authentic {
-            true => msg,
-            false => self.post(&msg.header, &msg.body, authentic).unwrap_or(msg),
+        // The remote program assigns message IDs, so a message with a changed flag has to be
+        // created there.
+        if msg.authentic == authentic {
+            msg
+        } else {
+            self.create_remote_message(&msg.header, &msg.body, authentic).unwrap_or(msg)
         }
     }
 
     fn message(&self, header: &Header, body: &Value) -> Result<Msg, SchemaError> {
-        self.post(header, body, false)
+        self.create_remote_message(header, body, false)
     }
 
     fn encode(&self, msg: &Msg, out: &mut Vec<u8>) {
@@ -315,12 +323,19 @@ impl Schema for Messages {
 }
 
 impl Messages {
-    fn post(&self, header: &Header, body: &Value, signed: bool) -> Result<Msg, SchemaError> {
+    /// Creates a message with `header` and `body` in the remote program, which checks the type of
+    /// the body.
+    fn create_remote_message(
+        &self,
+        header: &Header,
+        body: &Value,
+        signed: bool,
+    ) -> Result<Msg, SchemaError> {
         let question = Question::Post(header.tokens().to_vec(), body.clone(), signed);
-        let expected = match self.remote.speak(|link| link.ask::<Posted>(&question)) {
+        let expected = match self.remote.with_link(|link| link.request_reply::<Posted>(&question)) {
             Ok(Sum::Inl(numbered)) => return Ok(Msg::from(numbered)),
             Ok(Sum::Inr(expected)) => expected,
-            // This is a separate error: see `Remote::failure`.
+            // The connection is broken. `Remote::failure` reports that separately.
             Err(_) => Vec::new(),
         };
         let header = header.clone();

@@ -1,4 +1,4 @@
-//! The end of the pipes with the processes.
+//! The server end of the pipes, which owns the processes and steps them on request.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, BufWriter, Write};
@@ -6,12 +6,12 @@ use std::io::{self, BufRead, BufWriter, Write};
 use crate::{Datum, Effects, Fault, Header, Loc, Process, Schema, SchemaError, Sum, Tok, Value};
 
 use super::{
-    Followed, Installed, Numbered, Offers, Posted, Question, Sends, Stepped, complaint, decoded,
-    read, write,
+    Followed, Installed, Numbered, Offers, Posted, Question, Sends, Stepped, decode_payload,
+    fault_to_wire, read_frame, write_frame,
 };
 use crate::specification::Instance;
 
-/// The messages of its processes.
+/// The message type of the processes of the program `P`.
 type MsgOf<P> = <<P as Instance>::Process as Process>::Msg;
 
 /// A program whose processes are stepped from outside.
@@ -19,22 +19,23 @@ struct Host<'p, P: Instance> {
     program: &'p P,
     schema: P::Schema,
     processes: BTreeMap<i64, P::Process>,
-    /// How many processes there have been.
+    /// The number of processes created so far, which is also the next process ID.
     installed: i64,
-    /// The stored processes, with their numbers. Only the first process in each state is stored.
+    /// The ID of each stored process. Only the first process in each state is stored.
     kept: BTreeMap<P::Process, i64>,
-    /// All messages so far, the boot message first. A trace keeps them too.
+    /// All messages so far, indexed by ID, starting with the boot message. A trace keeps them too.
     messages: Vec<MsgOf<P>>,
-    /// Their numbers, by the message and its body. Messages are equal whatever the order of their
-    /// bags is, but that order decides the order of sends.
+    /// The ID of each message. The key includes the body as a `Value`, because messages compare as
+    /// equal whatever the order of their bags is, but that order determines the order of sends.
     numbers: BTreeMap<(MsgOf<P>, Value), i64>,
     fx: Effects<MsgOf<P>>,
 }
 
-/// Answers the questions of `input`, until it ends.
+/// Serves the requests in `input` with the processes of `program`, and writes the replies to
+/// `output`, until the input ends.
 ///
 /// # Errors
-/// If a pipe fails, or a question is invalid.
+/// If a pipe fails, or a request is invalid.
 pub fn serve<P: Instance>(
     program: &P,
     mut input: impl BufRead,
@@ -50,41 +51,44 @@ pub fn serve<P: Instance>(
         numbers: BTreeMap::new(),
         fx: Effects::new(),
     };
-    host.keep(host.schema.boot());
+    host.intern_message(host.schema.boot());
     let mut output = BufWriter::new(output);
-    while let Some(payload) = read(&mut input)? {
-        let question = decoded(&payload, Question::decode)?;
-        if let Some(answer) = host.answer(question)? {
-            write(&mut output, |out| out.extend(answer))?;
+    while let Some(payload) = read_frame(&mut input)? {
+        let question = decode_payload(&payload, Question::decode)?;
+        if let Some(answer) = host.handle_request(question)? {
+            write_frame(&mut output, |out| out.extend(answer))?;
             output.flush()?;
         }
     }
     Ok(())
 }
 
-/// The bytes of an answer.
-fn bytes(answer: &impl Datum) -> Option<Vec<u8>> {
+/// Encodes the reply `answer`. The result is always `Some`.
+fn encode_reply(answer: &impl Datum) -> Option<Vec<u8>> {
     let mut out = Vec::new();
     answer.encode(&mut out);
     Some(out)
 }
 
-fn unknown() -> io::Error {
+fn unknown_id_error() -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, "there is no process or message of that number")
 }
 
 impl<P: Instance> Host<'_, P> {
-    fn answer(&mut self, question: Question) -> io::Result<Option<Vec<u8>>> {
+    /// Executes the request `question`, and returns the encoded reply if the request has one.
+    fn handle_request(&mut self, question: Question) -> io::Result<Option<Vec<u8>>> {
         Ok(match question {
-            Question::Install(loc) => bytes(&self.install(loc)),
-            Question::Post(header, body, signed) => bytes(&self.post(&header, &body, signed)),
-            Question::Step(process, msg) => bytes(&self.step(process, msg)?),
+            Question::Install(loc) => encode_reply(&self.install_process(loc)),
+            Question::Post(header, body, signed) => {
+                encode_reply(&self.create_message(&header, &body, signed))
+            }
+            Question::Step(process, msg) => encode_reply(&self.step_process(process, msg)?),
             Question::State(process) => {
-                bytes(&self.processes.get(&process).ok_or_else(unknown)?.state())
+                encode_reply(&self.processes.get(&process).ok_or_else(unknown_id_error)?.state())
             }
             Question::Copy(process) => {
-                let copy = self.processes.get(&process).ok_or_else(unknown)?.clone();
-                self.add(copy);
+                let copy = self.processes.get(&process).ok_or_else(unknown_id_error)?.clone();
+                self.add_process(copy);
                 None
             }
             Question::Forget(process) => {
@@ -92,108 +96,117 @@ impl<P: Instance> Host<'_, P> {
                 None
             }
             Question::Keep(process) => {
-                let process = self.processes.get(&process).ok_or_else(unknown)?.clone();
-                bytes(&self.keep_process(process))
+                let process = self.processes.get(&process).ok_or_else(unknown_id_error)?.clone();
+                encode_reply(&self.intern_process(process))
             }
-            Question::Follow(process, msg) => bytes(&self.follow(process, msg)?),
+            Question::Follow(process, msg) => encode_reply(&self.step_copy(process, msg)?),
         })
     }
 
-    fn install(&mut self, loc: Loc) -> Installed {
+    /// Creates the process for `loc`, if there is one, and returns the reply to `Install`.
+    fn install_process(&mut self, loc: Loc) -> Installed {
         match self.program.install(loc) {
             Ok(process) => {
                 let told = process.map(|process| {
                     let done = process.offer(&mut self.fx);
-                    let told = (process.halted(), self.offers(done));
-                    self.add(process);
+                    let told = (process.halted(), self.take_offers(done));
+                    self.add_process(process);
                     told
                 });
                 Sum::Inl(told.into_iter().collect())
             }
-            Err(fault) => Sum::Inr(complaint(&fault)),
+            Err(fault) => Sum::Inr(fault_to_wire(&fault)),
         }
     }
 
-    fn add(&mut self, process: P::Process) {
+    /// Stores `process` under the next process ID.
+    fn add_process(&mut self, process: P::Process) {
         self.processes.insert(self.installed, process);
         self.installed += 1;
     }
 
-    fn post(&mut self, header: &[Tok], body: &Value, signed: bool) -> Posted {
+    /// Creates a message from `header` and `body`, and returns the reply to `Post`.
+    fn create_message(&mut self, header: &[Tok], body: &Value, signed: bool) -> Posted {
         let header = Header::new(header.iter().map(Tok::as_str));
         match self.schema.message(&header, body) {
-            Ok(msg) => Sum::Inl(self.keep(self.schema.mark(msg, signed))),
+            Ok(msg) => Sum::Inl(self.intern_message(self.schema.mark(msg, signed))),
             Err(SchemaError::UnknownHeader(_)) => Sum::Inr(Vec::new()),
             Err(SchemaError::BodyType { expected, .. }) => Sum::Inr(vec![expected]),
         }
     }
 
-    fn step(&mut self, process: i64, msg: i64) -> io::Result<Stepped> {
+    /// Lets the process with the ID `process` handle the message with the ID `msg`, and returns the
+    /// reply to `Step`.
+    fn step_process(&mut self, process: i64, msg: i64) -> io::Result<Stepped> {
         let number = process;
-        let process = self.processes.get_mut(&number).ok_or_else(unknown)?;
+        let process = self.processes.get_mut(&number).ok_or_else(unknown_id_error)?;
         let msg = usize::try_from(msg).ok().and_then(|msg| self.messages.get(msg));
-        let done = process.step(msg.ok_or_else(unknown)?.clone(), &mut self.fx);
+        let done = process.step(msg.ok_or_else(unknown_id_error)?.clone(), &mut self.fx);
         let halted = process.halted();
         if let Err(fault) = done {
             self.fx.clear();
-            return Ok(Sum::Inr(complaint(&fault)));
+            return Ok(Sum::Inr(fault_to_wire(&fault)));
         }
-        let sends = self.sends();
-        let process = self.processes.get(&number).ok_or_else(unknown)?;
+        let sends = self.take_sends();
+        let process = self.processes.get(&number).ok_or_else(unknown_id_error)?;
         let done = process.offer(&mut self.fx);
-        Ok(Sum::Inl((halted, sends, self.offers(done))))
+        Ok(Sum::Inl((halted, sends, self.take_offers(done))))
     }
 
-    /// The messages that a process has just recorded.
-    fn sends(&mut self) -> Sends {
+    /// Takes the sends that a process has just recorded, and assigns IDs to their messages.
+    fn take_sends(&mut self) -> Sends {
         let mut fx = std::mem::take(&mut self.fx);
         let sends = fx.drain().map(|send| {
             let delay_ms = send.delay_ms.cast_signed();
-            (delay_ms, send.to, self.keep(send.msg))
+            (delay_ms, send.to, self.intern_message(send.msg))
         });
         let sends = sends.collect();
         self.fx = fx;
         sends
     }
 
-    /// The actions that a process has just offered, unless that has faulted.
-    fn offers(&mut self, done: Result<(), Fault>) -> Offers {
+    /// Takes the actions that a process has just offered. If `done`, the result of offering them,
+    /// is an error, discards them and returns that error.
+    fn take_offers(&mut self, done: Result<(), Fault>) -> Offers {
         match done {
-            Ok(()) => Sum::Inl(self.sends()),
+            Ok(()) => Sum::Inl(self.take_sends()),
             Err(fault) => {
                 self.fx.clear();
-                Sum::Inr(complaint(&fault))
+                Sum::Inr(fault_to_wire(&fault))
             }
         }
     }
 
-    /// The number of the first stored process in that state.
-    fn keep_process(&mut self, process: P::Process) -> i64 {
+    /// Returns the ID of the stored process that equals `process`, and stores `process` if there is
+    /// none.
+    fn intern_process(&mut self, process: P::Process) -> i64 {
         if let Some(number) = self.kept.get(&process) {
             return *number;
         }
         let number = self.installed;
         self.kept.insert(process.clone(), number);
-        self.add(process);
+        self.add_process(process);
         number
     }
 
-    /// Steps a copy of a process, and stores it.
-    fn follow(&mut self, process: i64, msg: i64) -> io::Result<Followed> {
-        let copy = self.processes.get(&process).ok_or_else(unknown)?.clone();
+    /// Lets a copy of `process` handle `msg`, interns the resulting state, and returns the reply to
+    /// `Follow`.
+    fn step_copy(&mut self, process: i64, msg: i64) -> io::Result<Followed> {
+        let copy = self.processes.get(&process).ok_or_else(unknown_id_error)?.clone();
         let number = self.installed;
-        self.add(copy);
-        let stepped = self.step(number, msg)?;
-        let after = self.processes.remove(&number).ok_or_else(unknown)?;
+        self.add_process(copy);
+        let stepped = self.step_process(number, msg)?;
+        let after = self.processes.remove(&number).ok_or_else(unknown_id_error)?;
         self.installed = number;
         Ok(match stepped {
-            Sum::Inl(done) => Sum::Inl((self.keep_process(after), done)),
+            Sum::Inl(done) => Sum::Inl((self.intern_process(after), done)),
             Sum::Inr(complaint) => Sum::Inr(complaint),
         })
     }
 
-    /// Assigns a number to a message.
-    fn keep(&mut self, msg: MsgOf<P>) -> Numbered {
+    /// Assigns an ID to `msg` if it is new, and returns the message in the form that is sent over
+    /// the pipe.
+    fn intern_message(&mut self, msg: MsgOf<P>) -> Numbered {
         let header = self.schema.header(&msg).tokens().to_vec();
         let body = self.schema.body(&msg);
         let authentic = self.schema.authentic(&msg);

@@ -8,13 +8,13 @@ use crate::effects::Send;
 use crate::{Effects, Fault, Process, Sum, Value};
 
 use super::process::{Msg, Remote, RemoteProcess};
-use super::{Followed, Question, fault, offered, record, sent};
+use super::{Followed, Question, fault_from_wire, offers_from_wire, record_sends, send_from_wire};
 
-/// A process of another program, known by the number of its state.
+/// A process of another program, identified by the ID of its state.
 ///
-/// The program stores each distinct state once, and a step leads from one to another. So copies and
-/// comparisons need no communication, which suits a state-space search. States are kept until the
-/// program ends.
+/// The program stores each distinct state once, and a step leads from one stored state to another.
+/// So copies and comparisons need no communication, which suits a state-space search. States are
+/// kept until the program ends.
 #[derive(Clone)]
 pub struct RemoteState {
     remote: Remote,
@@ -24,15 +24,16 @@ pub struct RemoteState {
 }
 
 impl RemoteState {
-    /// The current state of a process.
+    /// Stores the current state of `process` in the remote program, and returns a handle to that
+    /// state.
     ///
     /// # Errors
     /// If the program does not answer.
     pub fn of(process: &RemoteProcess) -> Result<Self, Fault> {
         let remote = process.remote.clone();
-        let number = remote.speak(|link| {
-            let number = link.ask(&Question::Keep(process.number))?;
-            link.kept(number);
+        let number = remote.with_link(|link| {
+            let number = link.request_reply(&Question::Keep(process.number))?;
+            link.mark_id_used(number);
             Ok(number)
         })?;
         Ok(Self { remote, number, halted: process.halted(), offers: process.offers.clone() })
@@ -44,25 +45,26 @@ impl Process for RemoteState {
 
     fn step(&mut self, msg: Msg, fx: &mut Effects<Msg>) -> Result<(), Fault> {
         let question = Question::Follow(self.number, msg.number);
-        let followed: Followed = self.remote.speak(|link| {
-            let followed = link.ask(&question)?;
+        let followed: Followed = self.remote.with_link(|link| {
+            let followed = link.request_reply(&question)?;
             if let Sum::Inl((number, _)) = &followed {
-                link.kept(*number);
+                link.mark_id_used(*number);
             }
             Ok(followed)
         })?;
         match followed {
             Sum::Inl((number, (halted, sends, offers))) => {
-                (self.number, self.halted, self.offers) = (number, halted, offered(offers));
-                record(sends.into_iter().map(sent), fx);
+                (self.number, self.halted, self.offers) =
+                    (number, halted, offers_from_wire(offers));
+                record_sends(sends.into_iter().map(send_from_wire), fx);
                 Ok(())
             }
-            Sum::Inr(complaint) => Err(fault(complaint)),
+            Sum::Inr(complaint) => Err(fault_from_wire(complaint)),
         }
     }
 
     fn offer(&self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
-        record(self.offers.clone()?.iter().cloned(), fx);
+        record_sends(self.offers.clone()?.iter().cloned(), fx);
         Ok(())
     }
 
@@ -72,11 +74,11 @@ impl Process for RemoteState {
 
     fn state(&self) -> Vec<(String, Value)> {
         let question = Question::State(self.number);
-        self.remote.speak(|link| link.ask(&question)).unwrap_or_default()
+        self.remote.with_link(|link| link.request_reply(&question)).unwrap_or_default()
     }
 }
 
-/// Equal states of one program have the same number.
+/// Equal states of one program have the same ID.
 impl Ord for RemoteState {
     fn cmp(&self, other: &Self) -> Ordering {
         self.number.cmp(&other.number)

@@ -1,6 +1,6 @@
 use std::any::type_name;
 
-use super::{RustType, TypeNames, labelled};
+use super::{RustType, TypeNames, paths_to_labels};
 use crate::{Bag, Datum, Map, Signed, Sum};
 
 fn named(path: &'static str, name: &'static str, version: u32) -> RustType {
@@ -10,7 +10,7 @@ fn named(path: &'static str, name: &'static str, version: u32) -> RustType {
 #[test]
 fn a_label_is_the_path_that_older_programs_know() {
     let text = "(s::Blob, alloc::vec::Vec<s::Blob>, s::Blobs, t::s::Blob)";
-    let label = |ty| labelled(text, &[ty]);
+    let label = |ty| paths_to_labels(text, &[ty]);
     assert_eq!(label(named("s::Blob", "Blob", 1)), text);
     assert_eq!(
         label(named("s::Blob", "Blob", 2)),
@@ -20,7 +20,10 @@ fn a_label_is_the_path_that_older_programs_know() {
         label(named("s::Blob", "r::Blob", 1)),
         "(r::Blob, alloc::vec::Vec<r::Blob>, s::Blobs, t::s::Blob)"
     );
-    assert_eq!(labelled(type_name::<Map<i64, bool>>(), &[]), "evc_runtime::map::Map<i64, bool>");
+    assert_eq!(
+        paths_to_labels(type_name::<Map<i64, bool>>(), &[]),
+        "evc_runtime::map::Map<i64, bool>"
+    );
 }
 
 #[test]
@@ -30,8 +33,17 @@ fn labels_are_translated_by_names_and_versions() {
     assert_eq!(translated(&[named("s::B", "Key", 1), named("s::A", "Blob", 1)]), "(s::B, s::A)");
     assert_eq!(translated(&[named("t::A", "Key", 1), named("t::B", "Blob", 2)]), "(t::A, s::B)");
     assert_eq!(translated(&[named("t::A", "Key", 1), named("t::B", "Key", 1)]), "(s::A, s::B)");
-    assert_eq!(TypeNames::parse(&old.text()), Some(old.clone()));
+    assert_eq!(TypeNames::parse(&old.to_lines()), Some(old.clone()));
     assert_eq!(TypeNames::parse(" = Key\n"), None);
+}
+
+#[test]
+fn a_moved_type_keeps_its_label_when_later_names_are_adopted() {
+    let later = TypeNames::of(&[named("t::A", "Key", 1), named("s::B", "Blob", 1)]);
+    let mut earlier = TypeNames::of(&[named("s::A", "Key", 1)]);
+    earlier.adopt_later_names(&later);
+    assert_eq!(earlier.to_lines(), "s::A = Key\ns::B = Blob\n");
+    assert_eq!(earlier.translate("(s::A, s::B)", &later), "(t::A, s::B)");
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -37,8 +37,8 @@ use crate::value::Value;
 ///
 /// After the message type, `foreign` and `signed` name the variants for undeclared and for signed
 /// messages, and `actions(Vote, Tick)` names the variants for actions, which processes take by
-/// themselves. `ranges(Tick)` names those whose wait is drawn. `inputs(play, ping)` names the
-/// fields of the messages that clients may send, and `naturals(ping "Nat * Bool")` gives the
+/// themselves. `ranges(Tick)` names the actions whose wait is random. `inputs(play, ping)` names
+/// the fields of the messages that clients may send, and `naturals(ping "Nat * Bool")` lists the
 /// declared types that contain a `Nat`. Each clause is optional.
 ///
 /// If headers depend on parameters, `with params: Params` follows. Expressions can then replace
@@ -96,7 +96,7 @@ macro_rules! schema {
         }
 
         impl $(<$($Param: $crate::Datum),+>)? $Messages $(<$($Param),+>)? {
-            /// The messages of the specification.
+            /// Creates the schema of the specification's messages.
             $vis fn new() -> Self {
                 Self {
                     boot: $crate::Header::boot(),
@@ -105,7 +105,7 @@ macro_rules! schema {
                 }
             }
 
-            /// The same for all parameters, because no header depends on them.
+            /// Creates the schema. The parameters are ignored, because no header depends on them.
             #[allow(dead_code, reason = "only programs that read a configuration need it")]
             $vis fn of<Params>(
                 _: &$crate::Fixed<Params>,
@@ -146,7 +146,7 @@ macro_rules! schema {
         }
 
         impl $(<$($Param: $crate::Datum),+>)? $Messages $(<$($Param),+>)? {
-            /// The messages of the specification, whose headers depend on parameters.
+            /// Creates the schema, and computes its headers from the parameters.
             ///
             /// # Errors
             /// If a header cannot be computed, or two messages have the same header.
@@ -166,7 +166,8 @@ macro_rules! schema {
                 ::core::result::Result::Ok(messages)
             }
 
-            /// The same as `new`, with the name that all specifications have in common.
+            /// Creates the schema as `new` does. Unlike `new`, this constructor has the same
+            /// signature in every specification.
             ///
             /// # Errors
             /// As `new`.
@@ -393,7 +394,8 @@ macro_rules! schema {
     };
 }
 
-/// The body of a message with these parts.
+/// Builds a message body from its `parts`: `()` for none, the part itself for one, and a tuple for
+/// several.
 pub fn body<const COUNT: usize>(parts: [Value; COUNT]) -> Value {
     match COUNT {
         0 => Value::Unit,
@@ -402,7 +404,7 @@ pub fn body<const COUNT: usize>(parts: [Value; COUNT]) -> Value {
     }
 }
 
-/// Whether the values of this part's type own no memory on the heap.
+/// Returns whether values of type `T` own no heap memory. The argument only selects the type.
 #[inline(always)]
 pub const fn is_flat<T>(_part: &T) -> bool {
     !std::mem::needs_drop::<T>()
@@ -413,7 +415,7 @@ pub const fn is_flat<T>(_part: &T) -> bool {
 pub struct Parts<'v>(&'v [Value]);
 
 impl<'v> Parts<'v> {
-    /// Splits a body into this number of parts; `None` if it has another number.
+    /// Splits `body` into `count` parts, or returns `None` if it has a different number of parts.
     pub fn of(body: &'v Value, count: usize) -> Option<Self> {
         let parts = match (body, count) {
             (Value::Unit, 0) => &[],
@@ -425,7 +427,8 @@ impl<'v> Parts<'v> {
         (parts.len() == count).then_some(Self(parts))
     }
 
-    /// The next part, if it has the required type.
+    /// Takes the next part and converts it to `T`. Returns `None` if no part is left or its type
+    /// differs.
     pub fn take<T: Datum>(&mut self) -> Option<T> {
         let (first, rest) = self.0.split_first()?;
         self.0 = rest;
@@ -433,7 +436,7 @@ impl<'v> Parts<'v> {
     }
 }
 
-/// The error for a body that is not of the declared type.
+/// Creates the error for a message with `header` whose body is not of the `expected` type.
 pub fn ill_typed(header: &Header, expected: &str) -> SchemaError {
     // Omits the declarations of the data types that the type uses.
     let expected = sections(expected).next().unwrap_or(expected).to_owned();

@@ -1,10 +1,10 @@
 //! The [canonical forms](crate::canonical) that the values of a type can have.
 //!
-//! A canonical form has no names of fields or of types. A type parameter allows every form, because
-//! a node does not check the type that a configuration gives it. In doubt, the tests here say yes,
-//! which only costs a tag.
+//! A canonical form contains no field names or type names. A type parameter allows every form,
+//! because a node does not check the type that a configuration assigns to it. The checks here are
+//! conservative: in doubt they return true, which only costs a type tag.
 
-use crate::upgrade::ty::Types;
+use crate::ty::Types;
 use crate::upgrade::{Codec, Ty};
 use crate::value::Value;
 
@@ -12,22 +12,23 @@ use crate::value::Value;
 const BUILT_IN: [&str; 9] =
     ["Unit", "Bool", "Int", "Real", "String", "Tok", "Loc", "Digest", "Msg"];
 
-/// Whether a type is a type parameter, which may have taken the name of a built-in type.
-fn is_parameter(declared: &Types, ty: &Ty) -> bool {
+/// Returns whether `ty` is a type parameter. A type parameter may shadow the name of a built-in
+/// type.
+fn is_type_parameter(declared: &Types, ty: &Ty) -> bool {
     let Ty::Named(name) = ty else { return false };
     declared.codecs.contains_key(name)
         || !(declared.data.contains_key(name) || BUILT_IN.contains(&name.as_str()))
 }
 
-/// Whether two types may have values of the same form.
-pub(super) fn overlap(declared: &Types, one: &Ty, other: &Ty) -> bool {
-    let overlap = |one, other| overlap(declared, one, other);
+/// Returns whether the types `one` and `other` may have values with the same canonical form.
+pub(super) fn may_overlap(declared: &Types, one: &Ty, other: &Ty) -> bool {
+    let overlap = |one, other| may_overlap(declared, one, other);
     match (one, other) {
-        _ if is_parameter(declared, one) || is_parameter(declared, other) => true,
+        _ if is_type_parameter(declared, one) || is_type_parameter(declared, other) => true,
         (Ty::Tuple(these) | Ty::Record(_, these), Ty::Tuple(those) | Ty::Record(_, those)) => {
             these.len() == those.len() && these.iter().zip(those).all(|(a, b)| overlap(a, b))
         }
-        // Both types have the empty collection.
+        // Both types contain the empty collection, whatever their element types are.
         (Ty::List(_), Ty::List(_)) | (Ty::Bag(_), Ty::Bag(_)) | (Ty::Map(..), Ty::Map(..)) => true,
         (Ty::Signed(one), Ty::Signed(other)) => overlap(one, other),
         (Ty::Sum(a, b), Ty::Sum(c, d)) => overlap(a, c) || overlap(b, d),
@@ -39,13 +40,14 @@ pub(super) fn overlap(declared: &Types, one: &Ty, other: &Ty) -> bool {
     }
 }
 
-/// Whether a type may have a value with the form of `value`.
-pub(super) fn fits(declared: &Types, value: &Value, ty: &Ty) -> bool {
+/// Returns whether `ty` may have a value with the same canonical form as `value`.
+pub(super) fn may_have_form(declared: &Types, value: &Value, ty: &Ty) -> bool {
     if let Some(types) = inner_types(declared, value, ty) {
         let mut types = types.into_iter().cycle();
         let mut all_fit = true;
         value.each_inside(&mut |part| {
-            all_fit = all_fit && fits(declared, part, types.next().expect("each part has a type"));
+            all_fit = all_fit
+                && may_have_form(declared, part, types.next().expect("each part has a type"));
         });
         return all_fit;
     }
@@ -60,16 +62,17 @@ pub(super) fn fits(declared: &Types, value: &Value, ty: &Ty) -> bool {
         Value::Loc(_) => "Loc",
         Value::Digest(_) => "Digest",
         Value::Msg(_) if name == "Msg" => return true,
-        _ => return is_parameter(declared, ty),
+        _ => return is_type_parameter(declared, ty),
     };
-    // A Rust type can be asked about a value without parts, because no other value has its form.
+    // For a primitive value, it is enough to test whether the parameter's Rust type can encode it,
+    // because no other value has the same canonical form.
     let is_encodable = |codec: &Codec| codec.encode(value, &mut Vec::new()).is_some();
     name == built_in
-        || is_parameter(declared, ty) && declared.codecs.get(name).is_none_or(is_encodable)
+        || is_type_parameter(declared, ty) && declared.codecs.get(name).is_none_or(is_encodable)
 }
 
-/// The types of the values directly inside `value`, if it is a compound value whose outermost form
-/// the type has. For a collection, the types repeat.
+/// If `value` is a compound value whose outermost constructor matches `ty`, returns the types of
+/// its direct children. For a collection, the caller cycles through the returned types.
 pub(super) fn inner_types<'t>(
     declared: &'t Types,
     value: &Value,

@@ -7,7 +7,7 @@ fn signed_types(bodies: &[&str]) -> SignedTypes {
     let declared =
         |body: &&str| Declaration { header: Header::new([*body]), body: body.to_string() };
     let messages = bodies.iter().map(declared).collect();
-    SignedTypes::of_table(Table { messages, ..Table::unlisted(0) })
+    SignedTypes::from_table(Table { messages, ..Table::unlisted(0) })
 }
 
 #[test]
@@ -16,7 +16,7 @@ fn only_a_value_that_another_type_can_have_needs_a_tag() {
     let checkpoint = "{number : Int; mark : Tok} Signed";
     let types = signed_types(&[request, checkpoint, "Int Signed", "(Tok * Int) Signed", "Msg"]);
     assert_eq!(types.ambiguous, [request, checkpoint, "Msg"].map(|it| Header::new([it])).into());
-    let own = tag(&Ty::parse("{time : Int; wish : Op}").unwrap());
+    let own = compute_type_tag(&Ty::parse("{time : Int; wish : Op}").unwrap());
     assert_eq!(types.rivals(&eval("(1, `a`)", &|_| None).unwrap(), own).count(), 1);
     assert_eq!(types.rivals(&eval("(1, 2)", &|_| None).unwrap(), own).count(), 0);
 }
@@ -24,7 +24,7 @@ fn only_a_value_that_another_type_can_have_needs_a_tag() {
 #[test]
 fn a_rust_type_is_a_rival_only_for_its_own_values() {
     let mut types = signed_types(&["Op Signed", "Int Signed"]);
-    let own = tag(&Ty::parse("Int").unwrap());
+    let own = compute_type_tag(&Ty::parse("Int").unwrap());
     for (codec, rivals) in [(Codec::of::<i64>("Op"), 1), (Codec::of::<String>("Op"), 0)] {
         types.declared.codecs.insert("Op".to_owned(), codec);
         assert_eq!(types.rivals(&Value::Int(7), own).count(), rivals);
@@ -42,5 +42,8 @@ fn data_types_share_a_form_only_with_a_constructor() {
 #[test]
 fn the_tag_of_a_type_never_changes() {
     let text = "{a : (Int * Cmd List); b : ((Loc, Tok Bag) Map + Unit Signed)}";
-    assert_eq!(tag(&Ty::parse(text).unwrap()), Digest::of(&text.to_owned()).bytes()[..16]);
+    assert_eq!(
+        compute_type_tag(&Ty::parse(text).unwrap()),
+        Digest::of(&text.to_owned()).bytes()[..16]
+    );
 }

@@ -1,4 +1,4 @@
-//! Lets the caller choose the steps of a world, by hand or from a trace.
+//! Lets the caller choose the steps of a simulation, either directly or by replaying a trace.
 
 use std::fmt;
 
@@ -15,30 +15,30 @@ use crate::value::Value;
 /// A message in flight that can be chosen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pending {
-    /// Its number.
+    /// The ID of the message.
     pub message: u64,
     /// The sender; `None` if it came from outside.
     pub from: Option<Loc>,
-    /// Where it goes.
+    /// The destination.
     pub to: Loc,
-    /// The send that it comes from; `None` if it came from outside.
+    /// The send that produced the message, or `None` if it came from outside.
     pub cause: Option<Cause>,
-    /// Whether it is ordered with other messages on its link: it was sent without a delay, and
-    /// neither node has crashed since.
+    /// Whether the message is ordered with the other messages on its link. That is so if it was
+    /// sent without a delay, and neither node has crashed since.
     pub linked: bool,
-    /// When it arrives, in virtual milliseconds. Only the timed schedule looks at it.
+    /// The arrival time in virtual milliseconds. Only the timed schedule uses it.
     pub due_ms: u64,
-    /// Its header.
+    /// The header of the message.
     pub header: Header,
-    /// Its body.
+    /// The body of the message.
     pub value: Value,
-    /// Whether it is signed.
+    /// Whether the message is signed.
     pub signed: bool,
 }
 
 impl Pending {
-    /// Whether `other` is an earlier message on the same link, which this message could overtake in
-    /// this world.
+    /// Returns whether `other` is an earlier message on the same link, so that delivering this
+    /// message first would overtake it.
     pub fn is_behind(&self, other: &Self) -> bool {
         let is_same = self.linked && other.linked && (self.from, self.to) == (other.from, other.to);
         is_same && other.message < self.message
@@ -48,19 +48,19 @@ impl Pending {
 /// Why a choice cannot be made.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// No message of this number is in flight.
+    /// No message with this ID is in flight.
     NotInFlight(u64),
-    /// The message does not pass the network, so it cannot be lost or duplicated.
+    /// The message does not pass through the network, so it cannot be lost or duplicated.
     Local(u64),
     /// The message is lost: its node sent it to itself before it restarted.
     Forgotten(u64),
-    /// No node is there.
+    /// The location is not a node.
     NoNode(Loc),
     /// The node has crashed already.
     Crashed(Loc),
     /// The node has not crashed.
     Running(Loc),
-    /// The node offers no action at this place.
+    /// The node offers no action with this index.
     NotOffered(Loc, usize),
     /// The specification has no such message, so it cannot be sent to the node.
     NoMessage(Loc),
@@ -93,7 +93,8 @@ impl std::error::Error for Refusal {}
 /// The step that a replayed run took instead of the recorded one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Made {
-    /// Another step or other totals, as they would be written.
+    /// The replay produced a different step or different totals, which are given as a line of a
+    /// trace.
     Line(String),
     /// The recorded choice is impossible.
     Refused(Refusal),
@@ -104,7 +105,7 @@ pub enum Made {
 pub struct Divergence {
     /// The line of the trace with the difference, from 1; `None` for the totals.
     pub line: Option<usize>,
-    /// The line of the trace.
+    /// The text of the recorded line.
     pub recorded: String,
     /// The actual step.
     pub made: Made,
@@ -126,15 +127,16 @@ impl fmt::Display for Divergence {
 
 impl std::error::Error for Divergence {}
 
-/// Whether two lines describe the same step, ignoring the place of a fault: places change when the
-/// text is edited, without changing the specification.
-fn same_but_for_place(made: &str, recorded: &str) -> bool {
+/// Returns whether the trace lines `made` and `recorded` describe the same step, ignoring the
+/// source locations of run-time errors. An edit can move these locations without changing the
+/// meaning of the specification.
+fn same_ignoring_error_sites(made: &str, recorded: &str) -> bool {
     let step = |line| {
         let mut json = Json::parse(line).ok()?;
         if let Json::Object(members) = &mut json {
             for (name, value) in members {
                 if let ("fault" | "offering", Json::Str(fault)) = (name.as_str(), value)
-                    && let Some(what) = without_place(fault)
+                    && let Some(what) = strip_error_site(fault)
                 {
                     *fault = what.to_owned();
                 }
@@ -145,18 +147,19 @@ fn same_but_for_place(made: &str, recorded: &str) -> bool {
     step(made).is_some_and(|made| Some(made) == step(recorded))
 }
 
-/// The fault without its file, line and column.
-fn without_place(fault: &str) -> Option<&str> {
+/// Strips the `file:line:column:` prefix from the error message `fault`. Returns `None` if there is
+/// no such prefix.
+fn strip_error_site(fault: &str) -> Option<&str> {
     let mut place = fault.splitn(4, ':');
     let _ = place.next()?;
     let line = place.next()?;
     let column = place.next()?;
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-    place.next().filter(|_| is_number(line) && is_number(column))
+    if is_number(line) && is_number(column) { place.next() } else { None }
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
-    /// The messages in flight, boot messages included, in the order of their numbers.
+    /// Returns the messages in flight, including boot messages, in the order of their IDs.
     pub fn pending(&self) -> Vec<Pending> {
         let pending = |flight: &Flight<P::Msg>| Pending {
             message: flight.id,
@@ -169,50 +172,53 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             value: self.schema.body(&flight.msg),
             signed: self.schema.authentic(&flight.msg),
         };
-        self.in_flight.flights().into_iter().map(pending).collect()
+        self.in_flight.sorted_messages().into_iter().map(pending).collect()
     }
 
-    /// Takes the chosen step, regardless of the schedule. If the network copies a message that is
-    /// sent, the copy is a separate step of [`World::settle`].
+    /// Takes the step that `choice` describes, regardless of the schedule. If the network
+    /// duplicates a message that the step sends, the copy is made in a separate step by
+    /// [`World::settle`].
     ///
-    /// In timed order, messages can be delivered in any order. Delivering a message that is not yet
-    /// due advances the time; delivering an overdue message does not.
+    /// With the timed schedule, messages can still be delivered in any order. Delivering a message
+    /// that is not yet due advances the time; delivering an overdue message does not.
     ///
     /// # Errors
     /// If the choice is impossible; nothing has changed then.
     pub fn choose(&mut self, choice: Choice) -> Result<Step, Refusal> {
         let incident = match choice {
-            Choice::Deliver(message) => return self.receive(message),
+            Choice::Deliver(message) => return self.deliver_chosen_message(message),
             Choice::Act(loc, place) => return self.choose_action(loc, place),
             Choice::Lose(message) => {
-                let flight = self.find(message, |flight, forgotten| {
+                let flight = self.take_message_if(message, |flight, forgotten| {
                     if flight.local && !forgotten { Err(Refusal::Local(message)) } else { Ok(()) }
                 })?;
-                self.tick(self.now_ms);
-                self.lose(flight)
+                self.advance_clock(self.now_ms);
+                self.lose_message(flight)
             }
             Choice::Duplicate(message) => {
-                let ticket = self.in_flight.find(message).ok_or(Refusal::NotInFlight(message))?;
+                let ticket =
+                    self.in_flight.find_ticket(message).ok_or(Refusal::NotInFlight(message))?;
                 if self.in_flight.get(ticket).is_some_and(|flight| flight.local) {
                     return Err(Refusal::Local(message));
                 }
-                self.duplicate(ticket)
+                self.duplicate_message(ticket)
             }
             Choice::Crash(loc) => {
-                let node = self.number(loc).ok_or(Refusal::NoNode(loc))?;
-                self.tick(self.now_ms);
-                self.crash(node).ok_or(Refusal::Crashed(loc))?
+                let node = self.node_id(loc).ok_or(Refusal::NoNode(loc))?;
+                self.advance_clock(self.now_ms);
+                self.crash_node(node).ok_or(Refusal::Crashed(loc))?
             }
             Choice::Recover(loc, recovery) => {
-                let node = self.number(loc).ok_or(Refusal::NoNode(loc))?;
-                self.tick(self.now_ms);
-                self.recover(node, recovery).ok_or(Refusal::Running(loc))?
+                let node = self.node_id(loc).ok_or(Refusal::NoNode(loc))?;
+                self.advance_clock(self.now_ms);
+                self.recover_node(node, recovery).ok_or(Refusal::Running(loc))?
             }
         };
         Ok(Step::Incident(incident))
     }
 
-    /// Like [`World::choose`], at a given time instead of the one that the network has drawn.
+    /// Like [`World::choose`], but the step happens at `time_ms` and not at the time that the
+    /// network has picked.
     ///
     /// # Errors
     /// If the choice is impossible; only the time has changed then.
@@ -223,46 +229,46 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         chosen
     }
 
-    /// Makes the copies of the messages that were sent last.
+    /// Makes the pending duplicates of the messages that were just sent, and returns one step for
+    /// each.
     pub fn settle(&mut self) -> Vec<Step> {
         let mut steps = Vec::new();
         while let Some(ticket) = self.copies.pop_front() {
-            steps.push(Step::Incident(self.duplicate(ticket)));
+            steps.push(Step::Incident(self.duplicate_message(ticket)));
         }
         steps
     }
 
-    fn receive(&mut self, message: u64) -> Result<Step, Refusal> {
-        let flight =
-            self.find(
-                message,
-                |_, forgotten| {
-                    if forgotten { Err(Refusal::Forgotten(message)) } else { Ok(()) }
-                },
-            )?;
-        self.tick(flight.due_ms);
+    /// Delivers the message with the ID `message`, and returns the recorded event.
+    fn deliver_chosen_message(&mut self, message: u64) -> Result<Step, Refusal> {
+        let flight = self.take_message_if(message, |_, forgotten| {
+            if forgotten { Err(Refusal::Forgotten(message)) } else { Ok(()) }
+        })?;
+        self.advance_clock(flight.due_ms);
         let mut record: Option<Box<Record>> = None;
-        self.deliver(flight, None, Some(&mut |made| record = Some(Box::new(made))));
+        self.deliver_message(flight, None, Some(&mut |made| record = Some(Box::new(made))));
         Ok(Step::Event(record.expect("every event is recorded when asked")))
     }
 
-    /// Takes a message out of flight, unless `look` refuses it. `look` gets the message, and
-    /// whether its node sent it to itself and has restarted since.
-    fn find(
+    /// Removes and returns the in-flight message with the ID `message`, unless `look` rejects it.
+    /// `look` receives the message, and a flag for whether its node sent it to itself and has
+    /// restarted since.
+    fn take_message_if(
         &mut self,
         message: u64,
         look: impl FnOnce(&Flight<P::Msg>, bool) -> Result<(), Refusal>,
     ) -> Result<Flight<P::Msg>, Refusal> {
         let absent = Refusal::NotInFlight(message);
-        let ticket = self.in_flight.find(message).ok_or(absent)?;
+        let ticket = self.in_flight.find_ticket(message).ok_or(absent)?;
         let flight = self.in_flight.get(ticket).ok_or(absent)?;
-        look(flight, self.forgotten(flight))?;
+        look(flight, self.is_stale_self_message(flight))?;
         // A delivered message can no longer be copied.
         self.copies.retain(|copied| *copied != ticket);
-        self.in_flight.redeem(ticket).ok_or(absent)
+        self.in_flight.take_by_ticket(ticket).ok_or(absent)
     }
 
-    /// Replays one recorded step at its time, regardless of schedule and network.
+    /// Replays the recorded step in `line` at its recorded time, regardless of the schedule and the
+    /// network.
     ///
     /// # Errors
     /// If the step differs from the recorded one. If it was possible, it has happened anyway.
@@ -271,27 +277,33 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             let recorded = line.text.to_owned();
             Box::new(Divergence { line: Some(line.number), recorded, made })
         };
-        // Random copies of the network are ignored: those that happened are among the recorded
-        // steps.
+        // The network's random duplicates are discarded, because the duplicates of the recorded run
+        // are steps of the trace.
         self.copies.clear();
         (self.following, self.now_ms) = (true, line.time_ms);
-        let chosen = if line.is_lie { self.lie_again(line) } else { self.choose(line.choice) };
+        let chosen = if line.is_lie {
+            self.replay_byzantine_message(line)
+        } else {
+            self.choose(line.choice)
+        };
         self.following = false;
         self.copies.clear();
         let step = chosen.map_err(|refusal| diverges(Made::Refused(refusal)))?;
         let mut text = String::with_capacity(line.text.len());
         match &step {
-            Step::Event(record) => write_record(&record.of_version(line.version), &mut text),
+            Step::Event(record) => {
+                write_record(&record.as_recorded_in_version(line.version), &mut text)
+            }
             Step::Incident(incident) => write_incident(incident, &mut text),
         }
-        if text == line.text || same_but_for_place(&text, line.text) {
+        if text == line.text || same_ignoring_error_sites(&text, line.text) {
             return Ok(step);
         }
         Err(diverges(Made::Line(text)))
     }
 
-    /// Replays a recorded run in a new world where the same messages were posted. Seed, schedule,
-    /// network and crashes of its options have no effect.
+    /// Replays the recorded run `written`. This world must be new, and the same messages must have
+    /// been posted to it. The seed, schedule, network and crashes in its options have no effect.
     ///
     /// # Errors
     /// If the run diverges from the trace.
@@ -309,7 +321,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         Ok(trace.with_posted(written.posted.clone()).with_cut(written.is_cut))
     }
 
-    /// Compares the totals with the last line of a trace.
+    /// Checks that the totals of this run equal `summary`, the last line of a trace.
     ///
     /// # Errors
     /// If they differ.

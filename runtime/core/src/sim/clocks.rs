@@ -1,23 +1,24 @@
-//! The clocks of nodes, which drift: each has a constant rate of its own.
+//! Simulates clock drift: the clock of each node runs at its own constant rate.
 
 use super::places::NodeId;
 use crate::rng::Rng;
 
-/// Keeps the rates independent of the other choices of a seed.
+/// A constant that is mixed into the seed, so that clock rates are independent of the other random
+/// choices.
 const SALT: u64 = 0x636c_6f63_6b73;
 
 /// The clocks of all nodes.
 #[derive(Clone)]
 pub(super) struct Clocks {
-    /// By how many percent one clock may be slower than another.
+    /// The maximum percentage by which one clock may be slower than another.
     pub drift: u32,
-    /// By how many percent the clock of each node is slower than virtual time.
+    /// For each node, the percentage by which its clock is slower than virtual time.
     slowness: Vec<u64>,
 }
 
 impl Clocks {
-    /// Draws the clocks of some nodes. The fastest and the slowest rate are the most likely,
-    /// because they show most mistakes.
+    /// Picks a random clock rate for each of the `nodes`. The fastest and the slowest rate are the
+    /// most likely, because they expose the most bugs.
     pub fn new(nodes: usize, drift: u32, seed: u64) -> Self {
         let mut rng = Rng::new(seed ^ SALT);
         let draw = |_| match rng.below(3) {
@@ -28,7 +29,7 @@ impl Clocks {
         Self { drift, slowness: (0..nodes).map(draw).collect() }
     }
 
-    /// The virtual time in which the clock of a node counts some milliseconds.
+    /// Converts `counted_ms`, a duration on the clock of `node`, to virtual milliseconds.
     pub fn duration_ms(&self, node: NodeId, counted_ms: u64) -> u64 {
         let slowness = self.slowness.get(node.index()).expect("each node has a clock");
         let ms = u128::from(counted_ms) * u128::from(100 + slowness) / 100;

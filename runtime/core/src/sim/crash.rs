@@ -8,28 +8,30 @@ use crate::process::Process;
 use crate::schema::{self, Schema};
 use crate::trace::{Happening, Incident, Recovery};
 
-/// The crash of a node, which then handles no messages.
+/// A planned crash of a node. The node handles no messages while it is down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Crash {
     /// The node. Other locations cannot crash.
     pub loc: Loc,
-    /// When it crashes.
+    /// When the node crashes.
     pub when: When,
-    /// After how many milliseconds it recovers, and how; `None` for never.
+    /// The downtime in milliseconds and the state with which the node recovers, or `None` if it
+    /// never recovers.
     pub recovery: Option<(u64, Recovery)>,
 }
 
 /// When a node crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum When {
-    /// Before the step of that number, or the first later one at which a message is in flight.
+    /// Before the step with this number, or before the first later step at which a message is in
+    /// flight.
     Step(u64),
     /// At that virtual time in milliseconds, if anything happens then or later.
     Time(u64),
 }
 
 impl Crash {
-    /// A permanent crash of a node at a step.
+    /// Plans a permanent crash of the node `loc` before `step`.
     pub fn stop(loc: Loc, step: u64) -> Self {
         Self { loc, when: When::Step(step), recovery: None }
     }
@@ -38,13 +40,13 @@ impl Crash {
 /// A planned crash or recovery.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Deed {
-    /// The crash of this number among the options.
+    /// The crash with this index in `Options::crashes`.
     Crash(usize),
-    /// The recovery from it.
+    /// The recovery from the crash with this index.
     Recover(usize),
 }
 
-/// The remaining plan.
+/// The planned crashes and recoveries that have yet to happen.
 #[derive(Clone)]
 pub(super) struct Plan {
     crashes: Vec<Crash>,
@@ -72,60 +74,66 @@ impl Plan {
         Self { crashes, by_step: by_step.into(), by_time, recoveries: 0, vain: Vec::new() }
     }
 
-    pub(super) fn crash(&self, number: usize) -> Crash {
+    pub(super) fn crash_at_index(&self, number: usize) -> Crash {
         *self.crashes.get(number).expect("numbers of crashes come from the list of crashes")
     }
 
-    /// Whether a run without messages in flight has to continue.
-    pub(super) fn goes_on(&self) -> bool {
+    /// Returns whether a recovery is pending, so that the run must continue even without messages
+    /// in flight.
+    pub(super) fn has_pending_recovery(&self) -> bool {
         self.recoveries > 0
     }
 
-    /// The next crash that is planned for that step or one before it.
-    pub(super) fn by_step(&mut self, step: u64) -> Option<usize> {
+    /// Removes the next crash that is planned for `step` or earlier, and returns its index.
+    pub(super) fn pop_due_by_step(&mut self, step: u64) -> Option<usize> {
         self.by_step.pop_front_if(|(at, _)| *at <= step).map(|(_, number)| number)
     }
 
-    /// The next crash or recovery that is planned for that time or earlier, with its time.
-    pub(super) fn by_time(&mut self, ms: u64) -> Option<(u64, Deed)> {
+    /// Removes the next crash or recovery that is planned for the time `ms` or earlier, and returns
+    /// it with its time.
+    pub(super) fn pop_due_by_time(&mut self, ms: u64) -> Option<(u64, Deed)> {
         self.by_time.first().filter(|(at, _)| *at <= ms)?;
         let (at, deed) = self.by_time.pop_first()?;
         self.recoveries -= usize::from(matches!(deed, Deed::Recover(_)));
         Some((at, deed))
     }
 
-    /// Records a crash at that time, and plans the recovery from it.
-    pub(super) fn crashed(&mut self, number: usize, now_ms: u64) {
-        if let Some((after_ms, _)) = self.crash(number).recovery {
+    /// Schedules the recovery, if any, from the crash with the index `number`, which has happened
+    /// at `now_ms`.
+    pub(super) fn schedule_recovery(&mut self, number: usize, now_ms: u64) {
+        if let Some((after_ms, _)) = self.crash_at_index(number).recovery {
             self.by_time.insert((now_ms.saturating_add(after_ms), Deed::Recover(number)));
             self.recoveries += 1;
         }
     }
 
-    /// Records a crash of a node that had already crashed.
-    pub(super) fn was_vain(&mut self, number: usize) {
+    /// Records that the crash with the index `number` had no effect, because its node was already
+    /// down.
+    pub(super) fn record_skipped_crash(&mut self, number: usize) {
         self.vain.push(number);
     }
 
-    /// The crashes that have not happened: pending ones, and those of nodes that had already
-    /// crashed.
-    pub(super) fn left(&self) -> (Vec<Crash>, Vec<Crash>) {
+    /// Returns the crashes that have not happened, as two lists: the pending crashes, and the
+    /// crashes that were skipped because the node was already down.
+    pub(super) fn remaining_crashes(&self) -> (Vec<Crash>, Vec<Crash>) {
         let timed = self.by_time.iter().filter_map(|(_, deed)| match deed {
             Deed::Crash(number) => Some(*number),
             Deed::Recover(_) => None,
         });
         let coming = self.by_step.iter().map(|(_, number)| *number).chain(timed);
-        let crashes = |numbers: Vec<usize>| numbers.into_iter().map(|n| self.crash(n)).collect();
+        let crashes =
+            |numbers: Vec<usize>| numbers.into_iter().map(|n| self.crash_at_index(n)).collect();
         (crashes(coming.collect()), crashes(self.vain.clone()))
     }
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
-    /// The time of the next crash or recovery that the plan has for this step or for a time. The
-    /// crash of a node that is down does not happen.
-    pub(super) fn planned_ms(&self) -> Option<u64> {
+    /// Returns the time of the next planned crash or recovery, which is now if a crash is due at
+    /// this step. Ignores crashes of nodes that are down.
+    pub(super) fn next_planned_time_ms(&self) -> Option<u64> {
         let is_up = |number: usize| {
-            self.number(self.plan.crash(number).loc).is_some_and(|node| !self.node(node).crashed)
+            self.node_id(self.plan.crash_at_index(number).loc)
+                .is_some_and(|node| !self.node(node).crashed)
         };
         let mut due = self.plan.by_step.iter().take_while(|(step, _)| *step <= self.steps);
         if due.any(|(_, number)| is_up(*number)) {
@@ -138,25 +146,26 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         self.plan.by_time.iter().find(|(_, deed)| happens(*deed)).map(|(ms, _)| *ms)
     }
 
-    /// Carries out the next crash that is planned for this step.
-    pub(super) fn planned_by_step(&mut self) -> Option<Incident> {
-        while let Some(number) = self.plan.by_step(self.steps) {
-            if let Some(incident) = self.planned_crash(number) {
+    /// Performs the next crash that is due at this step, and returns its incident.
+    pub(super) fn run_plan_due_by_step(&mut self) -> Option<Incident> {
+        while let Some(number) = self.plan.pop_due_by_step(self.steps) {
+            if let Some(incident) = self.run_planned_crash(number) {
                 return Some(incident);
             }
         }
         None
     }
 
-    /// Carries out the plan up to the arrival of the next message.
-    pub(super) fn planned_by_time(&mut self) -> Option<Incident> {
+    /// Performs the next crash or recovery that is due no later than the next message or action,
+    /// and returns its incident.
+    pub(super) fn run_plan_due_by_time(&mut self) -> Option<Incident> {
         if self.plan.by_time.is_empty() {
             return None;
         }
         let idle = self.in_flight.len() == 0 && self.offers.is_empty();
         let due_ms = match self.schedule {
             Schedule::Timed => {
-                self.in_flight.due_ms().into_iter().chain(self.offers.due_ms()).min()
+                self.in_flight.next_due_ms().into_iter().chain(self.offers.next_due_ms()).min()
             }
             Schedule::Random | Schedule::Fifo => None,
         };
@@ -165,14 +174,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             None if idle => u64::MAX,
             None => self.now_ms,
         };
-        while let Some((ms, deed)) = self.plan.by_time(limit_ms) {
-            self.tick(ms);
+        while let Some((ms, deed)) = self.plan.pop_due_by_time(limit_ms) {
+            self.advance_clock(ms);
             let incident = match deed {
-                Deed::Crash(number) => self.planned_crash(number),
+                Deed::Crash(number) => self.run_planned_crash(number),
                 Deed::Recover(number) => {
-                    let crash = self.plan.crash(number);
+                    let crash = self.plan.crash_at_index(number);
                     let recovery = crash.recovery.map(|(_, recovery)| recovery);
-                    self.number(crash.loc).zip(recovery).and_then(|(n, how)| self.recover(n, how))
+                    self.node_id(crash.loc)
+                        .zip(recovery)
+                        .and_then(|(n, how)| self.recover_node(n, how))
                 }
             };
             if incident.is_some() {
@@ -182,34 +193,38 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         None
     }
 
-    fn planned_crash(&mut self, number: usize) -> Option<Incident> {
-        let node = self.number(self.plan.crash(number).loc)?;
-        let incident = self.crash(node);
+    /// Performs the planned crash with the index `number`, and schedules its recovery. Returns
+    /// `None` if the node is already down.
+    fn run_planned_crash(&mut self, number: usize) -> Option<Incident> {
+        let node = self.node_id(self.plan.crash_at_index(number).loc)?;
+        let incident = self.crash_node(node);
         match incident {
-            Some(_) => self.plan.crashed(number, self.now_ms),
-            None => self.plan.was_vain(number),
+            Some(_) => self.plan.schedule_recovery(number, self.now_ms),
+            None => self.plan.record_skipped_crash(number),
         }
         incident
     }
 
-    /// Crashes a node, unless it has crashed already.
-    pub(super) fn crash(&mut self, node: NodeId) -> Option<Incident> {
+    /// Crashes `node` and returns the incident, or `None` if the node is already down.
+    pub(super) fn crash_node(&mut self, node: NodeId) -> Option<Incident> {
         let crashed = self.node_mut(node);
         if std::mem::replace(&mut crashed.crashed, true) {
             return None;
         }
         let loc = crashed.loc;
-        let flights = self.in_flight.flights_mut();
-        // Messages to the node itself use no connection.
+        let flights = self.in_flight.messages_mut();
+        // A crash breaks the FIFO order on the node's connections. Its messages to itself use no
+        // connection.
         let cut = flights.filter(|flight| (flight.from == Some(node)) != (flight.to == node));
         cut.for_each(|flight| flight.linked = false);
-        self.offer(node, false);
+        self.refresh_offers(node, false);
         self.totals.crashed += 1;
-        Some(self.incident(Happening::Crashed(loc)))
+        Some(self.record_incident(Happening::Crashed(loc)))
     }
 
-    /// Lets a node recover, unless it has not crashed.
-    pub(super) fn recover(&mut self, number: NodeId, recovery: Recovery) -> Option<Incident> {
+    /// Restarts the crashed node `number` with the state that `recovery` selects. Returns the
+    /// incident, or `None` if the node is not down.
+    pub(super) fn recover_node(&mut self, number: NodeId, recovery: Recovery) -> Option<Incident> {
         let node = self.node_mut(number);
         if !std::mem::replace(&mut node.crashed, false) {
             return None;
@@ -218,17 +233,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         if recovery == Recovery::Fresh {
             node.process = node.origin.clone();
             node.life += 1;
-            self.boot(number);
+            self.send_boot_message(number);
         } else if let Some(restart) = schema::restart(&self.schema)
-            && !self.is_beginning(number)
+            && !self.awaits_first_message(number)
         {
-            self.begin_with(number, restart);
+            self.send_first_message(number, restart);
         }
-        self.offer(number, false);
+        self.refresh_offers(number, false);
         if recovery == Recovery::Kept {
-            self.offers.expire(number, self.now_ms);
+            self.offers.expire_deadlines(number, self.now_ms);
         }
         self.totals.recovered += 1;
-        Some(self.incident(Happening::Recovered(loc, recovery)))
+        Some(self.record_incident(Happening::Recovered(loc, recovery)))
     }
 }

@@ -1,4 +1,4 @@
-//! Messages of liars: locations that run no process and send what they like.
+//! Injects the messages of Byzantine nodes, which run no process and send arbitrary messages.
 
 use std::sync::Arc;
 
@@ -13,23 +13,24 @@ use crate::trace::{Line, Posted, Record};
 use crate::value::Value;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
-    /// Lets a node handle a message that the liar `by` sends. It does not pass the network.
+    /// Delivers `msg` from the Byzantine node `by` to the node `to`. The message bypasses the
+    /// network.
     ///
     /// # Errors
     /// If there is no node at `to`.
     pub fn lie(&mut self, by: Loc, to: Loc, msg: P::Msg) -> Result<Step, Refusal> {
-        let node = self.number(to).ok_or(Refusal::NoNode(to))?;
-        self.tick(self.now_ms);
-        let flight = self.flight(0, None, node, None, msg);
-        let flight = Flight { id: self.in_flight.number(), ..flight };
+        let node = self.node_id(to).ok_or(Refusal::NoNode(to))?;
+        self.advance_clock(self.now_ms);
+        let flight = self.new_flight(0, None, node, None, msg);
+        let flight = Flight { id: self.in_flight.allocate_message_id(), ..flight };
         let mut record: Option<Box<Record>> = None;
-        self.deliver(flight, None, Some(&mut |made| record = Some(Box::new(made))));
+        self.deliver_message(flight, None, Some(&mut |made| record = Some(Box::new(made))));
         let mut record = record.expect("every event is recorded when asked");
         record.liar = Some(by);
         Ok(Step::Event(record))
     }
 
-    /// Like [`World::lie`], at a given time.
+    /// Like [`World::lie`], but delivers the Byzantine message at the time `time_ms`.
     ///
     /// # Errors
     /// If there is no node at `to`; only the time has changed then.
@@ -41,24 +42,25 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         told
     }
 
-    /// Whether a node has still to handle its boot message, which comes before all others.
+    /// Returns whether any node has yet to handle its boot or restart message, which precedes all
+    /// other messages.
     pub fn boots(&self) -> bool {
         self.boots.iter().any(|ticket| self.in_flight.get(*ticket).is_some())
     }
 
-    /// Repeats the lie of a recorded step.
-    pub(super) fn lie_again(&mut self, line: &Line<'_>) -> Result<Step, Refusal> {
-        let lie = line.lie().expect("the line was read as that of a lie");
+    /// Delivers the Byzantine message that `line` of a trace records.
+    pub(super) fn replay_byzantine_message(&mut self, line: &Line<'_>) -> Result<Step, Refusal> {
+        let lie = line.byzantine_message().expect("the line was read as that of a lie");
         let Posted { to, header, text, signed } = lie.message;
-        let body = text::eval(&text, &meaning).map_err(|_| Refusal::NoMessage(to))?;
+        let body = text::eval(&text, &resolve_body_name).map_err(|_| Refusal::NoMessage(to))?;
         let msg = self.schema.message(&header, &body).map_err(|_| Refusal::NoMessage(to))?;
         self.lie(lie.by, to, self.schema.mark(msg, signed))
     }
 }
 
-/// The meaning of a name in the body of a lie: something predefined, `signed`, a location, or a
-/// data constructor.
-pub(super) fn meaning(name: &str) -> Option<Value> {
+/// Resolves `name` in the body of a Byzantine message to a predefined value, the function `signed`,
+/// a location, or else a data constructor.
+pub(super) fn resolve_body_name(name: &str) -> Option<Value> {
     let signed = || (name == "signed").then(|| text::signed(|_| true));
     if let Some(value) = text::predefined(name).or_else(signed) {
         return Some(value);

@@ -1,12 +1,12 @@
-//! The kinds of locations in a world. Every message needs a lookup, so they are kept in a hash
-//! table with open addressing that does not compare names.
+//! Maps each location of a simulation to its node, or marks it as external. Every message needs a
+//! lookup, so this is an open-addressing hash table that does not compare names.
 
 use crate::loc::Loc;
 
 #[cfg(test)]
 mod tests;
 
-/// The number of a node: its position in the list of nodes.
+/// The ID of a node, which is its index in the list of nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct NodeId(u32);
 
@@ -20,29 +20,29 @@ impl NodeId {
     }
 }
 
-/// The destination of messages to a location.
+/// What a location denotes: a simulated node, or a destination outside the system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Place {
     Node(NodeId),
     External,
 }
 
-/// The locations of a world.
+/// A hash table from the locations of a simulation to what they denote.
 #[derive(Clone)]
 pub(super) struct Places {
-    /// A power of two; at least half of the slots stay free.
+    /// The slots. Their number is a power of two, and at least half of them stay free.
     slots: Vec<Option<(Loc, Place)>>,
 }
 
 impl Places {
-    /// Room for that many locations.
-    pub(super) fn with_room(locations: usize) -> Self {
+    /// Creates an empty table with capacity for the given number of `locations`.
+    pub(super) fn with_capacity(locations: usize) -> Self {
         Self { slots: vec![None; (2 * locations + 1).next_power_of_two()] }
     }
 
     /// Adds a location, unless it exists. Returns whether it was added.
     pub(super) fn add(&mut self, loc: Loc, place: Place) -> bool {
-        let slot = self.slot(loc);
+        let slot = self.find_slot(loc);
         let slot = self.slots.get_mut(slot).expect("a slot is one of the slots");
         let is_new = slot.is_none();
         if is_new {
@@ -52,13 +52,14 @@ impl Places {
     }
 
     pub(super) fn get(&self, loc: Loc) -> Option<Place> {
-        self.slots.get(self.slot(loc))?.map(|(_, place)| place)
+        self.slots.get(self.find_slot(loc))?.map(|(_, place)| place)
     }
 
-    /// The slot of a location, or the free one where it would be added.
-    fn slot(&self, loc: Loc) -> usize {
+    /// Returns the index of the slot that holds `loc`, or of the free slot in which it would be
+    /// inserted.
+    fn find_slot(&self, loc: Loc) -> usize {
         let mask = self.slots.len() - 1;
-        let mut slot = loc.digest() as usize & mask;
+        let mut slot = loc.name_hash() as usize & mask;
         while let Some(Some((other, _))) = self.slots.get(slot)
             && *other != loc
         {

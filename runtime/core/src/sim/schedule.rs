@@ -7,46 +7,49 @@ use super::places::NodeId;
 use crate::rng::Rng;
 use crate::trace::Cause;
 
-/// Which message in flight is delivered next, or which action happens.
+/// The policy that selects which message in flight is delivered next, or which action happens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Schedule {
-    /// The one due first in virtual time; of those due at the same time, the one sent first.
-    /// Actions come after the messages that are due at the same time; among several actions of a
-    /// node, the choice is random.
+    /// Delivers the message that is due first in virtual time; ties go to the message that was sent
+    /// first. Actions come after the messages that are due at the same time. Among several due
+    /// actions of a node, the choice is random.
     Timed,
-    /// A uniformly random one, regardless of delays. All actions of a node count as one message.
+    /// Picks a message uniformly at random, regardless of delays. All actions of a node count as
+    /// one message.
     Random,
-    /// The one sent or offered first, regardless of delays. Needs no seed.
+    /// Picks the message or action that was sent or offered first, regardless of delays. Needs no
+    /// seed.
     Fifo,
 }
 
 /// A message in flight.
 #[derive(Clone)]
 pub(super) struct Flight<M> {
-    /// The number of the message: how many were put in flight before it.
+    /// The ID of the message, which is the number of messages that were put in flight before it.
     pub(super) id: u64,
-    /// The number of the sending node; `None` if it came from outside.
+    /// The sending node, or `None` if the message came from outside.
     pub(super) from: Option<NodeId>,
-    /// The number of the destination.
+    /// The destination node.
     pub(super) to: NodeId,
     pub(super) cause: Option<Cause>,
-    /// When it is sent, in milliseconds.
+    /// The time at which the message is sent, in milliseconds.
     pub(super) departs_ms: u64,
-    /// When it arrives, in milliseconds, for the timed schedule.
+    /// The arrival time in milliseconds, for the timed schedule.
     pub(super) due_ms: u64,
-    /// For a message from a node to itself: how often the node had restarted before it sent the
-    /// message.
+    /// For a message from a node to itself, the number of times that the node had restarted before
+    /// it sent the message.
     pub(super) life: u32,
-    /// Whether it bypasses the network.
+    /// Whether the message bypasses the network.
     pub(super) local: bool,
-    /// Whether it is ordered with other messages on its link.
+    /// Whether the message is ordered with the other messages on its link.
     pub(super) linked: bool,
-    /// Whether the network loses it.
+    /// Whether the network drops the message.
     pub(super) lost: bool,
     pub(super) msg: M,
 }
 
-/// The slot of a message in flight. It identifies that message even after the slot is reused.
+/// A handle to a message in flight. It includes the message ID, so it never refers to another
+/// message that reuses the slot.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Ticket {
     id: u64,
@@ -62,7 +65,7 @@ pub(super) struct InFlight<M> {
     free: Vec<usize>,
     puts: u64,
     order: Order,
-    /// The index from message numbers to slots. The first lookup by number creates it.
+    /// A map from message IDs to slots. The first lookup by ID creates it.
     index: Option<BTreeMap<u64, usize>>,
 }
 
@@ -74,7 +77,7 @@ enum Order {
 }
 
 impl Ticket {
-    /// The number of the message.
+    /// Returns the ID of the message.
     pub(super) fn id(self) -> u64 {
         self.id
     }
@@ -90,19 +93,19 @@ impl<M> InFlight<M> {
         Self { slots: Vec::new(), free: Vec::new(), puts: 0, order, index: None }
     }
 
-    /// How many messages have been put in flight.
-    pub(super) fn puts(&self) -> u64 {
+    /// Returns how many messages have been put in flight so far.
+    pub(super) fn sent_count(&self) -> u64 {
         self.puts
     }
 
-    /// The number for a message that arrives at once.
-    pub(super) fn number(&mut self) -> u64 {
+    /// Allocates an ID for a message that is delivered immediately, without being put in flight.
+    pub(super) fn allocate_message_id(&mut self) -> u64 {
         self.puts += 1;
         self.puts - 1
     }
 
-    /// The number of the one sent first, for the fifo schedule.
-    pub(super) fn oldest(&mut self) -> Option<u64> {
+    /// Returns the ID of the oldest message in flight, for the FIFO schedule.
+    pub(super) fn oldest_message_id(&mut self) -> Option<u64> {
         loop {
             let Order::Fifo(tickets) = &self.order else { return None };
             let ticket = *tickets.front()?;
@@ -119,22 +122,22 @@ impl<M> InFlight<M> {
         self.slots.len() - self.free.len()
     }
 
-    /// The messages in the order of their numbers.
-    pub(super) fn flights(&self) -> Vec<&Flight<M>> {
+    /// Returns the messages in flight, sorted by ID.
+    pub(super) fn sorted_messages(&self) -> Vec<&Flight<M>> {
         let mut flights: Vec<&Flight<M>> = self.slots.iter().flatten().collect();
         flights.sort_by_key(|flight| flight.id);
         flights
     }
 
     /// Mutable references to the messages, in any order.
-    pub(super) fn flights_mut(&mut self) -> impl Iterator<Item = &mut Flight<M>> {
+    pub(super) fn messages_mut(&mut self) -> impl Iterator<Item = &mut Flight<M>> {
         self.slots.iter_mut().flatten()
     }
 
-    /// Puts a message in flight and assigns its number. The message is taken by its ticket, not by
-    /// the schedule.
+    /// Puts a message in flight and assigns its ID, without adding it to the schedule. It can only
+    /// be taken with the returned ticket.
     #[inline]
-    pub(super) fn keep(&mut self, mut flight: Flight<M>) -> Ticket {
+    pub(super) fn insert_unscheduled(&mut self, mut flight: Flight<M>) -> Ticket {
         let slot = self.free.pop().unwrap_or_else(|| {
             self.slots.push(None);
             self.slots.len() - 1
@@ -149,11 +152,11 @@ impl<M> InFlight<M> {
         ticket
     }
 
-    /// Puts a message in flight and assigns its number.
+    /// Puts a message in flight, assigns its ID, and adds it to the schedule.
     #[inline]
-    pub(super) fn put(&mut self, flight: Flight<M>) -> Ticket {
+    pub(super) fn insert_scheduled(&mut self, flight: Flight<M>) -> Ticket {
         let due_ms = flight.due_ms;
-        let ticket = self.keep(flight);
+        let ticket = self.insert_unscheduled(flight);
         match &mut self.order {
             Order::Timed(due) => due.push(Reverse((due_ms, ticket))),
             Order::Random(tickets) => tickets.push(ticket),
@@ -162,8 +165,8 @@ impl<M> InFlight<M> {
         ticket
     }
 
-    /// When the next one is due, for the timed schedule.
-    pub(super) fn due_ms(&mut self) -> Option<u64> {
+    /// Returns the time at which the next message is due, for the timed schedule.
+    pub(super) fn next_due_ms(&mut self) -> Option<u64> {
         loop {
             let Order::Timed(due) = &self.order else { return None };
             let Reverse((due_ms, ticket)) = *due.peek()?;
@@ -176,9 +179,9 @@ impl<M> InFlight<M> {
         }
     }
 
-    /// Takes the next one.
+    /// Removes and returns the message that the schedule delivers next.
     #[inline]
-    pub(super) fn take(&mut self, rng: &mut Rng) -> Option<Flight<M>> {
+    pub(super) fn take_next(&mut self, rng: &mut Rng) -> Option<Flight<M>> {
         loop {
             let ticket = match &mut self.order {
                 Order::Timed(due) => due.pop().map(|Reverse((_, ticket))| ticket)?,
@@ -189,15 +192,15 @@ impl<M> InFlight<M> {
                 }
                 Order::Fifo(tickets) => tickets.pop_front()?,
             };
-            if let Some(flight) = self.redeem(ticket) {
+            if let Some(flight) = self.take_by_ticket(ticket) {
                 return Some(flight);
             }
         }
     }
 
-    /// Takes the message with that ticket, unless it was taken before.
+    /// Removes and returns the message with `ticket`, unless it has already been taken.
     #[inline]
-    pub(super) fn redeem(&mut self, ticket: Ticket) -> Option<Flight<M>> {
+    pub(super) fn take_by_ticket(&mut self, ticket: Ticket) -> Option<Flight<M>> {
         let flight = self.slots.get_mut(ticket.slot)?.take_if(|flight| flight.id == ticket.id)?;
         self.free.push(ticket.slot);
         if let Some(index) = &mut self.index {
@@ -210,11 +213,12 @@ impl<M> InFlight<M> {
         self.slots.get(ticket.slot)?.as_ref().filter(|flight| flight.id == ticket.id)
     }
 
-    /// The ticket of the message of that number, if it is in flight.
-    pub(super) fn find(&mut self, id: u64) -> Option<Ticket> {
+    /// Returns the ticket of the message with this `id`, if it is in flight.
+    pub(super) fn find_ticket(&mut self, id: u64) -> Option<Ticket> {
         let slots = &self.slots;
-        // A replay takes every message out of order, so nothing else drops their tickets. The
-        // random schedule keeps them, because its choices depend on their number.
+        // Stale tickets are purged here, because a replay takes every message out of order, so
+        // nothing else would drop them. The random schedule keeps them, because its choices depend
+        // on the number of tickets.
         let is_valid = |ticket: &Ticket| {
             let flight = slots.get(ticket.slot).and_then(Option::as_ref);
             flight.is_some_and(|flight| flight.id == ticket.id)

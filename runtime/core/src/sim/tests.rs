@@ -365,5 +365,5 @@ fn the_body_of_a_lie_is_read_as_it_was_written() {
     let nop = Value::Data(Tok::new("Nop"), Arc::new(Value::Unit));
     let parts = Value::tuple([Value::Bool(true), Value::Loc(liar), nop]);
     let body = Value::Signed(Signed::new(liar, Value::Inl(Arc::new(parts))));
-    assert_eq!(text::eval(&format!("{body:#}"), &lies::meaning), Ok(body));
+    assert_eq!(text::eval(&format!("{body:#}"), &lies::resolve_body_name), Ok(body));
 }

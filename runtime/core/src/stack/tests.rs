@@ -54,12 +54,15 @@ fn what_is_deeper_is_refused() {
 fn stacks_leave_room_for_others_where_there_is_little() {
     let limits =
         |soft| format!("Limit  Soft  Hard\nMax address space   {soft}   unlimited   bytes\n");
-    assert_eq!(limited(&limits("unlimited")), None);
-    assert_eq!(limited(""), None);
-    assert_eq!(limited(&limits("1024000000")), Some(1_024_000_000));
-    assert_eq!(limited(&(limits("9000") + "Max data size  8000  unlimited  bytes\n")), Some(8000));
-    let mib = |limit: usize| within(Some(limit << 20)) >> 20;
-    assert_eq!(within(None) >> 20, 256);
+    assert_eq!(parse_address_space_limit(&limits("unlimited")), None);
+    assert_eq!(parse_address_space_limit(""), None);
+    assert_eq!(parse_address_space_limit(&limits("1024000000")), Some(1_024_000_000));
+    assert_eq!(
+        parse_address_space_limit(&(limits("9000") + "Max data size  8000  unlimited  bytes\n")),
+        Some(8000)
+    );
+    let mib = |limit: usize| stack_bytes_for_limit(Some(limit << 20)) >> 20;
+    assert_eq!(stack_bytes_for_limit(None) >> 20, 256);
     assert_eq!([10_000, 4_096, 4_095, 1_000, 256, 80].map(mib), [256, 256, 128, 32, 16, 16]);
 }
 

@@ -12,20 +12,20 @@ use crate::map::Map;
 use crate::stack;
 use crate::value::Value;
 
-/// How deep evaluation may recurse. A well-typed expression of sensible size stays far below;
-/// `(\x. x x) (\x. x x)` does not. The second limit applies on an ample stack.
+/// The recursion limits of evaluation, on an ordinary stack and on an ample stack. A well-typed
+/// expression of sensible size stays far below them; `(\x. x x) (\x. x x)` does not.
 const DEPTH_MAX: (u32, u32) = (200, 24_000);
 
 /// How many characters of a value an error shows.
 const SHOWN: usize = 60;
 
 thread_local! {
-    /// The depth of the evaluations of this thread. Functions of functions call each other through
-    /// [`Function`], which cannot pass a counter.
+    /// The current evaluation depth of this thread. It is thread-local because higher-order
+    /// functions call each other through [`Function`], which cannot pass a counter.
     static DEPTH: Cell<u32> = const { Cell::new(0) };
 }
 
-/// Why an expression has no value, and where.
+/// An evaluation error, with its position and its message.
 struct Problem {
     fault: Fault,
     message: String,
@@ -37,7 +37,8 @@ impl Problem {
         Box::new(Self { fault: Fault::new(kind, site), message })
     }
 
-    fn found(position: Position, expected: &str, value: &Value) -> Box<Self> {
+    /// Creates the type error "expected …, found …" for `value`, which is shortened if it is long.
+    fn type_mismatch(position: Position, expected: &str, value: &Value) -> Box<Self> {
         let mut shown: String = value.to_string().chars().take(SHOWN + 1).collect();
         if shown.chars().count() > SHOWN {
             shown.pop();
@@ -47,8 +48,8 @@ impl Problem {
         Self::new(position, FaultKind::IllTyped, message)
     }
 
-    /// A fault of a function only has a kind; the standard message for ill-typed faults is meant
-    /// for users of the specification.
+    /// Wraps the run-time error of a function call, which has a kind but no message. A type error
+    /// is reworded, because its standard message is meant for users of the specification.
     fn from_fault(fault: Fault) -> Box<Self> {
         let message = match &fault.kind {
             FaultKind::IllTyped => "the types do not fit here".to_owned(),
@@ -60,7 +61,7 @@ impl Problem {
 
 type Evaluated<T> = Result<T, Box<Problem>>;
 
-/// The value of a closed expression.
+/// Evaluates the closed expression `expr`.
 pub(super) fn evaluate(expr: &Expr) -> Result<Value, TextError> {
     eval(expr, &mut Vec::new()).map_err(|problem| TextError {
         line: problem.fault.site.line,
@@ -69,8 +70,9 @@ pub(super) fn evaluate(expr: &Expr) -> Result<Value, TextError> {
     })
 }
 
-/// The function that a value stands for. A text has no types, so a constructor without an argument
-/// is read as one without content. Where a function is needed, it stands for the constructor.
+/// Returns `value` as a function, if it can be applied. Expressions have no types, so a constructor
+/// without an argument is parsed as `C ()`. Where a function is needed, such a value acts as the
+/// constructor `C`.
 pub fn function(value: &Value) -> Option<Function<Value, Value>> {
     match value {
         Value::Function(function) => Some(function.clone()),
@@ -82,15 +84,17 @@ pub fn function(value: &Value) -> Option<Function<Value, Value>> {
     }
 }
 
-/// The function `!` as written at `position`.
-fn negation(position: Position) -> Value {
+/// Returns the Boolean function `!`, which reports type errors at `position`.
+fn not_function(position: Position) -> Value {
     Value::Function(Function::new(move |value| {
-        truth(&value, position).map(|truth| Value::Bool(!truth)).map_err(|problem| problem.fault)
+        expect_bool(&value, position)
+            .map(|truth| Value::Bool(!truth))
+            .map_err(|problem| problem.fault)
     }))
 }
 
-/// `variables` are the values of the local variables in scope. Recursive cases have functions of
-/// their own, to keep the stack frame of this one small.
+/// Evaluates `expr`, given the values of the local `variables` in scope. The recursive cases are
+/// separate functions, to keep this stack frame small.
 fn eval(expr: &Expr, variables: &mut Vec<Value>) -> Evaluated<Value> {
     match expr {
         Expr::Constant(value) => Ok(value.clone()),
@@ -98,35 +102,39 @@ fn eval(expr: &Expr, variables: &mut Vec<Value>) -> Evaluated<Value> {
             let value = variables.get(*number).expect("the parser numbered what it has bound");
             Ok(value.clone())
         }
-        Expr::Tuple(components, position) => eval_all(components, variables, *position).map(flat),
+        Expr::Tuple(components, position) => {
+            eval_all(components, variables, *position).map(flattened_tuple)
+        }
         Expr::Record(fields, values, position) => {
             eval_all(values, variables, *position).map(|values| fields.with(values))
         }
-        Expr::Access(record, path) => access(record, path, variables),
+        Expr::Access(record, path) => eval_field_access(record, path, variables),
         Expr::List(elements, position) => eval_all(elements, variables, *position).map(Value::list),
         Expr::Bag(elements, position) => eval_all(elements, variables, *position).map(Value::bag),
-        Expr::Map(entries, position) => map(entries, variables, *position),
-        Expr::Lambda(lambda) => Ok(closure(lambda, variables)),
+        Expr::Map(entries, position) => eval_map(entries, variables, *position),
+        Expr::Lambda(lambda) => Ok(make_closure(lambda, variables)),
         Expr::Apply(function, arguments, position) => {
-            apply(function, arguments, variables, *position)
+            eval_application(function, arguments, variables, *position)
         }
-        Expr::If(cases, otherwise, position) => choose(cases, otherwise, variables, *position),
+        Expr::If(cases, otherwise, position) => eval_if(cases, otherwise, variables, *position),
         Expr::Let(parts, position) => {
             let (pattern, value, body) = &**parts;
-            bind_in(pattern, value, body, variables, *position)
+            eval_let(pattern, value, body, variables, *position)
         }
         Expr::And(operands, position) => {
-            any(operands, false, variables, *position).map(|found| Value::Bool(!found))
+            any_evaluates_to(operands, false, variables, *position).map(|found| Value::Bool(!found))
         }
-        Expr::Or(operands, position) => any(operands, true, variables, *position).map(Value::Bool),
-        Expr::Not(position) => Ok(negation(*position)),
-        Expr::Negate(operand, position) => negate(operand, variables, *position),
-        Expr::Chain(first, rest) => chain(first, rest, variables),
+        Expr::Or(operands, position) => {
+            any_evaluates_to(operands, true, variables, *position).map(Value::Bool)
+        }
+        Expr::Not(position) => Ok(not_function(*position)),
+        Expr::Negate(operand, position) => eval_negation(operand, variables, *position),
+        Expr::Chain(first, rest) => eval_operator_chain(first, rest, variables),
     }
 }
 
-/// Evaluates a part of an expression, one level deeper.
-fn descend(expr: &Expr, variables: &mut Vec<Value>, position: Position) -> Evaluated<Value> {
+/// Evaluates the subexpression `expr`, or fails if the recursion limit is reached.
+fn eval_nested(expr: &Expr, variables: &mut Vec<Value>, position: Position) -> Evaluated<Value> {
     let depth = DEPTH.get();
     if depth >= stack::limit(DEPTH_MAX.0, DEPTH_MAX.1) {
         let message = "this recurses too deeply".to_owned();
@@ -138,100 +146,113 @@ fn descend(expr: &Expr, variables: &mut Vec<Value>, position: Position) -> Evalu
     result
 }
 
-fn access(
+/// Evaluates a chain of field accesses, such as `record.f.g`.
+fn eval_field_access(
     record: &Expr,
     path: &[(String, Position)],
     variables: &mut Vec<Value>,
 ) -> Evaluated<Value> {
     let (_, start) = path.first().expect("an access has a field");
-    let record = descend(record, variables, *start)?;
-    path.iter().try_fold(&record, |value, (name, position)| field(value, name, *position)).cloned()
+    let record = eval_nested(record, variables, *start)?;
+    path.iter()
+        .try_fold(&record, |value, (name, position)| record_field(value, name, *position))
+        .cloned()
 }
 
-/// A field of a record, or of the record in a signed value.
-fn field<'v>(value: &'v Value, name: &str, position: Position) -> Evaluated<&'v Value> {
+/// Returns the field `name` of `value`, which must be a record or a signed record.
+fn record_field<'v>(value: &'v Value, name: &str, position: Position) -> Evaluated<&'v Value> {
     let content = if let Value::Signed(signed) = value { signed.content() } else { value };
     let found = if let Value::Record(record) = content { record.get(name) } else { None };
-    found.ok_or_else(|| Problem::found(position, &format!("a record with a field `{name}`"), value))
+    found.ok_or_else(|| {
+        Problem::type_mismatch(position, &format!("a record with a field `{name}`"), value)
+    })
 }
 
-/// Of equal keys, the last one counts.
-fn map(
+/// Evaluates a map literal. If a key occurs several times, the last entry wins.
+fn eval_map(
     entries: &[(Expr, Expr)],
     variables: &mut Vec<Value>,
     position: Position,
 ) -> Evaluated<Value> {
     let mut map = Map::EMPTY;
     for (key, value) in entries {
-        let key = descend(key, variables, position)?;
-        map.insert(key, descend(value, variables, position)?);
+        let key = eval_nested(key, variables, position)?;
+        map.insert(key, eval_nested(value, variables, position)?);
     }
     Ok(Value::Map(map))
 }
 
-fn apply(
+/// Evaluates `function`, and applies it to each of the `arguments` in turn.
+fn eval_application(
     function: &Expr,
     arguments: &[Expr],
     variables: &mut Vec<Value>,
     position: Position,
 ) -> Evaluated<Value> {
-    let mut value = descend(function, variables, position)?;
+    let mut value = eval_nested(function, variables, position)?;
     for argument in arguments {
         let Some(function) = self::function(&value) else {
-            return Err(Problem::found(position, "a function", &value));
+            return Err(Problem::type_mismatch(position, "a function", &value));
         };
-        let argument = descend(argument, variables, position)?;
+        let argument = eval_nested(argument, variables, position)?;
         let site = Site::new(CONFIGURATION, position.line, position.column);
         value = function.call_at(argument, site).map_err(Problem::from_fault)?;
     }
     Ok(value)
 }
 
-fn choose(
+/// Evaluates the branch of the first of the `cases` whose condition is true, or else `otherwise`.
+fn eval_if(
     cases: &[(Expr, Expr)],
     otherwise: &Expr,
     variables: &mut Vec<Value>,
     position: Position,
 ) -> Evaluated<Value> {
     for (condition, result) in cases {
-        if holds(condition, variables, position)? {
-            return descend(result, variables, position);
+        if eval_condition(condition, variables, position)? {
+            return eval_nested(result, variables, position);
         }
     }
-    descend(otherwise, variables, position)
+    eval_nested(otherwise, variables, position)
 }
 
-fn bind_in(
+/// Evaluates `let pattern = value in body`.
+fn eval_let(
     pattern: &Pattern,
     value: &Expr,
     body: &Expr,
     variables: &mut Vec<Value>,
     position: Position,
 ) -> Evaluated<Value> {
-    let value = descend(value, variables, position)?;
+    let value = eval_nested(value, variables, position)?;
     let outside = variables.len();
-    bind(pattern, value, variables, position)?;
-    let result = descend(body, variables, position);
+    bind_pattern(pattern, value, variables, position)?;
+    let result = eval_nested(body, variables, position);
     variables.truncate(outside);
     result
 }
 
-fn negate(operand: &Expr, variables: &mut Vec<Value>, position: Position) -> Evaluated<Value> {
-    let value = descend(operand, variables, position)?;
-    let integer = integer(&value, position)?;
-    checked(integer.checked_neg(), FaultKind::Overflow, position)
+fn eval_negation(
+    operand: &Expr,
+    variables: &mut Vec<Value>,
+    position: Position,
+) -> Evaluated<Value> {
+    let value = eval_nested(operand, variables, position)?;
+    let integer = expect_int(&value, position)?;
+    int_or_error(integer.checked_neg(), FaultKind::Overflow, position)
 }
 
-fn chain(
+/// Evaluates a chain of infix operators, such as `a + b - c`, from left to right.
+fn eval_operator_chain(
     first: &Expr,
     rest: &[(Operator, Position, Expr)],
     variables: &mut Vec<Value>,
 ) -> Evaluated<Value> {
     let start = rest.first().map_or(Position { line: 1, column: 1 }, |(_, at, _)| *at);
-    let mut value = descend(first, variables, start)?;
+    let mut value = eval_nested(first, variables, start)?;
     for (operator, position, operand) in rest {
-        let operand = descend(operand, variables, *position)?;
-        value = operate(*operator, &value, &operand, *position)?;
+        let operand = eval_nested(operand, variables, *position)?;
+        value = apply_operator(*operator, &value, &operand, *position)?;
     }
     Ok(value)
 }
@@ -241,29 +262,33 @@ fn eval_all(
     variables: &mut Vec<Value>,
     position: Position,
 ) -> Evaluated<Vec<Value>> {
-    exprs.iter().map(|expr| descend(expr, variables, position)).collect()
+    exprs.iter().map(|expr| eval_nested(expr, variables, position)).collect()
 }
 
-/// A tuple whose last component is a tuple is a longer tuple.
-fn flat(mut components: Vec<Value>) -> Value {
+/// Builds a tuple from `components`, and flattens a tuple in the last position: `(a, (b, c))`
+/// becomes `(a, b, c)`.
+fn flattened_tuple(mut components: Vec<Value>) -> Value {
     if let Some(Value::Tuple(last)) = components.pop_if(|last| matches!(last, Value::Tuple(_))) {
         components.extend(last.iter().cloned());
     }
     Value::tuple(components)
 }
 
-fn closure(lambda: &Arc<Lambda>, variables: &[Value]) -> Value {
+/// Builds the function value for `lambda`, which captures the current `variables`.
+fn make_closure(lambda: &Arc<Lambda>, variables: &[Value]) -> Value {
     let lambda = Arc::clone(lambda);
     let captured = variables.to_vec();
     Value::Function(Function::new(move |argument| {
         let mut variables = captured.clone();
-        bind(&lambda.pattern, argument, &mut variables, lambda.position)
-            .and_then(|()| descend(&lambda.body, &mut variables, lambda.position))
+        bind_pattern(&lambda.pattern, argument, &mut variables, lambda.position)
+            .and_then(|()| eval_nested(&lambda.body, &mut variables, lambda.position))
             .map_err(|problem| problem.fault)
     }))
 }
 
-fn bind(
+/// Matches `value` against `pattern`, and pushes the values of the pattern's variables onto
+/// `variables`.
+fn bind_pattern(
     pattern: &Pattern,
     value: Value,
     variables: &mut Vec<Value>,
@@ -288,39 +313,50 @@ fn bind(
             patterns
                 .iter()
                 .zip(values)
-                .try_for_each(|(pattern, value)| bind(pattern, value, variables, position))
+                .try_for_each(|(pattern, value)| bind_pattern(pattern, value, variables, position))
         }
         (Pattern::Record(fields), value) => fields.iter().try_for_each(|(name, pattern)| {
-            bind(pattern, field(&value, name, position)?.clone(), variables, position)
+            bind_pattern(
+                pattern,
+                record_field(&value, name, position)?.clone(),
+                variables,
+                position,
+            )
         }),
-        (Pattern::Unit, value) => Err(Problem::found(position, "`()`", &value)),
+        (Pattern::Unit, value) => Err(Problem::type_mismatch(position, "`()`", &value)),
         (Pattern::Tuple(patterns), value) => {
             let expected = format!("a tuple of {}", patterns.len());
-            Err(Problem::found(position, &expected, &value))
+            Err(Problem::type_mismatch(position, &expected, &value))
         }
     }
 }
 
-/// Whether an operand is `wanted`; later operands are not evaluated.
-fn any(
+/// Returns whether any of the Boolean `operands` evaluates to `wanted`. Stops at the first that
+/// does.
+fn any_evaluates_to(
     operands: &[Expr],
     wanted: bool,
     variables: &mut Vec<Value>,
     position: Position,
 ) -> Evaluated<bool> {
     for operand in operands {
-        if holds(operand, variables, position)? == wanted {
+        if eval_condition(operand, variables, position)? == wanted {
             return Ok(true);
         }
     }
     Ok(false)
 }
 
-fn holds(condition: &Expr, variables: &mut Vec<Value>, position: Position) -> Evaluated<bool> {
-    truth(&descend(condition, variables, position)?, position)
+fn eval_condition(
+    condition: &Expr,
+    variables: &mut Vec<Value>,
+    position: Position,
+) -> Evaluated<bool> {
+    expect_bool(&eval_nested(condition, variables, position)?, position)
 }
 
-fn operate(
+/// Applies the comparison or arithmetic `operator` to `left` and `right`.
+fn apply_operator(
     operator: Operator,
     left: &Value,
     right: &Value,
@@ -328,9 +364,10 @@ fn operate(
 ) -> Evaluated<Value> {
     let equal = || {
         let comparable = "a value that can be compared";
-        left.equals(right).ok_or_else(|| Problem::found(position, comparable, left))
+        left.equals(right).ok_or_else(|| Problem::type_mismatch(position, comparable, left))
     };
-    let integers = || Ok::<_, Box<Problem>>((integer(left, position)?, integer(right, position)?));
+    let integers =
+        || Ok::<_, Box<Problem>>((expect_int(left, position)?, expect_int(right, position)?));
     let compared = |wanted: fn(Ordering) -> bool| {
         integers().map(|(left, right)| Value::Bool(wanted(left.cmp(&right))))
     };
@@ -338,7 +375,7 @@ fn operate(
         let (left, right) = integers()?;
         let divides = operator == Operator::Divide && right == 0;
         let kind = if divides { FaultKind::DivisionByZero } else { FaultKind::Overflow };
-        checked(compute(left, right), kind, position)
+        int_or_error(compute(left, right), kind, position)
     };
     match operator {
         Operator::Equal => equal().map(Value::Bool),
@@ -354,25 +391,27 @@ fn operate(
     }
 }
 
-fn checked(result: Option<i64>, otherwise: FaultKind, position: Position) -> Evaluated<Value> {
+/// Converts the `result` of a checked integer operation to a value, or to an error of kind
+/// `otherwise`.
+fn int_or_error(result: Option<i64>, otherwise: FaultKind, position: Position) -> Evaluated<Value> {
     result.map(Value::Int).ok_or_else(|| {
         let message = otherwise.to_string();
         Problem::new(position, otherwise, message)
     })
 }
 
-fn truth(value: &Value, position: Position) -> Evaluated<bool> {
+fn expect_bool(value: &Value, position: Position) -> Evaluated<bool> {
     if let Value::Bool(truth) = value {
         Ok(*truth)
     } else {
-        Err(Problem::found(position, "`true` or `false`", value))
+        Err(Problem::type_mismatch(position, "`true` or `false`", value))
     }
 }
 
-fn integer(value: &Value, position: Position) -> Evaluated<i64> {
+fn expect_int(value: &Value, position: Position) -> Evaluated<i64> {
     if let Value::Int(integer) = value {
         Ok(*integer)
     } else {
-        Err(Problem::found(position, "an integer", value))
+        Err(Problem::type_mismatch(position, "an integer", value))
     }
 }

@@ -1,4 +1,5 @@
-//! The tokens of an expression.
+//! Splits an expression into lexical tokens, which are called words here because *token* is a type
+//! of evml.
 
 use std::fmt;
 use std::ops::Range;
@@ -6,12 +7,12 @@ use std::ops::Range;
 use super::{Position, TextError};
 use crate::digest::{DIGEST_BYTES, Digest};
 
-/// A word.
+/// A lexical token of an expression.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Word<'a> {
     /// A name or a reserved word.
     Name(&'a str),
-    /// `LOC(name)`, with the place of the name.
+    /// `LOC(name)`, with the position of the name.
     Loc(String, Position),
     /// Punctuation, or the longest run of operator characters.
     Symbol(&'a str),
@@ -19,13 +20,13 @@ pub(super) enum Word<'a> {
     Int(u64),
     /// A real number without its sign, as written.
     Real(&'a str),
-    /// A token.
+    /// A literal of type `Tok`, in backquotes.
     Tok(String),
-    /// A token list.
+    /// A list of `Tok` values, in double backquotes.
     Toks(Vec<String>),
     /// A string.
     Str(String),
-    /// `digest` with all digits of a digest.
+    /// The keyword `digest`, followed by all hexadecimal digits of a digest.
     Digest(Digest),
     /// The end of the text.
     End,
@@ -47,33 +48,33 @@ impl fmt::Display for Word<'_> {
     }
 }
 
-/// `LOC(name)` in a text.
+/// An occurrence of `LOC(name)` in a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LocForm {
     /// The name of the location.
     pub name: String,
     /// The byte range of the name in the text.
     pub at: Range<usize>,
-    /// Where the form ends.
+    /// The byte offset after the closing parenthesis.
     pub end: usize,
 }
 
 impl LocForm {
-    /// The form at the start of a text, if there is one. The name is written as it is, or as a
-    /// string if it has parentheses or quotes, or blanks at its ends.
+    /// Parses `LOC(name)` at the start of `text`, if it is there. The name is written unquoted, or
+    /// as a string if it contains parentheses or quotes, or begins or ends with a space.
     pub fn at_start(text: &str) -> Option<Self> {
-        Lexer::new(text).loc().map(|(form, _)| form)
+        Lexer::new(text).lex_location().map(|(form, _)| form)
     }
 }
 
-/// The words of `text` with their places, the last one [`Word::End`].
-pub(super) fn words(text: &str) -> Result<Vec<(Word<'_>, Position)>, TextError> {
+/// Splits `text` into lexical tokens with their positions. The last token is [`Word::End`].
+pub(super) fn tokenise(text: &str) -> Result<Vec<(Word<'_>, Position)>, TextError> {
     let mut lexer = Lexer::new(text);
     let mut words = Vec::new();
     loop {
         lexer.skip_blanks()?;
         let position = lexer.position;
-        let word = lexer.word()?;
+        let word = lexer.lex_word()?;
         let end = word == Word::End;
         words.push((word, position));
         if end {
@@ -97,6 +98,7 @@ impl<'a> Lexer<'a> {
         self.rest.chars().next()
     }
 
+    /// Consumes and returns the next character, and updates the line and column.
     fn bump(&mut self) -> Option<char> {
         let mut chars = self.rest.chars();
         let c = chars.next()?;
@@ -110,7 +112,7 @@ impl<'a> Lexer<'a> {
         Some(c)
     }
 
-    /// Skips `prefix` if the remaining text starts with it.
+    /// Consumes `prefix` if the remaining text starts with it, and returns whether it did.
     fn skip(&mut self, prefix: &str) -> bool {
         let found = self.rest.starts_with(prefix);
         if found {
@@ -121,20 +123,21 @@ impl<'a> Lexer<'a> {
         found
     }
 
-    /// Takes characters while they are `wanted`.
+    /// Consumes characters as long as they satisfy `wanted`, and returns them.
     fn take_while(&mut self, wanted: impl Fn(char) -> bool) -> &'a str {
         let start = self.rest;
         while self.peek().is_some_and(&wanted) {
             self.bump();
         }
-        self.since(start)
+        self.consumed_since(start)
     }
 
     /// The text consumed since the remaining input was `start`.
-    fn since(&self, start: &'a str) -> &'a str {
+    fn consumed_since(&self, start: &'a str) -> &'a str {
         start.get(..start.len() - self.rest.len()).unwrap_or_default()
     }
 
+    /// Skips white space and comments, which may nest.
     fn skip_blanks(&mut self) -> Result<(), TextError> {
         loop {
             self.take_while(is_blank);
@@ -155,33 +158,34 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    fn word(&mut self) -> Result<Word<'a>, TextError> {
+    /// Consumes and returns the next lexical token.
+    fn lex_word(&mut self) -> Result<Word<'a>, TextError> {
         let position = self.position;
         let Some(first) = self.peek() else { return Ok(Word::End) };
-        if let Some((form, position)) = self.loc() {
+        if let Some((form, position)) = self.lex_location() {
             return Ok(Word::Loc(form.name, position));
         }
-        if let Some(digest) = self.digest() {
+        if let Some(digest) = self.lex_digest() {
             return Ok(Word::Digest(digest));
         }
         match first {
-            'a'..='z' | 'A'..='Z' => Ok(Word::Name(self.take_while(is_name))),
-            '0'..='9' => self.number(),
-            '`' if self.skip("``") => self.token_list(position),
-            '`' => self.quoted(position, '`').map(Word::Tok),
-            '"' => self.quoted(position, '"').map(Word::Str),
+            'a'..='z' | 'A'..='Z' => Ok(Word::Name(self.take_while(is_name_char))),
+            '0'..='9' => self.lex_number(),
+            '`' if self.skip("``") => self.lex_token_list(position),
+            '`' => self.lex_quoted(position, '`').map(Word::Tok),
+            '"' => self.lex_quoted(position, '"').map(Word::Str),
             '(' | ')' | '[' | ']' | '{' | '}' | ',' | ';' | '.' | '_' => {
                 let start = self.rest;
                 self.bump();
-                Ok(Word::Symbol(self.since(start)))
+                Ok(Word::Symbol(self.consumed_since(start)))
             }
-            _ if is_operator(first) => Ok(Word::Symbol(self.take_while(is_operator))),
+            _ if is_operator_char(first) => Ok(Word::Symbol(self.take_while(is_operator_char))),
             _ => Err(position.error(format!("expected an expression, found {first:?}"))),
         }
     }
 
-    /// Takes `LOC(name)`, if it stands here; the place is that of the name.
-    fn loc(&mut self) -> Option<(LocForm, Position)> {
+    /// Consumes `LOC(name)` if it comes next, and returns it with the position of the name.
+    fn lex_location(&mut self) -> Option<(LocForm, Position)> {
         let mut ahead = *self;
         let offset = |ahead: &Self| self.rest.len() - ahead.rest.len();
         let opened = ahead.skip("LOC") && ahead.skip_blanks().is_ok() && ahead.skip("(");
@@ -192,7 +196,7 @@ impl<'a> Lexer<'a> {
         let start = offset(&ahead);
         let position = ahead.position;
         let (name, end) = if ahead.peek() == Some('"') {
-            (ahead.quoted(position, '"').ok()?, offset(&ahead))
+            (ahead.lex_quoted(position, '"').ok()?, offset(&ahead))
         } else {
             let name = ahead.take_while(|c| !"()\"\n".contains(c)).trim_end();
             (name.to_owned(), start + name.len())
@@ -206,40 +210,44 @@ impl<'a> Lexer<'a> {
         })
     }
 
-    /// Takes `digest` with the digits of a digest, if it stands here.
-    fn digest(&mut self) -> Option<Digest> {
+    /// Consumes `digest` and the hexadecimal digits of a digest, if they come next.
+    fn lex_digest(&mut self) -> Option<Digest> {
         let mut ahead = *self;
         let named = ahead.skip("digest") && !ahead.take_while(is_blank).is_empty();
-        let digits = if named { ahead.take_while(is_name) } else { return None };
+        let digits = if named { ahead.take_while(is_name_char) } else { return None };
         let (pairs, rest) = digits.as_bytes().as_chunks::<2>();
+        if !rest.is_empty() {
+            return None;
+        }
         let byte = |pair: &[u8; 2]| {
             let digit = |digit: u8| char::from(digit).to_digit(16).map(|digit| digit as u8);
             Some(digit(pair[0])? << 4 | digit(pair[1])?)
         };
         let bytes: Vec<u8> = pairs.iter().map(byte).collect::<Option<_>>()?;
-        let bytes = <[u8; DIGEST_BYTES]>::try_from(bytes).ok().filter(|_| rest.is_empty())?;
+        let bytes = <[u8; DIGEST_BYTES]>::try_from(bytes).ok()?;
         *self = ahead;
         Some(Digest::from(bytes))
     }
 
-    fn number(&mut self) -> Result<Word<'a>, TextError> {
+    /// Consumes a decimal or hexadecimal integer, or a real number.
+    fn lex_number(&mut self) -> Result<Word<'a>, TextError> {
         let position = self.position;
         let start = self.rest;
         let magnitude = if self.skip("0x") {
             u64::from_str_radix(self.take_while(|c| c.is_ascii_hexdigit()), 16)
         } else {
             let digits = self.take_while(|c| c.is_ascii_digit());
-            if self.fraction() {
-                return Ok(Word::Real(self.since(start)));
+            if self.skip_fraction() {
+                return Ok(Word::Real(self.consumed_since(start)));
             }
             digits.parse()
         };
         magnitude.map(Word::Int).map_err(|_| position.error("expected an integer of 64 bits"))
     }
 
-    /// Takes the part that turns the preceding integer into a real number, if it is there: a point
-    /// with digits, and an exponent.
-    fn fraction(&mut self) -> bool {
+    /// Consumes the fraction and the optional exponent of a real number, such as `.5e~3`. Returns
+    /// whether a fraction was there.
+    fn skip_fraction(&mut self) -> bool {
         let has_digit = |text: &str| text.starts_with(|c: char| c.is_ascii_digit());
         if !self.rest.strip_prefix('.').is_some_and(has_digit) {
             return false;
@@ -255,12 +263,14 @@ impl<'a> Lexer<'a> {
         true
     }
 
-    fn quoted(&mut self, start: Position, quote: char) -> Result<String, TextError> {
+    /// Consumes a literal that is delimited by `quote`, and returns its content with the escapes
+    /// resolved.
+    fn lex_quoted(&mut self, start: Position, quote: char) -> Result<String, TextError> {
         self.bump();
         let mut text = String::new();
         loop {
             match self.bump() {
-                Some('\\') => text.extend(self.escape()?),
+                Some('\\') => text.extend(self.lex_escape()?),
                 Some(c) if c == quote => return Ok(text),
                 Some(c) if c != '\n' => text.push(c),
                 Some(_) | None => {
@@ -272,7 +282,7 @@ impl<'a> Lexer<'a> {
     }
 
     /// Reads a token list after its two opening backquotes.
-    fn token_list(&mut self, start: Position) -> Result<Word<'a>, TextError> {
+    fn lex_token_list(&mut self, start: Position) -> Result<Word<'a>, TextError> {
         let mut tokens = Vec::new();
         loop {
             self.take_while(is_blank);
@@ -283,7 +293,7 @@ impl<'a> Lexer<'a> {
             while let Some(c) = self.peek().filter(|c| !is_blank(*c) && *c != '`') {
                 self.bump();
                 if c == '\\' {
-                    token.extend(self.escape()?);
+                    token.extend(self.lex_escape()?);
                 } else {
                     token.push(c);
                 }
@@ -295,8 +305,9 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// After the backslash; `None` for a gap.
-    fn escape(&mut self) -> Result<Option<char>, TextError> {
+    /// Consumes the escape sequence after a backslash, and returns its character. Returns `None`
+    /// for a gap, which is white space between two backslashes.
+    fn lex_escape(&mut self) -> Result<Option<char>, TextError> {
         let position = self.position;
         let c = match self.bump() {
             Some('a') => Some('\u{7}'),
@@ -307,9 +318,9 @@ impl<'a> Lexer<'a> {
             Some('f') => Some('\u{c}'),
             Some('r') => Some('\r'),
             Some(c @ ('\\' | '"' | '`')) => Some(c),
-            Some('u') => self.code(4, 16),
+            Some('u') => self.lex_char_code(4, 16),
             Some(first @ '0'..='9') => {
-                let rest = self.code(2, 10).map(u32::from);
+                let rest = self.lex_char_code(2, 10).map(u32::from);
                 let hundreds = first.to_digit(10).map(|digit| digit * 100);
                 hundreds.zip(rest).and_then(|(high, low)| char::from_u32(high + low))
             }
@@ -326,8 +337,8 @@ impl<'a> Lexer<'a> {
         c.map(Some).ok_or_else(|| position.error("expected an escape after the backslash"))
     }
 
-    /// The character whose code is written in exactly `digits` digits.
-    fn code(&mut self, digits: u32, radix: u32) -> Option<char> {
+    /// Consumes a character code of exactly `digits` digits in `radix`, and returns the character.
+    fn lex_char_code(&mut self, digits: u32, radix: u32) -> Option<char> {
         let mut code = 0;
         for _ in 0..digits {
             code = code * radix + self.bump()?.to_digit(radix)?;
@@ -340,10 +351,10 @@ fn is_blank(c: char) -> bool {
     matches!(c, ' ' | '\t' | '\r' | '\n')
 }
 
-pub(super) fn is_name(c: char) -> bool {
+pub(super) fn is_name_char(c: char) -> bool {
     c.is_ascii_alphanumeric() || matches!(c, '_' | '\'' | '-')
 }
 
-fn is_operator(c: char) -> bool {
+fn is_operator_char(c: char) -> bool {
     ":+@!%&$#/<=?\\~^|>-*".contains(c)
 }

@@ -1,9 +1,9 @@
-//! How values name locations.
+//! The syntax of locations in values.
 //!
-//! A location may have any name, also one that is a number or a word of evml. `LOC(name)` is a
+//! A location may have any name, even a number or a reserved word of evml. `LOC(name)` denotes a
 //! location whatever its name is.
 
-use super::lexer::{LocForm, is_name};
+use super::lexer::{LocForm, is_name_char};
 
 /// The reserved words of evml (`types.md` of the manual).
 pub const RESERVED: &[&str] = &[
@@ -74,11 +74,11 @@ pub const RESERVED: &[&str] = &[
     "with",
 ];
 
-/// How a value names a location: by its name alone if that is a valid name in evml, and as
+/// Formats `location` as an evml expression: the bare name if that is a valid identifier, and
 /// `LOC(name)` otherwise.
 pub fn named(location: &str) -> String {
     let is_name = location.starts_with(|c: char| c.is_ascii_alphabetic())
-        && location.chars().all(is_name)
+        && location.chars().all(is_name_char)
         && !RESERVED.contains(&location);
     if is_name {
         return location.to_owned();

@@ -11,46 +11,51 @@ use crate::map::{self, Map};
 use crate::signed::Signed;
 use crate::value::{Msg, Value};
 
-/// The value of a predefined name.
+/// Returns the value of the predefined `name`, such as `true` or `inl`, or `None` if there is no
+/// such name.
 pub(crate) fn predefined(name: &str) -> Option<Value> {
     match name {
         "true" => Some(Value::Bool(true)),
         "false" => Some(Value::Bool(false)),
         "nil" => Some(Value::list([])),
-        "inl" => Some(inject(Value::Inl)),
-        "inr" => Some(inject(Value::Inr)),
-        "some" => Some(inject(Value::Inl)),
+        "inl" => Some(injection_function(Value::Inl)),
+        "inr" => Some(injection_function(Value::Inr)),
+        "some" => Some(injection_function(Value::Inl)),
         "none" => Some(Value::Inr(Value::Unit.into())),
         "map-empty" => Some(Value::Map(Map::EMPTY)),
-        "map-put" => Some(put()),
+        "map-put" => Some(map_put_function()),
         "ordered-map" => Some(ordered_map()),
         "ordered-set" => Some(ordered_set()),
-        "digest" => Some(function(|value| value.digest().map(Value::Digest).ok_or_else(ill_typed))),
-        "MSG" => Some(function(|parts| message(&parts).ok_or_else(ill_typed))),
+        "digest" => Some(function_value(|value| {
+            value.digest().map(Value::Digest).ok_or_else(ill_typed_error)
+        })),
+        "MSG" => {
+            Some(function_value(|parts| message_from_tuple(&parts).ok_or_else(ill_typed_error)))
+        }
         _ => None,
     }
 }
 
-fn function(body: impl Fn(Value) -> Result<Value, Fault> + Send + Sync + 'static) -> Value {
+fn function_value(body: impl Fn(Value) -> Result<Value, Fault> + Send + Sync + 'static) -> Value {
     Value::Function(Function::new(body))
 }
 
-fn ill_typed() -> Fault {
+fn ill_typed_error() -> Fault {
     Fault::new(FaultKind::IllTyped, Site::UNKNOWN)
 }
 
-/// The function that wraps its argument.
-fn inject(wrap: fn(Arc<Value>) -> Value) -> Value {
-    function(move |value| Ok(wrap(Arc::new(value))))
+/// Returns the function value that wraps its argument in the injection `wrap`, such as `inl`.
+fn injection_function(wrap: fn(Arc<Value>) -> Value) -> Value {
+    function_value(move |value| Ok(wrap(Arc::new(value))))
 }
 
-/// The function of a key, a value and a map.
-fn put() -> Value {
-    function(|key| {
-        Ok(function(move |value| {
+/// Returns the curried function `map-put`, which takes a key, a value and a map.
+fn map_put_function() -> Value {
+    function_value(|key| {
+        Ok(function_value(move |value| {
             let key = key.clone();
-            Ok(function(move |map| {
-                let Value::Map(mut entries) = map else { return Err(ill_typed()) };
+            Ok(function_value(move |map| {
+                let Value::Map(mut entries) = map else { return Err(ill_typed_error()) };
                 entries.insert(key.clone(), value.clone());
                 Ok(Value::Map(entries))
             }))
@@ -58,24 +63,25 @@ fn put() -> Value {
     })
 }
 
-/// The function `signed`, to be put in the scope of a text. It takes a location and a value that
-/// the location has signed. A text cannot forge the signatures of others, so the text may only name
-/// locations for which `may` holds.
+/// Returns the function `signed`, for callers to put in the scope of an expression. It takes a
+/// location and a value, and returns the value signed by that location. An expression must not
+/// forge the signatures of others, so the function fails unless `may` accepts the location.
 pub fn signed(may: impl Fn(Loc) -> bool + Send + Sync + 'static) -> Value {
-    function(move |signer| match signer {
+    function_value(move |signer| match signer {
         Value::Loc(signer) if may(signer) => {
-            Ok(function(move |content| Ok(Value::Signed(Signed::new(signer, content)))))
+            Ok(function_value(move |content| Ok(Value::Signed(Signed::new(signer, content)))))
         }
         Value::Loc(signer) => {
             let why = format!("only `{signer}` itself can sign its values");
             Err(Fault::new(FaultKind::Raised(why), Site::UNKNOWN))
         }
-        _ => Err(ill_typed()),
+        _ => Err(ill_typed_error()),
     })
 }
 
-/// The unsigned message with a header and a body.
-fn message(parts: &Value) -> Option<Value> {
+/// Implements `MSG`: builds an unsigned message from `parts`, a tuple of the header's tokens and
+/// the body.
+fn message_from_tuple(parts: &Value) -> Option<Value> {
     let Value::Tuple(parts) = parts else { return None };
     let (Value::List(tokens), rest) = parts.split_first()? else { return None };
     let token = |token: &Value| if let Value::Tok(tok) = token { Some(tok.clone()) } else { None };
@@ -88,18 +94,18 @@ fn message(parts: &Value) -> Option<Value> {
     Some(Value::Msg(Arc::new(Msg { header, body, authentic: false })))
 }
 
-/// The implementation of the library's `ordered-map`.
+/// Returns the tuple of operations that implements the library's `ordered-map`.
 fn ordered_map() -> Value {
-    let update = binary(|key, value| {
-        function(move |map| {
-            let mut entries = entries(map)?;
+    let update = binary_function(|key, value| {
+        function_value(move |map| {
+            let mut entries = expect_map(map)?;
             entries.insert(key.clone(), value.clone());
             Ok(Value::Map(entries))
         })
     });
-    let add = binary(|key, value| {
-        function(move |map| {
-            let mut entries = entries(map)?;
+    let add = binary_function(|key, value| {
+        function_value(move |map| {
+            let mut entries = expect_map(map)?;
             if entries.get(&key).is_none() {
                 entries.insert(key.clone(), value.clone());
             }
@@ -107,56 +113,59 @@ fn ordered_map() -> Value {
         })
     });
     Value::tuple([
-        binary(|a, b| Value::Bool(a.equals(&b) == Some(true))),
-        keyed(|key, map| map::find(key, &map).to_value()),
-        keyed(|key, map| Value::Bool(map.get(key).is_some())),
+        binary_function(|a, b| Value::Bool(a.equals(&b) == Some(true))),
+        key_and_map_function(|key, map| map::find(key, &map).to_value()),
+        key_and_map_function(|key, map| Value::Bool(map.get(key).is_some())),
         Value::Map(Map::EMPTY),
-        function(|map| Ok(Value::Bool(entries(map)?.is_empty()))),
+        function_value(|map| Ok(Value::Bool(expect_map(map)?.is_empty()))),
         update,
         add,
-        keyed(|key, map| Value::Map(map::remove(key, map))),
+        key_and_map_function(|key, map| Value::Map(map::remove(key, map))),
     ])
 }
 
-/// The implementation of the library's `ordered-set`: a set is a map whose values are `()`.
+/// Returns the tuple of operations that implements the library's `ordered-set`. A set is a map
+/// whose values are `()`.
 fn ordered_set() -> Value {
     let add = |key: &Value, set| Value::Map(map::put(key.clone(), Value::Unit, set));
     Value::tuple([
-        keyed(|key, set| Value::Bool(set.get(key).is_some())),
+        key_and_map_function(|key, set| Value::Bool(set.get(key).is_some())),
         Value::Map(Map::EMPTY),
-        function(|set| Ok(Value::Bool(entries(set)?.is_empty()))),
-        function(move |key| Ok(add(&key, Map::EMPTY))),
-        keyed(add),
-        function(|these| {
-            let these = entries(these)?;
-            Ok(function(move |those| {
+        function_value(|set| Ok(Value::Bool(expect_map(set)?.is_empty()))),
+        function_value(move |key| Ok(add(&key, Map::EMPTY))),
+        key_and_map_function(add),
+        function_value(|these| {
+            let these = expect_map(these)?;
+            Ok(function_value(move |those| {
                 let mut all = these.clone();
-                all.extend(entries(those)?.iter().map(|(key, value)| (key.clone(), value.clone())));
+                all.extend(
+                    expect_map(those)?.iter().map(|(key, value)| (key.clone(), value.clone())),
+                );
                 Ok(Value::Map(all))
             }))
         }),
-        keyed(|key, set| Value::Map(map::remove(key, set))),
+        key_and_map_function(|key, set| Value::Map(map::remove(key, set))),
     ])
 }
 
-fn entries(map: Value) -> Result<Map<Value, Value>, Fault> {
-    if let Value::Map(entries) = map { Ok(entries) } else { Err(ill_typed()) }
+fn expect_map(map: Value) -> Result<Map<Value, Value>, Fault> {
+    if let Value::Map(entries) = map { Ok(entries) } else { Err(ill_typed_error()) }
 }
 
-/// A function of two values.
-fn binary(body: impl Fn(Value, Value) -> Value + Clone + Send + Sync + 'static) -> Value {
-    function(move |a| {
+/// Wraps `body` as a curried function of two values.
+fn binary_function(body: impl Fn(Value, Value) -> Value + Clone + Send + Sync + 'static) -> Value {
+    function_value(move |a| {
         let body = body.clone();
-        Ok(function(move |b| Ok(body(a.clone(), b))))
+        Ok(function_value(move |b| Ok(body(a.clone(), b))))
     })
 }
 
-/// A function of a key and a map.
-fn keyed(
+/// Wraps `body` as a curried function of a key and a map.
+fn key_and_map_function(
     body: impl Fn(&Value, Map<Value, Value>) -> Value + Clone + Send + Sync + 'static,
 ) -> Value {
-    function(move |key| {
+    function_value(move |key| {
         let body = body.clone();
-        Ok(function(move |map| Ok(body(&key, entries(map)?))))
+        Ok(function_value(move |map| Ok(body(&key, expect_map(map)?))))
     })
 }

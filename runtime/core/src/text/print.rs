@@ -5,12 +5,12 @@ use std::fmt::{self, Display, Formatter, Write};
 use super::{Spelling, named};
 use crate::header::Tok;
 use crate::map::Map;
-use crate::upgrade::ty::Ty;
+use crate::ty::Ty;
 use crate::value::{Msg, Value};
 
 impl Display for Value {
-    /// The value as an evml expression. A function has no expression and is printed as
-    /// `<function>`; an authentic message, which cannot be written, is marked `signed`.
+    /// Writes the value as an evml expression. A function has no expression and is printed as
+    /// `<function>`. An authentic message cannot be written in evml either, and is marked `signed`.
     ///
     /// `{}` prints maps with `map-put` and `map-empty`, and a location as its name. `{:#}` prints
     /// maps and sets as literals, `{1 -> true}` and `{| 1 |}`, and `LOC(main)` for a location whose
@@ -22,8 +22,9 @@ impl Display for Value {
     }
 }
 
-/// A value as a specification writes it: `Get`, `none`, `some 1`, `{| |}`. The last two need the
-/// type, which a [`Spelling`] has; without it they are `inl 1` and `{->}`.
+/// Displays a value as a specification would write it: `Get`, `none`, `some 1`, `{| |}`. The last
+/// two need the type of the value, which a [`Spelling`] provides; without it they are `inl 1` and
+/// `{->}`.
 #[derive(Clone, Copy, Debug)]
 pub struct Written<'a> {
     pub(super) value: &'a Value,
@@ -31,30 +32,30 @@ pub struct Written<'a> {
     pub(super) style: Style<'a>,
 }
 
-/// The forms that a printed value uses.
+/// The syntax in which a value is printed.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Style<'a> {
-    /// Those of `{}`.
+    /// The syntax of the `{}` format, which writes maps as calls of `map-put`.
     Calls,
-    /// Those of `{:#}`.
+    /// The syntax of the `{:#}` format, which writes maps as literals.
     Literals,
-    /// Those of a specification.
+    /// The syntax of a specification, guided by types if they are known.
     Text(Option<&'a Spelling>),
 }
 
 impl<'a> Written<'a> {
-    /// A value of which no type is known.
+    /// Wraps `value` for display, without type information.
     pub fn untyped(value: &'a Value) -> Self {
         Self { value, ty: None, style: Style::Text(None) }
     }
 
-    /// The value.
+    /// Returns the value that is displayed.
     pub fn value(self) -> &'a Value {
         self.value
     }
 
-    /// The value `part` that is directly inside this one, at the index `at`. In a map, keys have
-    /// the index 0, and their values 1.
+    /// Wraps `part`, the direct child of this value at the index `at`, for display with its own
+    /// type. In a map, keys have the index 0 and values the index 1.
     #[must_use]
     pub fn part(self, at: usize, part: &'a Value) -> Self {
         let ty = match (self.value, self.ty, self.style) {
@@ -71,7 +72,8 @@ impl<'a> Written<'a> {
         Self { value: part, ty, ..self }
     }
 
-    /// The name of the value's constructor, with its argument unless it is written without one.
+    /// If the value is an injection or a data value, returns the name of its constructor and its
+    /// argument. The argument is `None` if it is not printed, as in `none`.
     pub fn constructor(self) -> Option<(&'a str, Option<Self>)> {
         let is_text = matches!(self.style, Style::Text(_));
         let (name, inner) = match self.value {
@@ -97,6 +99,7 @@ impl<'a> Written<'a> {
         }
     }
 
+    /// Returns whether this sum value should be printed as an option, with `some` and not `inl`.
     fn is_option(self) -> bool {
         match (self.ty, self.style) {
             (Some(Ty::Sum(_, right)), _) => is_unit(right),
@@ -105,7 +108,8 @@ impl<'a> Written<'a> {
         }
     }
 
-    fn enclosed(
+    /// Writes `elements` between `open` and `close`, with `separator` between them, as in `[1; 2]`.
+    fn write_delimited(
         self,
         open: &str,
         elements: &'a [Value],
@@ -123,8 +127,13 @@ impl<'a> Written<'a> {
         f.write_str(close)
     }
 
-    /// A map, or a set if all its values are `()`.
-    fn literal(self, entries: &'a Map<Value, Value>, f: &mut Formatter<'_>) -> fmt::Result {
+    /// Writes `entries` as a map literal such as `{1 -> true}`, or as a set such as `{| 1 |}` if
+    /// all values are `()`.
+    fn write_map_literal(
+        self,
+        entries: &'a Map<Value, Value>,
+        f: &mut Formatter<'_>,
+    ) -> fmt::Result {
         if entries.is_empty() {
             let is_set = matches!(self.ty, Some(Ty::Map(_, value)) if is_unit(value));
             return f.write_str(if is_set { "{| |}" } else { "{->}" });
@@ -142,8 +151,8 @@ impl<'a> Written<'a> {
         f.write_str(if is_set { " |}" } else { "}" })
     }
 
-    /// The value as the argument of a function, after a blank.
-    fn operand(self, f: &mut Formatter<'_>) -> fmt::Result {
+    /// Writes a space, followed by the value as a function argument, in parentheses if necessary.
+    fn write_as_argument(self, f: &mut Formatter<'_>) -> fmt::Result {
         let (open, close) = if self.is_application() { (" (", ")") } else { (" ", "") };
         f.write_str(open)?;
         self.fmt(f)?;
@@ -160,10 +169,10 @@ impl Display for Written<'_> {
             Value::Bool(truth) => write!(f, "{truth}"),
             Value::Int(integer) if *integer < 0 => write!(f, "~{}", integer.unsigned_abs()),
             Value::Int(integer) => write!(f, "{integer}"),
-            Value::Tok(token) => quoted('`', token.as_str(), f),
+            Value::Tok(token) => write_quoted('`', token.as_str(), f),
             Value::Loc(loc) => f.write_str(&location(loc.name())),
-            Value::Str(text) => quoted('"', text, f),
-            Value::Tuple(components) => self.enclosed("(", components, ", ", ")", f),
+            Value::Str(text) => write_quoted('"', text, f),
+            Value::Tuple(components) => self.write_delimited("(", components, ", ", ")", f),
             Value::Record(record) => {
                 for (at, (field, value)) in record.entries().enumerate() {
                     write!(f, "{}{field} := ", if at == 0 { "{" } else { "; " })?;
@@ -171,30 +180,30 @@ impl Display for Written<'_> {
                 }
                 f.write_char('}')
             }
-            Value::List(elements) => self.enclosed("[", elements, "; ", "]", f),
-            Value::Bag(elements) => self.enclosed("{", elements, "; ", "}", f),
+            Value::List(elements) => self.write_delimited("[", elements, "; ", "]", f),
+            Value::Bag(elements) => self.write_delimited("{", elements, "; ", "}", f),
             Value::Inl(_) | Value::Inr(_) | Value::Data(..) => {
                 let (name, argument) = self.constructor().expect("these have a constructor");
                 f.write_str(name)?;
-                argument.map_or(Ok(()), |argument| argument.operand(f))
+                argument.map_or(Ok(()), |argument| argument.write_as_argument(f))
             }
             Value::Real(digits) => f.write_str(digits),
-            Value::Map(entries) if !has_calls => self.literal(entries, f),
+            Value::Map(entries) if !has_calls => self.write_map_literal(entries, f),
             Value::Map(entries) => {
                 // The last key is added first, so that the first one is printed first.
                 for (i, (key, value)) in entries.iter().enumerate() {
                     f.write_str(if i == 0 { "map-put" } else { "(map-put" })?;
-                    self.part(0, key).operand(f)?;
-                    self.part(1, value).operand(f)?;
+                    self.part(0, key).write_as_argument(f)?;
+                    self.part(1, value).write_as_argument(f)?;
                     f.write_char(' ')?;
                 }
                 f.write_str("map-empty")?;
                 (1..entries.len()).try_for_each(|_| f.write_char(')'))
             }
-            Value::Msg(msg) => message(msg, self.part(0, &msg.body), f),
+            Value::Msg(msg) => write_message(msg, self.part(0, &msg.body), f),
             Value::Signed(signed) => {
                 write!(f, "signed {}", location(signed.signer().name()))?;
-                self.part(0, signed.content()).operand(f)
+                self.part(0, signed.content()).write_as_argument(f)
             }
             Value::Digest(digest) => write!(f, "{digest}"),
             Value::Function(_) => f.write_str("<function>"),
@@ -206,19 +215,20 @@ fn is_unit(ty: &Ty) -> bool {
     matches!(ty, Ty::Named(name) if name == "Unit")
 }
 
-fn message(msg: &Msg, body: Written<'_>, f: &mut Formatter<'_>) -> fmt::Result {
+/// Writes `msg` in the form `MSG(header, body)`, with the prefix `signed` if it is authentic.
+fn write_message(msg: &Msg, body: Written<'_>, f: &mut Formatter<'_>) -> fmt::Result {
     let tokens = msg.header.tokens();
     if msg.authentic {
         f.write_str("signed ")?;
     }
     f.write_str("MSG(")?;
-    if !tokens.is_empty() && tokens.iter().all(is_plain) {
+    if !tokens.is_empty() && tokens.iter().all(is_plain_token) {
         write!(f, "``{}``", msg.header)?;
     } else {
         f.write_char('[')?;
         for (i, token) in tokens.iter().enumerate() {
             f.write_str(if i > 0 { "; " } else { "" })?;
-            quoted('`', token.as_str(), f)?;
+            write_quoted('`', token.as_str(), f)?;
         }
         f.write_char(']')?;
     }
@@ -227,14 +237,15 @@ fn message(msg: &Msg, body: Written<'_>, f: &mut Formatter<'_>) -> fmt::Result {
     f.write_char(')')
 }
 
-/// Whether a token can be in a token list without escapes.
-fn is_plain(token: &Tok) -> bool {
+/// Returns whether `token` can be written in a token list without escapes.
+fn is_plain_token(token: &Tok) -> bool {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "_-'/.:".contains(c);
     !token.as_str().is_empty() && token.as_str().chars().all(is_plain)
 }
 
-/// EventML requires escapes for both quotes in both kinds of literals.
-fn quoted(quote: char, text: &str, f: &mut Formatter<'_>) -> fmt::Result {
+/// Writes `text` between two `quote` characters, with escapes. EventML requires both kinds of
+/// quotes to be escaped in both kinds of literals.
+fn write_quoted(quote: char, text: &str, f: &mut Formatter<'_>) -> fmt::Result {
     f.write_char(quote)?;
     for c in text.chars() {
         match c {

@@ -1,5 +1,5 @@
-//! The types that decide how values are written: `inl 1` and `some 1` are the same value, and so
-//! are `{->}` and `{| |}`.
+//! Type information that selects the syntax in which a value is printed. It is needed because
+//! `inl 1` and `some 1` are the same value, and so are `{->}` and `{| |}`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -7,22 +7,24 @@ use std::sync::Arc;
 use super::print::{Style, Written};
 use crate::header::Header;
 use crate::schema::Schema;
-use crate::upgrade::messages::Table;
-use crate::upgrade::ty::Ty;
+use crate::schema::declaration::Declaration;
+use crate::ty::Ty;
 use crate::value::Value;
 
-/// How the values of one type are written. The default knows no types.
+/// The type information for printing the values of one type. The default has no type information.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Spelling {
     ty: Option<Ty>,
-    /// The types of the contents of constructors. Constructors of one name may disagree.
+    /// The argument type of each data constructor, or `None` if constructors with that name have
+    /// different types.
     pub(super) contents: Arc<BTreeMap<String, Option<Ty>>>,
-    /// Whether a sum of an unknown type is an option.
+    /// Whether a sum value of unknown type is printed as an option.
     pub(super) has_only_options: bool,
 }
 
 impl Spelling {
-    /// The spelling of values of an unknown type, in a specification with these constructors.
+    /// Creates the printer for values of unknown type, in a specification with these data
+    /// `constructors`.
     #[doc(hidden)]
     pub fn new(constructors: Vec<(String, Ty)>, has_only_options: bool) -> Self {
         let mut contents = BTreeMap::new();
@@ -33,35 +35,35 @@ impl Spelling {
         Self { ty: None, contents: Arc::new(contents), has_only_options }
     }
 
-    /// The spelling of a type of the same specification.
+    /// Returns the printer for values of type `ty` in the same specification.
     #[doc(hidden)]
     #[must_use]
     pub fn of_type(&self, ty: Ty) -> Self {
         Self { ty: Some(ty), contents: self.contents.clone(), ..*self }
     }
 
-    /// A value of the type, to be printed.
+    /// Wraps `value`, which must be of this type, for display in the syntax of a specification.
     pub fn write<'a>(&'a self, value: &'a Value) -> Written<'a> {
         Written { value, ty: self.ty.as_ref(), style: Style::Text(Some(self)) }
     }
 }
 
-/// The spellings of the messages and the state variables of a specification.
+/// The type information for printing the messages and the state variables of a specification.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Spellings {
-    /// Those of the bodies of messages.
+    /// The printer for the body of each message.
     pub bodies: BTreeMap<Header, Spelling>,
-    /// Those of state variables and their fields, by name.
+    /// The printers for state variables and their fields, by name.
     pub variables: BTreeMap<String, Spelling>,
-    /// That of any other value.
+    /// The printer for all other values.
     pub other: Spelling,
 }
 
 impl Spellings {
-    /// The spellings of the messages of a schema.
+    /// Collects the type information for printing the messages of `schema`.
     pub fn of(schema: &impl Schema) -> Self {
-        let messages = Table::of(schema).messages;
+        let messages = Declaration::all_of(schema);
         let data_types = messages.iter().flat_map(|message| message.data_types());
         let constructors = data_types.flat_map(|(_, constructors)| constructors);
         let typed = constructors.filter_map(|(name, ty)| Some((name.to_owned(), Ty::parse(ty)?)));
@@ -72,12 +74,14 @@ impl Spellings {
         Self { bodies: bodies.collect(), variables: BTreeMap::new(), other }
     }
 
-    /// The body of a message, to be printed.
+    /// Wraps the `body` of a message with `header` for display, using the declared type of the
+    /// message.
     pub fn body<'a>(&'a self, header: &Header, body: &'a Value) -> Written<'a> {
         self.bodies.get(header).unwrap_or(&self.other).write(body)
     }
 
-    /// The spelling of a state variable.
+    /// Returns the printer for the state variable `name`, or the untyped printer if the variable is
+    /// unknown.
     pub fn variable(&self, name: &str) -> &Spelling {
         self.variables.get(name).unwrap_or(&self.other)
     }

@@ -13,7 +13,7 @@ use crate::loc::Loc;
 /// A parsed trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Written<'t> {
-    /// The locations that are liars.
+    /// The Byzantine nodes.
     pub liars: Vec<Loc>,
     /// The messages that were posted besides those of the configuration.
     pub posted: Vec<Posted>,
@@ -21,43 +21,48 @@ pub struct Written<'t> {
     pub lines: Vec<Line<'t>>,
     /// The line with the totals.
     pub summary: &'t str,
-    /// Whether it says that a limit has ended the run.
+    /// Whether the trace says that a limit stopped the run.
     pub is_cut: bool,
 }
 
 /// One step of a written trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Line<'t> {
-    /// Which line of the text it is, from 1.
+    /// The line number, from 1.
     pub number: usize,
-    /// The version of the format that it is written in.
+    /// The version of the trace format.
     pub version: u64,
     /// The virtual time of the step, in milliseconds.
     pub time_ms: u64,
     /// The choice of the environment.
     pub choice: Choice,
-    /// Whether the message was a lie, which is in flight only when it is received.
+    /// Whether the message came from a Byzantine node. Such a message is not in flight before it is
+    /// received.
     pub is_lie: bool,
-    /// The line, without its end.
+    /// The text of the line, without its line break.
     pub text: &'t str,
 }
 
-/// A message of a liar in a trace.
+/// A Byzantine message, as a trace records it.
 pub(crate) struct RecordedLie {
-    /// The liar.
+    /// The Byzantine sender.
     pub(crate) by: Loc,
     /// The message: its destination, header and body.
     pub(crate) message: Posted,
 }
 
 impl Line<'_> {
-    /// The lie that this step receives, if any.
-    pub(crate) fn lie(&self) -> Option<RecordedLie> {
+    /// Returns the Byzantine message that this step receives, if any.
+    pub(crate) fn byzantine_message(&self) -> Option<RecordedLie> {
         let json = Json::parse(self.text).ok()?;
         let loc = |name| Loc::lookup(json.get(name)?.as_str()?);
         let text = json.get("text")?.as_str()?.to_owned();
-        let message =
-            Posted { to: loc("loc")?, header: header(&json)?, text, signed: is_signed(&json) };
+        let message = Posted {
+            to: loc("loc")?,
+            header: parse_header(&json)?,
+            text,
+            signed: is_signed(&json),
+        };
         Some(RecordedLie { by: loc("liar")?, message })
     }
 }
@@ -65,21 +70,21 @@ impl Line<'_> {
 /// Why a text is not a valid trace.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TraceError {
-    /// Its first line is not that of a trace.
+    /// The first line is not the header line of a trace.
     NoTrace,
-    /// It has version 1, which did not record all choices.
+    /// The trace has version 1, which did not record all choices.
     Old,
-    /// It has an unknown version.
+    /// The trace has an unknown version.
     Version(u64),
     /// A line is not JSON.
     Json(usize, JsonError),
-    /// The line of this number is not a step; the text says what is missing.
+    /// The line with this number is not a step. The string describes what is missing.
     Step(usize, &'static str),
-    /// The line of this number contains a location that the system does not have.
+    /// The line with this number names a location that the system does not have.
     Location(usize, String),
-    /// The line of this number follows the totals.
+    /// The line with this number comes after the totals.
     Behind(usize),
-    /// It has no totals at its end, so it is incomplete.
+    /// The trace does not end with the totals, so it is incomplete.
     Cut,
 }
 
@@ -139,7 +144,7 @@ impl<'t> Written<'t> {
 pub struct Head {
     /// The version of the format.
     pub version: u64,
-    /// The locations that are liars.
+    /// The Byzantine nodes.
     pub liars: Vec<Loc>,
     /// Whether a limit has ended the run.
     pub is_cut: bool,
@@ -167,10 +172,11 @@ pub struct Parser {
 }
 
 impl Parser {
-    /// Parses the next line; `None` for the head, an empty line, or the verdict on a claim.
+    /// Parses `text` as the next line of the trace. Returns `None` for the first line, an empty
+    /// line, or the verdict on a claim.
     ///
     /// # Errors
-    /// If a trace cannot go on with this line.
+    /// If the line is invalid at this position in a trace.
     pub fn parse<'t>(&mut self, text: &'t str) -> Result<Option<Entry<'t>>, TraceError> {
         self.lines += 1;
         let number = self.lines;
@@ -178,7 +184,7 @@ impl Parser {
             return Ok(None);
         }
         let Some(Head { version, .. }) = self.head else {
-            self.head = Some(head(text)?);
+            self.head = Some(parse_head(text)?);
             return Ok(None);
         };
         let json = Json::parse(text).map_err(|error| TraceError::Json(number, error))?;
@@ -189,19 +195,19 @@ impl Parser {
             self.has_summary = true;
             Entry::Summary(text)
         } else if json.get("posted").is_some() && !self.has_steps {
-            Entry::Posted(message(number, &json)?)
+            Entry::Posted(parse_posted_message(number, &json)?)
         } else {
             self.has_steps = true;
-            Entry::Step(line(number, version, text, &json)?)
+            Entry::Step(parse_step_line(number, version, text, &json)?)
         }))
     }
 
-    /// The head, once its line is parsed.
+    /// Returns the contents of the first line, once it has been parsed.
     pub fn head(&self) -> Option<&Head> {
         self.head.as_ref()
     }
 
-    /// Ends the text, and returns its head.
+    /// Checks that the trace is complete, and returns the contents of its first line.
     ///
     /// # Errors
     /// If the trace is incomplete.
@@ -211,8 +217,8 @@ impl Parser {
     }
 }
 
-/// Parses the first line.
-fn head(text: &str) -> Result<Head, TraceError> {
+/// Parses the first line of a trace.
+fn parse_head(text: &str) -> Result<Head, TraceError> {
     let json = Json::parse(text).map_err(|_| TraceError::NoTrace)?;
     let Some(head) = json.get("trace") else {
         let old = json.get("summary").or(json.get("event")).is_some();
@@ -234,8 +240,8 @@ fn head(text: &str) -> Result<Head, TraceError> {
     Ok(Head { version, liars, is_cut: head.get("cut") == Some(&Json::Bool(true)) })
 }
 
-/// A posted message.
-fn message(number: usize, json: &Json) -> Result<Posted, TraceError> {
+/// Parses the posted message in `json`, which is the line `number` of the trace.
+fn parse_posted_message(number: usize, json: &Json) -> Result<Posted, TraceError> {
     let step = |wanted| TraceError::Step(number, wanted);
     let name = json
         .get("posted")
@@ -243,23 +249,24 @@ fn message(number: usize, json: &Json) -> Result<Posted, TraceError> {
         .ok_or(step("the location at which its message was `posted`"))?;
     let to = Loc::lookup(name).ok_or_else(|| TraceError::Location(number, name.to_owned()))?;
     let text = json.get("text").and_then(Json::as_str).ok_or(step("the `text` of its body"))?;
-    let header = header(json).ok_or(step("its `header`"))?;
+    let header = parse_header(json).ok_or(step("its `header`"))?;
     let signed = is_signed(json);
     Ok(Posted { to, header, text: text.to_owned(), signed })
 }
 
-/// Whether a message is signed.
+/// Returns whether the line `json` has the field `"signed":true`.
 pub(super) fn is_signed(json: &Json) -> bool {
     json.get("signed") == Some(&Json::Bool(true))
 }
 
-/// The header of a message.
-pub(super) fn header(json: &Json) -> Option<Header> {
+/// Parses the `header` field of the line `json`.
+pub(super) fn parse_header(json: &Json) -> Option<Header> {
     let Some(Json::Array(tokens)) = json.get("header") else { return None };
     Some(Header::new(tokens.iter().map(Json::as_str).collect::<Option<Vec<_>>>()?))
 }
 
-fn line<'t>(
+/// Parses the time and the environment's choice from `json`, the step in the line `number`.
+fn parse_step_line<'t>(
     number: usize,
     version: u64,
     text: &'t str,
@@ -308,8 +315,9 @@ fn line<'t>(
         ));
     };
     let line = Line { number, version, time_ms, choice, is_lie: json.get("liar").is_some(), text };
-    match line.is_lie && line.lie().is_none() {
-        true => Err(step("the location of its `liar`, or the `text` of its body")),
-        false => Ok(line),
+    if line.is_lie && line.byzantine_message().is_none() {
+        Err(step("the location of its `liar`, or the `text` of its body"))
+    } else {
+        Ok(line)
     }
 }

@@ -1,4 +1,4 @@
-//! Steps as JSON.
+//! Writes the steps of a trace as JSON.
 
 use super::{
     ACTIONS_VERSION, Cause, Happening, Incident, PLAIN_VERSION, POSTED_VERSION, Posted, Record,
@@ -9,8 +9,8 @@ use crate::json;
 use crate::loc::Loc;
 use crate::value::Value;
 
-/// Appends the lines before the steps: the version, which depends on whether there are liars or
-/// actions, and each posted message.
+/// Appends the lines that precede the steps: the version line, and one line for each posted
+/// message. The version depends on whether there are Byzantine nodes, actions or posted messages.
 pub(super) fn write_head(
     liars: &[Loc],
     posted: &[Posted],
@@ -46,14 +46,14 @@ pub(super) fn write_head(
 
 /// Appends one event to `out` as a JSON object, without a line end.
 pub fn write_record(record: &Record, out: &mut String) {
-    write_moment(record.step, record.time_ms, out);
-    write_member("event", record.event, out);
+    write_step_and_time(record.step, record.time_ms, out);
+    write_number_field("event", record.event, out);
     out.push_str(",\"loc\":");
     json::write_str(record.loc.name(), out);
-    write_member("message", record.message, out);
+    write_number_field("message", record.message, out);
     write_cause(record.cause, out);
     if let Some(place) = record.action {
-        write_member("action", place as u64, out);
+        write_number_field("action", place as u64, out);
     }
     if let Some(liar) = record.liar {
         out.push_str(",\"liar\":");
@@ -64,7 +64,7 @@ pub fn write_record(record: &Record, out: &mut String) {
     write_outcome(record, out);
 }
 
-/// Appends the message and the effects of an event. Closes the object.
+/// Appends the received message and the effects of the event `record`, and closes its JSON object.
 pub(super) fn write_outcome(record: &Record, out: &mut String) {
     write_message(&record.header, &record.value, record.signed, out);
     out.push_str(",\"sends\":");
@@ -85,17 +85,17 @@ pub(super) fn write_outcome(record: &Record, out: &mut String) {
 
 /// Appends a step that is not an event to `out` as a JSON object, without a line end.
 pub fn write_incident(incident: &Incident, out: &mut String) {
-    write_moment(incident.step, incident.time_ms, out);
+    write_step_and_time(incident.step, incident.time_ms, out);
     match &incident.happening {
         Happening::Lost { message, to, cause } => {
-            write_member("lost", *message, out);
+            write_number_field("lost", *message, out);
             out.push_str(",\"to\":");
             json::write_str(to.name(), out);
             write_cause(*cause, out);
         }
         Happening::Duplicated { message, copy, to, cause } => {
-            write_member("duplicated", *message, out);
-            write_member("copy", *copy, out);
+            write_number_field("duplicated", *message, out);
+            write_number_field("copy", *copy, out);
             out.push_str(",\"to\":");
             json::write_str(to.name(), out);
             write_cause(*cause, out);
@@ -122,35 +122,37 @@ pub fn write_summary(summary: Summary, out: &mut String) {
         summary;
     out.push_str("{\"summary\":{\"events\":");
     json::write_number(events, out);
-    write_member("outputs", outputs, out);
-    write_member("pending", pending, out);
-    write_member("faults", faults, out);
-    write_member("lost", lost, out);
-    write_member("duplicated", duplicated, out);
-    write_member("crashed", crashed, out);
-    write_member("recovered", recovered, out);
+    write_number_field("outputs", outputs, out);
+    write_number_field("pending", pending, out);
+    write_number_field("faults", faults, out);
+    write_number_field("lost", lost, out);
+    write_number_field("duplicated", duplicated, out);
+    write_number_field("crashed", crashed, out);
+    write_number_field("recovered", recovered, out);
     out.push_str("}}");
 }
 
-pub(super) fn write_moment(step: u64, time_ms: u64, out: &mut String) {
+/// Opens the JSON object of a step, as in `{"step":7,"time":12`.
+pub(super) fn write_step_and_time(step: u64, time_ms: u64, out: &mut String) {
     out.push_str("{\"step\":");
     json::write_number(step, out);
-    write_member("time", time_ms, out);
+    write_number_field("time", time_ms, out);
 }
 
-/// Appends a numeric member, which is not the first one.
-pub(super) fn write_member(name: &str, number: u64, out: &mut String) {
+/// Appends a numeric JSON field with a leading comma, such as `,"event":6`.
+pub(super) fn write_number_field(name: &str, number: u64, out: &mut String) {
     out.push_str(",\"");
     out.push_str(name);
     out.push_str("\":");
     json::write_number(number, out);
 }
 
+/// Appends the fields for `cause`, such as `,"cause":5,"send":0`, or `,"cause":null`.
 pub(super) fn write_cause(cause: Option<Cause>, out: &mut String) {
     match cause {
         Some(Cause { event, send }) => {
-            write_member("cause", event, out);
-            write_member("send", send as u64, out);
+            write_number_field("cause", event, out);
+            write_number_field("send", send as u64, out);
         }
         None => out.push_str(",\"cause\":null"),
     }
@@ -159,7 +161,7 @@ pub(super) fn write_cause(cause: Option<Cause>, out: &mut String) {
 fn write_send(send: &SendRecord, out: &mut String) {
     out.push_str("{\"to\":");
     json::write_str(send.to.name(), out);
-    write_member("delay", send.delay_ms, out);
+    write_number_field("delay", send.delay_ms, out);
     write_message(&send.header, &send.value, send.signed, out);
     if send.external {
         out.push_str(",\"external\":true");

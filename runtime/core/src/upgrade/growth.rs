@@ -1,9 +1,11 @@
-//! Types that grow: *a value crosses to another version if the type there can express it.*
+//! Schema evolution: *a value can be converted to another version if the type in that version can
+//! express it.*
 //!
 //! One version may have further constructors at the end of a data type, and further fields at the
-//! end of a record. A field that a value lacks gets its *zero*. A value with a constructor that the
-//! other version lacks, or with such a field that is not zero, does not cross: dropping the field
-//! would let replicas diverge. Signed values cannot grow, because their signatures would break.
+//! end of a record. A field that a value lacks is filled with the *zero* of its type. A value
+//! cannot be converted if it uses a constructor that the other version lacks, or has a non-zero
+//! field that the other version lacks, because dropping the field would let replicas diverge. The
+//! types of signed values cannot be extended, because their signatures would break.
 
 #[cfg(test)]
 mod tests;
@@ -11,46 +13,48 @@ mod tests;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::ty::{Ty, Types};
 use crate::record::Fields;
+use crate::ty::{Ty, Types};
 use crate::value::Value;
 use crate::value::map::Map;
 
 /// The differences between a type and its counterpart in another version.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Growth {
-    /// The fields that only the other version has. Values get their zeros.
+    /// The fields that only the other version has. A conversion fills them with zero values.
     pub filled: BTreeSet<String>,
-    /// The constructors and fields that only this version has. Values that use them do not cross.
+    /// The constructors and fields that only this version has. Values that use them cannot be
+    /// converted.
     pub missing: BTreeSet<String>,
 }
 
-/// The declared types of a version whose values cross to another.
+/// The declared types of the source version and of the target version of a conversion.
 #[derive(Clone, Copy)]
 pub(crate) struct Versions<'t> {
     pub from: &'t Types,
     pub to: &'t Types,
 }
 
-/// The parts of a type that may be appended.
+/// Which extensions of a type are allowed between two versions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Appendable {
     Nothing,
-    /// Constructors, which change no digest of an old value.
+    /// Only new constructors are allowed. They do not change the digest of any old value.
     Constructors,
     All,
 }
 
 impl<'t> Versions<'t> {
-    /// The growth between two types; `None` if they differ in another way.
+    /// Returns the appended constructors and fields by which the types `from` and `to` differ, or
+    /// `None` if they differ in a way that `appendable` does not allow.
     pub fn growth(self, from: &'t Ty, to: &'t Ty, appendable: Appendable) -> Option<Growth> {
         let mut comparison =
             Comparison { versions: self, assumed: BTreeSet::new(), growth: Growth::default() };
-        comparison.fits(from, to, appendable).then_some(comparison.growth)
+        comparison.are_compatible(from, to, appendable).then_some(comparison.growth)
     }
 
-    /// A value of one type as a value of another, if that can express it. The types have a
-    /// [growth](Self::growth).
+    /// Converts `value` from the type `from` to the type `to`, or returns `None` if `to` cannot
+    /// express it. The types must differ only by a [growth](Self::growth).
     pub fn cross(self, value: &Value, from: &Ty, to: &Ty) -> Option<Value> {
         let all = |elements: &[Value], from, to| -> Option<Arc<[Value]>> {
             elements.iter().map(|element| self.cross(element, from, to)).collect()
@@ -59,10 +63,10 @@ impl<'t> Versions<'t> {
             (_, Ty::Record(_, from), Ty::Record(fields, to)) => {
                 let parts = value.components().filter(|parts| parts.len() == from.len())?;
                 let mut dropped = parts.iter().zip(from).skip(to.len());
-                dropped.all(|(part, ty)| zero(ty).as_ref() == Some(part)).then_some(())?;
+                dropped.all(|(part, ty)| zero_value(ty).as_ref() == Some(part)).then_some(())?;
                 let kept = parts.iter().zip(from).zip(to);
                 let kept = kept.map(|((part, from), to)| self.cross(part, from, to));
-                let filled = to.iter().skip(from.len()).map(zero);
+                let filled = to.iter().skip(from.len()).map(zero_value);
                 Fields::new(fields).with(kept.chain(filled).collect::<Option<Vec<_>>>()?)
             }
             (Value::Tuple(parts), Ty::Tuple(from), Ty::Tuple(to)) => {
@@ -104,9 +108,10 @@ impl<'t> Versions<'t> {
     }
 }
 
-/// The zero of a type, if it has one: 0, `false`, `none`, or what is empty.
-fn zero(ty: &Ty) -> Option<Value> {
-    let zeros = |types: &[Ty]| types.iter().map(zero).collect::<Option<Vec<_>>>();
+/// Returns the default value of `ty`, if it has one: 0, `false`, `none`, or an empty string or
+/// collection.
+fn zero_value(ty: &Ty) -> Option<Value> {
+    let zeros = |types: &[Ty]| types.iter().map(zero_value).collect::<Option<Vec<_>>>();
     Some(match ty {
         Ty::Named(name) => match name.as_str() {
             "Unit" => Value::Unit,
@@ -120,30 +125,35 @@ fn zero(ty: &Ty) -> Option<Value> {
         Ty::List(_) => Value::list([]),
         Ty::Bag(_) => Value::bag([]),
         Ty::Map(..) => Value::Map(Map::EMPTY),
-        Ty::Sum(_, right) if zero(right) == Some(Value::Unit) => Value::Inr(Value::Unit.into()),
+        Ty::Sum(_, right) if zero_value(right) == Some(Value::Unit) => {
+            Value::Inr(Value::Unit.into())
+        }
         Ty::Sum(..) | Ty::Signed(_) => return None,
     })
 }
 
-/// A comparison of two types under way.
+/// The state of a comparison of two types.
 struct Comparison<'t> {
     versions: Versions<'t>,
-    /// The data types that are being compared.
+    /// The data types whose comparison has begun. They are assumed to be compatible, so that
+    /// recursion ends.
     assumed: BTreeSet<(&'t str, Appendable)>,
     growth: Growth,
 }
 
 impl<'t> Comparison<'t> {
-    fn fits(&mut self, from: &'t Ty, to: &'t Ty, appendable: Appendable) -> bool {
+    /// Returns whether `from` and `to` differ only in what `appendable` allows, and records the
+    /// differences.
+    fn are_compatible(&mut self, from: &'t Ty, to: &'t Ty, appendable: Appendable) -> bool {
         let mut all = |from: &'t [Ty], to: &'t [Ty]| {
-            from.iter().zip(to).all(|(from, to)| self.fits(from, to, appendable))
+            from.iter().zip(to).all(|(from, to)| self.are_compatible(from, to, appendable))
         };
         match (from, to) {
             (Ty::Record(from_fields, from), Ty::Record(to_fields, to)) => {
                 let shared = from.len().min(to.len());
                 let mut appended = from.iter().skip(shared).chain(to.iter().skip(shared));
                 let fits = from_fields.iter().zip(to_fields).all(|(from, to)| from == to)
-                    && appended.all(|ty| appendable == Appendable::All && zero(ty).is_some())
+                    && appended.all(|ty| appendable == Appendable::All && zero_value(ty).is_some())
                     && all(from, to);
                 self.growth.missing.extend(from_fields.iter().skip(shared).cloned());
                 self.growth.filled.extend(to_fields.iter().skip(shared).cloned());
@@ -151,18 +161,24 @@ impl<'t> Comparison<'t> {
             }
             (Ty::Tuple(from), Ty::Tuple(to)) => from.len() == to.len() && all(from, to),
             (Ty::List(from), Ty::List(to)) | (Ty::Bag(from), Ty::Bag(to)) => {
-                self.fits(from, to, appendable)
+                self.are_compatible(from, to, appendable)
             }
-            (Ty::Signed(from), Ty::Signed(to)) => self.fits(from, to, Appendable::Nothing),
+            (Ty::Signed(from), Ty::Signed(to)) => {
+                self.are_compatible(from, to, Appendable::Nothing)
+            }
             (Ty::Map(a, b), Ty::Map(c, d)) | (Ty::Sum(a, b), Ty::Sum(c, d)) => {
-                self.fits(a, c, appendable) && self.fits(b, d, appendable)
+                self.are_compatible(a, c, appendable) && self.are_compatible(b, d, appendable)
             }
-            (Ty::Named(from), Ty::Named(to)) => from == to && self.declared_fits(from, appendable),
+            (Ty::Named(from), Ty::Named(to)) => {
+                from == to && self.is_data_type_compatible(from, appendable)
+            }
             _ => false,
         }
     }
 
-    fn declared_fits(&mut self, name: &'t str, appendable: Appendable) -> bool {
+    /// Returns whether the two versions of the data type `name` differ only in what `appendable`
+    /// allows. A name that is a data type in neither version is compatible.
+    fn is_data_type_compatible(&mut self, name: &'t str, appendable: Appendable) -> bool {
         let (from, to) = match (self.versions.from.data.get(name), self.versions.to.data.get(name))
         {
             (Some(from), Some(to)) => (from, to),
@@ -174,7 +190,7 @@ impl<'t> Comparison<'t> {
         self.growth.missing.extend(from.iter().skip(to.len()).map(|(name, _)| name.clone()));
         (from.len() == to.len() || appendable > Appendable::Nothing)
             && from.iter().zip(to).all(|((from_name, from), (to_name, to))| {
-                from_name == to_name && self.fits(from, to, appendable)
+                from_name == to_name && self.are_compatible(from, to, appendable)
             })
     }
 }

@@ -1,4 +1,4 @@
-//! The description of stored states, which the compiler writes and data folders keep.
+//! The description of stored states, which the compiler writes and data directories keep.
 //!
 //! It consists of these lines. The parts of a machine follow its `machine` line, in the order of
 //! their bytes:
@@ -17,28 +17,29 @@
 //! | `data NAME = C of TYPE \| …` | a data type |
 //! | `parameter NAME = TYPE` | the [label](crate::rust_type) of the Rust type for a parameter |
 //!
-//! A name that ends in `#` and a number is ambiguous: the text does not tell this part from
-//! another.
+//! A name that ends in `#` and a number is ambiguous: the specification does not distinguish this
+//! part from another.
 
 use std::any::type_name;
 use std::fmt;
 
-use super::ty::{Codec, Ty, Types};
 use crate::rust_type::TypeNames;
 use crate::text;
+use crate::ty::{Codec, Ty, Types};
 use crate::value::Value;
 
-/// A description as text, with the codecs that its program has.
+/// The textual description of a program's stored state, with the codecs of its Rust types.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Description {
-    /// The lines.
+    /// The lines of the description.
     pub lines: Vec<String>,
     /// The codecs of the types that the lines name.
     pub codecs: Vec<Codec>,
 }
 
 impl Description {
-    /// The description of a program, with the types that it has for type parameters.
+    /// Creates a description from `lines`, and appends a `parameter` line for each of the `codecs`
+    /// whose Rust type is not `Value`.
     pub fn new(lines: &[impl AsRef<str>], codecs: &[Codec]) -> Self {
         let native = codecs.iter().filter(|codec| codec.rust != type_name::<Value>());
         let codecs: Vec<Codec> = native.cloned().collect();
@@ -48,7 +49,7 @@ impl Description {
         Self { lines, codecs }
     }
 
-    /// The names of the Rust types of its codecs.
+    /// Returns the stable names of the Rust types that the codecs use.
     pub fn type_names(&self) -> TypeNames {
         TypeNames::of(&self.codecs.iter().flat_map(Codec::rust_types).collect::<Vec<_>>())
     }
@@ -64,7 +65,7 @@ impl Description {
         version.ok_or_else(|| Malformed::Line(line.to_owned()))
     }
 
-    /// The layout that it describes.
+    /// Parses the description into a layout.
     ///
     /// # Errors
     /// If a line cannot be read, states cannot be stored, or a codec is missing.
@@ -79,7 +80,7 @@ impl Description {
             let malformed = || Malformed::Line(line.clone());
             let (word, rest) = line.trim_start().split_once(' ').ok_or_else(malformed)?;
             if word != "parameter" {
-                layout.add(word, rest).ok_or_else(malformed)?;
+                layout.add_line(word, rest).ok_or_else(malformed)?;
                 continue;
             }
             let (parameter, rust) = rest.split_once(" = ").ok_or_else(malformed)?;
@@ -97,7 +98,7 @@ impl Description {
     }
 }
 
-/// Why a description gives no layout.
+/// The reason why a description cannot be parsed into a layout.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Malformed {
     /// This line cannot be read.
@@ -143,13 +144,13 @@ pub(crate) struct Kind {
 }
 
 impl Kind {
-    /// The part with a number.
+    /// Returns the part with the index `number`.
     pub fn part(&self, number: usize) -> &Part {
         self.parts.get(number).expect("a plan names the parts of its layouts")
     }
 }
 
-/// A variable or a group of a machine.
+/// A part of a machine's state: a variable, or a group of spawned machines.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Part {
     pub name: String,
@@ -157,7 +158,7 @@ pub(crate) struct Part {
     pub role: Role,
     /// The type of a variable.
     pub typed: Option<Typed>,
-    /// Its initial value, if that is a literal.
+    /// The initial value, if it is a literal.
     pub initial: Option<Value>,
     pub carry: Option<Carry>,
 }
@@ -168,11 +169,11 @@ pub(crate) enum Role {
     State,
     Argument,
     Constant,
-    /// Spawned machines of these kinds.
+    /// A group of spawned machines, with the indices of their kinds.
     Group(Vec<usize>),
 }
 
-/// A type with its text.
+/// A parsed type with its source text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Typed {
     pub ty: Ty,
@@ -185,37 +186,37 @@ impl Typed {
     }
 }
 
-/// A `carry`.
+/// A `carry` declaration, which initialises a new part from a part of the old version's state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Carry {
     /// The name of the old part.
     pub from: String,
-    /// The number of its function among all `carry` functions of the specification, and the type of
-    /// the argument.
+    /// If the `carry` has a function, its index among all `carry` functions of the specification,
+    /// and the type of its argument.
     pub function: Option<(usize, Typed)>,
 }
 
 impl Layout {
-    /// Whether a part or a data type contains the type with a name.
-    pub(crate) fn mentions(&self, name: &str) -> bool {
+    /// Returns whether the type called `name` occurs in the type of a part or in a data type.
+    pub(crate) fn mentions_type(&self, name: &str) -> bool {
         let parts = self.kinds.iter().flat_map(|kind| &kind.parts);
         let typed = parts.filter_map(|part| part.typed.as_ref()).map(|typed| &typed.ty);
         let arguments = self.types.data.values().flatten().map(|(_, ty)| ty);
-        typed.chain(arguments).any(|ty| ty.mentions(name))
+        typed.chain(arguments).any(|ty| ty.mentions_type(name))
     }
 
-    /// The machine of a location.
-    pub(crate) fn root(&self) -> &Kind {
+    /// Returns the kind of the top-level machine, which runs at a location.
+    pub(crate) fn root_kind(&self) -> &Kind {
         self.kinds.first().expect("a layout has a machine")
     }
 
-    /// The kind of machine with a number.
+    /// Returns the kind of machine with the index `number`.
     pub(crate) fn kind(&self, number: usize) -> &Kind {
         self.kinds.get(number).expect("the groups of a layout name its kinds")
     }
 
-    /// Whether the bytes alone could not tell two parts of a machine apart: they are uses of one
-    /// class or one combinator, and have the same type.
+    /// Returns whether a machine has two parts that its stored bytes cannot distinguish, because
+    /// they use the same class or combinator and have the same type.
     pub fn has_twins(&self) -> bool {
         self.kinds.iter().any(|kind| {
             let named = kind.parts.iter().filter(|part| part.role != Role::Constant);
@@ -227,8 +228,9 @@ impl Layout {
         })
     }
 
-    /// Adds a line that begins with `word`; `None` if it is malformed.
-    fn add(&mut self, word: &str, rest: &str) -> Option<()> {
+    /// Adds a line of the description, split into its keyword `word` and the `rest`. Returns `None`
+    /// if the line is malformed.
+    fn add_line(&mut self, word: &str, rest: &str) -> Option<()> {
         match word {
             "machine" => self.kinds.push(Kind { name: rest.to_owned(), parts: Vec::new() }),
             "data" => {
@@ -259,6 +261,8 @@ impl Layout {
 }
 
 impl Part {
+    /// Parses a `state`, `argument`, `constant` or `group` line, split into its keyword `word` and
+    /// the `rest`.
     fn parse(word: &str, rest: &str) -> Option<Self> {
         let (name, rest) = rest.split_once(" : ")?;
         let name = name.to_owned();
@@ -281,32 +285,34 @@ impl Part {
         Some(Self { name, aliases, role, typed: Some(Typed::parse(ty)?), initial, carry: None })
     }
 
-    /// Whether a user who writes `name` means this part. Parentheses and layout do not count.
+    /// Returns whether the user-written `name` refers to this part. Parentheses and white space are
+    /// ignored.
     pub fn is_called(&self, name: &str) -> bool {
         self.role != Role::Constant && self.names().any(|known| is_same_name(known, name))
     }
 
-    /// All its names.
+    /// Iterates over the part's name and its aliases.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         std::iter::once(&self.name).chain(&self.aliases).map(String::as_str)
     }
 
-    /// The kinds of machines in a group.
+    /// Returns the indices of the machine kinds in this group, or nothing if the part is not a
+    /// group.
     pub fn kinds(&self) -> &[usize] {
         if let Role::Group(kinds) = &self.role { kinds } else { &[] }
     }
 
-    /// The parameters from which a constant is computed.
+    /// Iterates over the names of the parameters from which this constant is computed.
     pub fn parameters(&self) -> impl Iterator<Item = &str> {
         self.name.split(' ').skip(1)
     }
 
-    /// Its type as text; `Class` for a group.
+    /// Returns the part's type as text, or `Class` for a group.
     pub fn type_text(&self) -> &str {
         self.typed.as_ref().map_or("Class", |typed| &typed.text)
     }
 
-    /// Its name with its type.
+    /// Formats the part as `name : type`, or as only its name for a group.
     pub fn declaration(&self) -> String {
         match &self.typed {
             Some(typed) => format!("{} : {}", self.name, typed.text),
@@ -315,16 +321,17 @@ impl Part {
     }
 }
 
-/// Whether the text does not tell the part with this name from another.
+/// Returns whether `name` has a `#` suffix, which means that the specification does not distinguish
+/// this part from another.
 pub(crate) fn is_ambiguous(name: &str) -> bool {
     name.contains(" #")
 }
 
-/// Whether two names differ at most in parentheses and layout.
+/// Returns whether two names differ at most in parentheses, commas and white space.
 pub(crate) fn is_same_name(one: &str, other: &str) -> bool {
-    words(one).eq(words(other))
+    name_words(one).eq(name_words(other))
 }
 
-fn words(name: &str) -> impl Iterator<Item = &str> {
+fn name_words(name: &str) -> impl Iterator<Item = &str> {
     name.split(|c: char| c.is_whitespace() || "(),".contains(c)).filter(|word| !word.is_empty())
 }

@@ -3,55 +3,53 @@
 use std::fmt;
 
 use super::crossing::Crossing;
-use super::declaration::Declaration;
 use super::growth::Appendable;
-use super::ty::Codec;
 use crate::datum::Datum;
 use crate::header::{Header, Tok};
 use crate::rust_type::TypeNames;
+use crate::schema::declaration::Declaration;
 use crate::schema::{Schema, mentions_signed};
+use crate::ty::Codec;
 use crate::wire::{self, Reader, WireError};
 
-/// The only token in the header of a last entry of an encoded table, which has the names of Rust
-/// types. An older evc takes that entry for a message that only the other side has.
+/// The header of the pseudo-message that ends an encoded table and holds the names of Rust types.
+/// An older evc takes that entry for a message that only the other side has.
 const NAMES: &str = "evc names of types";
 
 /// The messages of a version, in the order of their numbers on the wire.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Table {
-    /// Their [fingerprint](Schema::fingerprint).
+    /// The [fingerprint](Schema::fingerprint) of the messages.
     pub fingerprint: u128,
     /// The messages; none if the schema does not list them.
     pub messages: Vec<Declaration>,
     /// The names of the program's Rust types.
     pub type_names: TypeNames,
-    /// The codecs of its type parameters, if it is a table of this program.
+    /// The codecs of the type parameters. They are only available for this program's own table.
     pub codecs: Vec<Codec>,
 }
 
-/// The way in which a message reaches another version.
+/// How a message is translated for another version.
 #[derive(Clone, Debug)]
 pub struct Translation {
-    /// Its number there.
+    /// The wire number of the message in the other version.
     pub number: u32,
-    /// The conversion of its body, unless the two versions have the same.
+    /// The conversion of the body, or `None` if both versions have the same body type.
     pub crossing: Option<Crossing>,
 }
 
 impl Table {
-    /// A table with only a fingerprint.
+    /// Creates a table that lists no messages and has only a `fingerprint`.
     pub fn unlisted(fingerprint: u128) -> Self {
         let type_names = TypeNames::default();
         Self { fingerprint, messages: Vec::new(), type_names, codecs: Vec::new() }
     }
 
-    /// The messages of a schema.
+    /// Builds the table of the messages of `schema`.
     pub fn of(schema: &impl Schema) -> Self {
-        let declared = schema.headers().into_iter().zip(schema.bodies());
-        let messages = declared.map(|(header, body)| Declaration { header: header.clone(), body });
         Self {
             fingerprint: schema.fingerprint(),
-            messages: messages.collect(),
+            messages: Declaration::all_of(schema),
             type_names: schema.type_names(),
             codecs: schema.codecs(),
         }
@@ -62,8 +60,8 @@ impl Table {
         self.messages.first()?.rust_types()
     }
 
-    /// The same table with the labels that `other` has for the Rust types.
-    fn labelled_as(&self, other: &Self) -> Self {
+    /// Returns a copy of the table in which the Rust types have the labels that `other` uses.
+    fn with_labels_of(&self, other: &Self) -> Self {
         let translated = |message: &Declaration| Declaration {
             header: message.header.clone(),
             body: self.type_names.translate(&message.body, &other.type_names),
@@ -72,7 +70,7 @@ impl Table {
         Self { messages, type_names: other.type_names.clone(), ..Self::unlisted(self.fingerprint) }
     }
 
-    /// The message with a header.
+    /// Returns the declaration of the message with `header`.
     pub fn find(&self, header: &Header) -> Option<&Declaration> {
         self.messages.iter().find(|message| message.header == *header)
     }
@@ -82,19 +80,20 @@ impl Table {
         self.messages.iter().any(|message| mentions_signed(&message.body))
     }
 
-    /// For each message, its number in `other`, if `other` has the message with the same body.
-    /// [`Self::translations`] also finds the messages that have grown.
+    /// Returns, for each message, its wire number in `other`, if `other` has that message with the
+    /// same body type. [`Self::translations`] also finds the messages whose types have been
+    /// extended.
     pub fn numbers_in(&self, other: &Self) -> Vec<Option<u32>> {
         let number = |found: Translation| found.crossing.is_none().then_some(found.number);
         self.translations(other).into_iter().map(|found| found.and_then(number)).collect()
     }
 
-    /// For each message, its translation for `other`, if `other` has the message with the same body
-    /// or one that has only grown.
+    /// Returns, for each message, its translation for `other`. An entry is `None` unless `other`
+    /// has the message with a body type that differs at most in appended constructors and fields.
     pub fn translations(&self, other: &Self) -> Vec<Option<Translation>> {
-        let these = self.labelled_as(other);
-        let other = other.labelled_as(other);
-        let appendable = these.appendable(&other);
+        let these = self.with_labels_of(other);
+        let other = other.with_labels_of(other);
+        let appendable = these.allowed_extensions(&other);
         let translation = |here: &Declaration| {
             let number = other.messages.iter().position(|there| there.header == here.header)?;
             let crossing = match other.messages.get(number)? {
@@ -107,17 +106,19 @@ impl Table {
         these.messages.iter().map(translation).collect()
     }
 
-    /// The conversion of the values of a message for `other`, if its body has only grown. Values
-    /// do not depend on Rust types.
+    /// Returns the conversion of the body of the message `header` to the version `other`, if the
+    /// types differ only in appended constructors and fields. Rust types are ignored, because
+    /// values do not depend on them.
     pub fn crossing(&self, header: &Header, other: &Self) -> Option<Crossing> {
-        Crossing::between(self.find(header)?, other.find(header)?, self.appendable(other))
+        Crossing::between(self.find(header)?, other.find(header)?, self.allowed_extensions(other))
     }
 
-    /// The parts that may be appended between two versions. A field changes the digest of its
-    /// record, and no conversion reaches into a carried message.
-    fn appendable(&self, other: &Self) -> Appendable {
+    /// Returns which type extensions are allowed between this version and `other`. Digests rule out
+    /// new fields, because a field changes the digest of its record. Bodies that contain a `Msg`
+    /// rule out all extensions, because nested messages are not converted.
+    fn allowed_extensions(&self, other: &Self) -> Appendable {
         let mention =
-            |name| self.messages.iter().chain(&other.messages).any(|it| it.mentions(name));
+            |name| self.messages.iter().chain(&other.messages).any(|it| it.mentions_type(name));
         match () {
             () if mention("Msg") => Appendable::Nothing,
             () if mention("Digest") => Appendable::Constructors,
@@ -127,11 +128,11 @@ impl Table {
 
     /// Compares these messages with those of another version.
     pub fn compare(&self, other: &Self) -> Comparison {
-        self.labelled_as(self).compare_texts(&other.labelled_as(self))
+        self.with_labels_of(self).compare_with_same_labels(&other.with_labels_of(self))
     }
 
     /// Compares two tables that have the same labels for the same Rust types.
-    fn compare_texts(&self, other: &Self) -> Comparison {
+    fn compare_with_same_labels(&self, other: &Self) -> Comparison {
         let only = |these: &Self, those: &Self| -> Vec<Declaration> {
             these
                 .messages
@@ -142,7 +143,7 @@ impl Table {
         };
         let only_here = only(self, other);
         let only_there = only(other, self);
-        let appendable = self.appendable(other);
+        let appendable = self.allowed_extensions(other);
         let mut grown = Vec::new();
         let mut conflicts = Vec::new();
         for here in &self.messages {
@@ -163,8 +164,9 @@ impl Table {
         let shared = self.messages.len() - only_here.len();
         let same = shared - grown.len() - conflicts.len();
         let renamed = only_here.iter().find_map(|here| {
-            let rest = other.unknown_name(&here.header)?;
-            let there = only_there.iter().find(|it| self.unknown_name(&it.header) == Some(rest));
+            let rest = other.strip_unknown_prefix(&here.header)?;
+            let there =
+                only_there.iter().find(|it| self.strip_unknown_prefix(&it.header) == Some(rest));
             Some((here, there?))
         });
         if let Some((here, there)) = renamed {
@@ -176,19 +178,21 @@ impl Table {
         Comparison { same, grown, only_here, only_there, conflicts }
     }
 
-    /// The tokens of a header after the first, if the first is a specification name that this table
-    /// lacks.
-    fn unknown_name<'h>(&self, header: &'h Header) -> Option<&'h [Tok]> {
+    /// If the first token of `header` is a specification name that this table does not use, returns
+    /// the remaining tokens.
+    fn strip_unknown_prefix<'h>(&self, header: &'h Header) -> Option<&'h [Tok]> {
         let (name, rest) = header.tokens().split_first().filter(|(_, rest)| !rest.is_empty())?;
         let mut headers = self.messages.iter().map(|message| message.header.tokens());
         (!headers.any(|tokens| matches!(tokens, [first, _, ..] if first == name))).then_some(rest)
     }
 
-    /// Appends its bytes.
+    /// Appends the wire encoding of the table to `out`.
     pub fn encode(&self, out: &mut Vec<u8>) {
         out.extend(self.fingerprint.to_be_bytes());
-        let names = (!self.type_names.is_empty())
-            .then(|| Declaration { header: Header::new([NAMES]), body: self.type_names.text() });
+        let names = (!self.type_names.is_empty()).then(|| Declaration {
+            header: Header::new([NAMES]),
+            body: self.type_names.to_lines(),
+        });
         wire::put_len(self.messages.len() + names.iter().len(), out);
         for Declaration { header, body } in self.messages.iter().chain(&names) {
             header.tokens().to_vec().encode(out);
@@ -226,9 +230,9 @@ pub struct Comparison {
     pub grown: Vec<Declaration>,
     /// The messages that only this version has.
     pub only_here: Vec<Declaration>,
-    /// The messages that only the other one has.
+    /// The messages that only the other version has.
     pub only_there: Vec<Declaration>,
-    /// Why nodes of the two versions refuse each other.
+    /// The reasons why nodes of the two versions reject each other.
     pub conflicts: Vec<Conflict>,
 }
 
@@ -240,14 +244,14 @@ impl Comparison {
     }
 }
 
-/// Why nodes of two versions refuse each other.
+/// A reason why nodes of two versions reject each other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Conflict {
-    /// A header has two bodies.
+    /// The same header has incompatible body types in the two versions.
     Body {
         /// The message in this version.
         here: Declaration,
-        /// The message in the other one.
+        /// The message in the other version.
         there: Declaration,
     },
     /// The specifications have different names. The headers of internal messages begin with the
@@ -255,10 +259,10 @@ pub enum Conflict {
     Name {
         /// A header in this version.
         here: Header,
-        /// Its header in the other version.
+        /// The header of the same message in the other version.
         there: Header,
     },
-    /// No message is the same.
+    /// The two versions have no message in common.
     Unrelated,
 }
 
@@ -289,9 +293,10 @@ impl fmt::Display for Conflict {
                 write!(f, "one program has {}, and the other {}. {help}", types(here), types(there))
             }
             Self::Body { here, there } => {
-                let (one, other) = match here.ty() == there.ty() {
-                    true => (here.declared_types(), there.declared_types()),
-                    false => (here.ty().to_owned(), there.ty().to_owned()),
+                let (one, other) = if here.ty() == there.ty() {
+                    (here.type_text_with_bars(), there.type_text_with_bars())
+                } else {
+                    (here.ty().to_owned(), there.ty().to_owned())
                 };
                 write!(
                     f,

@@ -1,4 +1,5 @@
-//! The report of a takeover: the changes of the parts of a state, and the reasons for a refusal.
+//! Reports on a state migration: how the parts of the state change, and why a migration is
+//! rejected.
 
 use std::fmt;
 
@@ -6,42 +7,42 @@ use super::growth::Growth;
 use crate::fault::Fault;
 use crate::value::Value;
 
-/// The change of a part. The name of a part of a spawned machine is prefixed with the machine's
-/// kind and a dot.
+/// What a migration does to one part of the state. The name of a part of a spawned machine is
+/// prefixed with the machine's kind and a dot.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Change {
-    /// It keeps its value.
+    /// The part keeps its value.
     Kept(String),
-    /// A `carry` gives it a value.
+    /// A `carry` initialises the part from an old part.
     Carried {
         /// The new part.
         part: String,
-        /// The old one.
+        /// The old part.
         from: String,
     },
-    /// It is new.
+    /// The part is new, and starts with its initial value.
     Begins {
-        /// Its name and type.
+        /// The part's name and type.
         part: String,
-        /// Its initial value, if that is a literal.
+        /// The part's initial value, if that is a literal.
         value: Option<Value>,
     },
-    /// The configuration drops it.
+    /// The configuration discards the part.
     Dropped(String),
-    /// It is gone, so it must still have its initial value.
+    /// The part is removed, so it must still have its initial value.
     Gone(String),
-    /// It is kept unless its value contains a constructor that is gone.
+    /// The part is kept, unless its value contains a constructor that has been removed.
     Narrowed {
-        /// Its name.
+        /// The name of the part.
         part: String,
-        /// The constructors.
+        /// The removed constructors.
         constructors: Vec<String>,
     },
-    /// Its records have more or fewer fields at their ends.
+    /// The records in the part gain or lose trailing fields.
     Grown {
-        /// Its name.
+        /// The name of the part.
         part: String,
-        /// The fields that it gains, and the fields and constructors that it loses.
+        /// The fields that the type gains, and the fields and constructors that it loses.
         growth: Growth,
     },
 }
@@ -55,7 +56,8 @@ impl Change {
         }
     }
 
-    /// The changes on one line, with the number of the parts that are kept.
+    /// Summarises `changes` on one line: the number of parts that are kept, followed by each other
+    /// change.
     pub fn summary<'c>(changes: impl IntoIterator<Item = &'c Self>) -> String {
         let (kept, others): (Vec<&Self>, Vec<&Self>) =
             changes.into_iter().partition(|change| matches!(change, Self::Kept(_)));
@@ -103,32 +105,33 @@ impl fmt::Display for Change {
 /// Why a version cannot take over a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// A part has another type.
+    /// The type of a part has changed.
     Type {
-        /// Its name.
+        /// The name of the part.
         part: String,
-        /// Its old type.
+        /// The old type.
         old: String,
-        /// Its new type.
+        /// The new type.
         new: String,
     },
-    /// A part is gone, and a new one has its type.
+    /// A part was removed and a new part has the same type, so it may have been renamed.
     Renamed {
         /// The name of the old part.
         old: String,
         /// The name of the new part.
         new: String,
     },
-    /// A part is gone whose `carry` has converted a part that is new.
+    /// A removed part had a `carry` that converted it from a part which the new version has again,
+    /// as in a downgrade.
     Converted {
         /// The name of the old part.
         old: String,
-        /// Its type.
+        /// The type of the old part.
         ty: String,
         /// The name of the new part.
         new: String,
     },
-    /// The function of a `carry` does not take the type of the old part.
+    /// The function of a `carry` does not accept the type of the old part.
     Carry {
         /// The name of the new part.
         part: String,
@@ -137,24 +140,24 @@ pub enum Refusal {
         /// The type that the old part would need.
         expected: String,
     },
-    /// The function of a `carry` has no value.
+    /// The function of a `carry` failed at run time.
     Fault {
         /// The name of the new part.
         part: String,
-        /// The fault.
+        /// The run-time error.
         fault: Fault,
     },
-    /// This part is gone, and is not known to have its initial value.
+    /// This part was removed, and is not known to have its initial value.
     Gone(String),
-    /// The value of this part contains a constructor that is gone.
+    /// The value of this part contains a constructor that was removed.
     Constructor(String),
-    /// The value of this part has a field that is gone and not zero, or such a constructor.
+    /// The value of this part has a non-zero field or a constructor that was removed.
     Field(String),
-    /// A sub-process cannot go on.
+    /// A running sub-process cannot continue in the new version.
     Running {
-        /// The name of its kind.
+        /// The name of the sub-process's kind.
         kind: String,
-        /// The group that contains it.
+        /// The group that contains the sub-process.
         group: String,
         /// The reason.
         why: String,
@@ -165,19 +168,20 @@ pub enum Refusal {
     Unreadable(String),
 }
 
-/// Whether a part belongs to the machine of a location. Those of spawned machines have no `carry`.
+/// Returns whether `part` belongs to the top-level machine. The parts of spawned machines cannot
+/// have a `carry`.
 fn can_be_carried(part: &str) -> bool {
     !part.contains('.')
 }
 
-/// The beginning of the function of a `carry` for an old part of this type. Without the annotation,
-/// the compiler may infer the new type.
-fn function(ty: &str) -> String {
+/// Returns a template of a `carry` function for an old part of type `ty`, such as
+/// `\slf. \(old : Int). …`. Without the annotation, the compiler may infer the new type.
+fn carry_function_template(ty: &str) -> String {
     format!("\\slf. \\(old : {ty}). …")
 }
 
-/// A name as it is written after `from` in a `carry`.
-fn source(name: &str) -> String {
+/// Formats `name` as it is written after `from` in a `carry`, with quotes if necessary.
+fn carry_source_syntax(name: &str) -> String {
     let is_plain = |c: char| c.is_alphanumeric() || "_-'() ".contains(c);
     let is_plain = name.chars().all(is_plain) && !name.contains(" in ");
     if is_plain { name.to_owned() } else { format!("{name:?}") }
@@ -195,40 +199,40 @@ impl fmt::Display for Refusal {
                 f,
                 "`{part} : {old}` has become `{part} : {new}`. To convert it: `carry {part} from \
                  {} by {} ;;`",
-                source(part),
-                function(old)
+                carry_source_syntax(part),
+                carry_function_template(old)
             ),
             Self::Converted { old, ty, new } => write!(
                 f,
                 "`{old}` was carried from `{new}`, which would now be reset. To convert it back: \
                  `carry {new} from {} by {} ;;`. To lose it: drop = [{old:?}] in the configuration",
-                source(old),
-                function(ty)
+                carry_source_syntax(old),
+                carry_function_template(ty)
             ),
-            Self::Renamed { old, new } if source(new) != *new => write!(
+            Self::Renamed { old, new } if carry_source_syntax(new) != *new => write!(
                 f,
                 "`{old}` is gone and `{new}` is new, with the same type. If they are the same, \
                  define the new one as a class `X`, with `carry X from {} ;;`. If not: \
                  drop = [{old:?}] in the configuration",
-                source(old)
+                carry_source_syntax(old)
             ),
             Self::Renamed { old, new } => write!(
                 f,
                 "`{old}` is gone and `{new}` is new, with the same type. If this is a new name: \
                  `carry {new} from {} ;;`. If not: drop = [{old:?}] in the configuration",
-                source(old)
+                carry_source_syntax(old)
             ),
             Self::Carry { part, from, expected } => write!(
                 f,
                 "the `carry` of `{part}` takes a value of type `{expected}`, but the old version has \
                  `{from}`. Convert it with `by {}`",
-                function(from.split_once(" : ").map_or("Class", |(_, ty)| ty))
+                carry_function_template(from.split_once(" : ").map_or("Class", |(_, ty)| ty))
             ),
             Self::Fault { part, fault } => write!(f, "the `carry` of `{part}` faults: {fault}"),
             Self::Gone(part) => {
                 write!(f, "`{part}` is gone, but may have changed since the start. ")?;
                 if can_be_carried(part) {
-                    write!(f, "To keep it: `carry … from {}`. ", source(part))?;
+                    write!(f, "To keep it: `carry … from {}`. ", carry_source_syntax(part))?;
                 }
                 write!(f, "To lose it: drop = [{part:?}] in the configuration")
             }

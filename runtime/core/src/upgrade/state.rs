@@ -1,8 +1,8 @@
-//! Stored states as values.
+//! Decodes stored states into dynamically typed values.
 //!
-//! The bytes of a state are: whether the machine of the location has handled an event, whether it
-//! has halted, and its parts. A group is stored as the number of its machines, followed by the kind
-//! number, the location and the parts of each machine.
+//! An encoded state consists of a flag for whether the top-level machine has handled an event, a
+//! flag for whether it has halted, and its parts. A group is stored as the number of its machines,
+//! followed by the kind index, the location and the parts of each machine.
 
 use super::layout::{Kind, Layout};
 use crate::loc::Loc;
@@ -33,31 +33,31 @@ pub(crate) struct Machine {
 }
 
 impl Layout {
-    /// Reads a state.
-    pub(crate) fn state(&self, bytes: &[u8]) -> Result<State, WireError> {
+    /// Decodes the stored state in `bytes` according to this layout.
+    pub(crate) fn decode_state(&self, bytes: &[u8]) -> Result<State, WireError> {
         let mut input = Reader::trusting(bytes);
         let has_begun = input.take_bool()?;
         let has_halted = input.take_bool()?;
-        let parts = self.contents(self.root(), &mut input)?;
+        let parts = self.decode_parts(self.root_kind(), &mut input)?;
         input.finish()?;
         Ok(State { has_begun, has_halted, parts })
     }
 
-    fn contents(&self, kind: &Kind, input: &mut Reader<'_>) -> Result<Vec<Content>, WireError> {
+    fn decode_parts(&self, kind: &Kind, input: &mut Reader<'_>) -> Result<Vec<Content>, WireError> {
         let contents = kind.parts.iter().map(|part| match &part.typed {
             Some(typed) => self.types.decode(&typed.ty, input).map(Content::Value),
             None => {
-                let machines = (0..input.take_len()?).map(|_| self.machine(input));
+                let machines = (0..input.take_len()?).map(|_| self.decode_machine(input));
                 machines.collect::<Result<_, _>>().map(Content::Machines)
             }
         });
         contents.collect()
     }
 
-    fn machine(&self, input: &mut Reader<'_>) -> Result<Machine, WireError> {
+    fn decode_machine(&self, input: &mut Reader<'_>) -> Result<Machine, WireError> {
         let number = input.take_variant()?;
         let kind = self.kinds.get(number as usize).ok_or(WireError::UnknownVariant(number))?;
         let loc = input.take_loc()?;
-        Ok(Machine { kind: number as usize, loc, parts: self.contents(kind, input)? })
+        Ok(Machine { kind: number as usize, loc, parts: self.decode_parts(kind, input)? })
     }
 }

@@ -1,11 +1,11 @@
-//! The equality of evml, and the order of keys that goes with it. Both ignore the order in which a
-//! bag was built.
+//! The equality of evml, and the matching order of map keys. Both ignore the order in which a bag
+//! was built.
 //!
-//! `==` and `cmp` of a [`Value`] do not ignore it, because such bags are printed and sent
-//! differently, and a search has to tell such states apart. But in generated code a `Value` stands
-//! for a type parameter, so it can be anywhere inside a key whose `Ord` is derived, as in
-//! `(i64, Vec<Value>)`. A map knows nothing else about its keys. So [`order`] sets a flag of the
-//! thread while it calls `Ord`, and the comparison of two bags reads that flag.
+//! `==` and `cmp` on a [`Value`] do not ignore that order, because such bags are printed and sent
+//! differently, and a search must distinguish such states. But in generated code a `Value` can
+//! instantiate a type parameter, so it can be anywhere inside a key whose `Ord` is derived, as in
+//! `(i64, Vec<Value>)`. A map knows nothing else about its keys. So [`order`] sets a thread-local
+//! flag while it calls `Ord`, and the comparison of two bags reads that flag.
 
 use std::any::{Any, TypeId};
 use std::cell::Cell;
@@ -20,20 +20,20 @@ thread_local! {
     static IGNORES_ORDER_OF_BAGS: Cell<bool> = const { Cell::new(false) };
 }
 
-/// The order of two keys of a map: their own, but with the bags of each [`Value`] in them sorted.
-/// So `(7, {1; 2})` and `(7, {2; 1})` are equal.
+/// Compares two map keys by their own `Ord`, but with the bags of each [`Value`] in them sorted. So
+/// `(7, {1; 2})` and `(7, {2; 1})` are equal.
 #[inline(always)]
 pub fn order<K: Ord + 'static>(a: &K, b: &K) -> Ordering {
     match as_value(a).zip(as_value(b)) {
         Some((Value::Int(a), Value::Int(b))) => a.cmp(b),
         Some((Value::Loc(a), Value::Loc(b))) => a.cmp(b),
-        Some((a, b)) => order_of_values(a, b),
-        None if may_hold_values::<K>() => order_with_sorted_bags(a, b),
+        Some((a, b)) => compare_value_keys(a, b),
+        None if may_hold_values::<K>() => compare_with_sorted_bags(a, b),
         None => a.cmp(b),
     }
 }
 
-/// Whether two keys are equal in that order.
+/// Returns whether two map keys are equal, ignoring the order of the elements of bags.
 #[inline(always)]
 pub fn is_same<K: Ord + 'static>(a: &K, b: &K) -> bool {
     match as_value(a).zip(as_value(b)) {
@@ -43,7 +43,8 @@ pub fn is_same<K: Ord + 'static>(a: &K, b: &K) -> bool {
     }
 }
 
-/// A key that is compared as in a map, for the other collections of generated code.
+/// A wrapper that compares keys as a map does, ignoring the order of bags, for the other
+/// collections of generated code.
 #[derive(Clone, Debug)]
 pub struct Key<K>(pub K);
 
@@ -70,32 +71,35 @@ impl<K: Ord + 'static> PartialOrd for Key<K> {
     }
 }
 
-/// All keys have the same hash, because that of a [`Value`] depends on the order of its bags. Only
-/// an undo log has such keys, and it is empty whenever a state is hashed.
+/// All keys have the same hash, because the hash of a [`Value`] depends on the order of its bags.
+/// Only an undo log has such keys, and it is empty whenever a state is hashed.
 impl<K> Hash for Key<K> {
     fn hash<H: Hasher>(&self, _: &mut H) {}
 }
 
-/// Whether a type can have a [`Value`] in it. A value owns memory, so such a type has a destructor.
+/// Returns whether the type `T` may contain a [`Value`]. A `Value` owns memory, so any type that
+/// contains one needs to be dropped.
 pub const fn may_hold_values<T>() -> bool {
     needs_drop::<T>()
 }
 
-/// The test costs nothing at run time.
+/// Returns `datum` as a `Value` if `T` is `Value`. The type test costs nothing at run time.
 #[inline(always)]
 fn as_value<T: 'static>(datum: &T) -> Option<&Value> {
     (datum as &dyn Any).downcast_ref()
 }
 
-/// The order of the rarer keys. A call keeps the code for the frequent ones small.
+/// Compares two `Value` keys, ignoring the order of bags. This slow path is a separate function so
+/// that the code for integers and locations stays small.
 #[inline(never)]
-fn order_of_values(a: &Value, b: &Value) -> Ordering {
-    order_with_sorted_bags(a, b)
+fn compare_value_keys(a: &Value, b: &Value) -> Ordering {
+    compare_with_sorted_bags(a, b)
 }
 
+/// Compares `a` and `b` with the thread-local flag set that makes bags compare in sorted order.
 #[inline(always)]
-fn order_with_sorted_bags<K: Ord>(a: &K, b: &K) -> Ordering {
-    /// Restores the flag, also if the `Ord` of a user's type panics.
+fn compare_with_sorted_bags<K: Ord>(a: &K, b: &K) -> Ordering {
+    /// Restores the flag when it is dropped, even if the `Ord` of a user's type panics.
     struct Restore(bool);
 
     impl Drop for Restore {
@@ -109,14 +113,16 @@ fn order_with_sorted_bags<K: Ord>(a: &K, b: &K) -> Ordering {
     a.cmp(b)
 }
 
-/// The elements of a bag in an order that does not depend on how the bag was built.
-fn sorted(elements: &[Value]) -> Vec<&Value> {
+/// Returns the `elements` of a bag in a canonical order, which does not depend on how the bag was
+/// built.
+fn sorted_bag_elements(elements: &[Value]) -> Vec<&Value> {
     let mut sorted: Vec<_> = elements.iter().collect();
     sorted.sort_unstable_by(|a, b| order(*a, *b));
     sorted
 }
 
-/// The lexicographic order, without a call for the most frequent components.
+/// Compares two sequences lexicographically. Integers, the most frequent components, are compared
+/// without a call.
 #[inline(always)]
 fn compare_sequences(these: &[Value], those: &[Value]) -> Ordering {
     for pair in these.iter().zip(those) {
@@ -133,7 +139,11 @@ fn compare_sequences(these: &[Value], those: &[Value]) -> Ordering {
 
 #[inline(never)]
 fn compare_bags(these: &[Value], those: &[Value]) -> Ordering {
-    if IGNORES_ORDER_OF_BAGS.get() { sorted(these).cmp(&sorted(those)) } else { these.cmp(those) }
+    if IGNORES_ORDER_OF_BAGS.get() {
+        sorted_bag_elements(these).cmp(&sorted_bag_elements(those))
+    } else {
+        these.cmp(those)
+    }
 }
 
 /// Values are ordered by their variants, and then by their contents, as by a derived order.
@@ -194,19 +204,19 @@ impl Value {
         }
     }
 
-    /// The equality `=` of evml: it ignores the order of bags, unlike `==`, which distinguishes
-    /// values that are printed differently. `None` if the result depends on functions, which evml
-    /// cannot compare.
+    /// Compares two values with evml's `=`, which ignores the order of bags. (Rust's `==`
+    /// distinguishes values that are printed differently.) Returns `None` if the result depends on
+    /// functions, which evml cannot compare.
     pub fn equals(&self, other: &Self) -> Option<bool> {
         match (self, other) {
             (Self::Function(_), _) | (_, Self::Function(_)) => None,
             (Self::Tuple(these), Self::Tuple(those)) | (Self::List(these), Self::List(those)) => {
-                all_equal(these, those)
+                sequences_equal(these, those)
             }
             (Self::Record(this), Self::Record(that)) if this.is_like(that) => {
-                all_equal(this.values(), that.values())
+                sequences_equal(this.values(), that.values())
             }
-            (Self::Bag(these), Self::Bag(those)) => same_elements(these, those),
+            (Self::Bag(these), Self::Bag(those)) => bags_equal(these, those),
             (Self::Inl(this), Self::Inl(that)) | (Self::Inr(this), Self::Inr(that)) => {
                 this.equals(that)
             }
@@ -215,7 +225,7 @@ impl Value {
                 this.content().equals(that.content())
             }
             (Self::Map(these), Self::Map(those)) if these.len() == those.len() => {
-                same_entries(these, those)
+                map_entries_equal(these, those)
             }
             (Self::Msg(this), Self::Msg(that)) => {
                 let alike = this.header == that.header && this.authentic == that.authentic;
@@ -226,7 +236,8 @@ impl Value {
     }
 }
 
-fn all_equal(these: &[Value], those: &[Value]) -> Option<bool> {
+/// Compares two sequences element by element with evml's `=`.
+fn sequences_equal(these: &[Value], those: &[Value]) -> Option<bool> {
     if these.len() != those.len() {
         return Some(false);
     }
@@ -243,9 +254,9 @@ fn all_pairs_equal<'v>(pairs: impl Iterator<Item = (&'v Value, &'v Value)>) -> O
     Some(true)
 }
 
-/// Whether two maps of the same size are equal.
+/// Returns whether two maps of the same size are equal under evml's `=`.
 #[inline(never)]
-fn same_entries<'v, M>(these: M, those: M) -> Option<bool>
+fn map_entries_equal<'v, M>(these: M, those: M) -> Option<bool>
 where
     M: IntoIterator<Item = (&'v Value, &'v Value)>,
 {
@@ -253,17 +264,19 @@ where
     all_pairs_equal(these.zip(those))
 }
 
+/// Compares two bags as multisets with evml's `=`. It sorts them only if they differ in their given
+/// order.
 #[inline(never)]
-fn same_elements(these: &[Value], those: &[Value]) -> Option<bool> {
-    if these.len() != those.len() || all_equal(these, those)? {
+fn bags_equal(these: &[Value], those: &[Value]) -> Option<bool> {
+    if these.len() != those.len() || sequences_equal(these, those)? {
         return Some(these.len() == those.len());
     }
-    all_pairs_equal(sorted(these).into_iter().zip(sorted(those)))
+    all_pairs_equal(sorted_bag_elements(these).into_iter().zip(sorted_bag_elements(those)))
 }
 
 impl<T: Clone + Eq + Send + Sync + 'static> Function<T, Function<T, bool>> {
-    /// The decider `(op =)`. It is `==` of the type, or the equality of keys if the type is
-    /// [`Value`].
+    /// Returns the equality decider `(op =)`. It uses the type's `==`, except that for [`Value`] it
+    /// ignores the order of bags.
     pub fn equality() -> Self {
         // Without optimisation, a test of the type at each call costs more than the comparison.
         if TypeId::of::<T>() != TypeId::of::<Value>() {

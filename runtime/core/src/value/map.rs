@@ -1,14 +1,14 @@
 //! Persistent maps with structural sharing.
 //!
 //! The state of a process changes at every event, and the old state is kept until the event is
-//! over, in case of a fault. The model checker keeps thousands of similar states. So a changed map
-//! shares everything with its clones except the part that has changed, and parts that are not
-//! shared are changed in place.
+//! over, in case of a run-time error. The model checker keeps thousands of similar states. So a
+//! changed map shares everything with its clones except the part that has changed, and parts that
+//! are not shared are changed in place.
 //!
 //! The entries are in a B-tree (`tree`). Protocols number slots, rounds and requests consecutively
-//! and work on the latest ones, so a large map with such keys has the greatest of them in an array
-//! (`window`). A map that is shared whenever it changes has none: a path of the tree is quicker to
-//! copy. A map with a few locations as keys is only an array (`roster`).
+//! and work on the latest ones, so a large map with such keys keeps its largest keys in an array
+//! (`window`). A map that is shared whenever it changes has no window, because a path of the tree
+//! is quicker to copy. A map with a few locations as keys is just an array (`roster`).
 
 use std::any::Any;
 use std::cmp::Ordering;
@@ -37,16 +37,16 @@ use roster::Roster;
 use tree::Tree;
 use window::Window;
 
-/// The least number of entries for which a map may have a window. For fewer, the slots would take
-/// too much memory, and too long to copy.
+/// The minimum number of entries for which a map may have a window. For fewer entries, the window's
+/// slots would take too much memory, and too long to copy.
 const WINDOW_FROM: usize = 32;
 
-/// The least number of entries for which a comparison of two trees looks for shared nodes.
+/// The minimum number of entries for which a comparison of two trees skips shared nodes.
 const SKIPS_FROM: usize = 64;
 
-/// A finite map, ordered by key. Cloning takes constant time, and changing an entry at most
-/// logarithmic time. Keys are equal if they differ only in the order of bags, also in a
-/// [`Value`](crate::Value) anywhere inside them.
+/// A persistent finite map, ordered by key. Cloning takes constant time, and changing an entry at
+/// most logarithmic time. Keys are equal if they differ only in the order of bags, even in a
+/// [`Value`](crate::Value) nested inside them.
 pub struct Map<K, V> {
     len: usize,
     root: Root<K, V>,
@@ -54,9 +54,9 @@ pub struct Map<K, V> {
 
 enum Root<K, V> {
     Tree(Tree<K, V>),
-    /// Only for integers as keys.
+    /// A tree with an array for the largest keys. It is only used for integer keys.
     Window(Arc<Window<K, V>>),
-    /// Only for locations as keys.
+    /// A small array of entries. It is only used for location keys.
     Roster(Arc<Roster<K, V>>),
 }
 
@@ -69,17 +69,17 @@ impl<K, V> Map<K, V> {
         Self::EMPTY
     }
 
-    /// How many entries it has.
+    /// Returns the number of entries.
     pub const fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether it has no entries.
+    /// Returns whether the map has no entries.
     pub const fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// Its entries in the order of their keys.
+    /// Iterates over the entries in the order of their keys.
     #[inline(always)]
     pub fn iter(&self) -> Iter<'_, K, V> {
         match &self.root {
@@ -89,13 +89,13 @@ impl<K, V> Map<K, V> {
         }
     }
 
-    /// Its keys, in order.
+    /// Iterates over the keys in ascending order.
     #[inline]
     pub fn keys(&self) -> Keys<'_, K, V> {
         Keys(self.iter())
     }
 
-    /// Its values in the order of their keys.
+    /// Iterates over the values in the order of their keys.
     #[inline]
     pub fn values(&self) -> Values<'_, K, V> {
         Values(self.iter())
@@ -103,7 +103,7 @@ impl<K, V> Map<K, V> {
 }
 
 impl<K: Ord + 'static, V> Map<K, V> {
-    /// The value of a key.
+    /// Returns the value for `key`, if any.
     #[inline(always)]
     pub fn get(&self, key: &K) -> Option<&V> {
         match &self.root {
@@ -115,13 +115,13 @@ impl<K: Ord + 'static, V> Map<K, V> {
             }
             Root::Roster(roster) if roster::is_location::<K>() => roster.get(key),
             Root::Tree(Tree(None)) => None,
-            _ if let Some(number) = window::integer(key) => self.get_by_number(number),
+            _ if let Some(number) = window::integer(key) => self.get_integer_from_tree(number),
             Root::Tree(tree) => tree.get(key),
             _ => unreachable!("the root suits the type of the keys"),
         }
     }
 
-    /// Whether a key has a value.
+    /// Returns whether the map has an entry for `key`.
     #[inline(always)]
     pub fn contains_key(&self, key: &K) -> bool {
         match &self.root {
@@ -131,16 +131,18 @@ impl<K: Ord + 'static, V> Map<K, V> {
             {
                 slot.is_some()
             }
-            _ if let Some(number) = window::integer(key) => self.get_by_number(number).is_some(),
+            _ if let Some(number) = window::integer(key) => {
+                self.get_integer_from_tree(number).is_some()
+            }
             _ => self.get(key).is_some(),
         }
     }
 
-    /// The value of an integer key that has no slot. With this function, a caller of
-    /// [`get`](Self::get) stays small, and can keep its key in a register.
+    /// Looks up the integer key `number`, which has no slot in a window. This slow path is separate
+    /// so that a caller of [`get`](Self::get) stays small, and can keep its key in a register.
     #[cold]
     #[inline(never)]
-    fn get_by_number(&self, number: i64) -> Option<&V> {
+    fn get_integer_from_tree(&self, number: i64) -> Option<&V> {
         let key = (&number as &dyn Any).downcast_ref().expect("the keys are integers");
         match &self.root {
             Root::Tree(tree) => tree.get(key),
@@ -151,7 +153,7 @@ impl<K: Ord + 'static, V> Map<K, V> {
 }
 
 impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
-    /// Sets the value of a key and returns the old value. The key replaces an equal one.
+    /// Sets the value for `key`, and returns the old value. `key` replaces an equal stored key.
     #[inline(always)]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let before = match &mut self.root {
@@ -169,7 +171,8 @@ impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
         before
     }
 
-    /// Inserts into a map with locations as keys. It has a roster until that is full.
+    /// Inserts an entry into a map with location keys. Such a map is a small array (a roster) until
+    /// that is full, and then becomes a tree.
     #[inline(never)]
     fn insert_location(&mut self, key: K, value: V) -> Option<V> {
         match &mut self.root {
@@ -193,9 +196,9 @@ impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
         }
     }
 
-    /// Inserts into a large tree with integer keys, or into a shared window, which becomes a tree.
-    /// The greatest keys of an unshared tree move to a window first, if they are close to each
-    /// other.
+    /// Inserts an entry into a large tree with integer keys, or into a shared window, which becomes
+    /// a tree. If the tree is not shared and its largest keys are dense, they move to a window
+    /// first.
     #[inline(never)]
     fn insert_into_large(&mut self, key: K, value: V) -> Option<V> {
         let tree = match &mut self.root {
@@ -230,11 +233,13 @@ impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
         }
     }
 
-    /// Removes the entries that do not satisfy a condition.
+    /// Removes the entries for which `keeps` returns false.
     pub fn retain(&mut self, mut keeps: impl FnMut(&K, &V) -> bool) {
         let gone = self.iter().filter(|(key, value)| !keeps(key, value));
         let gone: Vec<K> = gone.map(|(key, _)| key.clone()).collect();
-        gone.iter().for_each(|key| drop(self.remove(key)));
+        for key in &gone {
+            drop(self.remove(key));
+        }
     }
 }
 
@@ -242,12 +247,12 @@ impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
 pub type Set<T> = Map<T, ()>;
 
 impl<T: Ord + Clone + 'static> Set<T> {
-    /// The set of some elements.
+    /// Creates a set from `elements`.
     pub fn of(elements: impl IntoIterator<Item = T>) -> Self {
         elements.into_iter().map(|element| (element, ())).collect()
     }
 
-    /// Whether it has an element.
+    /// Returns whether the set contains `element`.
     #[inline(always)]
     pub fn contains(&self, element: &T) -> bool {
         self.contains_key(element)
@@ -259,7 +264,7 @@ impl<T: Ord + Clone + 'static> Set<T> {
         self.insert(element, ());
     }
 
-    /// The set with an element added.
+    /// Returns the set with `element` added.
     #[must_use]
     pub fn with(mut self, element: T) -> Self {
         self.add(element);
@@ -274,8 +279,8 @@ impl<K, V> Default for Map<K, V> {
 }
 
 impl<K: Clone, V: Clone> Clone for Map<K, V> {
-    // Most values are not maps. Inlined into their `clone`, this would double the time of each
-    // clone.
+    // This is not inlined, because most values are not maps, and inlining it into their `clone`
+    // would double the time of each clone.
     #[inline(never)]
     fn clone(&self) -> Self {
         let root = match &self.root {
@@ -302,7 +307,7 @@ impl<K: PartialEq, V: PartialEq> PartialEq for Map<K, V> {
 
 impl<K: Eq, V: Eq> Eq for Map<K, V> {}
 
-/// The value of a key. Panics if the map does not have the key.
+/// Indexing returns the value for a key, and panics if the key is absent.
 impl<K: Ord + 'static, V> Index<&K> for Map<K, V> {
     type Output = V;
 
@@ -339,7 +344,9 @@ impl<K: Ord, V: Ord> Ord for Map<K, V> {
 impl<K: Hash, V: Hash> Hash for Map<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         self.len().hash(state);
-        self.iter().for_each(|entry| entry.hash(state));
+        for entry in self {
+            entry.hash(state);
+        }
     }
 }
 
@@ -394,12 +401,13 @@ impl<K: Clone, V: Clone> IntoIterator for Map<K, V> {
     }
 }
 
-/// The value of a key, as a left value.
+/// Returns `Inl` of the value for `key`, or `Inr(())` if the key is absent.
 pub fn find<K: Ord + 'static, V: Clone>(key: &K, map: &Map<K, V>) -> Sum<V, ()> {
     map.get(key).map_or(Sum::Inr(()), |value| Sum::Inl(value.clone()))
 }
 
-/// The key of a map that equals `key`, if it has a bag in another order.
+/// Returns the stored key that is equivalent to `key`, if it differs from `key` in the order of a
+/// bag.
 #[inline(always)]
 fn reordered_key<'m, K: Ord + 'static, V>(map: &'m Map<K, V>, key: &K) -> Option<&'m K> {
     match &map.root {
@@ -408,16 +416,16 @@ fn reordered_key<'m, K: Ord + 'static, V>(map: &'m Map<K, V>, key: &K) -> Option
     }
 }
 
-/// A copy of a key with its bags in the order in which a map has them. An undo log needs it,
-/// because an insertion replaces the key.
+/// Returns a copy of `key` with its bags in the order of the key that `map` stores. An undo log
+/// needs it, because an insertion replaces the stored key.
 #[doc(hidden)]
 #[inline(always)]
 pub fn own_key<K: Ord + Clone + 'static, V>(map: &Map<K, V>, key: &K) -> K {
     reordered_key(map, key).unwrap_or(key).clone()
 }
 
-/// Replaces the key of an entry by an equal one, as an insertion does. Returns the old entry if its
-/// key had a bag in another order.
+/// If the stored key differs from `key` only in the order of a bag, replaces it with `key`, as an
+/// insertion does, and returns the old entry.
 #[doc(hidden)]
 #[inline(always)]
 pub fn replace_key<K: Ord + Clone + 'static, V: Clone>(
@@ -430,19 +438,19 @@ pub fn replace_key<K: Ord + Clone + 'static, V: Clone>(
     Some((old_key, value))
 }
 
-/// The map with the value of a key set.
+/// Returns `map` with `key` set to `value`.
 pub fn put<K: Ord + Clone + 'static, V: Clone>(key: K, value: V, mut map: Map<K, V>) -> Map<K, V> {
     map.insert(key, value);
     map
 }
 
-/// The map without a key.
+/// Returns `map` without the entry for `key`.
 pub fn remove<K: Ord + Clone + 'static, V: Clone>(key: &K, mut map: Map<K, V>) -> Map<K, V> {
     map.remove(key);
     map
 }
 
-/// Restores the old value of a key, or its absence.
+/// Undoes a change: sets `key` back to the value `before`, or removes it if `before` is `None`.
 pub fn restore<K: Ord + Clone + 'static, V: Clone>(
     map: &mut Map<K, V>,
     key: &K,
@@ -454,7 +462,7 @@ pub fn restore<K: Ord + Clone + 'static, V: Clone>(
     };
 }
 
-/// The map of the entries that satisfy a condition.
+/// Returns `map` with only the entries for which `keeps` returns true.
 pub fn retained<K: Ord + Clone + 'static, V: Clone>(
     mut map: Map<K, V>,
     keeps: impl FnMut(&K, &V) -> bool,
@@ -463,7 +471,7 @@ pub fn retained<K: Ord + Clone + 'static, V: Clone>(
     map
 }
 
-/// The keys with their values, ascending.
+/// Returns a copy of all entries of `map`, in ascending order of keys.
 pub fn entries<K: Clone, V: Clone>(map: &Map<K, V>) -> Vec<(K, V)> {
     map.iter().map(|(key, value)| (key.clone(), value.clone())).collect()
 }

@@ -13,17 +13,17 @@ use crate::header::Tok;
 pub struct Fields(Arc<[Value]>);
 
 impl Fields {
-    /// The fields with these names.
+    /// Creates the field list with `names`, in order.
     pub fn new<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> Self {
         Self(names.into_iter().map(|name| Value::Tok(Tok::new(name.as_ref()))).collect())
     }
 
     /// The names, in order.
     pub fn names(&self) -> impl ExactSizeIterator<Item = &str> {
-        self.0.iter().map(name)
+        self.0.iter().map(field_name)
     }
 
-    /// The record with these values.
+    /// Creates a record with these fields and the given `values`.
     ///
     /// # Panics
     /// If there is not one value for each field.
@@ -33,7 +33,7 @@ impl Fields {
         Value::Record(Record(all))
     }
 
-    /// Like [`Self::with`], and faster for few values.
+    /// Creates a record like [`Self::with`], but is faster for a few values.
     ///
     /// # Panics
     /// If there is not one value for each field.
@@ -67,24 +67,24 @@ impl Record {
         values
     }
 
-    /// The values, as a mutable slice.
+    /// Returns the values as a mutable slice, and copies them first if they are shared.
     pub(super) fn values_mut(&mut self) -> &mut [Value] {
         let all = Arc::make_mut(&mut self.0);
         let (_, values) = all.split_last_mut().expect("a record ends in its names");
         values
     }
 
-    /// Its fields.
+    /// Returns the field names of the record.
     pub fn fields(&self) -> Fields {
-        Fields(self.names().clone())
+        Fields(self.name_values().clone())
     }
 
     /// The names of the fields with their values, in order.
     pub fn entries(&self) -> impl Iterator<Item = (&str, &Value)> {
-        self.names().iter().map(name).zip(self.values())
+        self.name_values().iter().map(field_name).zip(self.values())
     }
 
-    /// The value of a field.
+    /// Returns the value of the field called `field`, if there is one.
     pub fn get(&self, field: &str) -> Option<&Value> {
         self.entries().find(|(name, _)| *name == field).map(|(_, value)| value)
     }
@@ -96,23 +96,24 @@ impl Record {
         if fields.len() == self.values().len() { values.collect() } else { None }
     }
 
-    /// Whether it has these fields in this order.
+    /// Returns whether the record has exactly `fields`, in this order.
     pub fn has_fields(&self, fields: &[impl AsRef<str>]) -> bool {
-        self.names().iter().map(name).eq(fields.iter().map(AsRef::as_ref))
+        self.name_values().iter().map(field_name).eq(fields.iter().map(AsRef::as_ref))
     }
 
     /// Whether another record has the same fields in the same order.
     pub fn is_like(&self, other: &Self) -> bool {
-        Arc::ptr_eq(self.names(), other.names()) || self.names() == other.names()
+        Arc::ptr_eq(self.name_values(), other.name_values())
+            || self.name_values() == other.name_values()
     }
 
-    fn names(&self) -> &Arc<[Value]> {
+    fn name_values(&self) -> &Arc<[Value]> {
         let Some(Value::List(names)) = self.0.last() else { panic!("a record ends in its names") };
         names
     }
 }
 
-fn name(field: &Value) -> &str {
+fn field_name(field: &Value) -> &str {
     let Value::Tok(name) = field else { panic!("the name of a field is a token") };
     name.as_str()
 }
@@ -127,9 +128,12 @@ impl Eq for Record {}
 
 impl Ord for Record {
     fn cmp(&self, other: &Self) -> Ordering {
-        let names = || match self.is_like(other) {
-            true => Ordering::Equal,
-            false => self.names().cmp(other.names()),
+        let names = || {
+            if self.is_like(other) {
+                Ordering::Equal
+            } else {
+                self.name_values().cmp(other.name_values())
+            }
         };
         self.values().cmp(other.values()).then_with(names)
     }

@@ -15,20 +15,21 @@ use tracing::{info, warn};
 
 use super::{Connection, FetchResponse, Request, SILENCE_MAX, Shutdown, Whereabouts};
 use crate::applier::{Job, Jobs};
+use crate::base::files::{self, SYNC_BYTES, corruption_error, is_damage};
 use crate::batch::Batch;
-use crate::catalog::{Catalog, incoming_path};
-use crate::chain::Checkpoint;
-use crate::files::{self, SYNC_BYTES, damaged, is_damage};
-use crate::segment::read_record;
-use crate::snapshot::{self, Cursor, Header};
+use crate::storage::catalog::{Catalog, incoming_path};
+use crate::storage::chain::Checkpoint;
+use crate::storage::headroom::Headroom;
+use crate::storage::segment::read_record;
+use crate::storage::snapshot::{self, Cursor, Header};
 
-/// The pause before a peer that has failed is asked again.
+/// The pause before a peer that has failed is tried again.
 const RETRY_AFTER: Duration = Duration::from_millis(250);
 
-/// An archive that takes fetched data. All methods may block.
+/// An archive that receives fetched data. All methods may block.
 pub(crate) trait Sink: Clone + Send + 'static {
-    /// Waits until all data so far are on disk, and returns the catalog.
-    fn sync(&self) -> io::Result<Catalog>;
+    /// Waits until all data received so far are on disk, and returns the catalog.
+    fn sync_archive(&self) -> io::Result<Catalog>;
 
     /// Appends batches with their positions.
     fn append(&self, batches: Vec<(u64, Batch)>) -> io::Result<()>;
@@ -38,8 +39,8 @@ pub(crate) trait Sink: Clone + Send + 'static {
 }
 
 impl Sink for Jobs {
-    fn sync(&self) -> io::Result<Catalog> {
-        Self::sync(self)
+    fn sync_archive(&self) -> io::Result<Catalog> {
+        Self::sync_archive(self)
     }
 
     fn append(&self, batches: Vec<(u64, Batch)>) -> io::Result<()> {
@@ -53,16 +54,17 @@ impl Sink for Jobs {
     }
 }
 
-/// The means of a member to reach the transfer servers of its peers.
+/// What a member needs to connect to the transfer servers of its peers.
 #[derive(Clone)]
 pub(crate) struct Peers {
     pub directory: Directory,
     dialer: Dialer,
     pub shutdown: Shutdown,
-    /// The lock of the thread that receives data. A cancelled one may still write for a moment.
+    /// The lock held by the thread that receives data, because a cancelled thread may still write
+    /// for a moment.
     receiver: Arc<Mutex<()>>,
-    /// The last peer that has answered a fetch. It is asked first, because only its snapshot can be
-    /// resumed, and a wait for a silent one at each fetch would keep the member behind.
+    /// The last peer that has answered a fetch. It is tried first, because only its snapshot can be
+    /// resumed, and because waiting for a silent peer at each fetch would keep the member behind.
     pub source: watch::Sender<Option<Loc>>,
 }
 
@@ -77,7 +79,7 @@ impl Peers {
         }
     }
 
-    /// The client for a peer, if its address is known.
+    /// Returns a client for `peer`, or `None` if its address is unknown.
     pub fn client(&self, peer: Loc) -> Option<Client> {
         Some(self.client_at(peer, self.directory.address(peer)?))
     }
@@ -98,13 +100,14 @@ pub(crate) struct Client {
 }
 
 impl Client {
+    /// Connects to the peer, and runs `work` with the connection on a new thread.
     async fn with_connection<T: Send + 'static>(
         &self,
         work: impl FnOnce(&mut Connection) -> io::Result<T> + Send + 'static,
     ) -> io::Result<T> {
         let opened = timeout(self.patience, self.peers.dialer.open(self.peer, &self.address));
         let stream = opened.await?.map_err(io::Error::other)?;
-        Connection::run(stream, self.peers.shutdown.clone(), self.patience, work).await
+        Connection::run_on_thread(stream, self.peers.shutdown.clone(), self.patience, work).await
     }
 
     /// Gives the peer a cluster ID, and returns the peer's full name.
@@ -115,16 +118,26 @@ impl Client {
         .await
     }
 
-    /// The newest version of commands that the peer knows.
-    pub async fn command_version(&self) -> io::Result<u32> {
+    /// Queries the newest command version that the peer supports.
+    pub async fn request_command_version(&self) -> io::Result<u32> {
         self.with_connection(|connection| {
             connection.send(&Request::CommandVersion).and_then(|()| connection.receive())
         })
         .await
     }
 
-    /// The checkpoint of the peer's chain at a position, or at its end if that comes first.
-    pub async fn checkpoint(
+    /// Returns whether the peer runs at this address.
+    pub async fn is_reachable(&self) -> bool {
+        match self.request_command_version().await {
+            Ok(_) => true,
+            // Version 0.1.0 completes the handshake, and closes the connection at this request.
+            Err(error) => error.kind() == io::ErrorKind::UnexpectedEof,
+        }
+    }
+
+    /// Queries the checkpoint of the peer's chain at `position`, or at the chain's end if that
+    /// comes first. Returns `None` if the position is too old for the peer.
+    pub async fn request_checkpoint(
         &self,
         position: u64,
         sender: Option<Whereabouts>,
@@ -140,16 +153,16 @@ impl Client {
     /// Extends the archive of the member `at` up to the position `wanted`, or as far as the peer's
     /// archive reaches. Returns the position that is on disk. If a connection breaks, the next one
     /// resumes the transfer.
-    async fn fetch(&self, at: Loc, sink: &impl Sink, wanted: u64) -> io::Result<u64> {
+    async fn fetch_up_to(&self, at: Loc, sink: &impl Sink, wanted: u64) -> io::Result<u64> {
         let mut before = None;
         let mut outcome = Ok(());
-        // The time until which errors do not count, because the peer has delivered data.
+        // Errors before this time are retried, because the peer has recently delivered data.
         let mut grace = None;
         loop {
             let receiver = Arc::clone(&self.peers.receiver).lock_owned().await;
             let archive = sink.clone();
             let read_progress = move || {
-                let catalog = archive.sync()?;
+                let catalog = archive.sync_archive()?;
                 let resume = (catalog.position < wanted).then(|| resume_point(&catalog.folder));
                 io::Result::Ok((catalog, resume.transpose()?.flatten()))
             };
@@ -159,8 +172,10 @@ impl Client {
                 _ if position >= wanted => return Ok(position),
                 (None, _) => {}
                 (Some(before), _) if before != (position, resume) => {
-                    // Another peer has another snapshot, so these chunks would be lost.
-                    let has_chunks = resume.is_some_and(|it| it != Cursor::first(it.header));
+                    // Another peer would send a different snapshot and these chunks would be lost,
+                    // so wait longer for this peer.
+                    let has_chunks =
+                        resume.is_some_and(|it| it != Cursor::at_first_chunk(it.header));
                     let patience = if has_chunks { SILENCE_MAX } else { self.patience };
                     grace = Some(Instant::now() + patience);
                 }
@@ -199,11 +214,12 @@ impl Client {
     }
 }
 
-/// Extends the archive of the member `at` up to the position `wanted`, from the first source that
-/// can. Returns that source and the position on disk, or `None` after a pause if all fail.
+/// Extends the archive of the member `at` up to the position `wanted`, from the first of `sources`
+/// that can supply the data. Returns that source and the position on disk, or `None` after a pause
+/// if all fail.
 ///
-/// A source that hangs must not delay the others, so each one may at first be silent only for
-/// `patience`. If that was too short for a slow one, the next round waits twice as long.
+/// A source that hangs must not delay the others, so each source may at first be silent only for
+/// `patience`. If that was too short for a slow source, the next round waits twice as long.
 pub(crate) async fn catch_up(
     at: Loc,
     sources: &[Client],
@@ -217,7 +233,7 @@ pub(crate) async fn catch_up(
         sources.sort_by_key(|it| *it.peers.source.borrow() != Some(it.peer));
         for source in &sources {
             let source = Client { patience, ..source.clone() };
-            match source.fetch(at, sink, wanted).await {
+            match source.fetch_up_to(at, sink, wanted).await {
                 Ok(reached) if reached >= wanted => return Some((source.peer, reached)),
                 Ok(_) => info!("{at}: {} lacks some of the commands that it needs", source.peer),
                 Err(error) => {
@@ -234,7 +250,8 @@ pub(crate) async fn catch_up(
     }
 }
 
-/// The cursor after the last valid chunk of a partly fetched snapshot, if the folder has one.
+/// Returns the cursor after the last valid chunk of a partly fetched snapshot in `folder`, or
+/// `None` if there is nothing to resume.
 fn resume_point(folder: &Path) -> io::Result<Option<Cursor>> {
     let mut reader = match snapshot::Reader::open(&incoming_path(folder)) {
         Err(error) if error.kind() == io::ErrorKind::NotFound || is_damage(&error) => {
@@ -242,8 +259,8 @@ fn resume_point(folder: &Path) -> io::Result<Option<Cursor>> {
         }
         reader => reader?,
     };
-    match reader.check() {
-        // A new file avoids the bad sector.
+    match reader.verify_remaining_chunks() {
+        // Start over with a new file, which avoids the bad sector.
         Err(error) if Cause::of(&error) == Cause::Unreadable => Ok(None),
         Err(error) if is_damage(&error) => Ok(Some(reader.cursor)),
         // The file is complete, but not installed. Resume at its last chunk, which is empty and has
@@ -254,6 +271,7 @@ fn resume_point(folder: &Path) -> io::Result<Option<Cursor>> {
     }
 }
 
+/// Receives the batches after position `after` up to `last`, and appends them to `sink`.
 fn receive_batches(
     connection: &mut Connection,
     sink: &impl Sink,
@@ -268,7 +286,7 @@ fn receive_batches(
         let mut receive = || {
             while next <= last && bytes < SYNC_BYTES {
                 bytes += read_record(connection, next, &mut content)?;
-                batches.push((next, Batch::read(&content)?));
+                batches.push((next, Batch::from_bytes(&content)?));
                 next += 1;
             }
             io::Result::Ok(())
@@ -279,12 +297,13 @@ fn receive_batches(
         sink.append(batches)?;
         received?;
         // Waiting for the applier bounds the memory of queued batches.
-        sink.sync()?;
+        sink.sync_archive()?;
     }
     Ok(())
 }
 
-/// Receives the chunks from `cursor` on into a file, whose valid chunks end at `resume`.
+/// Receives the chunks of a snapshot from `cursor` on, and writes them to the file `path`. `resume`
+/// is the end of the valid chunks that the file already has.
 fn receive_snapshot(
     connection: &mut Connection,
     path: &Path,
@@ -292,18 +311,19 @@ fn receive_snapshot(
     resume: Option<Cursor>,
 ) -> io::Result<()> {
     let mut file = if resume == Some(cursor) {
-        files::resume(path, cursor.offset)?
-    } else if cursor == Cursor::first(cursor.header) {
+        files::truncate_and_reopen(path, cursor.offset)?
+    } else if cursor == Cursor::at_first_chunk(cursor.header) {
         let mut file = files::create_temporary(path)?;
-        file.write_all(&cursor.header.bytes())?;
+        file.write_all(&cursor.header.to_bytes())?;
         file
     } else {
-        return Err(damaged("the peer begins in the middle of a snapshot"));
+        return Err(corruption_error("the peer begins in the middle of a snapshot"));
     };
+    let headroom = Headroom::for_file(path, cursor.offset);
     let mut chunk = Vec::new();
     loop {
-        { cursor }.read(connection, &mut chunk)?;
-        cursor.store(&mut file, &chunk)?;
+        { cursor }.read_chunk(connection, &mut chunk)?;
+        cursor.write_chunk_and_sync(&mut file, &headroom, &chunk)?;
         if chunk.is_empty() {
             let checkpoint = cursor.read_trailer(connection)?;
             cursor.write_trailer(&mut file, checkpoint)?;

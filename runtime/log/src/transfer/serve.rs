@@ -13,29 +13,32 @@ use tracing::info;
 
 use super::{Connection, FetchResponse, Request, SILENCE_MAX, Shutdown, Whereabouts};
 use crate::applier::Jobs;
-use crate::catalog::{Catalog, snapshot_path};
-use crate::chain::Chain;
-use crate::error::{CallError, Failure};
-use crate::files::{damaged, is_damage};
-use crate::identity::Identity;
-use crate::segment;
-use crate::snapshot::{self, Cursor};
-use crate::standing::{DISPUTE_ADVICE, Standing};
-use crate::status::Status;
+use crate::base::error::{CallError, Failure};
+use crate::base::files::{corruption_error, is_damage};
+use crate::protocol::hosts::Hosts;
+use crate::protocol::status::Status;
+use crate::storage::catalog::{Catalog, snapshot_path};
+use crate::storage::chain::Chain;
+use crate::storage::identity::Identity;
+use crate::storage::segment;
+use crate::storage::snapshot::{self, Cursor};
+use crate::storage::standing::{DISPUTE_ADVICE, Standing};
 
-/// How many transfers a member serves at a time. Further ones wait.
+/// How many transfers a member serves at a time. Further transfers wait.
 const TRANSFERS_MAX: usize = 8;
 
 /// The transfer server of a member.
 pub(crate) struct Server {
     pub folder: PathBuf,
     pub identity: Mutex<Identity>,
-    /// The lock for a change of the identity, which is held while its file is written.
+    /// The lock that serialises changes of the identity. It is held while the identity file is
+    /// written.
     pub renewal: Mutex<()>,
     pub directory: Directory,
+    pub hosts: Arc<Hosts>,
     pub jobs: Jobs,
     pub chain: Chain,
-    /// The newest version of commands that the member knows.
+    /// The newest command version that the member supports.
     pub command_version: u32,
     pub status: watch::Receiver<Status>,
     pub standing: watch::Receiver<Standing>,
@@ -45,7 +48,7 @@ pub(crate) struct Server {
 
 impl Server {
     /// Serves connections until the node has stopped.
-    pub async fn run(self: Arc<Self>, mut incoming: Incoming, shutdown: Shutdown) {
+    pub async fn serve_connections(self: Arc<Self>, mut incoming: Incoming, shutdown: Shutdown) {
         let mut transfers = JoinSet::new();
         loop {
             tokio::select! {
@@ -53,8 +56,11 @@ impl Server {
                 next = incoming.recv(), if transfers.len() < TRANSFERS_MAX => {
                     let Some((peer, stream)) = next else { return };
                     let server = Arc::clone(&self);
-                    let answer = move |connection: &mut Connection| server.answer(peer, connection);
-                    let served = Connection::run(stream, shutdown.clone(), SILENCE_MAX, answer);
+                    let answer = move |connection: &mut Connection| {
+                        server.answer_request(peer, connection)
+                    };
+                    let served =
+                        Connection::run_on_thread(stream, shutdown.clone(), SILENCE_MAX, answer);
                     transfers.spawn(async move {
                         if let Err(error) = served.await {
                             info!("a transfer to {peer} has ended early: {error}");
@@ -83,7 +89,8 @@ impl Server {
         Ok(())
     }
 
-    /// Waits until the peers have had the time to compare their chains, and fails in a dispute.
+    /// Waits until the peers have had time to compare their hash chains. Fails if the member's
+    /// commands are disputed.
     pub async fn await_audit(&self) -> io::Result<()> {
         match self.standing.clone().wait_for(|it| *it != Standing::Unchecked).await {
             Ok(standing) if standing.allows_copies() => Ok(()),
@@ -95,15 +102,17 @@ impl Server {
         }
     }
 
-    fn answer(&self, peer: Loc, connection: &mut Connection) -> io::Result<()> {
+    /// Reads one request of `peer` from `connection`, and sends the response.
+    fn answer_request(&self, peer: Loc, connection: &mut Connection) -> io::Result<()> {
         match connection.receive()? {
             Request::AssignCluster { cluster } => connection.send(&self.assign_cluster(cluster)?),
             Request::Fetch { after, resume } => {
-                // A peer with a copy of wrong batches would help to outvote the right ones.
+                // Send nothing during a dispute: a peer that copied wrong batches would help to
+                // outvote the correct members.
                 if let Err(reason) = host::block_on(self.await_audit()) {
                     return connection.send(&FetchResponse::Refused(reason.to_string()));
                 }
-                let catalog = self.jobs.sync()?;
+                let catalog = self.jobs.sync_archive()?;
                 let start = catalog.segments.iter().rposition(|first| *first - 1 <= after);
                 let sent = match start {
                     _ if after >= catalog.position => {
@@ -121,21 +130,25 @@ impl Server {
             }
             Request::CommandVersion => connection.send(&self.command_version),
             Request::Checkpoint { position, sender } => {
-                sender.map_or(Ok(()), |sender| self.follow_move(peer, &sender))?;
-                connection.send(&self.chain.at(position.min(self.chain.last().position)))
+                if let Some(whereabouts) = sender {
+                    self.update_peer_address(peer, &whereabouts);
+                }
+                connection.send(
+                    &self.chain.checkpoint_at(position.min(self.chain.last_checkpoint().position)),
+                )
             }
         }
     }
 
-    /// Takes the address of a peer, if a roster that this member has not committed has changed it.
-    fn follow_move(&self, peer: Loc, whereabouts: &Whereabouts) -> io::Result<()> {
+    /// Updates the address of `peer` in the directory, if `whereabouts` has a different address
+    /// from a membership that this member has not committed yet.
+    fn update_peer_address(&self, peer: Loc, whereabouts: &Whereabouts) {
         let status = self.status.borrow().clone();
         let known = status.member(peer.name()).map(|member| &member.roster_address);
         if whereabouts.commit > status.commit && known.is_some_and(|it| *it != whereabouts.address)
         {
-            self.directory.add(peer.name(), &whereabouts.address).map_err(io::Error::other)?;
+            self.hosts.move_peer(peer, &whereabouts.address);
         }
-        Ok(())
     }
 
     /// Accepts a cluster ID if the member is waiting to join, and returns the member's name. Fails
@@ -154,8 +167,8 @@ impl Server {
     }
 }
 
-/// Sends the batches after the position `after`. `start` is the index of the segment with the first
-/// of them.
+/// Sends the batches after the position `after`. `start` is the index of the segment that contains
+/// the first such batch.
 fn send_batches(
     connection: &mut Connection,
     catalog: &Catalog,
@@ -175,7 +188,8 @@ fn send_batches(
     out.flush()
 }
 
-/// Sends the snapshot, or its rest if the peer has its beginning.
+/// Sends the snapshot, or only the part from `resume` on if the peer already has the beginning of
+/// the same snapshot.
 fn send_snapshot(
     connection: &mut Connection,
     catalog: &Catalog,
@@ -183,11 +197,11 @@ fn send_snapshot(
 ) -> io::Result<()> {
     let reader = snapshot::Reader::open(&snapshot_path(&catalog.folder))?;
     if reader.cursor.header.position < catalog.snapshot_position() {
-        return Err(damaged("the snapshot is outdated"));
+        return Err(corruption_error("the snapshot is outdated"));
     }
     let cursor = resume.filter(|it| it.header == reader.cursor.header).unwrap_or(reader.cursor);
     connection.send(&FetchResponse::Snapshot(cursor))?;
     let mut out = BufWriter::new(connection);
-    reader.copy(cursor, &mut out)?;
+    reader.copy_chunks(cursor, &mut out)?;
     out.flush()
 }

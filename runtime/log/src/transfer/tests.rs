@@ -4,7 +4,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::{FetchResponse, Request};
-use crate::snapshot::{Cursor, Header};
+use crate::storage::snapshot::{Cursor, Header};
 
 /// The structure of a message as it is sent, with the names of its fields and variants.
 fn sent(message: &impl Serialize) -> Value {
@@ -13,7 +13,8 @@ fn sent(message: &impl Serialize) -> Value {
 
 #[test]
 fn fields_and_variants_have_their_released_names() {
-    let cursor = Cursor::first(Header { position: 1, index: 2, nonce: 3, has_ledger: false });
+    let cursor =
+        Cursor::at_first_chunk(Header { position: 1, index: 2, nonce: 3, has_ledger: false });
     let named = json!({"head": {"position": 1, "index": 2, "nonce": 3}, "offset": 36});
     assert_eq!(sent(&Request::AssignCluster { cluster: 4 }), json!({"Enlist": {"cluster": 4}}));
     assert_eq!(

@@ -23,7 +23,9 @@ fn roll_back(folder: &Path, old: &[(PathBuf, Vec<u8>)]) {
             fs::remove_file(path).unwrap();
         }
     }
-    old.iter().for_each(|(path, bytes)| fs::write(path, bytes).unwrap());
+    for (path, bytes) in old {
+        fs::write(path, bytes).unwrap();
+    }
 }
 
 #[tokio::test]

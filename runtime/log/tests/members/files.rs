@@ -28,7 +28,9 @@ pub fn write_folder(folder: &Path, files: &Files) {
     fs::create_dir_all(folder.join("node/s1")).unwrap();
     // Otherwise each start would write 16 MiB.
     fs::write(folder.join("node/s1/reserve"), []).unwrap();
-    files.iter().for_each(|(path, bytes)| fs::write(folder.join(path), bytes).unwrap());
+    for (path, bytes) in files {
+        fs::write(folder.join(path), bytes).unwrap();
+    }
 }
 
 /// The ways to damage a file, each with its name and the new content. `None` removes the file.

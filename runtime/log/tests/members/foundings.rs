@@ -75,3 +75,25 @@ async fn an_attempt_to_add_the_founder_of_another_cluster_does_not_stop_it() {
     assert_eq!(second.propose(2).await, Ok(2));
     second.stop().await.unwrap();
 }
+
+#[tokio::test]
+async fn one_returning_member_does_not_stop_a_cluster_that_was_restored_on_one_server() {
+    let mut cluster = Cluster::new(3);
+    let old = cluster.trio().await;
+    old[0].propose(1).await.unwrap();
+    let backup = cluster.folder.path().join("backup");
+    old[0].backup(&backup).await.unwrap();
+    for member in old {
+        member.stop().await.unwrap();
+    }
+    fs::remove_dir_all(cluster.folder.path().join("s1")).unwrap();
+    let stray = cluster.list("s2").await;
+    cluster.config.places.truncate(1);
+    let restored =
+        cluster.start("s1", Start::Restore(backup), List::<u32>::default()).await.unwrap();
+
+    // The stray dials at least once a second. On a slow machine, this only checks less.
+    assert!(timeout(Duration::from_secs(3), restored.stopped()).await.is_err());
+    assert_eq!(restored.propose(2).await, Ok(2));
+    stray.stop().await.unwrap();
+}

@@ -68,8 +68,12 @@ async fn a_member_that_starts_with_a_damaged_archive_fetches_that_of_a_peer() {
         archive(&folder).into_iter().map(|it| (fs::read(&it).unwrap(), it)).collect();
     for (bytes, path) in &intact {
         for (damage, content) in damages(path, bytes, &[]) {
-            archive(&folder).iter().for_each(|path| fs::remove_file(path).unwrap());
-            intact.iter().for_each(|(bytes, path)| fs::write(path, bytes).unwrap());
+            for path in &archive(&folder) {
+                fs::remove_file(path).unwrap();
+            }
+            for (bytes, path) in &intact {
+                fs::write(path, bytes).unwrap();
+            }
             content.map_or_else(|| fs::remove_file(path), |it| fs::write(path, it)).unwrap();
             let machine = List::<u32>::default();
             let restored = List(Arc::clone(&machine.0));

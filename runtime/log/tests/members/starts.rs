@@ -200,7 +200,7 @@ async fn a_member_of_an_earlier_cluster_with_the_same_names_is_refused() {
     stop(founders).await;
 
     cluster.settings.call_timeout = long_timeout;
-    for log in [cluster.list("s1").await, cluster.list("s2").await].iter() {
+    for log in &[cluster.list("s1").await, cluster.list("s2").await] {
         assert_eq!(log.read(List::all).await.unwrap(), [(1, 2)]);
     }
 }
@@ -236,7 +236,7 @@ async fn a_founder_of_an_earlier_cluster_does_not_exclude_those_of_the_next() {
         &cluster.settings,
     );
     let _old_member = old_member.await.unwrap();
-    for log in [cluster.list("s1").await, cluster.list("s2").await].iter() {
+    for log in &[cluster.list("s1").await, cluster.list("s2").await] {
         assert_eq!(log.read(List::all).await.unwrap(), [(1, 2)]);
     }
 }

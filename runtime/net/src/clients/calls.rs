@@ -1,7 +1,7 @@
-//! Calls: requests with their replies, for a server that has many open at once.
+//! Request-reply calls, for a server that has many requests outstanding at once.
 //!
-//! A request carries a number, and its reply carries the same. [`Calls`] never repeats a request by
-//! itself: its [errors](CallError) say whether the caller may.
+//! A request carries a call number, and its reply carries the same number. [`Calls`] never retries
+//! a request by itself: its [errors](CallError) say whether the caller may retry.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicI64, Ordering};
@@ -16,29 +16,31 @@ use tokio::time::{Instant, timeout_at};
 use tracing::debug;
 
 use crate::clients::embedded::{EmbeddedClient, Receiver, Sender};
-use crate::transport::handshake::MessageId;
-use crate::transport::queue::Loss;
+use crate::handshake::MessageId;
+use crate::queue::Loss;
 use crate::versions::translator::Translator;
 
-/// The limits of the open calls of one client.
+/// The limits on the outstanding calls of one client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Their greatest number.
+    /// The maximum number of outstanding calls.
     pub calls: u16,
-    /// The greatest length of all their requests, in bytes. A single request may be longer.
+    /// The maximum total length of the outstanding requests, in bytes. A single request may be
+    /// longer.
     pub bytes: u32,
-    /// The time after which a call ends without its reply.
+    /// The time after which a call stops waiting for its reply.
     pub time: Duration,
 }
 
 impl Default for Limits {
-    /// 1,024 calls, 64 MiB and five seconds.
+    /// Returns limits of 1,024 calls, 64 MiB and five seconds.
     fn default() -> Self {
         Self { calls: 1024, bytes: 64 << 20, time: Duration::from_secs(5) }
     }
 }
 
-/// Why a call has no reply. Only after [`Unknown`](Self::Unknown) may it have an effect.
+/// The reason why a call got no reply. The request can have taken effect only if the error is
+/// [`Unknown`](Self::Unknown).
 #[derive(Debug, thiserror::Error)]
 pub enum CallError {
     /// Too many calls are open.
@@ -53,7 +55,8 @@ pub enum CallError {
     Unknown,
 }
 
-/// A client on which any task can make calls. Clones share it, and it ends with the last one.
+/// A client on which any task can make calls. Clones share the client, which shuts down when the
+/// last clone is dropped.
 pub struct Calls<S: Schema>(Arc<Shared<S>>);
 
 struct Shared<S: Schema> {
@@ -62,17 +65,18 @@ struct Shared<S: Schema> {
     /// The number of the next call.
     next: AtomicI64,
     limits: Limits,
-    /// One permit for each further call, and for each further byte.
+    /// Has one permit for each call that may still start. `free_bytes` does the same for bytes.
     free_calls: Semaphore,
     free_bytes: Semaphore,
-    /// The task that gives replies to their callers.
+    /// The task that passes replies to their callers.
     _replying: JoinSet<()>,
 }
 
-/// The callers that wait for a reply, by the numbers of their calls.
+/// The callers that wait for a reply, by call number.
 type Waiters<M> = Arc<Mutex<BTreeMap<i64, oneshot::Sender<M>>>>;
 
-/// A caller that waits. It leaves no entry behind if its future is dropped.
+/// A guard that removes a caller from `waiters` when dropped, so that a cancelled call leaves no
+/// entry behind.
 struct Waiting<'w, M> {
     waiters: &'w Waiters<M>,
     number: i64,
@@ -84,6 +88,7 @@ impl<M> Drop for Waiting<'_, M> {
     }
 }
 
+/// Locks `mutex`, even if it is poisoned.
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     // No code under the locks leaves an inconsistent state.
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
@@ -106,11 +111,12 @@ impl<S: Schema> EmbeddedClient<S> {
         let (sender, receiver) = self.split();
         let waiters = Waiters::default();
         let mut replying = JoinSet::new();
-        replying.spawn(reply(receiver, Arc::clone(&waiters), number_of));
+        replying.spawn(dispatch_replies(receiver, Arc::clone(&waiters), number_of));
         Calls(Arc::new(Shared {
             sender: Mutex::new(sender),
             waiters,
-            // Replies to an earlier run of the client must not match. Half the numbers are left.
+            // A random start keeps replies to an earlier run of the client from matching. At least
+            // half of the positive numbers remain for calls.
             next: AtomicI64::new((MessageId::begin().run >> 2).cast_signed()),
             limits,
             free_calls: Semaphore::new(limits.calls.into()),
@@ -120,8 +126,8 @@ impl<S: Schema> EmbeddedClient<S> {
     }
 }
 
-/// Gives each reply to its caller.
-async fn reply<M>(
+/// Passes each incoming reply to the caller that waits for it, and drops all other messages.
+async fn dispatch_replies<M>(
     mut receiver: Receiver<M>,
     waiters: Waiters<M>,
     number_of: impl Fn(&M) -> Option<i64>,
@@ -135,14 +141,14 @@ async fn reply<M>(
 }
 
 impl<S: Schema> Calls<S> {
-    /// The location of the client, to which replies have to go.
+    /// Returns the location of the client, to which nodes must send their replies.
     pub fn location(&self) -> Loc {
         lock(&self.0.sender).at
     }
 
-    /// Sends a request to a node, and returns the first message of any node that answers it.
-    /// `request` gets the number of the call. Dropping the future ends the call, whose outcome is
-    /// then unknown.
+    /// Sends a request to the node `to`, and returns the first reply from any node. `request`
+    /// builds the request from the call number. Dropping the future cancels the call, whose outcome
+    /// is then unknown.
     ///
     /// # Errors
     /// If a limit is reached, the node is not connected or cannot express the request, or no reply
@@ -153,25 +159,26 @@ impl<S: Schema> Calls<S> {
         request: impl FnOnce(i64) -> S::Msg,
     ) -> Result<S::Msg, CallError> {
         let Shared { sender, waiters, next, limits, free_calls, free_bytes, .. } = &*self.0;
-        let deadline = crate::node::actions::after(Instant::now(), millis(limits.time));
+        let deadline =
+            crate::node::actions::instant_after(Instant::now(), saturating_millis(limits.time));
         let _call = free_calls.try_acquire().map_err(|_| CallError::Busy)?;
         let number = next.fetch_add(1, Ordering::Relaxed);
         let request = request(number);
-        let frame = lock(sender).encode(&request).map_err(CallError::NotSent)?.to_vec();
+        let frame = lock(sender).encode_frame(&request).map_err(CallError::NotSent)?.to_vec();
         drop(request);
         let bytes = u32::try_from(frame.len()).unwrap_or(u32::MAX).min(limits.bytes);
         let _bytes = free_bytes.try_acquire_many(bytes).map_err(|_| CallError::Busy)?;
 
-        let status = lock(sender).status(to).map_err(CallError::NotSent)?;
-        let peer = timeout_at(deadline, status.peer()).await.ok().flatten();
+        let status = lock(sender).link_status(to).map_err(CallError::NotSent)?;
+        let peer = timeout_at(deadline, status.wait_for_peer_table()).await.ok().flatten();
         let peer = peer.ok_or(CallError::NotSent(Loss::Absent))?;
         let own = Arc::clone(&lock(sender).table);
-        expressible(&frame, &own, &peer, to).map_err(CallError::NotSent)?;
+        check_translatable(&frame, &own, &peer, to).map_err(CallError::NotSent)?;
 
         let (waiter, reply) = oneshot::channel();
         lock(waiters).insert(number, waiter);
         let _waiting = Waiting { waiters, number };
-        lock(sender).push(to, &frame).map_err(|loss| match loss {
+        lock(sender).push_frame(to, &frame).map_err(|loss| match loss {
             Loss::QueueFull => CallError::Busy,
             loss => CallError::NotSent(loss),
         })?;
@@ -188,12 +195,14 @@ impl<S: Schema> Calls<S> {
     }
 }
 
-fn millis(time: Duration) -> u64 {
+/// Converts `time` to milliseconds, saturating at `u64::MAX`.
+fn saturating_millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// Checks that a node with the table `peer` can get the message in a frame.
-fn expressible(frame: &[u8], own: &Arc<Table>, peer: &Table, to: Loc) -> Result<(), Loss> {
+/// Checks that the message in `frame` can be translated for the node `to`, whose version has the
+/// message table `peer`.
+fn check_translatable(frame: &[u8], own: &Arc<Table>, peer: &Table, to: Loc) -> Result<(), Loss> {
     let mut lost = None;
     if let Some(translator) = Translator::new(own, peer, &own.codecs, to, None) {
         translator.translate(frame, false, &mut |loss| lost = Some(loss));

@@ -1,8 +1,8 @@
 //! Clients: programs that act as external locations.
 //!
 //! A client listens at its own address for the outputs of nodes; a guest connects to the nodes
-//! instead. It sends each message over a separate connection and then ends it, so that the node's
-//! last byte confirms the message.
+//! instead. A client sends each message over a separate connection and then closes its side, and
+//! the node confirms the message with a final byte.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -15,23 +15,21 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-use crate::clients::inputs::{InputError, InputRule};
-use crate::cluster::stop::{Stopper, Stopping};
 use crate::config::{Config, ConfigError};
+use crate::connection::{Connection, LocalDialer};
 use crate::directory::{Address, Directory};
-use crate::node::inbox::{Delivery, Inbox, inbox};
+use crate::frame::{self, FrameError};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Negotiated, RestartGuard, TAKEN};
+use crate::inbox::{Delivery, Inbox, inbox};
+use crate::inputs::{InputError, InputRule};
 use crate::report::counters::Counters;
 use crate::report::observe::{DialError, Loss, Reporter, Silent};
 use crate::signing::{LazySigner, PublicKeys, SignatureError, Verifier};
-use crate::transport::connection::{Connection, LocalDialer};
-use crate::transport::frame::{self, FrameError};
-use crate::transport::handshake::{
-    self, AcceptPolicy, Hello, MessageId, Negotiated, RestartGuard, TAKEN,
-};
+use crate::socket::Acceptor;
+use crate::stop::{Stopper, Stopping};
 use crate::transport::link::{BACK_OFF, LinkContext, Route, dial};
 use crate::transport::listener::{ConnectionSource, Listener};
 use crate::transport::security::Security;
-use crate::transport::socket::Acceptor;
 use crate::versions::translator::Translator;
 use crate::versions::{Purpose, VersionInfo, Versions};
 
@@ -41,7 +39,7 @@ pub enum ClientError {
     /// A location is not in the configuration.
     #[error("{0}")]
     Config(#[from] ConfigError),
-    /// Only its node may act as an internal location.
+    /// The location is internal, and only its own node may act as an internal location.
     #[error("`{0}` is not external: only an external location can be a client")]
     Internal(Loc),
     /// A client cannot belong to a node of another program.
@@ -60,7 +58,7 @@ pub enum ClientError {
         /// The operating system's error.
         source: std::io::Error,
     },
-    /// The destination cannot be reached, or refuses the client.
+    /// The destination cannot be reached, or rejects the client.
     #[error("cannot reach `{to}` at {address}: {source}")]
     Unreached {
         /// The destination.
@@ -70,7 +68,7 @@ pub enum ClientError {
         /// The last error.
         source: DialError,
     },
-    /// The message is longer than the greatest frame.
+    /// The message exceeds the maximum frame length.
     #[error("{0}")]
     TooLong(FrameError),
     /// An external location must not send the message.
@@ -79,7 +77,7 @@ pub enum ClientError {
     /// A signed value in the message has no valid signature.
     #[error("the message cannot be sent: {0}")]
     Signature(#[from] SignatureError),
-    /// The destination runs a version that cannot get the message.
+    /// The destination runs a version that cannot receive the message.
     #[error("the message is not sent to `{to}`: {source}")]
     NotSent {
         /// The destination.
@@ -98,7 +96,8 @@ pub enum ClientError {
 }
 
 impl ClientError {
-    /// The exit status for this error: 1 if the input is wrong, 2 for usage, system and network.
+    /// Returns the exit status for this error: 1 for invalid input, and 2 for usage, system and
+    /// network errors.
     pub fn exit_code(&self) -> u8 {
         match self {
             Self::Config(
@@ -142,12 +141,12 @@ pub(crate) struct ConnectOptions<'e> {
     pub time_limit: Duration,
 }
 
-/// An external location that sends and receives.
+/// An external location that sends messages to nodes and receives their outputs.
 pub struct Client<S: Schema> {
     at: Loc,
     pub(crate) config: Config,
     versions: Arc<Versions>,
-    /// Its private key.
+    /// The client's private key.
     signer: LazySigner,
     /// The public keys of all signers.
     verifier: Arc<Verifier>,
@@ -178,12 +177,12 @@ impl<S: Schema> Client<S> {
             observer: Arc::new(Silent),
             recorder: None,
         };
-        let keys = PublicKeys::of(config, &*schema)?;
+        let keys = PublicKeys::from_config(config, &*schema)?;
         let security = client_security(config, at)?;
         // Never used: the task ends when the client is dropped.
-        let stopping = stopper.stopping();
+        let stopping = stopper.stop_signal();
         let Listening { listener, inbox, mut first_attempts } =
-            listen(config, &schema, &keys, &security, reporter, stopping).await?;
+            create_client_listener(config, &schema, &keys, &security, reporter, stopping).await?;
         let input_rule = Arc::clone(&listener.input_rule);
         let verifier = Arc::clone(&listener.verifier);
         let versions = Arc::clone(&listener.versions);
@@ -194,7 +193,7 @@ impl<S: Schema> Client<S> {
             at,
             config: config.clone(),
             versions,
-            signer: LazySigner::of(config, at, schema.fingerprint()),
+            signer: LazySigner::new(config, at, schema.fingerprint()),
             verifier,
             security,
             input_rule,
@@ -206,7 +205,7 @@ impl<S: Schema> Client<S> {
         })
     }
 
-    /// Its counters.
+    /// Returns the client's counters.
     pub fn counters(&self) -> &Counters {
         &self.counters
     }
@@ -244,9 +243,9 @@ impl<S: Schema> Client<S> {
         self.deliver(options, msg, true).await
     }
 
-    /// Checks that the client may send `msg`, and adds signatures to the signed values in it whose
-    /// signer is this client. If `is_signed`, also checks that the client has its private key.
-    pub(crate) fn prepare(&self, msg: &S::Msg, is_signed: bool) -> Result<(), ClientError> {
+    /// Checks that the client may send `msg`, and signs the signed values in `msg` whose signer is
+    /// this client. If `is_signed`, also checks that the client has its private key.
+    pub(crate) fn check_and_sign(&self, msg: &S::Msg, is_signed: bool) -> Result<(), ClientError> {
         self.input_rule.enforce(&*self.schema, msg)?;
         is_signed.then(|| self.signer.get()).transpose()?;
         self.verifier
@@ -261,7 +260,7 @@ impl<S: Schema> Client<S> {
         is_signed: bool,
     ) -> Result<(), ClientError> {
         let to = options.to;
-        self.prepare(msg, is_signed)?;
+        self.check_and_sign(msg, is_signed)?;
         let signer = is_signed.then(|| self.signer.get()).transpose()?;
         let encode = |out: &mut Vec<u8>| self.schema.encode(msg, out);
         let framed = || match signer {
@@ -289,8 +288,8 @@ impl<S: Schema> Client<S> {
         send_confirmed(options, stream, &frame).await
     }
 
-    /// Connects to a node without a message, and returns the node's version.
-    pub(crate) async fn ask(
+    /// Connects to a node without sending a message, and returns the node's version.
+    pub(crate) async fn query_version(
         &self,
         options: ConnectOptions<'_>,
     ) -> Result<VersionInfo, ClientError> {
@@ -298,16 +297,18 @@ impl<S: Schema> Client<S> {
         send_confirmed(options, stream, &[]).await.map(|()| negotiated.version_info)
     }
 
+    /// Connects to the node `options.to` and performs the handshake, retrying until the time limit.
     async fn connect(
         &self,
         options: ConnectOptions<'_>,
     ) -> Result<(Connection, Negotiated), ClientError> {
         let keys = Arc::clone(&self.verifier.keys);
-        connect(&self.config, self.at, &self.security, keys, &*self.schema, options).await
+        connect_with_retry(&self.config, self.at, &self.security, keys, &*self.schema, options)
+            .await
     }
 
-    /// The next message for the client, with its sender, header and body; `None` if none arrives
-    /// within `time_limit`. Messages that arrive in between are queued, up to twice
+    /// Waits for the next message and returns its sender, header and body, or `None` if none
+    /// arrives within `time_limit`. Messages that arrive between calls are queued, up to twice
     /// [`INBOX_MAX`](crate::INBOX_MAX).
     pub async fn receive(&mut self, time_limit: Duration) -> Option<(Loc, Header, Value)> {
         let Delivery { from, msg, .. } = timeout(time_limit, self.inbox.next()).await.ok()??;
@@ -318,8 +319,9 @@ impl<S: Schema> Client<S> {
     }
 }
 
-/// Asks the node `to` for its messages, as the external location `at`, and tries to reach it for
-/// `time_limit`. A node of an older evc only confirms those of `schema`.
+/// Queries the node `to` for its message types, acting as the external location `at`, and tries to
+/// reach it for `time_limit`. A node of an older evc only confirms that it has the message types of
+/// `schema`.
 ///
 /// # Errors
 /// If `to` is not in the configuration, is not reached in time, or refuses the client.
@@ -330,17 +332,19 @@ pub async fn messages_of(
     schema: &impl Schema,
     time_limit: Duration,
 ) -> Result<Arc<Table>, ClientError> {
-    let keys = PublicKeys::of(config, schema)?;
-    let security = Security::of(config, at)?;
-    let versions = Arc::new(Versions::of_probe(Table::of(schema)));
+    let keys = PublicKeys::from_config(config, schema)?;
+    let security = Security::from_config(config, at)?;
+    let versions = Arc::new(Versions::for_probe(Table::of(schema)));
     let options =
         ConnectOptions { to, versions: &versions, purpose: Purpose::Messages, time_limit };
-    let (stream, negotiated) = connect(config, at, &security, keys, schema, options).await?;
+    let (stream, negotiated) =
+        connect_with_retry(config, at, &security, keys, schema, options).await?;
     send_confirmed(options, stream, &[]).await.map(|()| negotiated.table)
 }
 
-/// Connects from the location `at` to a node, and tries again while the node is absent.
-async fn connect(
+/// Connects from the location `at` to a node. Retries transient errors with exponential back-off
+/// until the time limit.
+async fn connect_with_retry(
     config: &Config,
     at: Loc,
     security: &Security,
@@ -377,15 +381,16 @@ async fn connect(
     }
 }
 
-/// The security of a client, after a check that its location is external or a guest.
+/// Checks that `at` is an external location or a guest, and returns its connection security
+/// settings.
 pub(crate) fn client_security(config: &Config, at: Loc) -> Result<Security, ClientError> {
     if config.guest_pattern(at).is_none() && !config.named(at.name())?.external {
         return Err(ClientError::Internal(at));
     }
-    Ok(Security::of(config, at)?)
+    Ok(Security::from_config(config, at)?)
 }
 
-/// The listener of a client, which does not run yet.
+/// A client's listener that has been created but does not run yet, with its inbox.
 pub(crate) struct Listening<S: Schema> {
     pub listener: Listener<S>,
     pub inbox: Inbox<S::Msg>,
@@ -393,8 +398,9 @@ pub(crate) struct Listening<S: Schema> {
     pub first_attempts: mpsc::Receiver<Infallible>,
 }
 
-/// Creates the listener of the external location of `watch`, and binds its address if it has one.
-pub(crate) async fn listen<S: Schema>(
+/// Creates the listener for the external location `reporter.at`, and binds its address unless it is
+/// a guest.
+pub(crate) async fn create_client_listener<S: Schema>(
     config: &Config,
     schema: &Arc<S>,
     keys: &Arc<PublicKeys>,
@@ -403,7 +409,7 @@ pub(crate) async fn listen<S: Schema>(
     stopping: Stopping,
 ) -> Result<Listening<S>, ClientError> {
     let at = reporter.at;
-    let input_rule = Arc::new(InputRule::of(config, &**schema)?);
+    let input_rule = Arc::new(InputRule::from_config(config, &**schema)?);
     let (first_attempt, first_attempts) = mpsc::channel(1);
     let connection_source = match config.guest_pattern(at) {
         Some(_) => ConnectionSource::Subscriptions(first_attempt),
@@ -432,9 +438,9 @@ pub(crate) async fn listen<S: Schema>(
             known,
             restart_guard: RestartGuard::default(),
         },
-        directory: Directory::of(config),
+        directory: Directory::from_config(config),
         bulk: None,
-        versions: Arc::new(Versions::of_client(Table::of(&**schema), None)),
+        versions: Arc::new(Versions::for_client(Table::of(&**schema), None)),
         security: security.clone(),
         verifier,
         schema: Arc::clone(schema),
@@ -447,7 +453,7 @@ pub(crate) async fn listen<S: Schema>(
     Ok(Listening { listener, inbox, first_attempts })
 }
 
-/// Whether another attempt may succeed.
+/// Returns whether another connection attempt may succeed after `error`.
 fn is_transient(error: &DialError) -> bool {
     match error {
         DialError::Connect(_) | DialError::Cut(_) => true,
@@ -455,18 +461,20 @@ fn is_transient(error: &DialError) -> bool {
     }
 }
 
-/// Sends frames, ends the connection, and waits until the node has accepted them.
+/// Sends `frames`, closes the connection, and waits up to the time limit for the node to confirm
+/// them.
 async fn send_confirmed(
     options: ConnectOptions<'_>,
     stream: Connection,
     frames: &[u8],
 ) -> Result<(), ClientError> {
-    let sent = timeout(options.time_limit, send_last(stream, frames)).await;
+    let sent = timeout(options.time_limit, write_and_await_ack(stream, frames)).await;
     sent.unwrap_or_else(|_| Err(std::io::ErrorKind::TimedOut.into()))
         .map_err(|source| ClientError::NotTaken { to: options.to, source })
 }
 
-async fn send_last(mut stream: Connection, frame: &[u8]) -> std::io::Result<()> {
+/// Writes `frame`, closes the writing side of `stream`, and reads the node's confirmation byte.
+async fn write_and_await_ack(mut stream: Connection, frame: &[u8]) -> std::io::Result<()> {
     stream.write_all(frame).await?;
     stream.shutdown().await?;
     match stream.read_u8().await {

@@ -12,29 +12,30 @@ use evc_runtime::{Loc, Schema};
 use tokio::sync::{mpsc, watch};
 
 use crate::clients::embedded::Sender;
+use crate::handshake::MessageId;
+use crate::inbox::{Delivery, Inbox, LocalSender};
 use crate::journal::Request;
-use crate::node::inbox::{Delivery, Inbox, LocalSender};
 use crate::report::observe::Loss;
-use crate::transport::handshake::MessageId;
 
 /// A client that belongs to a node; created by
 /// [`Cluster::companion`](crate::Cluster::companion) or
 /// [`Cluster::application`](crate::Cluster::application).
 pub struct Companion<S: Schema> {
     pub(crate) outbound: Outbound<S>,
-    /// Whether its node has to wait.
+    /// Set to `true` to pause the companion's node.
     pub(crate) pause: watch::Sender<bool>,
     pub(crate) inbox: Inbox<S::Msg>,
-    /// The last state that it has saved before the restart.
+    /// The last state that the companion saved before the restart.
     pub(crate) state: Option<Vec<u8>>,
-    /// The messages after that state, which the client receives again.
+    /// The messages that followed the saved state, which are replayed to the companion.
     pub(crate) forgotten: VecDeque<S::Msg>,
     /// Whether the node has run before with its data folder.
     pub(crate) has_run: bool,
-    /// How many messages it has received from the node, in all runs.
+    /// The number of messages that the companion has received from the node, over all runs.
     pub(crate) received: u64,
     pub(crate) requests: mpsc::UnboundedReceiver<Request>,
-    /// A request for the state, which waits until the client has received the messages before it.
+    /// A pending request for the state. It is held back until the companion has received all
+    /// messages that precede it.
     pub(crate) request: Option<Request>,
 }
 
@@ -42,7 +43,8 @@ pub struct Companion<S: Schema> {
 pub(crate) enum Outbound<S: Schema> {
     /// Links to all nodes.
     Links(Box<Sender<S>>),
-    /// The inbox of its own node. `next` has the companion's location and its next message.
+    /// The inbox of the companion's own node. `next` holds the companion's location and the ID of
+    /// its next message.
     Inbox { node: Loc, inbox: LocalSender<S::Msg>, next: (Loc, MessageId) },
 }
 
@@ -54,7 +56,7 @@ pub enum Turn<M> {
     Save(Save),
 }
 
-/// The request of a node for the state of its client. If the request is dropped, the node keeps all
+/// A node's request for the state of its companion. If the request is dropped, the node keeps all
 /// events until the next request.
 pub struct Save(Request);
 
@@ -66,19 +68,20 @@ impl Save {
 }
 
 impl<S: Schema> Companion<S> {
-    /// The last state that the client has saved before this program was started, if any.
+    /// Takes the last state that the companion saved before this program was started, if there is
+    /// one. A second call returns `None`.
     pub fn state(&mut self) -> Option<Vec<u8>> {
         self.state.take()
     }
 
-    /// Whether the node has recovered from its data folder. Earlier messages of the client may
-    /// still arrive then.
+    /// Returns whether the node has recovered from its data folder. If so, messages that the
+    /// companion sent before the restart may still arrive.
     pub fn has_run(&self) -> bool {
         self.has_run
     }
 
-    /// How many of the next messages are replayed: the node had sent them before it restarted,
-    /// after the client's last state.
+    /// Returns how many of the next messages are replays, which the node sent after the companion's
+    /// last saved state and before the restart.
     pub fn forgotten(&self) -> usize {
         self.forgotten.len()
     }
@@ -100,13 +103,14 @@ impl<S: Schema> Companion<S> {
         }
     }
 
-    /// Pauses or resumes the node. A client that is slower than its node does this to limit its
+    /// Pauses or resumes the node. A companion that is slower than its node uses this to limit its
     /// backlog.
     pub fn pause(&self, is_paused: bool) {
         self.pause.send_if_modified(|was| std::mem::replace(was, is_paused) != is_paused);
     }
 
-    /// The next input; `None` when the node has stopped. Cancelling the future loses nothing.
+    /// Waits for the next message or request for the state; returns `None` when the node has
+    /// stopped. Cancelling the future loses nothing.
     pub async fn next(&mut self) -> Option<Turn<S::Msg>> {
         loop {
             if let Some(request) = self.request.take_if(|request| request.after <= self.received) {
@@ -117,7 +121,8 @@ impl<S: Schema> Companion<S> {
                 return Some(Turn::Message(msg));
             }
             tokio::select! {
-                // A request comes before the messages that follow it.
+                // Poll requests first, so that a request is not overtaken by the messages sent
+                // after it.
                 biased;
                 Some(request) = self.requests.recv(), if self.request.is_none() => {
                     self.request = Some(request);

@@ -2,8 +2,8 @@
 //! takes its place in a specification.
 //!
 //! [`Drive`] starts `evc drive --schedule search --stdio`, and answers its questions with the code
-//! under test. So a test compiles no checker. The manual's guide "A database beside a node" has an
-//! example.
+//! under test, so the test does not have to compile the model checker. The manual's guide "A
+//! database beside a node" has an example.
 
 mod checker;
 mod folder;
@@ -27,7 +27,8 @@ type Cause = Box<dyn Error + Send + Sync>;
 type Open<'a, T> = Box<dyn FnMut(&Path) -> Result<T, Cause> + 'a>;
 type Show<'a, T> = Box<dyn FnMut(&T) -> Result<String, Cause> + 'a>;
 
-/// A test in which a resource of the type `T` takes each step that its stand-in takes in a search.
+/// A test that drives a resource of type `T` through every step that its stand-in takes in a
+/// state-space search.
 ///
 /// ```text
 /// Drive::new("model.evml", |folder| Store::open(&folder.join("rows.sqlite")))
@@ -48,21 +49,21 @@ pub struct Drive<'a, T> {
     states: Vec<(String, Show<'a, T>)>,
 }
 
-/// Why a [`Drive`] has not passed. `Debug` gives the same text as `Display`, so that a test can end
-/// with `?`.
+/// The reason why a [`Drive`] test failed. `Debug` prints the same text as `Display`, so that a
+/// test can end with `?`.
 #[derive(thiserror::Error)]
 #[non_exhaustive]
 pub enum DriveError {
-    /// evc has found a difference or a violated claim, has not covered all steps, or has refused
-    /// its input.
+    /// evc found a difference or a violated claim, did not cover all steps, or rejected its input.
     #[error("evc has ended with {}:\n{report}", describe_status(*status))]
     Refused {
-        /// Its exit status; `None` if a signal has ended it.
+        /// The exit status of evc; `None` if a signal killed it.
         status: Option<i32>,
-        /// What it has printed.
+        /// The report that evc printed.
         report: String,
     },
-    /// The code under test has returned an error, or a question does not fit its messages.
+    /// The code under test returned an error, or a question from evc does not match the program's
+    /// message types.
     #[error("there is no answer to {question}: {cause}")]
     Unanswered {
         /// The question of evc, as JSON.
@@ -75,10 +76,10 @@ pub enum DriveError {
     NotStarted {
         /// The path or the name of the program.
         program: PathBuf,
-        /// The error of the system.
+        /// The operating system's error.
         cause: std::io::Error,
     },
-    /// The system has refused a temporary folder, or the communication with evc.
+    /// An I/O error occurred in the temporary directory or in the communication with evc.
     #[error("the test cannot go on: {0}")]
     System(#[from] std::io::Error),
 }
@@ -94,8 +95,8 @@ fn describe_status(status: Option<i32>) -> String {
 }
 
 impl<'a, T> Drive<'a, T> {
-    /// A test with the specification that has the stand-in. `open` opens the resource in a folder,
-    /// which is empty at the start of each history, and unchanged after a restart.
+    /// Creates a test for `specification`, which contains the stand-in. `open` opens the resource
+    /// in a directory, which is empty at the start of each history and unchanged after a restart.
     pub fn new<E: Into<Cause>>(
         specification: impl Into<PathBuf>,
         mut open: impl FnMut(&Path) -> Result<T, E> + 'a,
@@ -116,12 +117,12 @@ impl<'a, T> Drive<'a, T> {
         self
     }
 
-    /// Names the configuration of the search. The default is the one beside the specification.
+    /// Sets the configuration file of the search. The default is the file beside the specification.
     pub fn config(self, path: impl Into<PathBuf>) -> Self {
         Self { configuration: Some(path.into()), ..self }
     }
 
-    /// Names the program `evc`. The default is the one on the PATH.
+    /// Sets the path of the `evc` executable. By default, it is looked up on the PATH.
     pub fn evc(self, path: impl Into<PathBuf>) -> Self {
         Self { evc: path.into(), ..self }
     }
@@ -138,11 +139,13 @@ impl<'a, T> Drive<'a, T> {
         self
     }
 
-    /// Gives each message of each history to `handle`, whose replies go to the sender. Returns the
-    /// report of evc, which says what was covered and what was not compared.
+    /// Runs the test: passes each message of each history to `handle`, whose replies go to the
+    /// message's sender. Returns evc's report, which says what was covered and what was not
+    /// compared.
     ///
-    /// `schema` has the messages of the deployed specification. An `Encoded<T>` in them is the JSON
-    /// of the stand-in's value. Another Rust type needs a stand-in with `Int`, `Bool` or `String`.
+    /// `schema` describes the messages of the deployed specification. An `Encoded<T>` in a message
+    /// holds the JSON of the stand-in's value. For any other Rust type, the stand-in must use
+    /// `Int`, `Bool` or `String`.
     ///
     /// # Errors
     /// Unless all claims are verified, and the resource has followed all steps. If `handle` takes
@@ -160,7 +163,7 @@ impl<'a, T> Drive<'a, T> {
         let messages = Messages::new(schema);
         let folder = TemporaryFolder::create()?;
         let not_started = |cause| DriveError::NotStarted { program: self.evc.clone(), cause };
-        let mut checker = Checker::start(self.command()).map_err(not_started)?;
+        let mut checker = Checker::start(self.drive_command()).map_err(not_started)?;
         let mut resource = None;
         while let Some(question) = checker.next_question()? {
             let mut answer = || -> Result<String, Cause> {
@@ -168,9 +171,9 @@ impl<'a, T> Drive<'a, T> {
                 let mut sends = Vec::new();
                 if question.get("receives").is_some() {
                     let resource = resource.as_mut().expect("each history begins with a start");
-                    let replies = handle(resource, messages.received(&question)?);
+                    let replies = handle(resource, messages.parse_received(&question)?);
                     for reply in replies.map_err(Into::into)? {
-                        sends.push(messages.reply_to(&question, &reply)?);
+                        sends.push(messages.format_reply(&question, &reply)?);
                     }
                 } else {
                     // The old resource may hold a lock on its files.
@@ -180,11 +183,11 @@ impl<'a, T> Drive<'a, T> {
                     }
                     resource = Some((self.open)(folder.path())?);
                 }
-                let states = self.shown_states(resource.as_ref().expect("it is open"))?;
+                let states = self.state_field_json(resource.as_ref().expect("it is open"))?;
                 Ok(format!(r#"{{"sends":[{}]{states}}}"#, sends.join(",")))
             };
             match answer() {
-                Ok(answer) => checker.answer(&answer)?,
+                Ok(answer) => checker.send_answer(&answer)?,
                 Err(cause) => return Err(DriveError::Unanswered { question, cause }),
             }
         }
@@ -196,7 +199,8 @@ impl<'a, T> Drive<'a, T> {
         }
     }
 
-    fn command(&self) -> Command {
+    /// Builds the `evc drive` command line for this test.
+    fn drive_command(&self) -> Command {
         let mut command = Command::new(&self.evc);
         command.arg("drive").arg(&self.specification);
         if let Some(path) = &self.configuration {
@@ -206,8 +210,9 @@ impl<'a, T> Drive<'a, T> {
         command
     }
 
-    /// Returns a text such as `,"state":{"Database":[1]}`, or nothing if no state is compared.
-    fn shown_states(&mut self, resource: &T) -> Result<String, Cause> {
+    /// Returns the `state` field of an answer, such as `,"state":{"Database":[1]}`, or an empty
+    /// string if no state is compared.
+    fn state_field_json(&mut self, resource: &T) -> Result<String, Cause> {
         let mut members = Vec::new();
         for (name, show) in &mut self.states {
             let mut member = String::new();

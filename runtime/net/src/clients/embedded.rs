@@ -1,13 +1,13 @@
-//! Long-lived clients, such as servers have: within the program of the nodes, or in a program of
-//! their own.
+//! Long-lived clients for use in servers. They run in the same program as the nodes, or in a
+//! program of their own.
 //!
 //! A server that applies commands in the order of a protocol is such a client: it forwards requests
 //! to the nodes, and applies what the node beside it delivers. Unlike a [`Client`](crate::Client),
 //! which sends one message at a time, it has links like a node.
 //!
-//! Messages from nodes of its program are passed without encoding, in order, and are never lost or
-//! refused, no matter how many wait. For other connections, the guarantees of [`link`](crate::link)
-//! apply.
+//! Messages from nodes of the same program are passed without encoding and in order, and are never
+//! lost or rejected, no matter how many are queued. For other connections, the guarantees of
+//! [`link_to`](crate::link) apply.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -18,19 +18,19 @@ use evc_runtime::{Loc, Schema};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 
-use crate::clients::client::{ClientError, Listening, client_security, listen};
-use crate::clients::inputs::InputRule;
-use crate::cluster::stop::{Stopper, Stopping};
+use crate::clients::client::{ClientError, Listening, client_security, create_client_listener};
 use crate::config::Config;
+use crate::connection::LocalDialer;
 use crate::directory::Directory;
-use crate::node::inbox::{Delivery, Inbox, LocalSender};
+use crate::frame;
+use crate::handshake::{self, Hello, MessageId};
+use crate::inbox::{Delivery, Inbox, LocalSender};
+use crate::inputs::InputRule;
 use crate::report::counters::Counters;
 use crate::report::metrics::{Gauge, MetricSources};
 use crate::report::observe::{Loss, Reporter, Silent};
 use crate::signing::{PublicKeys, Signer, Verifier};
-use crate::transport::connection::LocalDialer;
-use crate::transport::frame;
-use crate::transport::handshake::{self, Hello, MessageId};
+use crate::stop::{Stopper, Stopping};
 use crate::transport::link::{Link, LinkContext, LinkStatus, Route};
 use crate::transport::security::Security;
 use crate::versions::Versions;
@@ -42,7 +42,7 @@ pub struct EmbeddedClient<S: Schema> {
     receiver: Receiver<S::Msg>,
 }
 
-/// The messages for a client.
+/// The receiving half of an embedded client.
 pub(crate) struct Receiver<M> {
     inbox: Inbox<M>,
     /// The task of the listener; it ends with the client.
@@ -51,22 +51,22 @@ pub(crate) struct Receiver<M> {
     first_attempts: mpsc::Receiver<Infallible>,
 }
 
-/// The links of a client to the nodes.
+/// The sending half of an embedded client, with its links to the nodes.
 pub(crate) struct Sender<S: Schema> {
     pub schema: Arc<S>,
     pub counters: Arc<Counters>,
     pub at: Loc,
-    /// Its messages.
+    /// The message types of the client's version.
     pub table: Arc<Table>,
     input_rule: InputRule,
     links: BTreeMap<Loc, Link>,
-    /// The keys for signed values, if messages contain signed ones.
+    /// The keys that verify and create signatures, if the messages contain signed values.
     keys: Option<(Verifier, Option<Signer>)>,
     /// The last frame that was written; the next one reuses its memory.
     frame: Vec<u8>,
     /// The tasks of the links; they end with the client.
     _tasks: JoinSet<()>,
-    /// Without nodes in the program, the tasks run as long as this exists.
+    /// Keeps the link tasks running if the program has no nodes.
     stopper: Option<Stopper>,
 }
 
@@ -75,19 +75,19 @@ pub(crate) struct ClientSetup<'a, S, F> {
     pub config: &'a Config,
     pub schema: &'a Arc<S>,
     pub keys: &'a Arc<PublicKeys>,
-    /// The messages of the version that the nodes take over from.
+    /// The message types of the previous version, whose state the nodes take over.
     pub old: Option<&'a Table>,
     pub reporter: Reporter,
     pub security: Security,
     pub stopping: Stopping,
     pub directory: &'a Directory,
-    /// A function from a node to the hello for it, and to its dialer if it runs in this program.
+    /// Maps a node to the hello to send to it, and to its dialer if the node runs in this program.
     pub route: F,
 }
 
 impl<S: Schema, F> ClientSetup<'_, S, F> {
     fn versions(&self) -> Versions {
-        Versions::of_client(Table::of(&**self.schema), self.old.cloned())
+        Versions::for_client(Table::of(&**self.schema), self.old.cloned())
     }
 }
 
@@ -100,10 +100,10 @@ impl<S: Schema> Sender<S> {
         let config = client_setup.config;
         let at = client_setup.reporter.at;
         let fingerprint = client_setup.schema.fingerprint();
-        let input_rule = InputRule::of(config, &**client_setup.schema)?;
+        let input_rule = InputRule::from_config(config, &**client_setup.schema)?;
         let keys = if client_setup.schema.has_signed_values() {
             let verifier = Verifier::new(at, Arc::clone(client_setup.keys));
-            Some((verifier, Signer::of(config, at, fingerprint)?))
+            Some((verifier, Signer::load(config, at, fingerprint)?))
         } else {
             None
         };
@@ -114,7 +114,7 @@ impl<S: Schema> Sender<S> {
         let mut tasks = JoinSet::new();
         let mut links = BTreeMap::new();
         for place in client_setup.config.places.iter().filter(|place| !place.external) {
-            let Some(address) = client_setup.directory.follow(place.loc) else { continue };
+            let Some(address) = client_setup.directory.watch_address(place.loc) else { continue };
             let (hello, local_dialer) = (client_setup.route)(place.loc);
             let security = client_setup.security.clone();
             let route = Route {
@@ -149,52 +149,56 @@ impl<S: Schema> Sender<S> {
         })
     }
 
-    /// The source of the metrics of the client that `client_setup` describes.
+    /// Returns the sources of this client's metrics: its counters, inbox, link queues and
+    /// certificate expiry times.
     pub fn metric_sources<F>(
         &self,
         client_setup: &ClientSetup<'_, S, F>,
         inbox: Gauge,
     ) -> MetricSources {
         let counters = Arc::clone(&self.counters);
-        let queues = self.links.iter().map(|(to, link)| (*to, link.waiting())).collect();
+        let queues = self.links.iter().map(|(to, link)| (*to, link.length_gauge())).collect();
         let queues = Arc::new(Mutex::new(queues));
-        let expiries = client_setup.security.expiries();
+        let expiries = client_setup.security.expiry_source();
         MetricSources { at: client_setup.reporter.at, counters, inbox, queues, expiries }
     }
 
-    /// Queues `msg` for the node `to`. A loss is counted but not logged, since the caller gets it.
+    /// Queues `msg` for the node `to`. A loss is counted but not logged, since it is returned to
+    /// the caller.
     pub fn send(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
-        self.queue(to, msg).inspect_err(|loss| {
+        self.encode_and_queue(to, msg).inspect_err(|loss| {
             let of = (!matches!(loss, Loss::Input(_))).then_some(to);
-            self.counters.add(loss.cause(), of);
+            self.counters.count_error(loss.cause(), of);
         })
     }
 
-    fn queue(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
-        self.link(to)?;
-        self.encode(msg)?;
-        self.push(to, &self.frame)
+    /// Encodes `msg` and queues it for the node `to`, without counting a loss.
+    fn encode_and_queue(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
+        self.link_to(to)?;
+        self.encode_frame(msg)?;
+        self.push_frame(to, &self.frame)
     }
 
-    fn link(&self, to: Loc) -> Result<&Link, Loss> {
+    fn link_to(&self, to: Loc) -> Result<&Link, Loss> {
         self.links.get(&to).ok_or(Loss::NoPlace)
     }
 
-    /// The state of the connection to a node.
-    pub fn status(&self, to: Loc) -> Result<Arc<LinkStatus>, Loss> {
-        self.link(to).map(Link::status)
+    /// Returns the status of the link to the node `to`.
+    pub fn link_status(&self, to: Loc) -> Result<Arc<LinkStatus>, Loss> {
+        self.link_to(to).map(Link::status)
     }
 
-    /// Queues a frame for a node.
-    pub fn push(&self, to: Loc, frame: &[u8]) -> Result<(), Loss> {
-        self.link(to)?.push(frame)
+    /// Queues `frame` for the node `to`.
+    pub fn push_frame(&self, to: Loc, frame: &[u8]) -> Result<(), Loss> {
+        self.link_to(to)?.push(frame)
     }
 
-    /// The frame of a message, if the client may send it.
-    pub fn encode(&mut self, msg: &S::Msg) -> Result<&[u8], Loss> {
+    /// Checks that the client may send `msg`, signs its signed values, and returns its encoded
+    /// frame.
+    pub fn encode_frame(&mut self, msg: &S::Msg) -> Result<&[u8], Loss> {
         self.input_rule.enforce(&*self.schema, msg).map_err(Loss::Input)?;
         if let Some((verifier, signer)) = &self.keys {
-            let signer = || signer.as_ref().ok_or(verifier.missing_key());
+            let signer = || signer.as_ref().ok_or(verifier.missing_key_error());
             let signed = verifier.sign_values(&*self.schema, msg, signer);
             signed.map_err(Loss::Signature)?;
         }
@@ -204,7 +208,7 @@ impl<S: Schema> Sender<S> {
 }
 
 impl<M> Receiver<M> {
-    /// As [`EmbeddedClient::receive`].
+    /// Waits for the next message and its sender, like [`EmbeddedClient::receive`].
     pub async fn receive(&mut self) -> Option<(Loc, M)> {
         let Delivery { from, msg, .. } = self.inbox.next().await?;
         from.map(|(from, _)| (from, msg))
@@ -223,16 +227,16 @@ impl<S: Schema> EmbeddedClient<S> {
         let fingerprint = schema.fingerprint();
         let version = handshake::version(schema.has_signed_values());
         let first = MessageId::begin();
-        let counters = Arc::new(Counters::of_client(config.others(at)));
+        let counters = Arc::new(Counters::for_client(config.others(at)));
         let client_setup = ClientSetup {
             config,
-            keys: &PublicKeys::of(config, &schema)?,
+            keys: &PublicKeys::from_config(config, &schema)?,
             schema: &Arc::new(schema),
             old: None,
             reporter: Reporter { at, counters, observer: Arc::new(Silent), recorder: None },
             security: client_security(config, at)?,
-            stopping: stopper.stopping(),
-            directory: &Directory::of(config),
+            stopping: stopper.stop_signal(),
+            directory: &Directory::from_config(config),
             route: |to| (Hello { version, fingerprint, from: at, to, first }, None),
         };
         let (mut client, _, _) = Self::open(client_setup).await?;
@@ -241,7 +245,8 @@ impl<S: Schema> EmbeddedClient<S> {
         Ok(client)
     }
 
-    /// Creates a client, the connection to it for nodes of this program, and its metrics.
+    /// Creates a client, and returns it with the channel on which nodes of this program send to it
+    /// and the sources of its metrics.
     pub(crate) async fn open<F>(
         client_setup: ClientSetup<'_, S, F>,
     ) -> Result<(Self, LocalSender<S::Msg>, MetricSources), ClientError>
@@ -250,7 +255,7 @@ impl<S: Schema> EmbeddedClient<S> {
     {
         let reporter = client_setup.reporter.clone();
         let stopping = client_setup.stopping.clone();
-        let Listening { mut listener, inbox, first_attempts } = listen(
+        let Listening { mut listener, inbox, first_attempts } = create_client_listener(
             client_setup.config,
             client_setup.schema,
             client_setup.keys,
@@ -261,16 +266,16 @@ impl<S: Schema> EmbeddedClient<S> {
         .await?;
         listener.versions = Arc::new(client_setup.versions());
         listener.directory = client_setup.directory.clone();
-        let local = listener.inbox.local();
+        let local = listener.inbox.local_sender();
         let sender = Sender::open(&client_setup)?;
-        let metric_sources = sender.metric_sources(&client_setup, listener.waiting());
+        let metric_sources = sender.metric_sources(&client_setup, listener.inbox_gauge());
         let mut listening = JoinSet::new();
         listening.spawn(listener.run());
         let receiver = Receiver { inbox, _listening: listening, first_attempts };
         Ok((Self { sender, receiver }, local, metric_sources))
     }
 
-    /// Its two halves, for separate tasks.
+    /// Splits the client into its sending and receiving halves, for use in separate tasks.
     pub(crate) fn split(self) -> (Sender<S>, Receiver<S::Msg>) {
         (self.sender, self.receiver)
     }
@@ -284,8 +289,8 @@ impl<S: Schema> EmbeddedClient<S> {
         self.sender.send(to, msg)
     }
 
-    /// The next message with its sender; `None` when the nodes have stopped. Cancelling the future
-    /// loses nothing.
+    /// Waits for the next message and returns it with its sender, or `None` when the nodes have
+    /// stopped. Cancelling the future loses nothing.
     pub async fn receive(&mut self) -> Option<(Loc, S::Msg)> {
         self.receiver.receive().await
     }

@@ -1,8 +1,10 @@
-//! Gateways: an external location for programs in any language, as JSON lines on a loopback port.
+//! Gateways, which let a program in any language act as an external location by exchanging JSON
+//! lines on a loopback port.
 //!
-//! A gateway is an [embedded client](crate::embedded) that translates. The manual's page "Your code
-//! does the work" defines its protocol. It has no authentication, so it listens only on loopback
-//! addresses, and it closes a connection that does not begin like JSON, as those of browsers do.
+//! A gateway is an [embedded client](crate::embedded) that translates between JSON and messages.
+//! The manual's page "Your code does the work" defines its protocol. A gateway has no
+//! authentication, so it listens only on loopback addresses, and it closes any connection that does
+//! not begin with JSON, such as a browser's.
 //!
 //! Reading order: `options` says which gateways run; `lines` and `request` turn bytes
 //! into messages, and `reply` writes lines; `backlog` holds the messages of nodes; `session` serves

@@ -29,7 +29,8 @@ use crate::report::observe::{Observer, Silent};
 ///     .await?;
 /// ```
 ///
-/// A method for an optional value also takes an `Option`, such as that of a command line.
+/// Each setter of an optional value also accepts an `Option`, such as that of a command-line
+/// option.
 #[must_use = "no node starts before `bind` or `run`"]
 pub struct ClusterBuilder<'c, P: Process, S: Schema<Msg = P::Msg>> {
     config: &'c Config,
@@ -40,7 +41,7 @@ pub struct ClusterBuilder<'c, P: Process, S: Schema<Msg = P::Msg>> {
     predecessor: Option<Predecessor>,
     gateways: Option<(Gateways, BindGateways<P, S>)>,
     liars: Option<Vec<Loc>>,
-    /// The number of the cluster, if the directory is open.
+    /// The cluster ID, if the directory is open.
     open_cluster: Option<u64>,
     is_founder: bool,
 }
@@ -53,8 +54,8 @@ type BindGateways<P, S> =
 type Binding<'a> = Pin<Box<dyn Future<Output = Result<(), RunError>> + Send + 'a>>;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
-    /// A builder for nodes of `config` with the messages of `schema`. It has no nodes yet, and its
-    /// observer is [`Silent`].
+    /// Returns a builder for nodes of `config` with the messages of `schema`. The builder has no
+    /// nodes yet, and its observer is [`Silent`].
     pub fn builder(config: &Config, schema: S) -> ClusterBuilder<'_, P, S> {
         ClusterBuilder {
             config,
@@ -130,9 +131,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         self
     }
 
-    /// Keeps the logs that stored states replace, so that `evc log --trace` can give the whole run.
-    /// That needs a [data folder](Self::data). The folder of a node then keeps its logs also
-    /// without this setting, until its file `history` is removed.
+    /// Keeps old logs after a snapshot has replaced them, so that `evc log --trace` can show the
+    /// whole run. This needs a [data folder](Self::data). A node's data folder then keeps its logs
+    /// even without this setting, until its file `history` is removed.
     pub fn history(self, keeps_history: bool) -> Self {
         Self { keeps_history, ..self }
     }
@@ -142,22 +143,23 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         Self { options, ..self }
     }
 
-    /// Takes over from other versions: the nodes replay the events in their data folders with the
-    /// version that has handled them, and communicate with peers that run it on an older evc.
+    /// Sets the previous version for an upgrade. The nodes replay the events in their data folders
+    /// with the version that handled them, and can communicate with peers that run that version on
+    /// an older evc.
     pub fn predecessor(self, predecessor: impl Into<Option<Predecessor>>) -> Self {
         Self { predecessor: predecessor.into(), ..self }
     }
 
-    /// Serves [gateways](crate::gateway), and the pages for inspection, while the nodes run.
+    /// Serves [gateways](crate::gateway) and the HTTP endpoints for inspection while the nodes run.
     pub fn gateways(self, gateways: Gateways) -> Self {
         let bind: BindGateways<P, S> =
             |cluster, config, gateways| Box::pin(cluster.bind_gateways(config, gateways));
         Self { gateways: Some((gateways, bind)), ..self }
     }
 
-    /// Declares that the processes at these locations are Byzantine: they follow no specification,
-    /// so traces contain what they send. This is for tests: all locations must have addresses of
-    /// this machine, also after SIGHUP.
+    /// Declares that the processes at the locations `liars` are Byzantine: they follow no
+    /// specification, so traces record what they send. This is for tests: all locations must have
+    /// addresses on this machine, even after SIGHUP.
     pub fn liars(self, liars: impl IntoIterator<Item = Loc>) -> Self {
         Self { liars: Some(liars.into_iter().collect()), ..self }
     }
@@ -179,15 +181,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         }
         let histories = self.folders_with_history();
         let setup = Setup {
-            directory: self.directory(),
+            directory: self.create_directory(),
             is_founder: self.is_founder,
             predecessor: self.predecessor,
             liars: self.liars.as_deref().unwrap_or_default(),
-            check_reload: if self.liars.is_some() { check_one_machine } else { |_| Ok(()) },
+            check_reload: if self.liars.is_some() { check_addresses_are_local } else { |_| Ok(()) },
         };
         let mut cluster =
             Cluster::bind_nodes(config, self.schema, self.nodes, self.options, setup).await?;
-        // A folder that does not fit has stayed as it was, and no state is stored before the run.
+        // Do this after binding, so that a rejected data folder is left unchanged. It is early
+        // enough, because no state is stored before the run.
         for (loc, folder) in histories {
             let is_whole = evc_store::keep_history(&folder).map_err(|source| {
                 let source = DataError::Folder { folder: folder.display().to_string(), source };
@@ -218,7 +221,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         foreground::bind_and_run(self.config, self.bind())
     }
 
-    /// Returns the nodes that have to keep their history, each with its folder.
+    /// Returns the nodes that have to keep their history, each with its data folder.
     fn folders_with_history(&self) -> Vec<(Loc, PathBuf)> {
         if !self.keeps_history {
             return Vec::new();
@@ -229,15 +232,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
         nodes.map(|(loc, _)| (*loc, data.join(file_name(*loc)))).collect()
     }
 
-    fn directory(&self) -> Directory {
-        let Some(cluster) = self.open_cluster else { return Directory::of(self.config) };
+    /// Creates the directory of the cluster, which is open if an open node was added.
+    fn create_directory(&self) -> Directory {
+        let Some(cluster) = self.open_cluster else { return Directory::from_config(self.config) };
         assert!(self.options.data.is_some(), "a node with an open directory needs a data folder");
         assert!(self.nodes.len() == 1, "a node with an open directory is alone in its `Cluster`");
-        Directory::open(self.config, cluster)
+        Directory::new_open(self.config, cluster)
     }
 
+    /// Checks that all addresses, including the one set with `listen`, are on this machine, as
+    /// Byzantine nodes require.
     fn check_addresses_for_liars(&self) -> Result<(), RunError> {
-        check_one_machine(self.config)?;
+        check_addresses_are_local(self.config)?;
         if let (Some(address), Some((loc, _))) = (&self.options.listen, self.nodes.first())
             && !is_of_this_machine(address)
         {
@@ -247,8 +253,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> ClusterBuilder<'_, P, S> {
     }
 }
 
-/// Checks that all locations have addresses of this machine.
-fn check_one_machine(config: &Config) -> Result<(), RunError> {
+/// Checks that all locations in `config` have addresses on this machine.
+fn check_addresses_are_local(config: &Config) -> Result<(), RunError> {
     match config.places.iter().find(|place| !is_of_this_machine(&place.address)) {
         Some(Place { loc, address, .. }) => {
             Err(RunError::Elsewhere { loc: *loc, address: address.clone() })

@@ -38,7 +38,7 @@ pub enum RunError {
         source: std::io::Error,
     },
     /// Cannot listen at the address for metrics.
-    #[error("cannot serve metrics at {address}: {source}{}", without_host(address))]
+    #[error("cannot serve metrics at {address}: {source}{}", missing_host_hint(address))]
     Metrics {
         /// The address.
         address: String,
@@ -53,7 +53,8 @@ pub enum RunError {
         /// The operating system's error.
         source: std::io::Error,
     },
-    /// Nodes may lie only on a cluster whose nodes all run on this machine.
+    /// An address may belong to another machine, but Byzantine nodes are allowed only if the whole
+    /// cluster runs on this machine.
     #[error(
         "`{loc}` has the address {address}, which may belong to another machine: nodes lie only \
          in tests on one machine, where all addresses begin with `127.`, `[::1]`, `localhost` or \
@@ -73,7 +74,8 @@ pub enum RunError {
         /// The operating system's error.
         source: std::io::Error,
     },
-    /// Traces of several runs of one node cannot be joined.
+    /// Both a trace and a data folder were requested, but the traces of several runs of one node
+    /// cannot be joined.
     #[error(
         "a run with a data folder records no trace: the folder contains what the nodes have \
          handled, and `evc log` shows it"
@@ -87,7 +89,7 @@ pub enum RunError {
         /// The error of the data folder.
         source: DataError,
     },
-    /// The system refuses something that every run needs.
+    /// The operating system denied a resource that every run needs.
     #[error("cannot run nodes: {0}")]
     System(std::io::Error),
     /// A node ended because of a bug in this program.
@@ -101,7 +103,8 @@ pub enum RunError {
 }
 
 impl RunError {
-    /// The exit status for this error: 1 if the input is wrong, 2 for usage and system.
+    /// Returns the exit status for this error: 1 for invalid input, and 2 for usage and system
+    /// errors.
     pub fn exit_code(&self) -> u8 {
         match self {
             Self::Config(
@@ -139,8 +142,8 @@ impl RunError {
     }
 }
 
-/// The hint for an address that is only a port.
-fn without_host(address: &str) -> String {
+/// Returns a hint to add the host if `address` is only a port, and an empty string otherwise.
+fn missing_host_hint(address: &str) -> String {
     match address.trim_start_matches(':').parse::<u16>() {
         Ok(port) => format!("; the host is missing: write `127.0.0.1:{port}`"),
         Err(_) => String::new(),

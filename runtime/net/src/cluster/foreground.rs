@@ -7,7 +7,7 @@ use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tracing::info;
 
-use super::reload::follow;
+use super::reload::reload_on_hangup;
 use super::signals::{Signal, Signals};
 use super::{Cluster, RunError};
 use crate::config::Config;
@@ -24,13 +24,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         self.run_with_signals(config, Signals::new().map_err(RunError::System)?).await
     }
 
-    /// Does the same as [`Cluster::run_until_signal`] with signals that the program has created
-    /// before it bound the nodes. Then no signal kills it while data folders are read.
+    /// Does the same as [`Cluster::run_until_signal`], but with `signals` that the program created
+    /// before it bound the nodes. That way, no signal kills the program while data folders are
+    /// read.
     ///
     /// # Errors
     /// As for [`Cluster::run`].
     pub async fn run_with_signals(self, config: &Config, signals: Signals) -> Result<(), RunError> {
-        until_signal(self, &config.file, signals).await
+        run_and_handle_signals(self, &config.file, signals).await
     }
 }
 
@@ -40,35 +41,42 @@ pub(super) fn bind_and_run<P: Process, S: Schema<Msg = P::Msg>>(
     bind: impl Future<Output = Result<Cluster<P, S>, RunError>>,
 ) -> Result<(), RunError> {
     let ended = block_on(async {
-        // Before the nodes can be reached, so that a signal always ends them properly.
+        // Install the handlers before the nodes can be reached, so that a signal always stops them
+        // cleanly.
         let signals = Signals::new().map_err(RunError::System)?;
-        until_signal(bind.await?, &config.file, signals).await
+        run_and_handle_signals(bind.await?, &config.file, signals).await
     })?;
     if let Err(error) = &ended
         && streams::is_log_blocked()
     {
-        // The caller would wait for ever when it prints the error.
+        // The log is blocked, so the caller would hang while printing the error.
         std::process::exit(error.exit_code().into());
     }
     ended
 }
 
-/// Runs nodes until a signal ends them. SIGHUP makes them read their certificates again, and the
-/// configuration, which has to pass a check.
-async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
+/// Runs the nodes until a signal stops them. On SIGHUP, reloads the certificates and the
+/// configuration `file`, which must pass the cluster's reload check.
+async fn run_and_handle_signals<P: Process, S: Schema<Msg = P::Msg>>(
     cluster: Cluster<P, S>,
     file: &str,
     mut signals: Signals,
 ) -> Result<(), RunError> {
     let hangup = Arc::new(Notify::new());
-    // It ends with this function.
+    // Dropping this set cancels the reload task when the function returns.
     let mut following = JoinSet::new();
     let directory = cluster.directory();
     let certificates = cluster.certificates();
     let check = cluster.check_reload;
-    following.spawn(follow(file.to_owned(), directory, certificates, check, Arc::clone(&hangup)));
+    following.spawn(reload_on_hangup(
+        file.to_owned(),
+        directory,
+        certificates,
+        check,
+        Arc::clone(&hangup),
+    ));
     let stopper = cluster.stopper();
-    signals.stop(stopper.clone());
+    signals.set_stopper(stopper.clone());
     let mut running = std::pin::pin!(cluster.run());
     let mut is_stopping = false;
     loop {
@@ -83,7 +91,7 @@ async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
                     is_stopping = true;
                 }
             },
-            ended = &mut running => return ended.map(|()| streams::drain()),
+            ended = &mut running => return ended.map(|()| streams::drain_output_and_log()),
         }
     }
 }

@@ -13,11 +13,12 @@ use crate::config::Config;
 use crate::directory::{Directory, Moves};
 use crate::transport::certificates::Certificates;
 
-/// A condition on a configuration that is read again.
+/// A check that a reloaded configuration must pass.
 pub(super) type Check = fn(&Config) -> Result<(), RunError>;
 
-/// Reads the files after each notification, on a thread that may block.
-pub(super) async fn follow(
+/// Reloads the certificates and the configuration `file` each time `hangup` is notified, on a
+/// thread that may block.
+pub(super) async fn reload_on_hangup(
     file: String,
     directory: Directory,
     certificates: Certificates,
@@ -33,7 +34,7 @@ pub(super) async fn follow(
             for error in certificates.reload() {
                 warn!("the old certificates stay in use: {error}");
             }
-            read_again(&file, &directory, check);
+            reload_config(&file, &directory, check);
         };
         if let Err(error) = spawn_blocking(reload).await {
             warn!("the files are not read again because of a bug in this program: {error}");
@@ -41,8 +42,9 @@ pub(super) async fn follow(
     }
 }
 
-/// Applies the locations of a configuration that has changed.
-fn read_again(file: &str, directory: &Directory, check: Check) {
+/// Reads the configuration `file` again, and applies its locations to `directory` if it passes
+/// `check`.
+fn reload_config(file: &str, directory: &Directory, check: Check) {
     let config = Config::read(Path::new(file)).map_err(RunError::from);
     let config = config.and_then(|config| check(&config).map(|()| config));
     let config = match config {
@@ -58,6 +60,10 @@ fn read_again(file: &str, directory: &Directory, check: Check) {
         _ => format!("new addresses of {}", moved.join(", ")),
     };
     info!("`{file}` is read again: {moved}; other changes need a restart");
-    unknown.iter().for_each(|loc| info!("the location `{loc}` is added"));
-    retired.iter().for_each(|loc| info!("the location `{loc}` is retired"));
+    for loc in &unknown {
+        info!("the location `{loc}` is added");
+    }
+    for loc in &retired {
+        info!("the location `{loc}` is retired");
+    }
 }

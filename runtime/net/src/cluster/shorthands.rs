@@ -1,6 +1,7 @@
 //! Shorthands for the [builder](Cluster::builder), each with a fixed set of its settings.
 //!
-//! Released programs call them. A new setting gets a method of the builder, and no function here.
+//! Released programs call these functions. A new setting gets a builder method, not a function
+//! here.
 
 use evc_runtime::{Loc, Process, Schema};
 

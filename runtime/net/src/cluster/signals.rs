@@ -1,7 +1,7 @@
-//! The signals that end a run or change it.
+//! Handles the OS signals that stop a run or reload its configuration.
 //!
-//! A separate thread receives the signals. So they take effect also during a long step, while a
-//! data folder is read, and while the reader of the output does not read.
+//! A separate thread receives the signals, so they take effect even during a long step, while a
+//! data folder is read, or while the output is blocked.
 
 use std::io;
 use std::sync::{Arc, Mutex, OnceLock};
@@ -11,9 +11,9 @@ use tokio::sync::mpsc;
 use tokio::time::sleep;
 use tracing::warn;
 
-use crate::cluster::background::Background;
-use crate::cluster::stop::Stopper;
+use crate::background::Background;
 use crate::host::lock;
+use crate::stop::Stopper;
 
 /// The time limit for the program to end by itself after the first signal, not counting the time in
 /// which nodes store their state. Links need most of this time.
@@ -25,9 +25,9 @@ const EXIT_TIME_MAX: Duration = Duration::from_millis(200);
 /// The interval at which the thread checks whether nodes are storing their state.
 const TICK: Duration = Duration::from_millis(100);
 
-/// The signals that the program has received since this was created: for
-/// [`Cluster::run_with_signals`](crate::Cluster::run_with_signals), or for a program that
-/// [handles them itself](Self::next).
+/// The OS signals that the program has received since this value was created. Pass it to
+/// [`Cluster::run_with_signals`](crate::Cluster::run_with_signals), or [handle the signals
+/// yourself](Self::next).
 pub struct Signals {
     received: mpsc::UnboundedReceiver<Signal>,
     shared: Arc<Shared>,
@@ -40,7 +40,7 @@ struct Shared {
     forced_exit: Mutex<Option<ForcedExit>>,
 }
 
-/// The way in which the thread ends a program that stops too slowly.
+/// The settings with which the signal thread terminates a program that stops too slowly.
 #[derive(Clone, Copy)]
 struct ForcedExit {
     /// The time limit after the first signal.
@@ -59,7 +59,7 @@ impl Signals {
         let forced_exit = Mutex::new(Some(ForcedExit { limit: STOP_TIME_MAX, status: 0 }));
         let shared = Arc::new(Shared { stopper: OnceLock::new(), forced_exit });
         let for_thread = Arc::clone(&shared);
-        let start = || Ok(forward(Source::new()?, sender, for_thread));
+        let start = || Ok(forward_signals(Source::new()?, sender, for_thread));
         Ok(Self { received, shared, _thread: Background::start("signals", start)? })
     }
 
@@ -79,8 +79,9 @@ impl Signals {
         self
     }
 
-    /// Lets further signals stop a run, even if its thread is blocked.
-    pub(crate) fn stop(&self, stopper: Stopper) {
+    /// Registers `stopper`, so that later signals stop the run even if the nodes' thread is
+    /// blocked.
+    pub(crate) fn set_stopper(&self, stopper: Stopper) {
         assert!(self.shared.stopper.set(stopper).is_ok(), "signals belong to one run");
     }
 
@@ -90,9 +91,13 @@ impl Signals {
     }
 }
 
-/// Passes signals on. Stops the run and forces the exit itself, because the thread of the nodes may
-/// be blocked.
-async fn forward(mut source: Source, sender: mpsc::UnboundedSender<Signal>, shared: Arc<Shared>) {
+/// Forwards signals to `sender`. On a stop signal, this task itself stops the run and later forces
+/// the exit, because the nodes' thread may be blocked.
+async fn forward_signals(
+    mut source: Source,
+    sender: mpsc::UnboundedSender<Signal>,
+    shared: Arc<Shared>,
+) {
     loop {
         forward_until_stop(&mut source, &sender).await;
         shared.stopper.get().inspect(|stopper| stopper.stop());
@@ -101,7 +106,7 @@ async fn forward(mut source: Source, sender: mpsc::UnboundedSender<Signal>, shar
                 sleep(EXIT_TIME_MAX).await;
                 false
             }
-            () = stop_time(&shared) => true,
+            () = wait_for_stop_timeout(&shared) => true,
         };
         let Some(ForcedExit { status, .. }) = *lock(&shared.forced_exit) else { continue };
         if has_timed_out {
@@ -114,7 +119,7 @@ async fn forward(mut source: Source, sender: mpsc::UnboundedSender<Signal>, shar
     }
 }
 
-/// Passes signals on, up to the next one that ends a run.
+/// Forwards signals to `sender`, up to and including the next stop signal.
 async fn forward_until_stop(source: &mut Source, sender: &mpsc::UnboundedSender<Signal>) {
     loop {
         let signal = source.next().await;
@@ -125,8 +130,9 @@ async fn forward_until_stop(source: &mut Source, sender: &mpsc::UnboundedSender<
     }
 }
 
-/// Waits for the time limit, not counting the time in which a node stores its state.
-async fn stop_time(shared: &Shared) {
+/// Waits until the time limit for stopping has passed, not counting the time in which a node stores
+/// its state.
+async fn wait_for_stop_timeout(shared: &Shared) {
     let mut waited = Duration::ZERO;
     while lock(&shared.forced_exit).is_some_and(|exit| waited < exit.limit) {
         sleep(TICK).await;
@@ -158,7 +164,7 @@ pub enum Signal {
     Reload,
 }
 
-/// The signals of the system.
+/// The source of OS signals on Unix.
 #[cfg(unix)]
 struct Source {
     terminate: tokio::signal::unix::Signal,
@@ -186,7 +192,7 @@ impl Source {
     }
 }
 
-/// The signals of the system: only Ctrl-C on this platform.
+/// The source of OS signals, which is only Ctrl-C on this platform.
 #[cfg(not(unix))]
 struct Source;
 

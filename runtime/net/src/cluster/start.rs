@@ -1,4 +1,4 @@
-//! How a node starts: for the first time, or from the state in which it ended.
+//! The starting state of a node, which is either fresh or recovered from its data folder.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
@@ -8,37 +8,40 @@ use evc_runtime::{Loc, Process, Schema};
 use evc_store::Notes;
 use tokio::time::Instant;
 
-use crate::cluster::stop::Stopping;
 use crate::directory::Directory;
+use crate::handshake::MessageId;
 use crate::journal::restart_notes::RestartNotes;
 use crate::journal::restore::Restorer;
 use crate::journal::snapshot::{MessageCounts, Timer};
 use crate::journal::{self, DataError, Journal, Reopened};
-use crate::node::actions::after;
+use crate::node::actions::instant_after;
 use crate::node::timers::{Delayed, Queues};
-use crate::transport::handshake::MessageId;
+use crate::stop::Stopping;
 use crate::versions::lineage::Lineage;
 
 /// The state in which a node starts.
 pub(crate) struct Start<P: Process> {
     pub process: Option<P>,
-    /// The next message that it receives from itself.
+    /// The ID of the next message that the node receives from itself.
     pub message_id: MessageId,
-    /// How many events there have been.
+    /// The number of events that the node has handled so far.
     pub events: u64,
     pub queues: Queues<P::Msg>,
     pub counts: MessageCounts,
-    /// Whether it has handled events before, and goes on with the same version and parameters.
+    /// Whether the node has handled events before, and continues with the same version and
+    /// parameters.
     pub has_restarted: bool,
-    /// Its initial messages that it has not handled.
+    /// The initial messages that the node has not handled yet.
     pub first: Vec<P::Msg>,
     /// Its journal, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
     /// The states and messages that clients in this program have to restore.
     pub recovery: ClientRecovery<P::Msg>,
-    /// The versions in its folder, and the writer of its agreements.
+    /// The versions recorded in the data folder, and the writer that stores the node's upgrade
+    /// agreements.
     pub lineage: Option<(Lineage, Notes)>,
-    /// The data by which it and its peers recognise old copies, if it has a data folder.
+    /// The data with which the node and its peers detect stale copies of data folders, if the node
+    /// has a data folder.
     pub restart_notes: Option<RestartNotes>,
 }
 
@@ -54,7 +57,7 @@ pub(crate) struct ClientRecovery<M> {
 }
 
 impl<P: Process> Start<P> {
-    /// Starts for the first time, without a data folder.
+    /// Returns the state of a node that starts for the first time, without a data folder.
     pub fn new(process: Option<P>, first: Vec<P::Msg>, message_id: MessageId) -> Self {
         let sent = BTreeMap::new();
         let states = BTreeMap::new();
@@ -95,11 +98,11 @@ impl<P: Process> Start<P> {
             lineage,
             notes,
             restart_notes,
-        } = journal::open(folder, restorer, directory, is_founder, stopping)?;
+        } = journal::open_and_recover(folder, restorer, directory, is_founder, stopping)?;
         let now = Instant::now();
         let timers = snapshot.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
-            // The time in which the node did not run does not count.
-            let due = after(now, due.saturating_sub(snapshot.age));
+            // The time during which the node was down does not count towards a timer.
+            let due = instant_after(now, due.saturating_sub(snapshot.age));
             Reverse(Delayed { due, number, to, msg, sent })
         });
         let sent = snapshot.counts.sent.clone();

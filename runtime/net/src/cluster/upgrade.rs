@@ -1,4 +1,5 @@
-//! The versions of a starting node: from its process, its folder and `--from`.
+//! Determines the versions that a starting node works with, from its process, its data folder and
+//! `--from`.
 
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Loc, Process};
@@ -11,35 +12,37 @@ use crate::signing::PublicKeys;
 use crate::versions::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::versions::{VersionSettings, Versions};
 
-/// A node that starts.
+/// The inputs that determine the versions of a starting node.
 pub(super) struct Node<'n> {
     pub at: Loc,
     pub config: &'n Config,
     pub directory: &'n Directory,
-    /// Its messages.
+    /// The node's message types.
     pub table: Table,
     pub predecessor: Option<&'n Predecessor>,
 }
 
 impl Node<'_> {
-    /// The versions with which the node works. Also tells `keys` for which versions values may be
-    /// signed.
+    /// Returns the versions that the node works with. Also records in `keys` the versions for which
+    /// values may have been signed.
     ///
     /// # Errors
     /// If neither the configuration nor the folder says which version `--from` names.
-    pub fn versions<P: Process>(
+    pub fn resolve_versions<P: Process>(
         self,
         start: &mut Start<P>,
         keys: &PublicKeys,
     ) -> Result<Versions, DataError> {
         let Self { at, config, directory, table, predecessor } = self;
-        let version =
-            start.process.as_ref().map_or(ANY, |process| lineage::version(&process.storage()));
+        let version = start
+            .process
+            .as_ref()
+            .map_or(ANY, |process| lineage::version_digest(&process.storage()));
         let (lineage, notes) = start.lineage.take().unzip();
         let Lineage { predecessor: remembered, mut former, agreement, signed_for, older_evc } =
             lineage.unwrap_or_default();
         // The configuration may have lost a parameter that only the old version has.
-        let named = match predecessor.and_then(|named| named.identity(at)).transpose() {
+        let named = match predecessor.and_then(|named| named.old_digest_and_table(at)).transpose() {
             Err(_) if remembered != UNKNOWN => None,
             named => named?,
         };
@@ -47,17 +50,17 @@ impl Node<'_> {
         let named = named.filter(|named| ![version, ANY].contains(named));
         former.push(remembered);
         let agreement =
-            Agreement::inherited(agreement, version, named.unwrap_or(remembered), &former);
+            Agreement::carry_over_to(agreement, version, named.unwrap_or(remembered), &former);
 
         let fingerprints = signed_for.into_iter().chain(old.as_ref().map(|old| old.fingerprint));
-        fingerprints.for_each(|fingerprint| keys.scopes.accept(fingerprint));
+        fingerprints.for_each(|fingerprint| keys.scopes.accept_fingerprint(fingerprint));
         // Until its first handshake with each peer, the node assumes that the peer runs the older
         // evc that it ran itself.
         if older_evc.is_some() {
             config
                 .internal()
                 .filter(|loc| *loc != at)
-                .for_each(|loc| keys.scopes.set_peer(loc, older_evc));
+                .for_each(|loc| keys.scopes.set_older_peer(loc, older_evc));
         }
         let has_named_predecessor = named.is_some();
         let directory = Some(directory.clone());

@@ -12,8 +12,8 @@ impl Address {
         Self(watch::Sender::new(address.to_owned()).subscribe())
     }
 
-    /// The address now.
-    pub fn now(&self) -> String {
+    /// Returns the current address.
+    pub fn current(&self) -> String {
         self.0.borrow().clone()
     }
 

@@ -7,7 +7,8 @@ use evc_runtime::Loc;
 /// How many strangers a directory remembers.
 const STRANGERS_MAX: usize = 1024;
 
-/// The strangers, each with the number of its cluster, and with whether it had messages to send.
+/// The nodes of other clusters that tried to connect. Maps a cluster ID and a location to whether
+/// that node had messages to send.
 #[derive(Debug, Default)]
 pub(super) struct Strangers(BTreeMap<(u64, Loc), bool>);
 
@@ -18,9 +19,10 @@ impl Strangers {
         }
     }
 
-    /// A stranger with messages, from a cluster with at least `count` strangers. Bulk connections
-    /// alone show nothing, because an operator may have tried to add the wrong server.
-    pub fn sender_among(&self, count: usize) -> Option<Loc> {
+    /// Returns a node that had messages to send and belongs to a cluster with at least `count`
+    /// recorded nodes. Bulk connections alone prove nothing, because an operator may have tried to
+    /// add the wrong server.
+    pub fn find_claimant(&self, count: usize) -> Option<Loc> {
         let size = |cluster| self.0.keys().filter(|(other, _)| *other == cluster).count();
         self.0.iter().find_map(|(&(cluster, loc), &has_messages)| {
             (has_messages && size(cluster) >= count).then_some(loc)

@@ -61,7 +61,7 @@ macro_rules! comparisons {
 
 pub(super) use comparisons;
 
-/// The operations of a message.
+/// The operations that a type-erased message supports.
 pub(super) trait Message: Comparable + Debug {
     fn boxed_clone(&self) -> AnyMsg;
 }
@@ -81,7 +81,8 @@ impl AnyMsg {
         Self(Box::new(msg))
     }
 
-    pub(super) fn typed<M: Message>(&self) -> &M {
+    /// Downcasts the message to `M`, and panics if it has another type.
+    pub(super) fn as_typed<M: Message>(&self) -> &M {
         (&*self.0 as &dyn Any).downcast_ref().expect(ONE_TYPE)
     }
 

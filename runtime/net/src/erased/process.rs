@@ -88,7 +88,7 @@ struct Boxing<P: Process> {
 
 impl<P: Process> Boxing<P> {
     /// Moves the effects from the buffer to `fx`.
-    fn flush(&self, fx: &mut Effects<AnyMsg>) {
+    fn move_effects_to(&self, fx: &mut Effects<AnyMsg>) {
         for send in self.effects.borrow_mut().drain() {
             fx.send_after(send.delay_ms, send.to, AnyMsg::new(send.msg));
         }
@@ -106,13 +106,13 @@ impl<P: Process> DynProcess for Boxing<P> {
 
     fn step(&mut self, msg: AnyMsg, fx: &mut Effects<AnyMsg>) -> Result<(), Fault> {
         let result = self.process.step(msg.into_typed(), self.effects.get_mut());
-        self.flush(fx);
+        self.move_effects_to(fx);
         result
     }
 
     fn offer(&self, fx: &mut Effects<AnyMsg>) -> Result<(), Fault> {
         let result = self.process.offer(&mut self.effects.borrow_mut());
-        self.flush(fx);
+        self.move_effects_to(fx);
         result
     }
 

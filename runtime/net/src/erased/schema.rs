@@ -25,8 +25,9 @@ impl AnySchema {
 /// An adapter that boxes the messages of a schema.
 struct Boxing<S>(S);
 
-/// The methods of a schema that delegates to `self.0`. The three functions convert messages: a
-/// borrowed and an owned one for the inner schema, and one that the inner schema returns.
+/// Implements the methods of a schema by delegating to `self.0`. `borrow` and `unwrap` convert a
+/// borrowed and an owned message for the inner schema, and `wrap` converts a message that the inner
+/// schema returns.
 macro_rules! delegate {
     (borrow: $borrow:path, unwrap: $unwrap:path, wrap: $wrap:path) => {
         type Msg = AnyMsg;
@@ -122,7 +123,7 @@ macro_rules! delegate {
 }
 
 impl<S: Schema<Msg: Ord + Hash>> Schema for Boxing<S> {
-    delegate!(borrow: AnyMsg::typed, unwrap: AnyMsg::into_typed, wrap: AnyMsg::new);
+    delegate!(borrow: AnyMsg::as_typed, unwrap: AnyMsg::into_typed, wrap: AnyMsg::new);
 }
 
 impl Schema for AnySchema {

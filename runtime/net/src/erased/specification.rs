@@ -1,4 +1,4 @@
-//! Any specification, and any instance of it.
+//! Type-erased specifications and their instances.
 
 use evc_runtime::specification::{Instance, Specification};
 use evc_runtime::{Fault, Loc, Value};

@@ -1,4 +1,4 @@
-//! The entries of a node's log: one for each event.
+//! Encodes and decodes the entries of a node's log, one for each event.
 //!
 //! A process is a deterministic function of its events, so these entries suffice to restore its
 //! state, its messages to itself and its timers. A batch contains the entries of some consecutive
@@ -22,13 +22,13 @@
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Loc, Schema};
 
-use crate::transport::handshake::MessageId;
+use crate::handshake::MessageId;
 use crate::versions::renumbering::Renumbering;
 
 /// An event of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Entry<M> {
-    /// The node had the message when it started for the first time, or it has restarted.
+    /// An initial message of the node, or the message that tells it of a restart.
     Initial(M),
     /// A message from another location.
     Received(Loc, MessageId, M),
@@ -36,9 +36,10 @@ pub(crate) enum Entry<M> {
     Own,
     /// An action.
     Action(M),
-    /// The delayed message of that number is due.
+    /// The delayed message with this number is due.
     Due(u64),
-    /// No event: later messages have waited until the log was synced up to here.
+    /// A barrier, which is not an event. Later messages waited until the log was synced up to this
+    /// entry.
     Barrier,
 }
 
@@ -55,8 +56,9 @@ const SIGNED: u32 = 2;
 const UNSIGNED_WITH_LENGTH: u32 = 3;
 const SIGNED_WITH_LENGTH: u32 = 4;
 
-/// Appends an entry; `pause` are the milliseconds since the one before it.
-pub(crate) fn put<S: Schema>(
+/// Appends the encoding of `entry` to `out`. `pause` is the time since the previous entry, in
+/// milliseconds.
+pub(crate) fn put_entry<S: Schema>(
     schema: &S,
     has_lengths: bool,
     pause: u64,
@@ -89,12 +91,14 @@ pub(crate) fn put<S: Schema>(
     }
 }
 
-/// Appends a barrier, which takes no time.
+/// Appends a barrier entry to `out`, with a pause of zero.
 pub(crate) fn put_barrier(out: &mut Vec<u8>) {
     wire::put_u64(0, out);
     wire::put_variant(BARRIER, out);
 }
 
+/// Appends `msg` to `out`, after a tag that says whether it is signed, and after its length if
+/// `has_length` is set.
 fn put_msg<S: Schema>(schema: &S, has_length: bool, msg: &S::Msg, out: &mut Vec<u8>) {
     let form = match (schema.authentic(msg), has_length) {
         (false, false) => UNSIGNED,
@@ -111,28 +115,32 @@ fn put_msg<S: Schema>(schema: &S, has_length: bool, msg: &S::Msg, out: &mut Vec<
         out.truncate(start - 1);
         wire::put_variant(BOOT, out);
     } else if has_length {
+        // The length is known only after encoding, so append it and rotate it in front of the
+        // message.
         wire::put_len(length, out);
         let (_, written) = out.split_at_mut(start);
         written.rotate_right(written.len() - length);
     }
 }
 
-/// Whether the message at the start of the input has a known end.
+/// Returns whether the end of the message at the start of `input` can be found without decoding the
+/// message.
 pub(crate) fn has_length(input: &Reader<'_>) -> bool {
     !matches!(input.clone().take_variant(), Ok(UNSIGNED | SIGNED))
 }
 
-/// Reads an entry, with the milliseconds since the one before it.
-pub(crate) fn take<S: Schema>(
+/// Reads an entry, and returns it with the milliseconds since the previous entry.
+pub(crate) fn take_entry<S: Schema>(
     schema: &S,
     numbers: Option<&Renumbering>,
     input: &mut Reader<'_>,
 ) -> Result<(u64, Entry<S::Msg>), WireError> {
-    take_with(input, |input| take_msg(schema, numbers, input))
+    take_entry_with(input, |input| take_msg(schema, numbers, input))
 }
 
-/// Reads an entry, with a function that reads its message.
-pub(crate) fn take_with<M>(
+/// Reads an entry and the milliseconds since the previous entry, using `take_msg` to read its
+/// message.
+pub(crate) fn take_entry_with<M>(
     input: &mut Reader<'_>,
     take_msg: impl FnOnce(&mut Reader<'_>) -> Result<M, WireError>,
 ) -> Result<(u64, Entry<M>), WireError> {
@@ -160,7 +168,7 @@ pub(crate) fn take_msg<S: Schema>(
     input: &mut Reader<'_>,
 ) -> Result<S::Msg, WireError> {
     let decode = |input: &mut Reader<'_>| match numbers {
-        Some(numbers) => numbers.decode(schema, input),
+        Some(numbers) => numbers.decode_logged_message(schema, input),
         None => schema.decode(input),
     };
     let decode_whole = |input: &mut Reader<'_>| {

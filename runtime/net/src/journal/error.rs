@@ -1,4 +1,4 @@
-//! Errors of data folders.
+//! Errors in the use of a data folder.
 
 use evc_store::StoreError;
 
@@ -16,7 +16,7 @@ pub enum DataError {
     /// Two programs would write to the same files.
     #[error("another program uses the folder `{0}`: is the node running already?")]
     Busy(String),
-    /// The files are damaged, or the system refuses something.
+    /// The files are damaged, or an operating-system call failed.
     #[error("{0}")]
     Store(#[from] StoreError),
     /// The folder belongs to another node.
@@ -24,10 +24,11 @@ pub enum DataError {
     Foreign {
         /// The folder.
         folder: String,
-        /// Its node.
+        /// The name of the node that owns the folder.
         owner: String,
     },
-    /// The folder does not name the parts of its state, and the parts differ from this version's.
+    /// The stored state has a different shape from this version's, and the folder does not name the
+    /// parts of the state.
     #[error(
         "the state in the folder `{folder}` does not fit this version of the specification:\n\
          {difference}\nName the old version with `--from`, or start the old version"
@@ -38,7 +39,7 @@ pub enum DataError {
         /// The parts of the state that have changed, each on a line.
         difference: String,
     },
-    /// The rules for upgrades refuse what is in the folder.
+    /// The upgrade rules reject the contents of the data folder.
     #[error(
         "the state in the folder `{folder}` does not fit this version of the specification:\n\
          - {}\nThe folder is unchanged",
@@ -50,16 +51,16 @@ pub enum DataError {
         /// Each part or message that does not fit, with a remedy.
         reasons: Vec<String>,
     },
-    /// The node has agreed to refuse this version.
+    /// The node has agreed to reject this version permanently.
     #[error(
         "the node with the folder `{0}` has left this version of the specification for good: \
          `evc send --when-upgraded` made the upgrade permanent"
     )]
     Retired(String),
-    /// The version after `--from` cannot be installed.
+    /// The version that `--from` names cannot be installed.
     #[error("the old version `{name}` cannot be used: {problem}")]
     Predecessor {
-        /// Its name.
+        /// The name of that version.
         name: String,
         /// The description of the problem.
         problem: String,
@@ -88,7 +89,7 @@ pub enum DataError {
 }
 
 impl DataError {
-    /// The error for something in a folder that this program does not understand.
+    /// Returns the error for a `problem` with reading the contents of `folder`.
     pub(crate) fn unreadable(folder: &str, problem: impl std::fmt::Display) -> Self {
         Self::Unreadable { folder: folder.to_owned(), problem: problem.to_string() }
     }

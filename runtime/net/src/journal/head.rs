@@ -1,4 +1,5 @@
-//! The head of a log: the node that writes it, its specification and its parameters.
+//! The header of a log, which identifies the node that writes the log, its specification and its
+//! parameters.
 
 use evc_runtime::rust_type::TypeNames;
 use evc_runtime::upgrade::{Conflict, Description, Table};
@@ -10,24 +11,24 @@ use sha2::{Digest, Sha256};
 use crate::config::Parameter;
 use crate::versions::lineage::{self, UNKNOWN};
 
-/// The description at the start of each log.
+/// The header at the start of each log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Head {
     /// The name of the location.
     pub at: String,
-    /// The fingerprint of its messages.
+    /// The fingerprint of the node's message types.
     pub messages: u128,
-    /// A digest of the texts of the specification.
+    /// A digest of the specification's source texts.
     pub behaviour: String,
     /// A digest of the parameters, and of whether the node signs.
     pub parameters: String,
-    /// The parts of its state; none if states cannot be stored.
+    /// The parts of the node's state; empty if the state cannot be stored.
     pub shape: Vec<String>,
     /// The details for other versions; folders of formats 1 and 2 lack it.
     pub details: Option<Details>,
 }
 
-/// The details of a head that other versions need.
+/// The part of a log header that other versions need to migrate the state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Details {
     pub table: Table,
@@ -47,8 +48,9 @@ pub(crate) struct Details {
     pub former: Vec<u128>,
 }
 
-/// The digest of parameters in folders without [`Details`].
-pub(crate) fn digest(parameters: &[Parameter], signs: bool) -> String {
+/// Returns the hexadecimal digest of `parameters` and `signs`, by which logs without [`Details`]
+/// identify their parameters.
+pub(crate) fn digest_parameters(parameters: &[Parameter], signs: bool) -> String {
     let mut digest = Sha256::new();
     for parameter in parameters {
         digest.update(format!("{} = {}\n", parameter.name, parameter.text));
@@ -58,8 +60,9 @@ pub(crate) fn digest(parameters: &[Parameter], signs: bool) -> String {
 }
 
 impl Head {
-    /// The description of a node whose process was just installed, without its history.
-    pub fn of(
+    /// Creates the log header for a node whose `process` was just installed. The header lists no
+    /// earlier versions.
+    pub fn for_new_process(
         at: Loc,
         parameters: &[Parameter],
         signs: bool,
@@ -72,8 +75,10 @@ impl Head {
             process.save(&mut initial);
         }
         let mut table = Table::of(schema);
-        // A type may occur in the state only.
-        storage.description.iter().for_each(|it| table.type_names.include(&it.type_names()));
+        // A Rust type may occur only in the state, and in no message.
+        if let Some(it) = &storage.description {
+            table.type_names.include(&it.type_names());
+        }
         let details = Details {
             table,
             parameters: parameters.iter().map(|it| (it.name.clone(), it.text.clone())).collect(),
@@ -88,14 +93,14 @@ impl Head {
             at: at.name().to_owned(),
             messages: schema.fingerprint(),
             behaviour: format!("{:032x}", storage.behaviour),
-            parameters: digest(parameters, signs),
+            parameters: digest_parameters(parameters, signs),
             shape: storage.shape.unwrap_or_default(),
             details: Some(details),
         }
     }
 
-    /// Its bytes in the file.
-    pub fn bytes(&self) -> Vec<u8> {
+    /// Encodes the header for the log file.
+    pub fn to_bytes(&self) -> Vec<u8> {
         let mut out = Vec::new();
         let messages = format!("{:032x}", self.messages);
         for part in [&self.at, &messages, &self.behaviour, &self.parameters] {
@@ -116,8 +121,8 @@ impl Head {
         out
     }
 
-    /// Reads it from a file.
-    pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
+    /// Decodes a header from `bytes`.
+    pub fn from_bytes(bytes: &[u8]) -> Result<Self, WireError> {
         let mut input = Reader::trusting(bytes);
         let at = String::decode(&mut input)?;
         let messages =
@@ -130,65 +135,70 @@ impl Head {
         Ok(Self { at, messages, behaviour, parameters, shape, details })
     }
 
-    /// Reads the heads of a folder's logs. A Rust type may have got its name after the first ones.
+    /// Decodes the headers of `logs`. Type names are copied from later headers to earlier ones,
+    /// because a Rust type may have been named only after the first logs were written.
     pub fn read_all(logs: &[Log]) -> Result<Vec<Self>, WireError> {
-        let heads = logs.iter().map(|log| Self::read(&log.head));
+        let heads = logs.iter().map(|log| Self::from_bytes(&log.head));
         let mut heads: Vec<Self> = heads.collect::<Result<_, _>>()?;
         let mut later = TypeNames::default();
         for details in heads.iter_mut().rev().filter_map(|head| head.details.as_mut()) {
-            details.table.type_names.include(&later);
+            details.table.type_names.adopt_later_names(&later);
             later.clone_from(&details.table.type_names);
         }
         Ok(heads)
     }
 
-    /// The labels of the Rust types in its messages, or else in its state, if there are any.
+    /// Returns the labels of the Rust types in the messages or, if the messages have none, in the
+    /// state.
     pub fn rust_types(&self) -> Option<&str> {
         let in_messages = self.details.as_ref().and_then(|details| details.table.rust_types());
         in_messages.or_else(|| saved::rust_types(&self.shape))
     }
 
-    /// Whether its messages are those of a table, in that order, apart from Rust types.
-    pub fn has_messages(&self, table: &Table) -> bool {
+    /// Returns whether the header has the same messages as `table`, in the same order, ignoring
+    /// Rust types.
+    pub fn has_same_messages(&self, table: &Table) -> bool {
         let Some(details) = &self.details else { return self.messages == table.fingerprint };
         let stored = details.table.messages.iter().map(|it| (&it.header, it.evml()));
         stored.eq(table.messages.iter().map(|it| (&it.header, it.evml())))
     }
 
-    /// The conflict between the Rust types in its messages and those of another head, if any.
+    /// Returns a conflict between the Rust types in the messages of this header and of `other`, if
+    /// there is one.
     pub fn type_conflict(&self, other: &Self) -> Option<Conflict> {
         let comparison = self.details.as_ref()?.table.compare(&other.details.as_ref()?.table);
         comparison.conflicts.into_iter().find(Conflict::is_of_rust_types)
     }
 
-    /// The details of a head that describes the parts of its state.
-    pub fn described(&self) -> Option<&Details> {
+    /// Returns the header's details, if they describe the parts of the state.
+    pub fn details_with_description(&self) -> Option<&Details> {
         self.details.as_ref().filter(|details| !details.description.is_empty())
     }
 
     /// The digest of the specification's version, or [`UNKNOWN`].
     pub fn version(&self) -> u128 {
-        let lines =
-            self.described().map(|details| details.description.get(..1).unwrap_or_default());
+        let lines = self
+            .details_with_description()
+            .map(|details| details.description.get(..1).unwrap_or_default());
         let version = lines.and_then(|lines| Description::new(lines, &[]).version().ok());
         version.unwrap_or(UNKNOWN)
     }
 
-    /// Whether both are of one version of the specification.
-    pub fn is_version_of(&self, other: &Self) -> bool {
-        match (self.described(), other.described()) {
+    /// Returns whether this header and `other` come from the same version of the specification.
+    pub fn has_same_version(&self, other: &Self) -> bool {
+        match (self.details_with_description(), other.details_with_description()) {
             (Some(_), Some(_)) => self.version() == other.version(),
             _ => self.behaviour == other.behaviour,
         }
     }
 
-    /// Whether the parameter `name` certainly has the same value in both heads. A value can name
-    /// other parameters.
-    pub fn agrees_on(&self, other: &Self, name: &str) -> bool {
+    /// Returns whether the parameter `name` certainly has the same value in both headers. Earlier
+    /// parameters that its value mentions must agree, too.
+    pub fn agrees_on_parameter(&self, other: &Self, name: &str) -> bool {
         let (Some(these), Some(those)) = (&self.details, &other.details) else {
             return self.parameters == other.parameters;
         };
-        let text = these.parameter(name);
+        let text = these.parameter_text(name);
         let named = these
             .parameters
             .iter()
@@ -196,24 +206,27 @@ impl Head {
             .take_while(|earlier| *earlier != name);
         let mut named =
             named.filter(|earlier| text.is_some_and(|text| text.contains(earlier.as_str())));
-        text == those.parameter(name) && named.all(|earlier| self.agrees_on(other, earlier))
+        text == those.parameter_text(name)
+            && named.all(|earlier| self.agrees_on_parameter(other, earlier))
     }
 
-    /// Whether both have the same parameters and keys.
-    pub fn has_parameters_of(&self, other: &Self) -> bool {
+    /// Returns whether both headers have the same parameter values, and agree on whether the node
+    /// signs.
+    pub fn has_same_parameters(&self, other: &Self) -> bool {
         let (Some(these), Some(those)) = (&self.details, &other.details) else {
             return self.parameters == other.parameters;
         };
-        // A parameter in only one head is not used by both versions: programs get the whole
-        // configuration.
-        let is_same =
-            |(name, text): &(String, String)| those.parameter(name).is_none_or(|it| it == text);
+        // Ignore a parameter that is in only one header. Programs get the whole configuration, so
+        // both versions cannot be using it.
+        let is_same = |(name, text): &(String, String)| {
+            those.parameter_text(name).is_none_or(|it| it == text)
+        };
         these.signs == those.signs && these.parameters.iter().all(is_same)
     }
 
-    /// How the head `now` differs from this one, if that would change the effects of this log's
-    /// events.
-    pub fn difference(&self, now: &Self) -> Option<&'static str> {
+    /// Describes how the header `now` differs from this one, if the difference could change the
+    /// effects of replaying this log's events.
+    pub fn replay_difference(&self, now: &Self) -> Option<&'static str> {
         let has_messages = match (&self.details, &now.details) {
             _ if self.messages == now.messages => true,
             (Some(these), Some(those)) => these.table.compare(&those.table).is_same(),
@@ -221,8 +234,8 @@ impl Head {
         };
         match () {
             () if !has_messages => Some("other messages"),
-            () if !self.is_version_of(now) => Some("another version of the specification"),
-            () if !self.has_parameters_of(now) => Some("other parameters or keys"),
+            () if !self.has_same_version(now) => Some("another version of the specification"),
+            () if !self.has_same_parameters(now) => Some("other parameters or keys"),
             () => None,
         }
     }
@@ -245,13 +258,14 @@ impl Details {
         })
     }
 
-    /// Lines of its head, with the labels that another program has for the Rust types.
-    pub fn translated(&self, lines: &[String], to: &TypeNames) -> Vec<String> {
+    /// Rewrites `lines` of this header so that they use the labels that `to` has for the Rust
+    /// types.
+    pub fn translate_type_labels(&self, lines: &[String], to: &TypeNames) -> Vec<String> {
         lines.iter().map(|line| self.table.type_names.translate(line, to)).collect()
     }
 
-    /// The text of a parameter's value.
-    fn parameter(&self, name: &str) -> Option<&str> {
+    /// Returns the source text of the value of the parameter `name`.
+    fn parameter_text(&self, name: &str) -> Option<&str> {
         self.parameters.iter().find(|(known, _)| known == name).map(|(_, text)| text.as_str())
     }
 }

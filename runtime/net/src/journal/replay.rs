@@ -9,17 +9,17 @@ use evc_runtime::trace::live::{Origin, Sent};
 use evc_runtime::wire::Reader;
 use evc_runtime::{Effects, Fault, Loc, Process, Record, Schema, Send};
 
+use crate::handshake::MessageId;
 use crate::journal::entry::{self, Entry};
 use crate::journal::snapshot::{Snapshot, Timer};
-use crate::transport::handshake::MessageId;
 use crate::versions::renumbering::Renumbering;
 
 /// An event of a node, as a replay reports it.
 #[derive(Clone, Debug)]
 pub enum Happened {
-    /// It has handled a message or taken an action.
+    /// The node handled a message or took an action.
     Event(Record, Origin),
-    /// A delayed message has left, or has come back to the node.
+    /// A delayed message became due, and was sent to its destination or to the node itself.
     Departed(Sent),
 }
 
@@ -29,35 +29,39 @@ pub(crate) type EventCallback<'s> = &'s mut (dyn FnMut(u64, Happened) + 's);
 /// A node whose events are replayed.
 pub(crate) struct Replay<'a, 's, P: Process, S> {
     pub at: Loc,
-    /// The number of its run.
+    /// The node's run ID.
     pub run: u64,
     pub schema: &'a S,
     pub signs: bool,
-    /// Its `outputs` have an entry for each external location.
+    /// The state so far. Its `outputs` have an entry for each external location.
     pub snapshot: Snapshot<P, P::Msg>,
     pub fx: Effects<P::Msg>,
     pub on_event: Option<EventCallback<'s>>,
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
-    /// Replays the events of a batch. `numbers` translates the batch's message numbers to this
+    /// Replays the events in `batch`. `numbers` translates the batch's message numbers to this
     /// version's, if they differ.
-    pub fn batch(&mut self, batch: &[u8], numbers: Option<&Renumbering>) -> Result<(), String> {
+    pub fn replay_batch(
+        &mut self,
+        batch: &[u8],
+        numbers: Option<&Renumbering>,
+    ) -> Result<(), String> {
         let mut input = Reader::trusting(batch);
         while input.remaining() > 0 {
             let (pause, entry) =
-                entry::take(self.schema, numbers, &mut input).map_err(|error| {
+                entry::take_entry(self.schema, numbers, &mut input).map_err(|error| {
                     format!("event {} cannot be decoded: {error}", self.snapshot.events)
                 })?;
             self.snapshot.age = self.snapshot.age.saturating_add(pause);
-            self.event(entry)?;
+            self.replay_entry(entry)?;
         }
         Ok(())
     }
 
     /// Replays one entry.
-    pub fn event(&mut self, entry: Entry<P::Msg>) -> Result<(), String> {
-        let origin = self.on_event.is_some().then(|| self.origin(&entry)).transpose()?;
+    pub fn replay_entry(&mut self, entry: Entry<P::Msg>) -> Result<(), String> {
+        let origin = self.on_event.is_some().then(|| self.event_origin(&entry)).transpose()?;
         let snapshot = &mut self.snapshot;
         let absent = format!("event {} receives a message that was never sent", snapshot.events);
         let msg = match entry {
@@ -83,19 +87,19 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
                 if let Some(on_event) = &mut self.on_event {
                     on_event(snapshot.age, Happened::Departed(timer.sent));
                 }
-                self.send(timer.to, timer.msg);
+                self.replay_send(timer.to, timer.msg);
                 return Ok(());
             }
         };
         let seen = origin.map(|origin| (origin, msg.clone()));
         let halted = snapshot.process.halted();
         let done = if halted { Ok(()) } else { snapshot.process.step(msg, &mut self.fx) };
-        // After a fault, the state is as before.
+        // A step that fails leaves the state unchanged and sends nothing.
         if done.is_err() {
             self.fx.clear();
         }
         if let Some((origin, msg)) = seen {
-            self.show(origin, &msg, halted, done.err());
+            self.report_event(origin, &msg, halted, done.err());
         }
         let snapshot = &mut self.snapshot;
         let event = snapshot.events;
@@ -103,7 +107,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
         let mut fx = std::mem::take(&mut self.fx);
         for (send, Send { delay_ms, to, msg }) in fx.drain().enumerate() {
             if delay_ms == 0 {
-                self.send(to, msg);
+                self.replay_send(to, msg);
                 continue;
             }
             let snapshot = &mut self.snapshot;
@@ -117,7 +121,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
         Ok(())
     }
 
-    fn origin(&self, entry: &Entry<P::Msg>) -> Result<Origin, String> {
+    /// Returns where the event in `entry` came from, for a trace. Fails if it is an action that the
+    /// process does not offer.
+    fn event_origin(&self, entry: &Entry<P::Msg>) -> Result<Origin, String> {
         Ok(match entry {
             Entry::Initial(_) | Entry::Due(_) | Entry::Barrier => Origin::Start,
             Entry::Received(from, _, _) if self.snapshot.outputs.contains_key(from) => {
@@ -146,8 +152,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
         })
     }
 
-    /// Passes an event to the callback.
-    fn show(&mut self, origin: Origin, msg: &P::Msg, halted: bool, fault: Option<Fault>) {
+    /// Builds the trace record of an event, and passes it to the callback.
+    fn report_event(&mut self, origin: Origin, msg: &P::Msg, halted: bool, fault: Option<Fault>) {
         let at = self.at;
         let schema = self.schema;
         let age = self.snapshot.age;
@@ -182,7 +188,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
         }
     }
 
-    fn send(&mut self, to: Loc, msg: P::Msg) {
+    /// Replays the sending of `msg`: queues it if it goes to the node itself, and otherwise counts
+    /// it and keeps it if it is an output.
+    fn replay_send(&mut self, to: Loc, msg: P::Msg) {
         let is_forged = self.schema.authentic(&msg) && !self.signs;
         let msg = if is_forged { self.schema.mark(msg, false) } else { msg };
         if to == self.at {

@@ -1,4 +1,4 @@
-//! The notes of a data folder by which a node and its peers recognise old copies.
+//! The files in a data folder with which a node and its peers detect stale copies of a folder.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -8,19 +8,20 @@ use evc_runtime::Loc;
 use evc_runtime::wire::WireError;
 use evc_store::{Kept, Note, Notes, StoreError};
 
-use crate::cluster::stop::Stopping;
-use crate::journal::admission::{DataFolder, Unconfirmed};
-use crate::journal::note_writer::NoteWriter;
-use crate::journal::starts::Starts;
-use crate::transport::handshake::{MessageId, Peers};
+use crate::admission::{DataFolder, Unconfirmed};
+use crate::handshake::{MessageId, Peers};
+use crate::note_writer::NoteWriter;
+use crate::starts::Starts;
+use crate::stop::Stopping;
 
-/// The notes after the current start has been added.
+/// The records for detecting stale data folders, after the current start has been added.
 pub(crate) struct RestartNotes {
     pub folder: DataFolder,
     pub peers: Peers,
 }
 
-/// The notes as a starting node finds them. Folders of the formats 1 to 3 have none.
+/// The records for detecting stale data folders, as a starting node reads them from disk. Folders
+/// of formats 1 to 3 have none.
 pub(super) struct Stored {
     starts: Starts,
     peers: [Peers; 2],
@@ -31,18 +32,19 @@ pub(super) struct Stored {
 impl Stored {
     pub fn read(kept: &Kept) -> Result<Self, WireError> {
         let note = |note| kept.notes.get(&note).map(Vec::as_slice);
-        let [peers, mirror] = Peers::NOTES.map(|it| note(it).map(Peers::read).transpose());
+        let [peers, mirror] = Peers::NOTES.map(|it| note(it).map(Peers::from_bytes).transpose());
         Ok(Self {
-            starts: note(Note::Starts).map(Starts::read).transpose()?.unwrap_or_default(),
+            starts: note(Note::Starts).map(Starts::from_bytes).transpose()?.unwrap_or_default(),
             peers: [peers?, mirror?].map(Option::unwrap_or_default),
             origin: note(Note::Origin).map(<[u8]>::to_vec),
             refusal: note(Note::Refusal).map(|text| String::from_utf8_lossy(text).into_owned()),
         })
     }
 
-    /// Adds the current start to a folder. `sent` counts the messages before it. The new
-    /// folder of a founder gets its note `origin` only when all peers have recorded it.
-    pub fn renew(
+    /// Records the current start in the data folder, and determines whether all peers must confirm
+    /// the folder. `sent` counts the messages sent before this start. A founder's new folder gets
+    /// its file `origin` only when all peers have recorded the folder.
+    pub fn record_start(
         self,
         at: Loc,
         path: &Path,
@@ -52,15 +54,15 @@ impl Stored {
         stopping: Stopping,
     ) -> Result<RestartNotes, StoreError> {
         let Self { mut starts, peers: found, origin, refusal } = self;
-        starts.begin(MessageId::begin().run, sent.clone());
-        notes.write(Note::Starts, &starts.bytes())?;
+        starts.push_start(MessageId::begin().run, sent.clone());
+        notes.write(Note::Starts, &starts.to_bytes())?;
         let peers = Peers::merge(&found);
         for (note, found) in Peers::NOTES.into_iter().zip(found) {
             if found != peers {
-                notes.write(note, &peers.bytes())?;
+                notes.write(note, &peers.to_bytes())?;
             }
         }
-        let unconfirmed = match (origin, creation(path)) {
+        let unconfirmed = match (origin, creation_time(path)) {
             (None, created) if is_founding => Some((Unconfirmed::New, created.unwrap_or_default())),
             (Some(origin), Some(created)) if origin != created => {
                 Some((Unconfirmed::Copy, created))
@@ -75,8 +77,9 @@ impl Stored {
     }
 }
 
-/// The creation time of a folder, in nanoseconds since 1970, if its file system keeps that.
-fn creation(folder: &Path) -> Option<Vec<u8>> {
+/// Returns the creation time of `folder`, encoded as nanoseconds since 1970, if the file system
+/// records it.
+fn creation_time(folder: &Path) -> Option<Vec<u8>> {
     if evc_store::fs::is_simulated() {
         return None;
     }

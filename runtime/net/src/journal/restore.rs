@@ -23,8 +23,8 @@ use crate::journal::takeover::{Report, StateOrigin, Successor};
 use crate::versions::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::versions::renumbering::Renumbering;
 
-/// The code that nodes take over from: the version that `--from` names, their own version with the
-/// parameters in their data folders, and the versions of earlier releases.
+/// The earlier code whose state nodes can take over: the version that `--from` names, the nodes'
+/// own version with the parameters in their data folders, and the versions of earlier releases.
 #[derive(Clone)]
 pub struct Predecessor {
     old: Option<Version>,
@@ -49,9 +49,9 @@ type Install = dyn Fn(&Config, Loc) -> Installation + Send + Sync;
 type Installation = Result<(AnySchema, Option<AnyProcess>), String>;
 
 impl Predecessor {
-    /// Creates the version called `name`. `install` gives its schema and its process at a location,
-    /// for the parameters of a configuration: those of `config`, or those that a data folder has
-    /// kept.
+    /// Creates the version called `name`. `install` returns its schema and its process at a
+    /// location, for the parameters of a configuration, which come either from `config` or from a
+    /// data folder.
     pub fn new<P: Process, S: Schema<Msg = P::Msg>>(
         name: &str,
         config: Config,
@@ -61,10 +61,10 @@ impl Predecessor {
             let (schema, process) = install(config, at)?;
             Ok((AnySchema::new(schema), process.map(AnyProcess::new)))
         };
-        Self::erased(name, config, Arc::new(install))
+        Self::from_erased(name, config, Arc::new(install))
     }
 
-    fn erased(name: &str, config: Config, install: Arc<Install>) -> Self {
+    fn from_erased(name: &str, config: Config, install: Arc<Install>) -> Self {
         let version = Version { name: name.to_owned(), config, install };
         Self { old: Some(version), own: None, released: Vec::new() }
     }
@@ -77,15 +77,18 @@ impl Predecessor {
     }
 
     /// Declares that this is the version of an earlier release of the program. It replays the
-    /// events of a node that was killed while it ran that version. Unlike a version after `--from`,
-    /// it does not limit the versions of peers, and a program can have any number of them.
+    /// events of a node that was killed while it ran that version. Unlike a version named with
+    /// `--from`, it does not limit the versions of peers, and a program can have any number of
+    /// released versions.
     #[must_use]
     pub fn released(mut self) -> Self {
         self.released.extend(self.old.take());
         self
     }
 
-    /// Combines the [own](Self::own) version, [released](Self::released) ones and an old one.
+    /// Merges the versions of `self` and `other`: the [own](Self::own) version, the
+    /// [released](Self::released) versions and the old version. If both have an own or an old
+    /// version, `self` wins.
     #[must_use]
     pub fn and(self, other: Option<Self>) -> Self {
         let Some(other) = other else { return self };
@@ -93,37 +96,41 @@ impl Predecessor {
         Self { old: self.old.or(other.old), own: self.own.or(other.own), released }
     }
 
-    /// The version of a generated module.
+    /// Creates a predecessor from the generated module `G`.
     pub fn of<G: Program>(config: &Config) -> Self {
-        let config = own_config(&AnySpecification::new(&Generated::<G>::MODULE), config);
-        // A pointer is `'static` even if `G` is not.
-        let install: fn(&Config, Loc) -> Installation =
-            |config, at| install(&AnySpecification::new(&Generated::<G>::MODULE), config, at);
-        Self::erased(G::NAME, config, Arc::new(install))
+        let config =
+            config_for_old_version(&AnySpecification::new(&Generated::<G>::MODULE), config);
+        // A function pointer is `'static` even if `G` is not.
+        let install: fn(&Config, Loc) -> Installation = |config, at| {
+            install_old_version(&AnySpecification::new(&Generated::<G>::MODULE), config, at)
+        };
+        Self::from_erased(G::NAME, config, Arc::new(install))
     }
 
-    /// The version of a specification that is known only at run time.
-    pub(crate) fn of_specification<S>(old: Arc<S>, config: &Config) -> Self
+    /// Creates a predecessor from a specification that is known only at run time.
+    pub(crate) fn from_specification<S>(old: Arc<S>, config: &Config) -> Self
     where
         S: Specification + Send + Sync + 'static,
     {
         let name = old.name().to_owned();
-        let config = own_config(&AnySpecification::new(&*old), config);
-        let install = move |config: &Config, at| install(&AnySpecification::new(&*old), config, at);
-        Self::erased(&name, config, Arc::new(install))
+        let config = config_for_old_version(&AnySpecification::new(&*old), config);
+        let install = move |config: &Config, at| {
+            install_old_version(&AnySpecification::new(&*old), config, at)
+        };
+        Self::from_erased(&name, config, Arc::new(install))
     }
 
-    /// The digest and the messages of the old version, if there is one, with the parameters of the
-    /// configuration.
-    pub(crate) fn identity(&self, at: Loc) -> Option<Result<(u128, Table), DataError>> {
+    /// Returns the digest and the message types of the old version, if there is one, when installed
+    /// at `at` with the configured parameters.
+    pub(crate) fn old_digest_and_table(&self, at: Loc) -> Option<Result<(u128, Table), DataError>> {
         let old = self.old.as_ref()?;
-        let installed = old.installed(&old.config, at, signs(&old.config, at));
+        let installed = old.install_at(&old.config, at, is_signer(&old.config, at));
         Some(installed.map(|old| (old.version(), old.table())))
     }
 
-    /// The version that has to read the folder of the node with the head `now`. `events` is the
-    /// head of a log that the node cannot replay itself, if there is one.
-    fn version_for(
+    /// Chooses the version that must read the data folder of a node whose current log header is
+    /// `now`. `events` is the header of a log that the node cannot replay itself, if there is one.
+    fn choose_version_to_read(
         &self,
         events: Option<&Head>,
         now: &Head,
@@ -131,29 +138,37 @@ impl Predecessor {
         at: Loc,
     ) -> Option<&Version> {
         let Some(stored) = events else { return self.old.as_ref() };
-        let is_own = stored.is_version_of(now)
-            && !stored.has_parameters_of(now)
+        let is_own = stored.has_same_version(now)
+            && !stored.has_same_parameters(now)
             && stored.type_conflict(now).is_none();
         // A version that cannot be installed with the stored parameters has not run with them.
         let has_handled = |version: &&Version| {
-            let head = version.as_in(stored, config, at).ok().and_then(|old| old.head());
-            head.is_some_and(|head| stored.difference(&head).is_none())
+            let head =
+                version.install_as_logged(stored, config, at).ok().and_then(|old| old.log_head());
+            head.is_some_and(|head| stored.replay_difference(&head).is_none())
         };
-        let own = self.own.as_ref().filter(|_| is_own);
+        let own = if is_own { self.own.as_ref() } else { None };
         own.or_else(|| self.released.iter().find(has_handled)).or(self.old.as_ref())
     }
 }
 
 impl Version {
-    fn installed(&self, config: &Config, at: Loc, signs: bool) -> Result<Installed, DataError> {
+    /// Installs this version at the location `at`, with the parameters of `config`.
+    fn install_at(&self, config: &Config, at: Loc, signs: bool) -> Result<Installed, DataError> {
         let failed = |problem| DataError::Predecessor { name: self.name.clone(), problem };
         let (schema, process) = (self.install)(config, at).map_err(failed)?;
         Ok(Installed { schema, process, at, config: config.clone(), signs })
     }
 
-    /// The old node with the parameters of a log. An older format has only a digest of the
-    /// parameters, which may cover all parameters of the configuration `now`.
-    fn as_in(&self, head: &Head, now: &Config, at: Loc) -> Result<Installed, DataError> {
+    /// Installs this version at `at` with the parameters recorded in the log header `head`. An
+    /// older format has only a digest of the parameters, which may cover all parameters of the
+    /// current configuration `now`.
+    fn install_as_logged(
+        &self,
+        head: &Head,
+        now: &Config,
+        at: Loc,
+    ) -> Result<Installed, DataError> {
         let parameters = match &head.details {
             Some(details) => {
                 let parameter = |(name, text): &(String, String)| Parameter {
@@ -163,20 +178,22 @@ impl Version {
                 };
                 details.parameters.iter().map(parameter).collect()
             }
-            None if head::digest(&now.parameters, signs(now, at)) == head.parameters => {
+            None if head::digest_parameters(&now.parameters, is_signer(now, at))
+                == head.parameters =>
+            {
                 now.parameters.clone()
             }
             None => self.config.parameters.clone(),
         };
         let config = with_former_locations(Config { parameters, ..self.config.clone() });
-        let signed = head.details.as_ref().map_or(signs(&config, at), |details| details.signs);
-        self.installed(&config, at, signed)
+        let signed = head.details.as_ref().map_or(is_signer(&config, at), |details| details.signs);
+        self.install_at(&config, at, signed)
     }
 }
 
-/// A configuration with stored parameters, in which each unknown name is taken for a location that
-/// has been removed since. Such a location has no address: nothing is sent while events are
-/// replayed.
+/// Adds a location to `config` for each unknown name in its stored parameters, assuming that the
+/// location has been removed since. Such a location has no address, because nothing is sent while
+/// events are replayed.
 fn with_former_locations(mut config: Config) -> Config {
     let parameters = config.parameters.clone();
     for word in parameters.iter().flat_map(|parameter| words(&parameter.text)) {
@@ -190,8 +207,9 @@ fn with_former_locations(mut config: Config) -> Config {
     config
 }
 
-/// A configuration with the constructors of an old version, and only that version's parameters.
-fn own_config(old: &AnySpecification<'_>, config: &Config) -> Config {
+/// Returns a copy of `config` with the constructors of the `old` version, and only that version's
+/// parameters.
+fn config_for_old_version(old: &AnySpecification<'_>, config: &Config) -> Config {
     let mut config = config.clone();
     let parameters = old.parameters();
     config.constructors = old.constructors();
@@ -199,18 +217,20 @@ fn own_config(old: &AnySpecification<'_>, config: &Config) -> Config {
     config
 }
 
-fn install(old: &AnySpecification<'_>, config: &Config, at: Loc) -> Installation {
+/// Instantiates the `old` specification with the parameters of `config`, and returns its schema and
+/// its process at `at`.
+fn install_old_version(old: &AnySpecification<'_>, config: &Config, at: Loc) -> Installation {
     let values = config.values(&old.parameters()).map_err(|error| error.to_string())?;
     let instance = old.instance(values)?;
     Ok((instance.messages(), instance.install(at).map_err(|fault| fault.to_string())?))
 }
 
-/// Whether the node at a location signs its messages.
-pub(super) fn signs(config: &Config, at: Loc) -> bool {
+/// Returns whether the node `at` signs its messages.
+pub(super) fn is_signer(config: &Config, at: Loc) -> bool {
     config.signers.iter().any(|signer| signer.loc == at)
 }
 
-/// An old version at a location.
+/// An old version of the specification, installed at one location.
 struct Installed {
     schema: AnySchema,
     process: Option<AnyProcess>,
@@ -220,12 +240,13 @@ struct Installed {
     signs: bool,
 }
 
-/// The head of an old node, its state after its events, and how many it has replayed.
+/// The log header of an old version, its encoded state after the replay, and the number of replayed
+/// events.
 type Replayed = Result<(Head, Vec<u8>, u64), DataError>;
 
 impl Installed {
     fn version(&self) -> u128 {
-        self.process.as_ref().map_or(ANY, |process| lineage::version(&process.storage()))
+        self.process.as_ref().map_or(ANY, |process| lineage::version_digest(&process.storage()))
     }
 
     fn table(&self) -> Table {
@@ -237,14 +258,26 @@ impl Installed {
         description.map(|description| description.codecs).unwrap_or_default()
     }
 
-    /// The description of its node, if there is one.
-    fn head(&self) -> Option<Head> {
+    /// Returns the log header that this version would write, if it has a process at its location.
+    fn log_head(&self) -> Option<Head> {
         let parameters = &self.config.parameters;
-        Some(Head::of(self.at, parameters, self.signs, &self.schema, self.process.as_ref()?))
+        Some(Head::for_new_process(
+            self.at,
+            parameters,
+            self.signs,
+            &self.schema,
+            self.process.as_ref()?,
+        ))
     }
 
-    /// Restores a folder whose events it has handled.
-    fn repeat(&self, folder: &str, kept: &Kept, on_event: Option<EventCallback<'_>>) -> Replayed {
+    /// Restores a data folder with this old version, replaying the events that it handled, and
+    /// returns the resulting state.
+    fn replay_folder(
+        &self,
+        folder: &str,
+        kept: &Kept,
+        on_event: Option<EventCallback<'_>>,
+    ) -> Replayed {
         let Self { schema, process, at, config, signs } = self;
         let refused =
             |reason| DataError::Refused { folder: folder.to_owned(), reasons: vec![reason] };
@@ -257,11 +290,11 @@ impl Installed {
         let restorer = Restorer { at: *at, config, schema, process, predecessor: None };
         let Restored { snapshot, head, repeated, .. } =
             restorer.restore_as(Role::Predecessor { signs: *signs }, folder, kept, on_event)?;
-        Ok((head, snapshot.save(schema), repeated))
+        Ok((head, snapshot.to_bytes(schema), repeated))
     }
 }
 
-/// A node whose process was just installed.
+/// The inputs for restoring a node from its data folder, including its freshly installed process.
 pub(crate) struct Restorer<'a, P, S> {
     pub at: Loc,
     pub config: &'a Config,
@@ -273,57 +306,63 @@ pub(crate) struct Restorer<'a, P, S> {
 /// The role in which a version restores a folder.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Role {
-    /// It goes on with the state.
+    /// The version continues to run with the restored state.
     Node,
-    /// It hands the state over. It has signed its messages or not, whatever the configuration says.
+    /// The version hands the state over to another. `signs` says whether it signed its messages,
+    /// regardless of the current configuration.
     Predecessor { signs: bool },
 }
 
 /// A node as restored from its folder.
 pub(crate) struct Restored<P: Process> {
     pub snapshot: Snapshot<P, P::Msg>,
-    /// The head of its next log.
+    /// The header for the node's next log.
     pub head: Head,
     pub lineage: Lineage,
     /// How many events of the log were replayed.
     pub repeated: u64,
-    /// The takeover, if there was one. Then the folder needs a new state.
+    /// The report of the state migration, if there was one. The data folder then needs a new
+    /// snapshot.
     pub takeover: Option<Report>,
 }
 
-/// The contents of a folder, with the heads of its logs.
+/// The contents of a data folder, with the headers of its logs.
 struct Folder<'f> {
     name: &'f str,
     kept: &'f Kept,
     heads: Vec<Head>,
-    /// Whether its state owes a restart, although its logs are empty.
+    /// Whether the snapshot still needs the restart message, although the logs are empty.
     owes_restart: bool,
 }
 
 impl Folder<'_> {
-    /// The logs that contain events, with their heads.
-    fn events(&self) -> impl Iterator<Item = (&Head, &[Vec<u8>])> {
+    /// Returns the header and the batches of each log that contains events.
+    fn logs_with_events(&self) -> impl Iterator<Item = (&Head, &[Vec<u8>])> {
         let logs =
             self.heads.iter().zip(&self.kept.logs).map(|(head, log)| (head, &log.batches[..]));
         logs.filter(|(_, batches)| !batches.is_empty())
     }
 
-    /// The nodes whose code has to run before a takeover: to replay events, or to handle a restart.
-    fn unfinished(&self) -> impl Iterator<Item = &Head> {
-        self.events().map(|(head, _)| head).chain(self.heads.first().filter(|_| self.owes_restart))
+    /// Returns the log headers of the versions whose code must run before a migration, either to
+    /// replay events or to handle a restart.
+    fn heads_needing_replay(&self) -> impl Iterator<Item = &Head> {
+        self.logs_with_events()
+            .map(|(head, _)| head)
+            .chain(self.heads.first().filter(|_| self.owes_restart))
     }
 
-    /// The node that has written the state. In an older format, the head does not describe that
-    /// node, so it is looked up among `known` by the digest of its specification's texts.
-    fn origin(
+    /// Identifies the version that wrote the snapshot. In an older format, the log header does not
+    /// describe that version, so it is looked up among `now`, `known` and the folder's headers by
+    /// the digest of its source texts.
+    fn find_state_origin(
         &self,
         now: &Head,
         known: Option<&Head>,
         has_twins: bool,
     ) -> Result<StateOrigin, DataError> {
         let first = self.heads.first().expect("a state is followed by a log");
-        if first.described().is_some() && now.described().is_some() {
-            let is_same_version = first.is_version_of(now);
+        if first.details_with_description().is_some() && now.details_with_description().is_some() {
+            let is_same_version = first.has_same_version(now);
             return Ok(StateOrigin {
                 head: first.clone(),
                 is_same_version,
@@ -331,16 +370,23 @@ impl Folder<'_> {
             });
         }
         // Versions with the older format reused a state of the same shape without rewriting it.
-        let last = self.heads.iter().rfind(|head| head.described().is_none()).unwrap_or(first);
+        let last = self
+            .heads
+            .iter()
+            .rfind(|head| head.details_with_description().is_none())
+            .unwrap_or(first);
         let mut described = [now].into_iter().chain(known).chain(&self.heads);
         let found = described.find(|head| {
-            head.described().is_some()
+            head.details_with_description().is_some()
                 && head.behaviour == last.behaviour
                 && head.shape == first.shape
         });
-        if let Some(head) = found.filter(|_| now.described().is_some()) {
-            let knows_parameters = first.has_parameters_of(head) && last.has_parameters_of(head);
-            let is_same_version = head.is_version_of(now);
+        if let Some(head) = found
+            && now.details_with_description().is_some()
+        {
+            let knows_parameters =
+                first.has_same_parameters(head) && last.has_same_parameters(head);
+            let is_same_version = head.has_same_version(now);
             return Ok(StateOrigin { head: head.clone(), is_same_version, knows_parameters });
         }
         let only = |these: &Head, those: &Head, sign| {
@@ -355,7 +401,7 @@ impl Folder<'_> {
                     .to_owned()
             }
             _ => {
-                let knows_parameters = first.has_parameters_of(now);
+                let knows_parameters = first.has_same_parameters(now);
                 return Ok(StateOrigin {
                     head: now.clone(),
                     is_same_version: false,
@@ -366,9 +412,9 @@ impl Folder<'_> {
         Err(DataError::Shape { folder: self.name.to_owned(), difference })
     }
 
-    /// The earlier versions of the starting node, which `head` describes. Also records them in
-    /// `head`.
-    fn lineage(&self, head: &mut Head, named: Option<u128>) -> Result<Lineage, DataError> {
+    /// Computes the version history of the starting node that `head` describes, and also records it
+    /// in `head`. Fails if the node has agreed to reject this version.
+    fn compute_lineage(&self, head: &mut Head, named: Option<u128>) -> Result<Lineage, DataError> {
         let version = head.version();
         let details = self.heads.iter().filter_map(|head| head.details.as_ref());
         let older = self.heads.iter().filter(|head| head.details.is_none());
@@ -385,25 +431,32 @@ impl Folder<'_> {
         let mut predecessors = named.into_iter().chain(remembered);
         let predecessor =
             predecessors.find(|candidate| ![version, ANY].contains(candidate)).unwrap_or(UNKNOWN);
-        let agreement =
-            self.kept.notes.get(&Note::Agreement).map(|note| Agreement::read(note)).transpose();
+        let agreement = self
+            .kept
+            .notes
+            .get(&Note::Agreement)
+            .map(|note| Agreement::from_bytes(note))
+            .transpose();
         let agreement = agreement.map_err(|error| DataError::unreadable(self.name, error))?;
         let agreement = agreement.unwrap_or_default();
-        if agreement.version != version && agreement.refused().contains(&version) {
+        if agreement.version != version && agreement.rejected_versions().contains(&version) {
             return Err(DataError::Retired(self.name.to_owned()));
         }
         let details = head.details.as_mut().expect("a node that starts has details");
         details.predecessor = predecessor;
         details.signed_for.clone_from(&signed_for);
-        let former = lineage::others(self.versions().chain(named), [version, predecessor]);
+        let former = lineage::known_versions_except(
+            self.past_versions().chain(named),
+            [version, predecessor],
+        );
         details.former.clone_from(&former);
         let older_evc = last.filter(|last| last.details.is_none()).map(|last| last.messages);
-        let agreement = agreement.inherited(version, predecessor, &former);
+        let agreement = agreement.carry_over_to(version, predecessor, &former);
         Ok(Lineage { predecessor, former, agreement, signed_for, older_evc })
     }
 
-    /// The versions that the node has run.
-    fn versions(&self) -> impl Iterator<Item = u128> {
+    /// Returns the digests of all versions that the node has run.
+    fn past_versions(&self) -> impl Iterator<Item = u128> {
         let details = self.heads.iter().filter_map(|head| head.details.as_ref());
         let before =
             details.flat_map(|details| details.former.iter().chain([&details.predecessor]));
@@ -423,7 +476,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         self.restore_as(Role::Node, name, kept, on_event)
     }
 
-    /// Does the same in any role.
+    /// Restores the last snapshot and replays the later events, acting in `role`. Migrates the
+    /// state if another version or other parameters wrote it.
     fn restore_as(
         self,
         role: Role,
@@ -433,7 +487,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
     ) -> Result<Restored<P>, DataError> {
         let Self { at, config, schema, process, predecessor } = self;
         let signs = match role {
-            Role::Node => signs(config, at),
+            Role::Node => is_signer(config, at),
             Role::Predecessor { signs } => signs,
         };
         let unreadable = |error| DataError::unreadable(name, error);
@@ -441,21 +495,23 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         if let Some(first) = heads.first().filter(|first| first.at != at.name()) {
             return Err(DataError::Foreign { folder: name.to_owned(), owner: first.at.clone() });
         }
-        let owes_restart = owed_restart::is_owed_by_state(kept).map_err(unreadable)?;
+        let owes_restart = owed_restart::is_owed_by_snapshot(kept).map_err(unreadable)?;
         let folder = Folder { name, kept, heads, owes_restart };
-        let mut head = Head::of(at, &config.parameters, signs, schema, &process);
-        let other = folder.unfinished().find(|stored| stored.difference(&head).is_some());
+        let mut head = Head::for_new_process(at, &config.parameters, signs, schema, &process);
+        let other =
+            folder.heads_needing_replay().find(|stored| stored.replay_difference(&head).is_some());
         let written = other.or(folder.heads.first());
-        let predecessor = predecessor.and_then(|known| known.version_for(other, &head, config, at));
+        let predecessor =
+            predecessor.and_then(|known| known.choose_version_to_read(other, &head, config, at));
         let old = match predecessor.zip(written) {
-            Some((named, stored)) if stored.difference(&head).is_some() => {
-                Some(named.as_in(stored, config, at))
+            Some((named, stored)) if stored.replay_difference(&head).is_some() => {
+                Some(named.install_as_logged(stored, config, at))
             }
             _ => None,
         };
         // A snapshot describes itself, so only the replay of events needs the old code.
         let old = old.filter(|old| old.is_ok() || other.is_some()).transpose()?;
-        let lineage = folder.lineage(&mut head, old.as_ref().map(|old| old.version()))?;
+        let lineage = folder.compute_lineage(&mut head, old.as_ref().map(|old| old.version()))?;
         let codecs = old.as_ref().map(|old| old.codecs()).unwrap_or_default();
         let successor =
             Successor { folder: name, head: &head, schema, drop: &config.drop, codecs: &codecs };
@@ -469,9 +525,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
             Report { from, repeated, ..report }
         };
 
-        if let Some(old) = old.as_ref().filter(|_| other.is_some()) {
-            let (stored, state, repeated) = old.repeat(name, kept, on_event)?;
-            let is_same_version = stored.is_version_of(&head);
+        if other.is_some()
+            && let Some(old) = old.as_ref()
+        {
+            let (stored, state, repeated) = old.replay_folder(name, kept, on_event)?;
+            let is_same_version = stored.has_same_version(&head);
             let origin = StateOrigin { head: stored, is_same_version, knows_parameters: true };
             let (snapshot, done) = successor.load_state(&origin, &state, process)?;
             let takeover = Some(report(&origin, repeated, done.unwrap_or_default()));
@@ -481,7 +539,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
             let reasons = vec![conflict.to_string()];
             return Err(DataError::Refused { folder: name.to_owned(), reasons });
         }
-        if let Some(what) = other.and_then(|stored| stored.difference(&head)) {
+        if let Some(what) = other.and_then(|stored| stored.replay_difference(&head)) {
             return Err(DataError::Changed { folder: name.to_owned(), what });
         }
         let mut takeover = None;
@@ -491,8 +549,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
                 let layout =
                     process.storage().description.and_then(|described| described.layout().ok());
                 let has_twins = layout.is_some_and(|layout| layout.has_twins());
-                let known = old.as_ref().and_then(|old| old.head());
-                let origin = folder.origin(&head, known.as_ref(), has_twins)?;
+                let known = old.as_ref().and_then(|old| old.log_head());
+                let origin = folder.find_state_origin(&head, known.as_ref(), has_twins)?;
                 let (snapshot, done) = successor.load_state(&origin, state, process)?;
                 takeover = done.map(|done| report(&origin, 0, done));
                 snapshot
@@ -501,19 +559,19 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         let snapshot_events = snapshot.events;
         let run = kept.run.unwrap_or_default();
         let mut replay = Replay { at, run, schema, signs, snapshot, fx: Effects::new(), on_event };
-        repeat(&folder, config, &mut replay)?;
+        replay_logs(&folder, config, &mut replay)?;
         let repeated = replay.snapshot.events - snapshot_events;
         // A version also takes over from itself, for example if a Rust type in its state is new.
         let hands_over = role != Role::Node || takeover.is_some();
-        if hands_over && folder.unfinished().next().is_some() {
-            owed_restart::settle(&mut replay);
+        if hands_over && folder.heads_needing_replay().next().is_some() {
+            owed_restart::handle_owed_restart(&mut replay);
         }
         Ok(Restored { snapshot: replay.snapshot, head, lineage, repeated, takeover })
     }
 }
 
-/// Replays the events of a folder, which this version has handled.
-fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
+/// Replays all logged events of `folder`, which this version must have handled.
+fn replay_logs<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Folder<'_>,
     config: &Config,
     replay: &mut Replay<'_, '_, P, S>,
@@ -522,12 +580,12 @@ fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
         replay.snapshot.outputs.entry(loc).or_default();
     }
     let table = Table::of(replay.schema);
-    for (head, batches) in folder.events() {
+    for (head, batches) in folder.logs_with_events() {
         let stored = head.details.as_ref().map(|details| Arc::new(details.table.clone()));
         let numbers =
             stored.and_then(|stored| Renumbering::between(&stored, &table, &table.codecs));
         for batch in batches {
-            let repeated = replay.batch(batch, numbers.as_ref());
+            let repeated = replay.replay_batch(batch, numbers.as_ref());
             repeated.map_err(|problem| DataError::unreadable(folder.name, problem))?;
         }
     }

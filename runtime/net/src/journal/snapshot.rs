@@ -1,6 +1,6 @@
 //! Snapshots: the state of a node as it is stored on disk, to replace the events before it.
 //!
-//! It consists of these parts, in the form of [`evc_runtime::wire`]:
+//! A snapshot consists of these parts, encoded as in [`evc_runtime::wire`]:
 //!
 //! - how long the node has run, in milliseconds; how many events there have been; how many messages
 //!   it has received from itself, how many have been delayed, and how many of its initial ones it
@@ -25,12 +25,12 @@ use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Header, Loc, Process, Schema, Value, schema};
 
 use super::barriers::Epoch;
-use crate::transport::handshake::MessageId;
+use crate::handshake::MessageId;
 
 /// A delayed message.
 #[derive(Clone)]
 pub(crate) struct Timer<M> {
-    /// The age of the node, in milliseconds, at which it is due.
+    /// The age of the node, in milliseconds, at which the message is due.
     pub due: u64,
     pub to: Loc,
     pub msg: M,
@@ -38,32 +38,33 @@ pub(crate) struct Timer<M> {
     pub sent: Sent,
 }
 
-/// The numbers of the messages that a node has sent and received.
+/// The counts of the messages that a node has sent and received.
 #[derive(Clone, Default)]
 pub(crate) struct MessageCounts {
-    /// How many initial messages it has handled.
+    /// How many initial messages the node has handled.
     pub initial: usize,
-    /// How many messages it has sent to each location.
+    /// How many messages the node has sent to each location.
     pub sent: BTreeMap<Loc, u64>,
-    /// The run of each location from which it has received something, and the number of the next
-    /// message.
+    /// For each sender, its run ID and the sequence number of its next message.
     pub next_received: BTreeMap<Loc, MessageId>,
     pub epoch: Epoch,
 }
 
 impl MessageCounts {
-    /// For each location to which the node has sent something, a number that is greater than those
-    /// of all these messages, and of all that the node may have sent after the end of its log.
+    /// Returns the next safe sequence number for each location that the node has sent to. It
+    /// exceeds the numbers of all logged messages, and of all that the node may have sent after the
+    /// end of its log.
     pub fn next_numbers(&self) -> BTreeMap<Loc, u64> {
-        self.numbers_in(self.epoch.closed())
+        self.next_numbers_in(self.epoch.closed())
     }
 
-    /// The number that the next message to each of these locations would have in an epoch.
-    pub fn numbers_in(&self, epoch: Epoch) -> BTreeMap<Loc, u64> {
+    /// Returns, for each location that the node has sent to, the sequence number that the next
+    /// message would have in `epoch`.
+    pub fn next_numbers_in(&self, epoch: Epoch) -> BTreeMap<Loc, u64> {
         self.sent.iter().map(|(to, sent)| (*to, sent + epoch.offset())).collect()
     }
 
-    /// Records a message that has no sender. That of a restart is no initial message.
+    /// Counts a message without a sender as an initial message, unless it is the restart message.
     pub fn record_initial(&mut self, header: &Header) {
         self.initial += usize::from(!header.is_restarted());
     }
@@ -77,21 +78,21 @@ impl MessageCounts {
 /// The whole state of a node: its process, its local messages and timers, and its counts.
 pub(crate) struct Snapshot<P, M> {
     pub process: P,
-    /// Messages to itself that it has not handled.
+    /// The messages that the node has sent to itself and not handled yet.
     pub own: VecDeque<M>,
     /// Delayed messages by their numbers.
     pub timers: BTreeMap<u64, Timer<M>>,
     /// How many messages have been delayed.
     pub delays: u64,
-    /// How long it has run, in milliseconds.
+    /// How long the node has run, in milliseconds.
     pub age: u64,
     pub events: u64,
-    /// How many messages it has received from itself.
+    /// How many messages the node has received from itself.
     pub received: u64,
     pub counts: MessageCounts,
-    /// The states of clients in its program.
+    /// The saved states of the clients in the node's program.
     pub clients: BTreeMap<Loc, Vec<u8>>,
-    /// The messages to each external location since those states.
+    /// The messages sent to each external location since the clients' states were saved.
     pub outputs: BTreeMap<Loc, VecDeque<M>>,
 }
 
@@ -116,8 +117,13 @@ impl<P, M> Snapshot<P, M> {
         }
     }
 
-    /// The state with another process, and with the messages that `convert` gives.
-    pub fn with<Q, N>(self, process: Q, convert: impl Fn(M) -> Option<N>) -> Snapshot<Q, N> {
+    /// Replaces the process by `process`, and maps all messages with `convert`. A message for which
+    /// `convert` returns `None` is dropped.
+    pub fn convert_with<Q, N>(
+        self,
+        process: Q,
+        convert: impl Fn(M) -> Option<N>,
+    ) -> Snapshot<Q, N> {
         let all = |messages: VecDeque<M>| messages.into_iter().filter_map(&convert).collect();
         let timers =
             self.timers.into_iter().filter_map(|(number, Timer { due, to, msg, sent })| {
@@ -139,8 +145,8 @@ impl<P, M> Snapshot<P, M> {
 }
 
 impl<P: Process> Snapshot<P, P::Msg> {
-    /// The bytes of the state.
-    pub fn save<S: Schema<Msg = P::Msg>>(&self, schema: &S) -> Vec<u8> {
+    /// Encodes the snapshot for storage on disk.
+    pub fn to_bytes<S: Schema<Msg = P::Msg>>(&self, schema: &S) -> Vec<u8> {
         let MessageCounts { initial, sent, next_received, epoch } = &self.counts;
         let mut out = Vec::new();
         for number in [self.age, self.events, self.received, self.delays, *initial as u64] {
@@ -159,7 +165,9 @@ impl<P: Process> Snapshot<P, P::Msg> {
         }
         let value = |msg| schema::to_value(schema, msg, schema.authentic(msg));
         wire::put_len(self.own.len(), &mut out);
-        self.own.iter().for_each(|msg| value(msg).encode(&mut out));
+        for msg in &self.own {
+            value(msg).encode(&mut out);
+        }
         wire::put_len(self.timers.len(), &mut out);
         for (number, Timer { due, to, msg, sent }) in &self.timers {
             wire::put_u64(*number, &mut out);
@@ -183,19 +191,21 @@ impl<P: Process> Snapshot<P, P::Msg> {
             for (loc, messages) in &self.outputs {
                 wire::put_loc(*loc, &mut out);
                 wire::put_len(messages.len(), &mut out);
-                messages.iter().for_each(|msg| value(msg).encode(&mut out));
+                for msg in messages {
+                    value(msg).encode(&mut out);
+                }
             }
         }
         if has_epoch {
-            epoch.put(&mut out);
+            epoch.encode(&mut out);
         }
         out
     }
 }
 
 impl<'b> Stored<'b> {
-    /// Reads a state.
-    pub fn read(bytes: &'b [u8]) -> Result<Self, WireError> {
+    /// Decodes a snapshot from `bytes`.
+    pub fn from_bytes(bytes: &'b [u8]) -> Result<Self, WireError> {
         let mut snapshot = Self::initial(&[]);
         let mut input = Reader::trusting(bytes);
         let input = &mut input;
@@ -211,14 +221,14 @@ impl<'b> Stored<'b> {
             snapshot.counts.next_received.insert(loc, message_id);
         }
         for _ in 0..input.take_len()? {
-            snapshot.own.push_back(message(input)?);
+            snapshot.own.push_back(take_message(input)?);
         }
         for _ in 0..input.take_len()? {
             let number = input.take_u64()?;
             let due = input.take_u64()?;
             let to = input.take_loc()?;
             let sent = Sent { event: input.take_u64()?, send: take_usize(input)? };
-            let msg = message(input)?;
+            let msg = take_message(input)?;
             snapshot.timers.insert(number, Timer { due, to, msg, sent });
         }
         snapshot.process = take_bytes(input)?;
@@ -228,11 +238,11 @@ impl<'b> Stored<'b> {
         }
         for _ in 0..if input.remaining() > 0 { input.take_len()? } else { 0 } {
             let loc = input.take_loc()?;
-            let messages = (0..input.take_len()?).map(|_| message(input));
+            let messages = (0..input.take_len()?).map(|_| take_message(input));
             snapshot.outputs.insert(loc, messages.collect::<Result<_, _>>()?);
         }
         if input.remaining() > 0 {
-            snapshot.counts.epoch = Epoch::take(input)?;
+            snapshot.counts.epoch = Epoch::decode(input)?;
         }
         match input.remaining() {
             0 => Ok(snapshot),
@@ -241,20 +251,20 @@ impl<'b> Stored<'b> {
     }
 }
 
-/// How long the node had run when it stored a state, in milliseconds.
-pub(crate) fn age(state: &[u8]) -> Result<u64, WireError> {
+/// Reads from the encoded snapshot `state` how long the node had run, in milliseconds.
+pub(crate) fn read_age(state: &[u8]) -> Result<u64, WireError> {
     Reader::trusting(state).take_u64()
 }
 
-/// How many events a state comprises.
-pub(crate) fn events(state: &[u8]) -> Result<u64, WireError> {
+/// Reads from the encoded snapshot `state` how many events it covers.
+pub(crate) fn read_event_count(state: &[u8]) -> Result<u64, WireError> {
     let mut input = Reader::trusting(state);
     input.take_u64()?;
     input.take_u64()
 }
 
 /// Reads a message. It was stored as a value, so that other versions can read it, too.
-fn message(input: &mut Reader<'_>) -> Result<Arc<Msg>, WireError> {
+fn take_message(input: &mut Reader<'_>) -> Result<Arc<Msg>, WireError> {
     match Value::decode(input)? {
         Value::Msg(msg) => Ok(msg),
         _ => Err(WireError::CarriedMessage),

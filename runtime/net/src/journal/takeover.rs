@@ -14,22 +14,23 @@ use crate::journal::error::DataError;
 use crate::journal::head::Head;
 use crate::journal::snapshot::{Snapshot, Stored};
 
-/// The report of a takeover.
+/// The report of a takeover, in which a stored state is migrated to another version or other
+/// parameters.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
-    /// The writer of the state: the name of a version, or a description of it.
+    /// The name or a description of the version that wrote the state.
     pub from: String,
     /// How many events the old version has replayed.
     pub repeated: u64,
-    /// The changes of the parts of the state.
+    /// How each part of the state has changed.
     pub changes: Vec<Change>,
-    /// The classes that act at the first event, and so do not act here. Empty if the specification
-    /// reacts to the takeover instead.
+    /// The classes that act only at a node's first event, which this node is already past. Empty if
+    /// the specification reacts to the takeover instead.
     pub missed: Vec<String>,
 }
 
 impl Report {
-    /// The warnings about the takeover.
+    /// Returns a warning for each class that has missed the node's first event.
     pub fn warnings(&self) -> impl Iterator<Item = String> {
         self.missed.iter().map(|class| {
             format!(
@@ -61,24 +62,24 @@ impl fmt::Display for Report {
     }
 }
 
-/// A node that gets a stored state.
+/// The node into which a stored state is loaded.
 pub(super) struct Successor<'h, S> {
     pub folder: &'h str,
-    /// The description of the node.
+    /// The log header that describes the node.
     pub head: &'h Head,
     pub schema: &'h S,
-    /// The parts that may be lost.
+    /// The parts of the state that may be dropped.
     pub drop: &'h [String],
-    /// The codecs of the version after `--from`.
+    /// The codecs of the version that `--from` names.
     pub codecs: &'h [Codec],
 }
 
-/// The node that has written a state.
+/// The version and parameters with which a stored state was written.
 pub(super) struct StateOrigin {
     pub head: Head,
-    /// Whether its version is that of the successor.
+    /// Whether the state was written by the same version that loads it.
     pub is_same_version: bool,
-    /// Whether it is known to have had the parameters that `head` lists.
+    /// Whether the writer is known to have had the parameters that `head` lists.
     pub knows_parameters: bool,
 }
 
@@ -86,7 +87,8 @@ pub(super) struct StateOrigin {
 pub(super) type Loaded<P> = (Snapshot<P, <P as Process>::Msg>, Option<Report>);
 
 impl<S: Schema> Successor<'_, S> {
-    /// Loads a state into a process that was just installed.
+    /// Loads the encoded `state` into a freshly installed `process`, and migrates it if `origin`
+    /// differs from this version.
     pub fn load_state<P: Process<Msg = S::Msg>>(
         &self,
         origin: &StateOrigin,
@@ -94,15 +96,15 @@ impl<S: Schema> Successor<'_, S> {
         mut process: P,
     ) -> Result<Loaded<P>, DataError> {
         let unreadable = |error| DataError::unreadable(self.folder, error);
-        let mut stored = Stored::read(state).map_err(unreadable)?;
+        let mut stored = Stored::from_bytes(state).map_err(unreadable)?;
         if !origin.is_same_version {
             // One `evc upgraded` message is enough, and only a version that declares it gets one.
             stored.own.retain(|msg| msg.header != Header::upgraded());
         }
-        let mut reasons = self.mismatched_messages(origin, &stored);
+        let mut reasons = self.explain_message_mismatches(origin, &stored);
         let mut report = None;
-        if self.needs_rules(origin) {
-            match self.take_over(origin, stored.process, &mut process) {
+        if self.needs_upgrade_rules(origin) {
+            match self.migrate_state(origin, stored.process, &mut process) {
                 Ok(done) => report = Some(done),
                 Err(refusals) => drop(reasons.splice(..0, refusals)),
             }
@@ -113,7 +115,8 @@ impl<S: Schema> Successor<'_, S> {
         if !reasons.is_empty() {
             return Err(DataError::Refused { folder: self.folder.to_owned(), reasons });
         }
-        let mut snapshot = stored.with(process, |msg| self.message(origin, &msg).ok());
+        let mut snapshot =
+            stored.convert_with(process, |msg| self.convert_message(origin, &msg).ok());
         if let Some(report) = &mut report
             && !origin.is_same_version
             && let Ok(msg) = self.schema.message(&Header::upgraded(), &evc_runtime::Value::Unit)
@@ -124,10 +127,13 @@ impl<S: Schema> Successor<'_, S> {
         Ok((snapshot, report))
     }
 
-    /// Whether the bytes of the state could mean something else here. Without descriptions there
-    /// are no rules, and the caller has compared the shapes.
-    fn needs_rules(&self, origin: &StateOrigin) -> bool {
-        let (Some(old), Some(new)) = (origin.head.described(), self.head.described()) else {
+    /// Returns whether the stored bytes could mean something else in this version, so that the
+    /// upgrade rules must be applied. If a header has no description, no rules apply, and the
+    /// caller has compared the shapes.
+    fn needs_upgrade_rules(&self, origin: &StateOrigin) -> bool {
+        let (Some(old), Some(new)) =
+            (origin.head.details_with_description(), self.head.details_with_description())
+        else {
             return false;
         };
         let parts = |lines: &[String]| {
@@ -139,29 +145,40 @@ impl<S: Schema> Successor<'_, S> {
         let names = &new.table.type_names;
         !(origin.is_same_version
             && origin.knows_parameters
-            && origin.head.has_parameters_of(self.head)
-            && old.translated(&origin.head.shape, names) == self.head.shape
-            && parts(&old.translated(&old.description, names)) == parts(&new.description))
+            && origin.head.has_same_parameters(self.head)
+            && old.translate_type_labels(&origin.head.shape, names) == self.head.shape
+            && parts(&old.translate_type_labels(&old.description, names))
+                == parts(&new.description))
     }
 
-    fn take_over(
+    /// Migrates the encoded `state` into `process` by the upgrade rules. Returns a report, or the
+    /// reasons why the state is rejected.
+    fn migrate_state(
         &self,
         origin: &StateOrigin,
         state: &[u8],
         process: &mut impl Process,
     ) -> Result<Report, Vec<String>> {
-        let details = origin.head.described().expect("`needs_rules` has found both descriptions");
-        let new = process.storage().description.expect("`needs_rules` has found both descriptions");
+        let details = origin
+            .head
+            .details_with_description()
+            .expect("`needs_upgrade_rules` has found both descriptions");
+        let new = process
+            .storage()
+            .description
+            .expect("`needs_upgrade_rules` has found both descriptions");
         let codecs = self.codecs.iter().chain(&new.codecs).cloned().collect();
         let mut old = Description { lines: Vec::new(), codecs };
-        old.lines = details.translated(&details.description, &old.type_names());
+        old.lines = details.translate_type_labels(&details.description, &old.type_names());
         let old = old.layout().map_err(|problem| vec![format!("in the old version, {problem}")])?;
         let new = new.layout().map_err(|problem| vec![format!("in this version, {problem}")])?;
         let plan = Plan::new(&old, &new, self.drop);
         let takeover = Takeover {
             plan: &plan,
             initial: origin.knows_parameters.then_some(&details.initial[..]),
-            is_unchanged: &|name| origin.knows_parameters && origin.head.agrees_on(self.head, name),
+            is_unchanged: &|name| {
+                origin.knows_parameters && origin.head.agrees_on_parameter(self.head, name)
+            },
         };
         match takeover.apply(state, process) {
             Ok(()) => {
@@ -173,7 +190,7 @@ impl<S: Schema> Successor<'_, S> {
     }
 
     /// Converts a stored message to a message of this version, or says why it does not fit.
-    fn message(&self, origin: &StateOrigin, msg: &Msg) -> Result<S::Msg, Mismatch> {
+    fn convert_message(&self, origin: &StateOrigin, msg: &Msg) -> Result<S::Msg, Mismatch> {
         if msg.header == Header::boot() {
             return Ok(self.schema.boot());
         }
@@ -196,9 +213,10 @@ impl<S: Schema> Successor<'_, S> {
         }
     }
 
-    /// Why waiting messages cannot be taken over. An output that this version lacks is not given
-    /// to its clients.
-    fn mismatched_messages(&self, origin: &StateOrigin, stored: &Stored<'_>) -> Vec<String> {
+    /// Returns an explanation for each pending message in `stored` that this version cannot read.
+    /// An output that this version no longer declares is not an error: clients just do not receive
+    /// it.
+    fn explain_message_mismatches(&self, origin: &StateOrigin, stored: &Stored<'_>) -> Vec<String> {
         let timers = stored.timers.values().map(|timer| ("a pending timer carries", &timer.msg));
         let own = stored.own.iter().map(|msg| ("the node has sent itself", msg));
         let outputs = stored.outputs.values().flatten().map(|msg| (OUTPUT, msg));
@@ -206,7 +224,7 @@ impl<S: Schema> Successor<'_, S> {
             let table = origin.head.details.as_ref().map(|details| &details.table);
             let declaration = table.and_then(|table| table.find(&msg.header));
             let name = declaration.map_or_else(|| msg.header.to_string(), ToString::to_string);
-            let why = match self.message(origin, msg).err()? {
+            let why = match self.convert_message(origin, msg).err()? {
                 Mismatch::Gone if what == OUTPUT => return None,
                 Mismatch::Gone => "does not have. Keep the message for one more version",
                 Mismatch::Value => {
@@ -220,13 +238,13 @@ impl<S: Schema> Successor<'_, S> {
     }
 }
 
-/// The beginning of the reason for an output that does not fit.
+/// The start of the error text for a stored output that this version cannot read.
 const OUTPUT: &str = "a client in the program may still need";
 
 /// Why a stored message does not fit a version.
 enum Mismatch {
     Gone,
     Body,
-    /// The body has shrunk, and cannot express the value.
+    /// The type of the body has shrunk, and cannot express the stored value.
     Value,
 }

@@ -1,8 +1,8 @@
-//! The threads that write the log and the states of a node.
+//! The threads that write a node's log and snapshots.
 //!
-//! Each thread of the log writes and syncs one batch. While all these threads are busy, the node
-//! goes on, and the entries that it submits in the meantime become the next batch (group commit). A
-//! state is computed and written by a thread of its own, so that the log never waits for it.
+//! Each log thread writes and syncs one batch at a time. While all these threads are busy, the node
+//! continues, and the entries that it submits in the meantime become the next batch (group commit).
+//! A snapshot is computed and written by a separate thread, so that the log never waits for it.
 
 #[cfg(test)]
 mod tests;
@@ -17,9 +17,9 @@ use evc_store::{Notice, Placed, States, Store, StoreError};
 use tokio::sync::Notify;
 use tracing::warn;
 
-use crate::cluster::stop::Stopping;
 use crate::host::{self, Condvar};
 use crate::report::instruments::Histogram;
+use crate::stop::Stopping;
 
 /// How many batches can be written at the same time. With a limit of one, each batch would wait for
 /// the previous write, which has often just begun.
@@ -27,15 +27,15 @@ const WRITES_MAX: usize = 2;
 
 /// A job for the threads of the log.
 enum Job {
-    /// Entries, of which the last has this number.
+    /// Write these encoded entries. The number is that of the last entry.
     Entries(Vec<u8>, u64),
-    /// The start of a new log. The snapshot of that number will replace all earlier logs.
+    /// Begin a new log. The snapshot with this number will replace all earlier logs.
     Log(u64),
-    /// No state could be written, so the node has to end.
+    /// A snapshot could not be written, so the node must stop.
     Failed(StoreError),
 }
 
-/// Writes a state, which replaces everything before a log.
+/// A function that writes a snapshot, which replaces everything before the new log.
 type WriteState = Box<dyn FnOnce(&[u8]) -> Result<(), StoreError> + Send>;
 
 struct Shared {
@@ -44,11 +44,11 @@ struct Shared {
     waiting: Mutex<Waiting>,
     /// Notifies the threads of the log of work.
     work: Condvar,
-    /// Notifies the thread of a state that its log has begun, or that the log has ended.
+    /// Notifies the snapshot thread that the new log has begun, or that logging has ended.
     begun: Condvar,
     /// The number of entries that are durable.
     synced: AtomicU64,
-    /// Notifies the node that `synced` has changed, that a state is written, or of the end.
+    /// Notifies the node that `synced` has changed, a snapshot is written, or logging has ended.
     changed: Notify,
     syncs: Histogram,
 }
@@ -56,19 +56,19 @@ struct Shared {
 #[derive(Default)]
 struct Waiting {
     jobs: VecDeque<Job>,
-    /// How many threads of the log there are, and how many of them wait for work.
+    /// The number of log threads. `idle` counts those that wait for work.
     threads: usize,
     idle: usize,
     state: Progress,
-    /// The number of the state that is expected.
+    /// The number of the snapshot that is expected.
     number: u64,
-    /// The writer of the state that is expected, when its log has begun.
+    /// The function that writes the expected snapshot; set once the new log has begun.
     keep: Option<WriteState>,
-    /// The length of the last state.
+    /// The length of the last snapshot in bytes.
     state_bytes: usize,
     /// Whether the node has ended.
     closed: bool,
-    /// Whether the log has ended. `failure` has the reason, unless the reason is `closed`.
+    /// Whether logging has ended. `failure` holds the reason, unless the node closed the log.
     has_ended: bool,
     failure: Option<StoreError>,
 }
@@ -76,7 +76,8 @@ struct Waiting {
 /// The log, which only one thread changes at a time.
 struct Log {
     store: Store,
-    /// The batches that might not survive a crash: for each, its number and that of its last entry.
+    /// The batches that might not survive a crash, each as its batch number and the number of its
+    /// last entry.
     unsynced: VecDeque<(u64, u64)>,
     /// Whether a thread waits until no batch is being written.
     is_awaited: bool,
@@ -86,8 +87,8 @@ struct Log {
 }
 
 impl Log {
-    /// Changes the store. After an error or a panic, the next thread finds the log failed.
-    fn change<T>(
+    /// Applies `change` to the store. If it fails or panics, the log stays marked as failed.
+    fn change_store<T>(
         &mut self,
         change: impl FnOnce(&mut Store) -> Result<T, StoreError>,
     ) -> Result<T, StoreError> {
@@ -123,15 +124,15 @@ impl SharedLog {
     }
 }
 
-/// The progress of storing the node's state.
+/// The progress of storing a snapshot of the node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Progress {
-    /// The last state is written.
+    /// The last snapshot has been written.
     #[default]
     Written,
     /// The node waits for the state of its client.
     Expected,
-    /// It is being written.
+    /// The snapshot is being written.
     Writing,
 }
 
@@ -154,14 +155,14 @@ impl Shared {
         host::lock(&self.waiting)
     }
 
-    /// The next job, if there is one and the log has not ended.
-    fn take(&self) -> Option<Job> {
+    /// Takes the next job, if there is one and logging has not ended.
+    fn take_job(&self) -> Option<Job> {
         let mut waiting = self.lock();
         if waiting.has_ended { None } else { waiting.jobs.pop_front() }
     }
 
-    /// Waits for a job; `false` if the log has ended.
-    fn wait(&self) -> bool {
+    /// Waits until a job is queued. Returns `false` if the thread should end instead.
+    fn wait_for_job(&self) -> bool {
         let mut waiting = self.lock();
         while waiting.jobs.is_empty() && !waiting.closed && !waiting.has_ended {
             waiting.idle += 1;
@@ -171,18 +172,18 @@ impl Shared {
         !waiting.jobs.is_empty() && !waiting.has_ended
     }
 
-    /// Writes until the log has ended. The thread that holds the log's lock takes the next job, so
-    /// the batches are in the order of the jobs.
-    fn write(&self, head: &[u8], shared_log: &SharedLog) -> Result<(), StoreError> {
+    /// Executes jobs until logging ends; this is the main loop of a log thread. Jobs are taken
+    /// while the log's lock is held, so batches are written in the order of the jobs.
+    fn run_log_thread(&self, head: &[u8], shared_log: &SharedLog) -> Result<(), StoreError> {
         let mut batch_writer = shared_log.lock().store.batch_writer();
         loop {
             let mut log = shared_log.lock();
             if log.has_failed {
                 return Ok(());
             }
-            let Some(job) = self.take() else {
+            let Some(job) = self.take_job() else {
                 drop(log);
-                if !self.wait() {
+                if !self.wait_for_job() {
                     return Ok(());
                 }
                 continue;
@@ -190,46 +191,54 @@ impl Shared {
             let is_idle = log.store.is_idle();
             let stopwatch = self.syncs.start();
             match job {
-                Job::Entries(entries, last) => match log.change(|store| store.place(&entries))? {
-                    Some(placed) => {
-                        log.unsynced.push_back((placed.number(), last));
-                        drop(log);
-                        batch_writer.write(&placed)?;
-                        self.written(shared_log, &placed)?;
+                Job::Entries(entries, last) => {
+                    match log.change_store(|store| store.place_batch(&entries))? {
+                        Some(placed) => {
+                            log.unsynced.push_back((placed.number(), last));
+                            drop(log);
+                            batch_writer.write(&placed)?;
+                            self.record_written_batch(shared_log, &placed)?;
+                        }
+                        None => {
+                            stopwatch.cancel();
+                            self.lock().jobs.push_front(Job::Entries(entries, last));
+                            shared_log.wait_idle(log);
+                        }
                     }
-                    None => {
-                        stopwatch.cancel();
-                        self.lock().jobs.push_front(Job::Entries(entries, last));
-                        shared_log.wait_idle(log);
-                    }
-                },
+                }
                 Job::Log(_) if !is_idle => {
                     stopwatch.cancel();
                     self.lock().jobs.push_front(job);
                     shared_log.wait_idle(log);
                 }
-                Job::Log(expected) => log.change(|store| self.begin(head, store, expected))?,
+                Job::Log(expected) => {
+                    log.change_store(|store| self.begin_new_log(head, store, expected))?
+                }
                 Job::Failed(error) => return Err(error),
             }
-            self.warn(&batch_writer.notices());
+            self.log_notices(&batch_writer.take_notices());
         }
     }
 
     /// Records that a batch is written, and tells the node which entries are durable now.
-    fn written(&self, shared_log: &SharedLog, placed: &Placed) -> Result<(), StoreError> {
+    fn record_written_batch(
+        &self,
+        shared_log: &SharedLog,
+        placed: &Placed,
+    ) -> Result<(), StoreError> {
         let mut log = shared_log.lock();
         // The other thread may have failed while this one wrote.
         if log.has_failed {
             return Ok(());
         }
-        log.change(|store| store.written(placed))?;
-        let synced = log.store.synced();
+        log.change_store(|store| store.mark_written(placed))?;
+        let synced = log.store.synced_up_to();
         let mut last = None;
         while let Some((_, entry)) = log.unsynced.pop_front_if(|(number, _)| *number < synced) {
             last = Some(entry);
         }
         let is_awaited = log.store.is_idle() && std::mem::take(&mut log.is_awaited);
-        let notices = log.store.notices();
+        let notices = log.store.take_notices();
         drop(log);
         if is_awaited {
             shared_log.idle.notify_one();
@@ -239,33 +248,41 @@ impl Shared {
             self.synced.fetch_max(last, Ordering::Release);
             self.changed.notify_one();
         }
-        self.warn(&notices);
+        self.log_notices(&notices);
         Ok(())
     }
 
-    /// Begins another log, which the state of that number will precede.
-    fn begin(&self, head: &[u8], store: &mut Store, expected: u64) -> Result<(), StoreError> {
+    /// Begins a new log, and prepares the function that writes the snapshot numbered `expected`,
+    /// which will precede it.
+    fn begin_new_log(
+        &self,
+        head: &[u8],
+        store: &mut Store,
+        expected: u64,
+    ) -> Result<(), StoreError> {
         let at = self.at;
-        let log = store.begin(head)?;
-        let states = store.states();
-        let keep: WriteState = Box::new(move |state| keep(at, states, log, state));
+        let log = store.begin_log(head)?;
+        let states = store.state_writer();
+        let keep: WriteState = Box::new(move |state| store_snapshot(at, states, log, state));
         let mut waiting = self.lock();
-        // A state with another number covers other events, so it must not use this log.
+        // A snapshot with another number covers other events, so it must not use this log.
         if waiting.number == expected {
             waiting.keep = Some(keep);
         }
         drop(waiting);
         self.begun.notify_one();
-        self.warn(&store.notices());
+        self.log_notices(&store.take_notices());
         Ok(())
     }
 
-    fn warn(&self, notices: &[Notice]) {
-        notices.iter().for_each(|notice| warn!("{}: {notice}", self.at));
+    fn log_notices(&self, notices: &[Notice]) {
+        for notice in notices {
+            warn!("{}: {notice}", self.at);
+        }
     }
 
-    /// Ends all threads of the log, because one of them has failed.
-    fn fail(&self, shared_log: &SharedLog, error: StoreError) {
+    /// Ends all log threads, because one of them has failed with `error`.
+    fn fail_all_threads(&self, shared_log: &SharedLog, error: StoreError) {
         let mut waiting = self.lock();
         waiting.has_ended = true;
         waiting.failure.get_or_insert(error);
@@ -278,12 +295,12 @@ impl Shared {
     }
 
     /// Records that a thread of the log has ended.
-    fn leave(&self) {
+    fn record_thread_exit(&self) {
         let mut waiting = self.lock();
         waiting.threads -= 1;
         waiting.has_ended |= waiting.threads == 0;
         if waiting.has_ended {
-            // It keeps the folder locked.
+            // Drop the snapshot writer, because it keeps the data folder locked.
             waiting.keep = None;
         }
         drop(waiting);
@@ -291,12 +308,12 @@ impl Shared {
         self.changed.notify_one();
     }
 
-    /// Computes a state, and writes it when its log has begun.
-    fn save(&self, state: impl FnOnce() -> Vec<u8> + Send) {
+    /// Computes a snapshot with `state`, and writes it once the new log has begun.
+    fn write_snapshot(&self, state: impl FnOnce() -> Vec<u8> + Send) {
         // A state may be nested deeper than the stack of this thread allows.
         let written = catch_unwind(AssertUnwindSafe(|| {
             let state = stack::ample(state);
-            let keep = self.keep();
+            let keep = self.wait_for_snapshot_writer();
             let write = || keep.map(|keep| keep(&state).map(|()| state.len())).transpose();
             self.stopping.waiting_for_files(self.at, write)
         }));
@@ -306,14 +323,15 @@ impl Shared {
             Ok(length) => waiting.state_bytes = length.unwrap_or(waiting.state_bytes),
             Err(error) => {
                 drop(waiting);
-                self.push(Job::Failed(error));
+                self.push_job(Job::Failed(error));
             }
         }
         self.changed.notify_one();
     }
 
-    /// The writer of the state, as soon as its log has begun; nothing if the log has ended.
-    fn keep(&self) -> Option<WriteState> {
+    /// Waits until the new log has begun, and returns the function that writes the snapshot; `None`
+    /// if logging has ended.
+    fn wait_for_snapshot_writer(&self) -> Option<WriteState> {
         let mut waiting = self.lock();
         while waiting.keep.is_none() && !waiting.has_ended {
             waiting = self.begun.wait(&self.waiting, waiting);
@@ -322,7 +340,7 @@ impl Shared {
     }
 
     /// Cancels the snapshot, and keeps the log.
-    fn give_up(&self) {
+    fn cancel_snapshot(&self) {
         let mut waiting = self.lock();
         (waiting.state, waiting.keep) = (Progress::Written, None);
         waiting.number += 1;
@@ -330,13 +348,15 @@ impl Shared {
         self.changed.notify_one();
     }
 
-    /// Ends the threads of the log when everything is written.
+    /// Tells the log threads to end once everything is written.
     fn close(&self) {
         self.lock().closed = true;
         self.work.notify_all();
     }
 
-    fn push(&self, job: Job) {
+    /// Queues `job` for the log threads. Entries are merged into the last queued batch, if there is
+    /// one.
+    fn push_job(&self, job: Job) {
         let mut waiting = self.lock();
         if waiting.has_ended {
             return;
@@ -357,19 +377,26 @@ impl Shared {
     }
 }
 
-fn keep(at: Loc, mut states: States, number: u64, state: &[u8]) -> Result<(), StoreError> {
-    states.keep(number, state)?;
-    states.notices().iter().for_each(|notice| warn!("{at}: {notice}"));
+/// Stores `state` as the snapshot that precedes the log `number`, and logs the store's notices.
+fn store_snapshot(
+    at: Loc,
+    mut states: States,
+    number: u64,
+    state: &[u8],
+) -> Result<(), StoreError> {
+    states.store_state(number, state)?;
+    states.take_notices().iter().for_each(|notice| warn!("{at}: {notice}"));
     Ok(())
 }
 
-/// The error of a thread that has panicked.
+/// Returns the error that reports a panic in a writer thread of the node `at`.
 fn panic_error(at: Loc) -> StoreError {
     let source = std::io::Error::other("a bug in this program ended its log");
     StoreError::System { action: "write the state of", path: at.to_string(), source }
 }
 
-/// The node's handle to the threads. When it is dropped, they write the waiting entries and end.
+/// The node's handle to the writer threads. When it is dropped, they write the pending entries and
+/// end.
 pub(crate) struct Writer(Arc<Shared>);
 
 impl Writer {
@@ -393,60 +420,64 @@ impl Writer {
             shared.lock().threads += 1;
             host::spawn(&format!("log of {at}"), move || {
                 let (head, log) = &*shared_log;
-                let write = || worker.stopping.waiting_for_files(at, || worker.write(head, log));
+                let write =
+                    || worker.stopping.waiting_for_files(at, || worker.run_log_thread(head, log));
                 let written = catch_unwind(AssertUnwindSafe(write));
                 if let Err(error) = written.unwrap_or_else(|_| Err(panic_error(at))) {
-                    worker.fail(log, error);
+                    worker.fail_all_threads(log, error);
                 }
                 // It keeps the folder locked.
                 drop(shared_log);
-                worker.leave();
+                worker.record_thread_exit();
             })?;
         }
         Ok(writer)
     }
 
-    /// Writes entries, of which the last has this number.
+    /// Queues the encoded `entries` for writing. `last` is the number of the last entry.
     pub fn append(&self, entries: Vec<u8>, last: u64) {
-        self.0.push(Job::Entries(entries, last));
+        self.0.push_job(Job::Entries(entries, last));
     }
 
-    /// Begins to replace everything that was written before by a state.
-    pub fn save(&self) -> Saving {
+    /// Starts a new log, and returns the handle that writes the snapshot to replace all earlier
+    /// logs.
+    pub fn begin_snapshot(&self) -> Saving {
         let mut waiting = self.0.lock();
-        // Otherwise the thread of an older state would write the older state in place of this one.
+        // Otherwise the thread of an older snapshot would write that snapshot in place of this one.
         assert_eq!(waiting.state, Progress::Written, "states are stored one after the other");
         (waiting.state, waiting.keep) = (Progress::Expected, None);
         waiting.number += 1;
         let number = waiting.number;
         drop(waiting);
-        self.0.push(Job::Log(number));
+        self.0.push_job(Job::Log(number));
         Saving { shared: Arc::clone(&self.0), has_come: false }
     }
 
-    /// The progress of storing the state, and the length of the last one that was written.
-    pub fn state(&self) -> (Progress, usize) {
+    /// Returns the progress of the current snapshot, and the length of the last snapshot that was
+    /// written.
+    pub fn snapshot_status(&self) -> (Progress, usize) {
         let waiting = self.0.lock();
         (waiting.state, waiting.state_bytes)
     }
 
     /// The number of entries that are durable.
-    pub fn synced(&self) -> u64 {
+    pub fn synced_entries(&self) -> u64 {
         self.0.synced.load(Ordering::Acquire)
     }
 
-    /// The times in which batches and the beginnings of logs have become durable.
-    pub fn syncs(&self) -> Histogram {
+    /// Returns the histogram of the times taken to make a batch, or the start of a log, durable.
+    pub fn sync_times(&self) -> Histogram {
         self.0.syncs.clone()
     }
 
-    /// Waits until more entries are durable, or the thread has ended.
+    /// Waits until more entries are durable, a snapshot is written, or a log thread has ended.
     pub fn changed(&self) -> impl Future<Output = ()> + Send + use<> {
         let shared = Arc::clone(&self.0);
         async move { shared.changed.notified().await }
     }
 
-    /// Whether nothing more is written, which happens by itself only after an error.
+    /// Returns whether logging has ended. Unless the writer is closed, that happens only after an
+    /// error.
     pub fn has_ended(&self) -> bool {
         self.0.lock().has_ended
     }
@@ -483,15 +514,17 @@ pub(crate) struct Saving {
 }
 
 impl Saving {
-    /// Computes and writes the state, which takes time, in a thread of its own.
+    /// Spawns a thread that computes the snapshot with `state` and writes it, since both take time.
     pub fn finish(mut self, state: impl FnOnce() -> Vec<u8> + Send + 'static) {
         self.has_come = true;
         self.shared.lock().state = Progress::Writing;
         let at = self.shared.at;
         let shared = Arc::clone(&self.shared);
-        if let Err(error) = host::spawn(&format!("state of {at}"), move || shared.save(state)) {
+        if let Err(error) =
+            host::spawn(&format!("state of {at}"), move || shared.write_snapshot(state))
+        {
             warn!("{at}: its state cannot be written now, because there is no thread: {error}");
-            self.shared.give_up();
+            self.shared.cancel_snapshot();
         }
     }
 }
@@ -499,7 +532,7 @@ impl Saving {
 impl Drop for Saving {
     fn drop(&mut self) {
         if !self.has_come {
-            self.shared.give_up();
+            self.shared.cancel_snapshot();
         }
     }
 }

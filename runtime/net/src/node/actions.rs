@@ -1,13 +1,14 @@
 //! The actions that a process offers, and when its node takes them.
 //!
 //! A node takes an action when no message waits, but only after the action has been offered for the
-//! time of its *pace* (`after t`). The choice among several is random; its seed is the number of
-//! the run, which a trace contains. A process whose actions never end must not keep the processor
-//! busy. So after [`IN_A_ROW`] actions without a message from elsewhere, the node makes a pause
-//! before each further one.
+//! time of its *pace* (`after t`). The choice among several is random; its seed is the run ID,
+//! which a trace contains. A process whose actions never end must not keep the processor busy. So
+//! after [`IN_A_ROW`] actions without a message from elsewhere, the node pauses before each further
+//! action.
 //!
-//! The process is asked after every event, not once for a batch of events. A text restarts a timer
-//! by withdrawing its action, and the next event may offer the same action again.
+//! The process is queried for its offers after every event, not once for a batch of events. A
+//! specification restarts a timer by withdrawing its action, and the next event may offer the same
+//! action again.
 //!
 //! A deadline that is due precedes everything. The node checks for one after it has taken an input,
 //! and that moment counts as the time of the event: if the node is paused afterwards, only the
@@ -33,23 +34,23 @@ const IN_A_ROW: u32 = 64;
 /// The pause before each action after the first `IN_A_ROW`.
 const PAUSE: Duration = Duration::from_millis(1);
 
-/// The longest delay: about a hundred years. Longer ones are reduced to it, because clocks are
-/// limited.
+/// The maximum delay, about a hundred years. Longer delays are capped, because clocks have a
+/// limited range.
 const DELAY_MAX: Duration = Duration::from_secs(100 * 365 * 24 * 3600);
 
-/// The time after a delay.
-pub(crate) fn after(start: Instant, delay_ms: u64) -> Instant {
+/// Returns the instant `delay_ms` milliseconds after `start`, with the delay capped at `DELAY_MAX`.
+pub(crate) fn instant_after(start: Instant, delay_ms: u64) -> Instant {
     start + DELAY_MAX.min(Duration::from_millis(delay_ms))
 }
 
-/// The meaning of the pace of an action.
+/// How the delay (pace) of an action is interpreted.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Pacing {
-    /// The action waits for its pace, counted from its first offer.
+    /// The action waits for a fixed delay, counted from its first offer.
     Fixed,
-    /// It waits for a random time within its range (`after t..u`).
+    /// The action waits for a random time within its range (`after t..u`).
     Range,
-    /// It happens when its pace is over, before all else.
+    /// The action happens as soon as its delay is over, before any other event.
     Deadline,
 }
 
@@ -72,21 +73,22 @@ pub(crate) struct Actions<M> {
 /// An action that may happen.
 #[derive(Clone, Copy)]
 struct Offer {
-    /// Its index among the actions that the process offers, from 0.
+    /// The action's 0-based index among the actions that the process offers.
     index: usize,
-    /// Whether the process has offered it again, while the offers are replaced.
+    /// Whether the process has offered the action again; used only while the offers are being
+    /// replaced.
     is_renewed: bool,
-    /// When the process began to offer it.
+    /// When the process began to offer the action.
     since: Instant,
     wait: Wait,
-    /// When it may happen.
+    /// The earliest time at which the action may happen.
     due: Instant,
 }
 
-/// The wait of an action, by its [`Pacing`].
+/// How long an action waits, depending on its [`Pacing`].
 #[derive(Clone, Copy)]
 enum Wait {
-    /// The pace of its latest offer, in milliseconds.
+    /// The delay of the action's latest offer, in milliseconds.
     Fixed(u64),
     /// The random delay that was chosen at its first offer.
     Drawn(u64),
@@ -95,19 +97,20 @@ enum Wait {
 }
 
 impl Offer {
-    /// Records that the process offers the action again, with a pace.
+    /// Records that the process offers the action again, at `index` and with a delay of `pace_ms`.
     fn renew(&mut self, index: usize, pace_ms: u64) {
         self.index = index;
         self.is_renewed = true;
         if matches!(self.wait, Wait::Fixed(before) if before != pace_ms) {
             self.wait = Wait::Fixed(pace_ms);
-            self.due = after(self.since, pace_ms);
+            self.due = instant_after(self.since, pace_ms);
         }
     }
 
-    /// Whether it is a deadline that is due.
+    /// Returns whether this offer is a deadline that is due at `now`.
     fn is_overdue(&self, now: Reading) -> bool {
-        matches!(self.wait, Wait::Deadline(begun) if now.since(begun) >= self.due - self.since)
+        matches!(self.wait, Wait::Deadline(begun)
+            if now.elapsed_since(begun) >= self.due - self.since)
     }
 }
 
@@ -122,13 +125,13 @@ impl<M: Clone + Ord> Actions<M> {
         Self { offered, fx, rng, in_a_row: 0, ready: None, has_deadlines: false, last_check: None }
     }
 
-    /// Replaces the actions by those that the process offers now. If several actions are equal, the
+    /// Replaces the actions by those that `process` offers now. If several actions are equal, the
     /// first counts, unless it has a range.
     ///
     /// # Errors
-    /// If the process faults. There are no actions then.
+    /// If the process fails at run time. No actions are offered then.
     #[inline]
-    pub fn ask<P: Process<Msg = M>>(
+    pub fn refresh_offers<P: Process<Msg = M>>(
         &mut self,
         process: &P,
         pacing: impl Fn(&M) -> Pacing,
@@ -144,7 +147,8 @@ impl<M: Clone + Ord> Actions<M> {
         offered
     }
 
-    /// Most events change no offer. They need no allocation here, and no reading of a clock.
+    /// Updates `offered` from the latest offers, keeping the timers of actions that are offered
+    /// again. Most events change no offer, and then this neither allocates nor reads a clock.
     #[inline(never)]
     fn replace_offers(&mut self, pacing: &dyn Fn(&M) -> Pacing) {
         let now = LazyCell::new(Instant::now);
@@ -165,7 +169,10 @@ impl<M: Clone + Ord> Actions<M> {
                             (begun.monotonic, Wait::Deadline(begun))
                         }
                     };
-                    let due = after(since, if let Wait::Drawn(ms) = wait { ms } else { *delay_ms });
+                    let due = instant_after(
+                        since,
+                        if let Wait::Drawn(ms) = wait { ms } else { *delay_ms },
+                    );
                     let offer = Offer { index, is_renewed: true, since, wait, due };
                     self.offered.insert(msg.clone(), offer);
                 }
@@ -182,7 +189,7 @@ impl<M: Clone + Ord> Actions<M> {
     }
 
     /// Makes all deadlines due, because the node has been down for an unknown time.
-    pub fn expire(&mut self) {
+    pub fn expire_deadlines(&mut self) {
         let deadlines =
             self.offered.values_mut().filter(|offer| matches!(offer.wait, Wait::Deadline(_)));
         deadlines.for_each(|offer| offer.due = offer.since);
@@ -200,8 +207,8 @@ impl<M: Clone + Ord> Actions<M> {
         Some(self.remove(&first))
     }
 
-    /// Removes an action, and returns its index and its latest offer. An earlier offer is equal to
-    /// that one, but its bags may have another order.
+    /// Removes `action`, and returns its index and the message of its latest offer. An earlier
+    /// offer is equal to the latest, but its bags may be in a different order.
     fn remove(&mut self, action: &M) -> (usize, M) {
         let latest = self.fx.sends().iter().find(|send| send.msg == *action);
         let (offer, latest) = self.offered.remove(action).zip(latest).expect("it is offered");
@@ -209,19 +216,19 @@ impl<M: Clone + Ord> Actions<M> {
     }
 
     /// Resets the count of consecutive actions, because a message of another location has arrived.
-    pub fn interrupted(&mut self) {
+    pub fn reset_consecutive_count(&mut self) {
         (self.in_a_row, self.ready) = (0, None);
     }
 
-    /// When the next action may happen.
+    /// Returns the earliest time at which an action may happen, if any is offered.
     pub fn next_due(&self) -> Option<Instant> {
         let due = self.offered.values().map(|offer| offer.due).min()?;
         Some(self.ready.map_or(due, |ready| ready.max(due)))
     }
 
-    /// Takes one of the actions that may happen now, with its index among those that the process
-    /// offers.
-    pub fn take(&mut self) -> Option<(usize, M)> {
+    /// Takes a due deadline, or else a random action that may happen now. Also returns its index
+    /// among the actions that the process offers.
+    pub fn take_ready(&mut self) -> Option<(usize, M)> {
         let next = self.next_due()?;
         let now = Instant::now();
         if self.has_deadlines

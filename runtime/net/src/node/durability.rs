@@ -1,8 +1,8 @@
-//! Finds the events that a node must not lose, if it notices its restarts.
+//! Finds the events that a node must not lose, if its specification handles restarts.
 //!
-//! After a crash, such a node first handles the message of a restart, which resets its volatile
-//! state. If that leads to the same state and the same messages with and without an event, then it
-//! does not matter whether the log has the event. So its messages need not wait for the disk.
+//! After a crash, such a node first handles the restart message, which resets its volatile state.
+//! If that leads to the same state and the same messages with and without an event, then it does
+//! not matter whether the log has the event. So the event's messages need not wait for the disk.
 
 use evc_runtime::{Effects, Process, Send};
 
@@ -13,23 +13,24 @@ struct Restarted<P: Process> {
     sends: Vec<Send<P::Msg>>,
 }
 
-/// The durable part of a node's process.
+/// A tracker of the part of a process that survives a restart.
 pub(crate) struct Durability<P: Process> {
-    /// The message of a restart.
+    /// The message that tells the process of a restart.
     restart: P::Msg,
-    /// The effect of a restart after the last event; `None` before the first one, and if a restart
-    /// would fault.
+    /// The effect of a restart after the last event; `None` before the first event, or if a restart
+    /// would fail at run time.
     restarted: Option<Restarted<P>>,
 }
 
 impl<P: Process> Durability<P> {
-    /// The durable part of a process that has not handled an event since the node started.
+    /// Creates a tracker for a process that has not handled an event since the node started.
     pub fn new(restart: P::Msg) -> Self {
         Self { restart, restarted: None }
     }
 
-    /// Follows a process after an event, and returns whether a restart would show that event.
-    pub fn has_changed(&mut self, process: &P) -> bool {
+    /// Simulates a restart of `process` after an event, and returns whether the outcome differs
+    /// from that of a restart before the event. Remembers the outcome for the next call.
+    pub fn update_and_detect_change(&mut self, process: &P) -> bool {
         let mut process = process.clone();
         let mut fx = Effects::new();
         let is_done = process.halted() || process.step(self.restart.clone(), &mut fx).is_ok();

@@ -1,25 +1,27 @@
-//! The events of a node: the steps of its process, with their log, trace and signatures.
+//! Executes the events of a node: steps its process, and takes care of the log, the trace and
+//! signatures.
 
 use evc_runtime::{Effects, Fault, Process, Schema, Send};
 use tokio::time::Instant;
 use tracing::level_filters::LevelFilter;
 use tracing::{Level, error, trace, trace_span};
 
-use super::{Backlog, Cause, EVENTS_IN_A_ROW, Input, Node, Step, entry};
+use super::{Backlog, Cause, EVENTS_IN_A_ROW, Input, Node, Step, log_entry_for};
+use crate::inbox::Delivery;
 use crate::journal::Journal;
 use crate::node::actions::Pacing;
-use crate::node::inbox::Delivery;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
-    /// Handles an input. On the fast path, the node then handles waiting messages, until
-    /// [`Self::next`] has to send a timer, take an action or yield.
+    /// Handles the input `first`. On the fast path, continues with waiting messages until
+    /// [`Self::next_input`] has to send a timer, take an action or yield. Returns the messages that
+    /// met a full queue, if any.
     #[inline(never)]
-    pub(super) fn handle_in_a_row(
+    pub(super) fn handle_input_batch(
         &mut self,
         first: Input<P::Msg>,
         fx: &mut Effects<P::Msg>,
     ) -> Option<Box<Backlog<P::Msg>>> {
-        let mut backlog = self.handle(first, fx);
+        let mut backlog = self.handle_input(first, fx);
         let is_observed = self.is_observed();
         loop {
             let events = self.queues.events_in_a_row + 1;
@@ -32,8 +34,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 return backlog;
             }
             if is_observed || self.actions.has_deadlines() || !self.queues.own.is_empty() {
-                let input = self.waiting()?;
-                backlog = self.handle(input, fx);
+                let input = self.take_waiting_input()?;
+                backlog = self.handle_input(input, fx);
             } else {
                 // The usual case, in which a message goes straight from the inbox to the process.
                 let Delivery { from, msg, .. } = self.inbox.take()?;
@@ -45,9 +47,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Handles an input, and sends its messages up to the first one whose queue is full.
+    /// Handles `input`, and sends the resulting messages up to the first one whose queue is full.
+    /// Returns the unsent messages, if any.
     #[inline(never)]
-    pub(super) fn handle(
+    pub(super) fn handle_input(
         &mut self,
         input: Input<P::Msg>,
         fx: &mut Effects<P::Msg>,
@@ -66,38 +69,40 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         self.reporter.observer.wants_events() || LevelFilter::current() == LevelFilter::TRACE
     }
 
-    /// A step with nothing to verify or to record.
+    /// Steps the process with `msg`, without verifying signatures or recording anything.
     #[inline(always)]
     fn step_fast_path(&mut self, cause: Cause, msg: P::Msg, fx: &mut Effects<P::Msg>) {
-        self.reporter.counters.event(|| self.schema.header(&msg));
+        self.reporter.counters.count_event(|| self.schema.header(&msg));
         let Some(process) = self.process.as_mut().filter(|process| !process.halted()) else {
             return;
         };
         let is_deadline = matches!(cause, Cause::Action(_)) && self.schema.is_deadline(&msg);
         let stepped = process.step(msg, fx);
-        self.conclude(cause, is_deadline, stepped, fx);
+        self.conclude_step(cause, is_deadline, stepped, fx);
     }
 
-    /// A step with its log, trace and signatures.
+    /// Steps the process with `input`, including logging, tracing and signatures.
     #[inline(never)]
     fn step_slow_path(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) {
         if let Some(journal) = &mut self.journal {
-            journal.record(&*self.schema, &entry(self.reporter.at, input.cause, &input.msg));
+            journal
+                .record(&*self.schema, &log_entry_for(self.reporter.at, input.cause, &input.msg));
         }
         let cause = input.cause;
         match self.reporter.recorder.clone() {
-            Some(recorder) => self.step_recorded(&recorder, input, fx),
-            None => drop(self.step(input, fx)),
+            Some(recorder) => self.step_and_record(&recorder, input, fx),
+            None => drop(self.step_process(input, fx)),
         }
         if self.needs_barrier(cause, fx.sends()) {
-            self.journal.iter_mut().for_each(Journal::barrier);
+            self.journal.iter_mut().for_each(Journal::append_barrier);
         }
         self.sign_together(fx);
     }
 
-    /// Whether the node notices its restarts, and a restart would not make up for the loss of the
-    /// last event. A restart keeps the timers and the messages of a node to itself, and no initial
-    /// message arrives twice.
+    /// Returns whether the last event must be durable before later messages are sent. That is so if
+    /// the specification handles restarts, and a restart would not compensate for the loss of the
+    /// event. Timers and messages to the node itself survive a restart, and no initial message
+    /// arrives twice, so events that involve them always count.
     fn needs_barrier(&mut self, cause: Cause, sends: &[Send<P::Msg>]) -> bool {
         let (Some(durability), Some(process)) = (&mut self.durability, &self.process) else {
             return false;
@@ -108,25 +113,26 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             Cause::Action(_) => false,
         };
         let is_kept = |send: &Send<P::Msg>| send.delay_ms > 0 || send.to == at;
-        durability.has_changed(process) || was_kept || sends.iter().any(is_kept)
+        durability.update_and_detect_change(process) || was_kept || sends.iter().any(is_kept)
     }
 
-    /// Asks the process which actions may happen now. After a fault, there are none.
-    pub(super) fn offer(&mut self) -> Option<Fault> {
+    /// Updates the actions that the process offers. If that causes a run-time error, reports and
+    /// returns it, and no actions are offered.
+    pub(super) fn refresh_offers(&mut self) -> Option<Fault> {
         let pacing = |action: &P::Msg| match action {
             _ if self.schema.is_deadline(action) => Pacing::Deadline,
             _ if self.schema.has_range(action) => Pacing::Range,
             _ => Pacing::Fixed,
         };
-        let fault = self.actions.ask(self.process.as_ref()?, pacing).err()?;
-        self.reporter.fault(&fault);
+        let fault = self.actions.refresh_offers(self.process.as_ref()?, pacing).err()?;
+        self.reporter.report_fault(&fault);
         Some(fault)
     }
 
     /// Lets the process handle a message or an action, and returns the result.
-    pub(super) fn step(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) -> Step {
+    pub(super) fn step_process(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) -> Step {
         let Input { cause, msg, unverified } = input;
-        self.reporter.counters.event(|| self.schema.header(&msg));
+        self.reporter.counters.count_event(|| self.schema.header(&msg));
         if self.reporter.observer.wants_events() {
             let header = self.schema.header(&msg);
             let body = self.schema.body(&msg);
@@ -146,7 +152,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             trace_span!("step", node = %self.reporter.at, header = %header).entered()
         });
         let stepped = match (&unverified, &self.verifier) {
-            (Some(unverified), Some(verifier)) => unverified.step(
+            (Some(unverified), Some(verifier)) => unverified.step_and_verify(
                 verifier,
                 self.inbox.unverified_signatures(),
                 &mut self.copier,
@@ -158,12 +164,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         };
         drop(span);
         let Some(stepped) = stepped else { return Step::Refused };
-        self.conclude(cause, is_deadline, stepped, fx)
+        self.conclude_step(cause, is_deadline, stepped, fx)
     }
 
-    /// Renews the offers after a step, or reports its fault.
+    /// Refreshes the offered actions after a successful step, or reports the step's run-time error.
     #[inline(always)]
-    fn conclude(
+    fn conclude_step(
         &mut self,
         cause: Cause,
         is_deadline: bool,
@@ -171,15 +177,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         fx: &mut Effects<P::Msg>,
     ) -> Step {
         if matches!(cause, Cause::Message(Some((from, _))) if from != self.reporter.at) {
-            self.actions.interrupted();
+            self.actions.reset_consecutive_count();
         }
         match stepped {
-            Ok(()) => Step::Done(self.offer()),
-            // The state is as before. An action that faulted would fault again, so it waits for
-            // another event.
+            Ok(()) => Step::Done(self.refresh_offers()),
+            // The state is unchanged. A failed action would fail again, so it is not offered again
+            // before another event.
             Err(fault) => {
                 fx.clear();
-                self.reporter.fault(&fault);
+                self.reporter.report_fault(&fault);
                 if is_deadline {
                     self.is_stuck = true;
                     error!(

@@ -4,15 +4,16 @@ use evc_runtime::trace::live::Sent;
 use evc_runtime::{Effects, Header, Loc, Process, Schema, Send};
 
 use super::{Backlog, Blocked, Node, TURNS_WHEN_FULL};
-use crate::directory::destination::{Destination, LocalChannel};
+use crate::frame;
+use crate::inbox::{Delivery, PushError};
 use crate::journal::Journal;
-use crate::node::inbox::{Delivery, PushError};
+use crate::node::destination::{Destination, LocalChannel};
+use crate::queue::Room;
 use crate::report::observe::Loss;
-use crate::transport::frame;
-use crate::transport::queue::Room;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
-    /// Ends an event: sends its messages up to the first one whose queue is full.
+    /// Counts the event, and sends its messages up to the first one whose queue is full. Returns
+    /// the unsent messages, if any.
     #[inline(always)]
     pub(super) fn end_event(&mut self, fx: &mut Effects<P::Msg>) -> Option<Box<Backlog<P::Msg>>> {
         let event = self.events;
@@ -20,16 +21,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         if fx.sends().is_empty() { None } else { self.send_all(event, fx) }
     }
 
+    /// Sends, delays or holds back each message in `fx`, up to the first one whose queue is full.
+    /// Returns the unsent messages, if any.
     #[inline(never)]
     fn send_all(&mut self, event: u64, fx: &mut Effects<P::Msg>) -> Option<Box<Backlog<P::Msg>>> {
         let mut sends = fx.drain();
         let mut sent = Sent { event, send: 0 };
         while let Some(Send { delay_ms, to, msg }) = sends.next() {
             if delay_ms > 0 {
-                self.queues.delay(delay_ms, to, msg, sent);
-            } else if let Some(journal) = self.holder(to) {
-                journal.hold(to, msg, sent);
-            } else if let Err(first) = self.post_inline(to, msg, sent) {
+                self.queues.push_delayed(delay_ms, to, msg, sent);
+            } else if let Some(journal) = self.journal_holding_for(to) {
+                journal.hold_message(to, msg, sent);
+            } else if let Err(first) = self.send_now_inline(to, msg, sent) {
                 let later = (sent.send + 1..).map(|send| Sent { event, send });
                 return Some(Box::new(Backlog { first: *first, rest: later.zip(sends).collect() }));
             }
@@ -38,53 +41,58 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         None
     }
 
-    /// The journal, if it holds the messages to a location until their events are durable.
+    /// Returns the journal, if messages to `to` must be held back until their events are durable.
     #[inline(always)]
-    fn holder(&mut self, to: Loc) -> Option<&mut Journal<P::Msg>> {
+    fn journal_holding_for(&mut self, to: Loc) -> Option<&mut Journal<P::Msg>> {
         if to == self.reporter.at { None } else { self.journal.as_mut() }
     }
 
-    /// Sends a message as soon as the events that caused it are durable.
-    pub(super) fn send(
+    /// Sends `msg` to `to` as soon as the events that caused it are durable. Fails if it can be
+    /// sent at once but the queue is full.
+    pub(super) fn send_when_durable(
         &mut self,
         to: Loc,
         msg: P::Msg,
         sent: Sent,
     ) -> Result<(), Box<Blocked<P::Msg>>> {
-        let Some(journal) = self.holder(to) else { return self.post(to, msg, sent) };
-        journal.hold(to, msg, sent);
+        let Some(journal) = self.journal_holding_for(to) else {
+            return self.send_now(to, msg, sent);
+        };
+        journal.hold_message(to, msg, sent);
         Ok(())
     }
 
-    /// Sends a message if its queue has space, or reports it as lost.
+    /// Sends `msg` to `to` without waiting for the journal, or reports it as lost. Fails if the
+    /// destination's queue is full.
     #[inline(never)]
-    pub(super) fn post(
+    pub(super) fn send_now(
         &mut self,
         to: Loc,
         msg: P::Msg,
         sent: Sent,
     ) -> Result<(), Box<Blocked<P::Msg>>> {
-        self.post_inline(to, msg, sent)
+        self.send_now_inline(to, msg, sent)
     }
 
-    /// The body of [`Self::post`], of which the loop over an event's messages has a copy.
+    /// Implements [`Self::send_now`]. It is a separate function so that it can be inlined into the
+    /// loop over an event's messages.
     #[inline(always)]
-    fn post_inline(
+    fn send_now_inline(
         &mut self,
         to: Loc,
         msg: P::Msg,
         sent: Sent,
     ) -> Result<(), Box<Blocked<P::Msg>>> {
-        self.reporter.counters.sending(|| self.schema.header(&msg));
+        self.reporter.counters.count_send_attempt(|| self.schema.header(&msg));
         let authentic = self.schema.authentic(&msg);
         let msg = if authentic && self.signer.is_none() {
-            self.reporter.unsigned(to);
+            self.reporter.report_unsigned(to);
             self.schema.mark(msg, false)
         } else {
             msg
         };
         if to == self.reporter.at {
-            self.reporter.counters.sent(1);
+            self.reporter.counters.count_sent(1);
             self.queues.own.push_back(msg);
             return Ok(());
         }
@@ -93,12 +101,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 destination
             }
             _ => {
-                // The destination of an outbox may be replaced.
+                // Flush first, because applying directory changes may replace the destination of an
+                // outbox.
                 self.flush_outboxes();
-                self.follow_directory();
+                self.apply_directory_changes();
                 let Some(destination) = self.destinations.get_mut(to) else {
-                    self.skip_unplaced(to, 1);
-                    self.lost(to, Some(self.schema.header(&msg)), Loss::NoPlace, sent);
+                    self.skip_numbers_without_link(to, 1);
+                    self.record_loss(to, Some(self.schema.header(&msg)), Loss::NoPlace, sent);
                     return Ok(());
                 };
                 destination
@@ -119,17 +128,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         let signer = self.signer.as_deref();
         if let Some(verifier) = &self.verifier
-            && let Err(error) =
-                verifier.sign_values(&*self.schema, &msg, || signer.ok_or(verifier.missing_key()))
+            && let Err(error) = verifier
+                .sign_values(&*self.schema, &msg, || signer.ok_or(verifier.missing_key_error()))
         {
-            self.refuse(to, msg, Loss::Signature(error), sent);
+            self.drop_unsendable(to, msg, Loss::Signature(error), sent);
             return Ok(());
         }
         if let Some(LocalChannel::Client(_)) = destination.local_channel {
             return self.enqueue(to, msg, sent);
         }
-        // For a node of this program, the frame only gives the message's length, so that the limits
-        // of links apply. The limit on the number of messages is enough for flat ones.
+        // For a node of this program, the frame serves only to measure the message, so that the
+        // limits of links apply. Flat messages need no frame, since the limit on the number of
+        // messages suffices.
         let encode = |out: &mut Vec<u8>| self.schema.encode(&msg, out);
         let written = match signer {
             Some(signer) if authentic => {
@@ -142,14 +152,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             _ => frame::write(&mut self.frame, encode),
         };
         if let Err(error) = written {
-            self.refuse(to, msg, Loss::TooLong(error), sent);
+            self.drop_unsendable(to, msg, Loss::TooLong(error), sent);
             return Ok(());
         }
         let Destination { outbox, local_channel, .. } = destination;
-        if !self.is_buffering || self.last || !outbox.reserve(self.frame.len()) {
+        if !self.is_buffering || self.last || !outbox.try_reserve(self.frame.len()) {
             return self.enqueue(to, msg, sent);
         }
-        if outbox.messages() == 1 {
+        if outbox.message_count() == 1 {
             self.unflushed.push_back(to);
         }
         if local_channel.is_some() {
@@ -161,8 +171,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         Ok(())
     }
 
-    /// Puts a message into the queue of its destination, behind the messages of the outboxes.
-    /// [`Node::frame`] has its encoding, if the destination needs that.
+    /// Flushes the outboxes, and then puts `msg` into the queue of its destination `to`.
+    /// [`Node::frame`] holds the encoded message, if the destination needs it.
     #[inline(never)]
     fn enqueue(&mut self, to: Loc, msg: P::Msg, sent: Sent) -> Result<(), Box<Blocked<P::Msg>>> {
         self.flush_outboxes();
@@ -176,12 +186,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             Some(LocalChannel::Client(client)) => {
                 let is_delivered =
                     client.push(Delivery { from: Some(from), msg, unverified: None });
-                is_delivered.then(|| self.reporter.counters.sent(1)).ok_or(Loss::Stopped)
+                is_delivered.then(|| self.reporter.counters.count_sent(1)).ok_or(Loss::Stopped)
             }
             Some(LocalChannel::Node(node)) => match node.push(from, msg, self.frame.len()) {
                 Ok(()) => {
-                    self.reporter.counters.sent(1);
-                    outbox.set_room(node.room());
+                    self.reporter.counters.count_sent(1);
+                    outbox.set_room(node.remaining_room());
                     Ok(())
                 }
                 Err(PushError::Closed) => Err(Loss::Stopped),
@@ -190,14 +200,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 }
             },
             None if self.is_buffering => {
-                link.push(&self.frame).map(|()| outbox.set_room(link.room()))
+                link.push(&self.frame).map(|()| outbox.set_room(link.remaining_room()))
             }
             None => link.push(&self.frame),
         };
         match posted {
             Ok(()) => {}
             Err(Loss::QueueFull) => return Err(Blocked { to, sent, msg: None }.into()),
-            Err(loss) => self.lost(to, None, loss, sent),
+            Err(loss) => self.record_loss(to, None, loss, sent),
         }
         self.stop_if_last();
         Ok(())
@@ -208,30 +218,32 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         while let Some(to) = self.unflushed.pop_front() {
             let Destination { link, local_channel, outbox, .. } =
                 self.destinations.get_mut(to).expect("an outbox has a destination");
-            let messages = outbox.messages();
+            let messages = outbox.message_count();
             let is_open = match local_channel {
                 Some(LocalChannel::Node(node)) => outbox.flush_to_node(node),
                 _ => outbox.flush_to_link(link),
             };
             if !is_open {
                 // A node that buffers has neither a trace nor a log, which would record the loss.
-                let loss = self.reported(to, Loss::Stopped);
-                (0..messages).for_each(|_| self.reporter.lost(to, &loss));
+                let loss = self.loss_to_report(to, Loss::Stopped);
+                for _ in 0..messages {
+                    self.reporter.report_loss(to, &loss);
+                }
             } else if local_channel.is_some() {
-                self.reporter.counters.sent(messages);
+                self.reporter.counters.count_sent(messages);
             }
         }
     }
 
-    /// Reports a message that is lost because of its content.
+    /// Reports `msg` as lost because of its content, and stops the run if it was the final output.
     #[cold]
-    fn refuse(&mut self, to: Loc, msg: P::Msg, loss: Loss, sent: Sent) {
-        self.lost(to, Some(self.schema.header(&msg)), loss, sent);
+    fn drop_unsendable(&mut self, to: Loc, msg: P::Msg, loss: Loss, sent: Sent) {
+        self.record_loss(to, Some(self.schema.header(&msg)), loss, sent);
         self.stop_if_last();
     }
 
-    /// Makes one signature for all new values in the messages that the process sends, if there are
-    /// several.
+    /// Signs all new values in the messages of `fx` with one shared signature, if there are several
+    /// messages.
     pub(super) fn sign_together(&self, fx: &Effects<P::Msg>) {
         let (Some(verifier), Some(signer)) = (&self.verifier, &self.signer) else { return };
         if fx.sends().len() > 1 {
@@ -241,39 +253,42 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Sends a message whose queue was full, after other tasks have run.
-    pub(super) async fn retry(&mut self, Blocked { to, sent, msg }: Blocked<P::Msg>) {
+    /// Retries a message whose queue was full, after letting other tasks run. Reports it as lost if
+    /// that fails, too.
+    pub(super) async fn retry_blocked(&mut self, Blocked { to, sent, msg }: Blocked<P::Msg>) {
         let from = (self.reporter.at, self.message_id);
         let destination = self.destinations.get_mut(to).expect("a queue has a destination");
         let posted = match (destination, msg) {
             (Destination { local_channel: Some(LocalChannel::Node(node)), .. }, Some(msg)) => {
                 let handed = node.send(from, msg, self.frame.len(), TURNS_WHEN_FULL).await;
-                handed.map(|()| self.reporter.counters.sent(1))
+                handed.map(|()| self.reporter.counters.count_sent(1))
             }
-            (Destination { link, .. }, _) => link.send(&self.frame).await,
+            (Destination { link, .. }, _) => link.push_with_retries(&self.frame).await,
         };
         if let Err(loss) = posted {
-            self.lost(to, None, loss, sent);
+            self.record_loss(to, None, loss, sent);
         }
         self.stop_if_last();
     }
 
-    /// Ends the run after the output of [`Options::until`], which is already queued and will still
-    /// be sent.
+    /// Stops the run if the output of [`Options::until`] has just been queued. That output will
+    /// still be sent.
     fn stop_if_last(&mut self) {
         if std::mem::take(&mut self.last) {
             self.stopper.stop();
         }
     }
 
-    pub(super) fn lost(&self, to: Loc, header: Option<&Header>, loss: Loss, sent: Sent) {
-        let loss = &self.reported(to, loss);
-        self.reporter.lost_named(to, header, loss);
+    /// Reports that a message to `to` is lost, skips its sequence number, and records the loss in
+    /// the trace.
+    pub(super) fn record_loss(&self, to: Loc, header: Option<&Header>, loss: Loss, sent: Sent) {
+        let loss = &self.loss_to_report(to, loss);
+        self.reporter.report_loss_with_header(to, header, loss);
         if let Some(destination) = self.destinations.get(to) {
-            destination.link.skip(1);
+            destination.link.skip_sequence_numbers(1);
         }
         if let Some(recorder) = &self.reporter.recorder {
-            recorder.lost(self.reporter.at, sent, &loss.to_string());
+            recorder.record_loss(self.reporter.at, sent, &loss.to_string());
         }
     }
 }

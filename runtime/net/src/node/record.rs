@@ -1,4 +1,4 @@
-//! The records of a node's events, for a live trace.
+//! Builds the records of a node's events for a live trace.
 
 use evc_runtime::effects::Send;
 use evc_runtime::trace::SendRecord;
@@ -6,34 +6,35 @@ use evc_runtime::trace::live::Origin;
 use evc_runtime::{Effects, Process, Record, Schema};
 
 use super::{Cause, Input, Node, Step};
+use crate::handshake::MessageId;
 use crate::report::recorder::Recorder;
-use crate::transport::handshake::MessageId;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
-    pub(super) fn step_recorded(
+    /// Steps the process with `input`, and writes the event with its result to `recorder`.
+    pub(super) fn step_and_record(
         &mut self,
         recorder: &Recorder,
         input: Input<P::Msg>,
         fx: &mut Effects<P::Msg>,
     ) {
-        let origin = self.origin(input.cause);
-        let mut record = self.record(recorder, &input.msg);
-        match self.step(input, fx) {
+        let origin = self.event_origin(input.cause);
+        let mut record = self.new_event_record(recorder, &input.msg);
+        match self.step_process(input, fx) {
             Step::Done(fault) => record.offer_fault = fault,
             Step::Halted => record.halted = true,
             Step::Refused => unreachable!("listeners verify what is recorded"),
             Step::Faulted(fault) => record.fault = Some(fault),
         }
-        record.sends = fx.sends().iter().map(|send| self.send_record(send)).collect();
-        recorder.event(&record, origin);
+        record.sends = fx.sends().iter().map(|send| self.record_of_send(send)).collect();
+        recorder.record_event(&record, origin);
     }
 
-    /// The record of an event, with only the received message.
-    fn record(&self, recorder: &Recorder, msg: &P::Msg) -> Record {
+    /// Creates the trace record of an event that receives `msg`, without its result and sends.
+    fn new_event_record(&self, recorder: &Recorder, msg: &P::Msg) -> Record {
         Record {
             step: 0,
             event: 0,
-            time_ms: recorder.time_ms(),
+            time_ms: recorder.elapsed_ms(),
             message: 0,
             loc: self.reporter.at,
             cause: None,
@@ -49,7 +50,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    fn send_record(&self, send: &Send<P::Msg>) -> SendRecord {
+    /// Returns the trace record of one `send`.
+    fn record_of_send(&self, send: &Send<P::Msg>) -> SendRecord {
         let destination = self.destinations.get(send.to);
         SendRecord {
             to: send.to,
@@ -64,8 +66,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// The source of a message, for the record.
-    fn origin(&self, cause: Cause) -> Origin {
+    /// Returns where an event with this `cause` came from, for the trace.
+    fn event_origin(&self, cause: Cause) -> Origin {
         let from = match cause {
             Cause::Message(from) => from,
             Cause::Action(index) => return Origin::Action(index),

@@ -1,4 +1,4 @@
-//! Timers and local queues: the delayed messages of a node, and those to itself.
+//! The local queues of a node, which hold its delayed messages and its messages to itself.
 
 mod wakeup;
 
@@ -10,7 +10,7 @@ use evc_runtime::trace::live::Sent;
 use tokio::time::Instant;
 
 use self::wakeup::Wakeup;
-use crate::node::actions::after;
+use crate::node::actions::instant_after;
 
 /// Messages that wait inside a node.
 pub(crate) struct Queues<M> {
@@ -37,22 +37,22 @@ impl<M> Queues<M> {
         }
     }
 
-    /// Adds a message that leaves after a delay.
-    pub fn delay(&mut self, delay_ms: u64, to: Loc, msg: M, sent: Sent) {
-        let due = after(Instant::now(), delay_ms);
+    /// Schedules `msg` to be sent to `to` after `delay_ms` milliseconds.
+    pub fn push_delayed(&mut self, delay_ms: u64, to: Loc, msg: M, sent: Sent) {
+        let due = instant_after(Instant::now(), delay_ms);
         self.delays += 1;
         self.delayed.push(Reverse(Delayed { due, number: self.delays, to, msg, sent }));
     }
 
-    /// The next delayed message that is due.
-    pub fn due(&mut self, now: Instant) -> Option<Delayed<M>> {
+    /// Removes and returns the earliest delayed message, if it is due at `now`.
+    pub fn pop_due(&mut self, now: Instant) -> Option<Delayed<M>> {
         if self.next_due()? > now {
             return None;
         }
         self.delayed.pop().map(|Reverse(delayed)| delayed)
     }
 
-    /// When the next one is due.
+    /// Returns when the earliest delayed message is due.
     pub fn next_due(&self) -> Option<Instant> {
         self.delayed.peek().map(|Reverse(delayed)| delayed.due)
     }
@@ -61,7 +61,7 @@ impl<M> Queues<M> {
 /// A delayed message.
 pub(crate) struct Delayed<M> {
     pub due: Instant,
-    /// Its number among all delayed messages.
+    /// The sequence number of this message among all delayed messages.
     pub number: u64,
     pub to: Loc,
     pub msg: M,
@@ -70,14 +70,14 @@ pub(crate) struct Delayed<M> {
 }
 
 impl<M> Delayed<M> {
-    fn key(&self) -> (Instant, u64) {
+    fn sort_key(&self) -> (Instant, u64) {
         (self.due, self.number)
     }
 }
 
 impl<M> PartialEq for Delayed<M> {
     fn eq(&self, other: &Self) -> bool {
-        self.key() == other.key()
+        self.sort_key() == other.sort_key()
     }
 }
 
@@ -85,7 +85,7 @@ impl<M> Eq for Delayed<M> {}
 
 impl<M> Ord for Delayed<M> {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        self.key().cmp(&other.key())
+        self.sort_key().cmp(&other.sort_key())
     }
 }
 

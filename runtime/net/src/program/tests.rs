@@ -9,13 +9,13 @@ use evc_runtime::Header;
 
 use tracing::level_filters::LevelFilter;
 
-use super::{Command, Log, Request, has_colours, help, parse, serve};
+use super::{Command, Log, Request, help_text, parse_command_line, run_nodes, should_use_colours};
 use crate::generated::Generated;
 use crate::tests::{Players, config_with};
 
 fn command(line: &str) -> Result<Command, String> {
     let words = std::iter::once("players").chain(line.split(' ').filter(|word| !word.is_empty()));
-    parse(words.map(OsString::from), None).map_err(|error| error.to_string())
+    parse_command_line(words.map(OsString::from), None).map_err(|error| error.to_string())
 }
 
 #[test]
@@ -56,7 +56,7 @@ fn command_lines() {
 fn a_program_may_have_a_usual_configuration() {
     let parsed = |line: &str, usual| {
         let words = line.split(' ').map(OsString::from);
-        match parse(words, Some(usual)).map_err(|error| error.to_string())? {
+        match parse_command_line(words, Some(usual)).map_err(|error| error.to_string())? {
             Command::Run(request) => Ok(request.config),
             other => panic!("{other:?}"),
         }
@@ -66,7 +66,7 @@ fn a_program_may_have_a_usual_configuration() {
     assert_eq!(parsed("players -c other.toml", "Cargo.toml"), Ok(PathBuf::from("other.toml")));
     let missing = "there is no `none.toml` here, so the option `--config FILE` is needed";
     assert_eq!(parsed("players", "none.toml"), Err(missing.to_owned()));
-    assert!(help("players", Some("a.toml")).contains("[default: a.toml]"));
+    assert!(help_text("players", Some("a.toml")).contains("[default: a.toml]"));
 }
 
 /// Runs the program with a configuration that sets these parameters.
@@ -97,7 +97,7 @@ fn run(name: &str, parameters: &str, nodes: &[&str]) -> Result<(), (u8, String)>
         gateways: Vec::new(),
         only_inputs: false,
     };
-    let result = serve(&Generated::<Players>::MODULE, &request, &|_| None);
+    let result = run_nodes(&Generated::<Players>::MODULE, &request, &|_| None);
     std::fs::remove_file(path).unwrap();
     result.map_err(|error| (error.exit_code(), error.to_string()))
 }
@@ -139,6 +139,10 @@ fn logs_have_colours_where_they_are_wanted() {
             let (_, value) = variables.iter().find(|(own, _)| *own == name)?;
             Some(OsString::from(value))
         };
-        assert_eq!(has_colours(variable, is_terminal), wanted, "{variables:?} {is_terminal}");
+        assert_eq!(
+            should_use_colours(variable, is_terminal),
+            wanted,
+            "{variables:?} {is_terminal}"
+        );
     }
 }

@@ -17,23 +17,23 @@ use tokio::time::Instant;
 use crate::report::instruments::Instrument;
 use crate::report::readiness::Readiness;
 
-/// The least time between two log lines about the same cause (and the same other location). It
-/// doubles while the cause persists, up to [`LINE_INTERVAL_MAX`].
+/// The minimum time between two log lines about the same cause and peer. It doubles while the cause
+/// persists, up to [`LINE_INTERVAL_MAX`].
 pub const LINE_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The greatest time between two lines about a persistent cause.
+/// The maximum time between two log lines about a persistent cause.
 pub const LINE_INTERVAL_MAX: Duration = Duration::from_secs(600);
 
-/// The locations for which a cause is counted.
+/// The locations for which the errors of a cause are counted separately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Scope {
-    /// The node alone.
+    /// One count for the node.
     Node,
-    /// The node and another location of the configuration.
+    /// One count for each other location in the configuration.
     Other,
-    /// The node and a location that is not in the configuration.
+    /// One count for each location that is not in the configuration.
     Unknown,
-    /// A client within the program of the nodes, alone.
+    /// One count for a client within the nodes' program.
     Client,
 }
 
@@ -101,9 +101,9 @@ type Instruments = BTreeMap<&'static str, (&'static str, Instrument)>;
 pub struct Figure {
     /// The name of the metric after `evc_`.
     pub name: &'static str,
-    /// Its description.
+    /// The metric's help text.
     pub help: &'static str,
-    /// The other location that it concerns, if any.
+    /// The peer that the value concerns, if any.
     pub peer: Option<Loc>,
     /// The value.
     pub value: u64,
@@ -114,19 +114,19 @@ type Causes = BTreeMap<(&'static str, Option<Loc>), Entry>;
 #[derive(Debug, Default)]
 struct Entry {
     count: u64,
-    /// When the last line about it was logged.
+    /// When the last log line about this cause was written.
     logged: Option<Instant>,
-    /// The time until the next line.
+    /// The minimum time until the next log line.
     interval: Duration,
-    /// How often it has happened since, without a line.
+    /// How often the cause has occurred since the last log line.
     suppressed: u64,
 }
 
 impl Counters {
-    /// Counters that start at 0 for all known headers, causes and locations, because monitoring
-    /// does not see an increase in a counter that appears later. Messages are counted by header,
-    /// which takes some time per message.
-    pub(crate) fn from_zero<'h>(
+    /// Creates counters with a zero entry for each known header, cause and location, because
+    /// monitoring cannot see an increase in a counter that appears later. Messages are counted by
+    /// header, which takes some time per message.
+    pub(crate) fn with_zeroed_series<'h>(
         headers: impl IntoIterator<Item = &'h Header>,
         others: impl Iterator<Item = Loc> + Clone,
     ) -> Self {
@@ -141,72 +141,73 @@ impl Counters {
         Self { headers: Some(Mutex::new(headers)), causes, contacts, ..Self::default() }
     }
 
-    /// The reasons for which the node is not ready.
+    /// Returns the set of reasons why the node is not ready.
     pub fn readiness(&self) -> &Readiness {
         &self.readiness
     }
 
     /// Replaces the gauges of the application in the node's metrics.
     pub fn publish(&self, figures: Vec<Figure>) {
-        *locked(&self.figures) = figures;
+        *lock_counts(&self.figures) = figures;
     }
 
-    /// The gauges that the application has published last.
+    /// Returns the gauges that the application published most recently.
     pub fn figures(&self) -> Vec<Figure> {
-        locked(&self.figures).clone()
+        lock_counts(&self.figures).clone()
     }
 
     /// Adds an instrument to the node's metrics, in place of an earlier one with this name.
     pub fn register(&self, name: &'static str, help: &'static str, instrument: Instrument) {
-        locked(&self.instruments).insert(name, (help, instrument));
+        lock_counts(&self.instruments).insert(name, (help, instrument));
     }
 
     pub(crate) fn instruments(&self) -> Instruments {
-        locked(&self.instruments).clone()
+        lock_counts(&self.instruments).clone()
     }
 
-    /// Begins to track the contact with a peer. A peer that never sends is silent from now on.
+    /// Starts to track when `peer` was last heard from. Its silence is counted from now.
     pub(crate) fn add_peer(&self, peer: Loc) {
         if let Some(contacts) = &self.contacts {
-            locked(contacts).insert(peer, Instant::now());
+            lock_counts(contacts).insert(peer, Instant::now());
         }
     }
 
     pub(crate) fn remove_peer(&self, peer: Loc) {
         if let Some(contacts) = &self.contacts {
-            locked(contacts).remove(&peer);
+            lock_counts(contacts).remove(&peer);
         }
     }
 
-    /// Records that a message has arrived, if its sender is a peer.
+    /// Records that a message has just arrived from `from`, if that is a tracked peer.
     #[inline]
-    pub(crate) fn heard(&self, from: Loc) {
+    pub(crate) fn record_contact(&self, from: Loc) {
         if let Some(contacts) = &self.contacts {
-            locked(contacts).entry(from).and_modify(|last| *last = Instant::now());
+            lock_counts(contacts).entry(from).and_modify(|last| *last = Instant::now());
         }
     }
 
-    /// The time of the last message from each peer.
-    pub(crate) fn contacts(&self) -> BTreeMap<Loc, Instant> {
-        self.contacts.as_ref().map_or_else(BTreeMap::new, |contacts| locked(contacts).clone())
+    /// Returns the time of the last message from each peer.
+    pub(crate) fn last_contacts(&self) -> BTreeMap<Loc, Instant> {
+        self.contacts.as_ref().map_or_else(BTreeMap::new, |contacts| lock_counts(contacts).clone())
     }
 
-    /// Counters that start at 0 for a client within the program of the nodes.
-    pub(crate) fn of_client(others: impl Iterator<Item = Loc> + Clone) -> Self {
-        let counters = Self::from_zero([], others);
+    /// Creates zeroed counters for a client within the nodes' program.
+    pub(crate) fn for_client(others: impl Iterator<Item = Loc> + Clone) -> Self {
+        let counters = Self::with_zeroed_series([], others);
         let own = CAUSES.into_iter().filter(|(_, scope)| *scope == Scope::Client);
-        locked(&counters.causes).extend(own.map(|(cause, _)| ((cause, None), Entry::default())));
+        lock_counts(&counters.causes)
+            .extend(own.map(|(cause, _)| ((cause, None), Entry::default())));
         counters
     }
 
-    /// How many events the node has had.
+    /// Returns how many events the node has handled.
     #[inline]
     pub fn events(&self) -> u64 {
         self.events.load(Ordering::Relaxed)
     }
 
-    /// How many messages the node has written to a connection or sent to itself. This includes
-    /// those that were lost in a cut connection.
+    /// Returns how many messages the node has written to a connection or sent to itself, including
+    /// those that were lost when a connection broke.
     pub fn sends(&self) -> u64 {
         self.sends.load(Ordering::Relaxed)
     }
@@ -216,22 +217,22 @@ impl Counters {
         self.connections.load(Ordering::Relaxed) as u64
     }
 
-    /// How many messages of each header the node has received and sent, ordered by header; empty
-    /// unless [`Options::metrics`](crate::Options::metrics) is set.
+    /// Returns how many messages with each header the node has received and sent, ordered by
+    /// header. The result is empty unless [`Options::metrics`](crate::Options::metrics) is set.
     pub fn headers_counted(&self) -> Vec<(Header, (u64, u64))> {
-        let headers = self.headers.as_ref().map(locked);
+        let headers = self.headers.as_ref().map(lock_counts);
         headers.iter().flat_map(|headers| headers.iter().map(|(h, n)| (h.clone(), *n))).collect()
     }
 
-    /// How often the cause has occurred.
+    /// Returns how many errors with this `cause` have occurred.
     pub fn count(&self, cause: &str) -> u64 {
         self.causes_counted().iter().find(|(other, _)| *other == cause).map_or(0, |(_, n)| *n)
     }
 
-    /// All causes that have occurred with their counts, ordered by cause.
+    /// Returns each cause of errors that has occurred, with its count, ordered by cause.
     pub fn causes_counted(&self) -> Vec<(&'static str, u64)> {
         let mut counted: Vec<(&'static str, u64)> = Vec::new();
-        let causes = locked(&self.causes);
+        let causes = lock_counts(&self.causes);
         for ((cause, _), entry) in causes.iter().filter(|(_, entry)| entry.count > 0) {
             match counted.last_mut().filter(|(last, _)| last == cause) {
                 Some((_, count)) => *count += entry.count,
@@ -241,23 +242,23 @@ impl Counters {
         counted
     }
 
-    /// All known causes with the location that each concerns, if any, and their counts, ordered by
-    /// cause and location.
-    pub(crate) fn causes_located(&self) -> Vec<(&'static str, Option<Loc>, u64)> {
-        let causes = locked(&self.causes);
+    /// Returns the error count for each known pair of a cause and the location that it concerns, if
+    /// any, ordered by cause and location.
+    pub(crate) fn counts_by_cause_and_peer(&self) -> Vec<(&'static str, Option<Loc>, u64)> {
+        let causes = lock_counts(&self.causes);
         causes.iter().map(|((cause, of), entry)| (*cause, *of, entry.count)).collect()
     }
 
     /// Counts a message that the node receives.
     #[inline]
-    pub(crate) fn event<'h>(&self, header: impl FnOnce() -> &'h Header) {
+    pub(crate) fn count_event<'h>(&self, header: impl FnOnce() -> &'h Header) {
         self.events.store(self.events() + 1, Ordering::Relaxed);
         self.count_header(header, 1, 0);
     }
 
     /// Counts a message that the process sends, even if it is then lost.
     #[inline]
-    pub(crate) fn sending<'h>(&self, header: impl FnOnce() -> &'h Header) {
+    pub(crate) fn count_send_attempt<'h>(&self, header: impl FnOnce() -> &'h Header) {
         self.count_header(header, 0, 1);
     }
 
@@ -268,20 +269,21 @@ impl Counters {
         }
     }
 
-    pub(crate) fn connected(&self, connections: usize) {
+    pub(crate) fn set_connection_count(&self, connections: usize) {
         self.connections.store(connections, Ordering::Relaxed);
     }
 
+    /// Counts `messages` that were written to a connection or delivered within the program.
     #[inline]
-    pub(crate) fn sent(&self, messages: usize) {
+    pub(crate) fn count_sent(&self, messages: usize) {
         self.sends.fetch_add(messages as u64, Ordering::Relaxed);
     }
 
-    /// Counts the cause, which may concern the location `of`. Returns the number of omitted log
-    /// lines if the log should have a line now.
-    pub(crate) fn add(&self, cause: &'static str, of: Option<Loc>) -> Option<u64> {
+    /// Counts an error with this `cause`, which may concern the location `of`. If the error should
+    /// be logged now, returns the number of log lines suppressed since the last one.
+    pub(crate) fn count_error(&self, cause: &'static str, of: Option<Loc>) -> Option<u64> {
         let now = Instant::now();
-        let mut causes = locked(&self.causes);
+        let mut causes = lock_counts(&self.causes);
         let entry = causes.entry((cause, of)).or_default();
         entry.count += 1;
         let quiet = entry.logged.map(|last| now.duration_since(last));
@@ -303,14 +305,14 @@ fn add_to_header(
     events: u64,
     sends: u64,
 ) {
-    let mut all = locked(all);
+    let mut all = lock_counts(all);
     match all.get_mut(header) {
         Some(counts) => *counts = (counts.0 + events, counts.1 + sends),
         None => drop(all.insert(header.clone(), (events, sends))),
     }
 }
 
-/// The locked data. Counts are valid even after a panic.
-fn locked<T>(counts: &Mutex<T>) -> MutexGuard<'_, T> {
+/// Locks `counts`, even if poisoned, because counts stay valid after a panic.
+fn lock_counts<T>(counts: &Mutex<T>) -> MutexGuard<'_, T> {
     counts.lock().unwrap_or_else(PoisonError::into_inner)
 }

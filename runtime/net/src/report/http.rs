@@ -1,4 +1,4 @@
-//! A small HTTP server for read-only pages, on a thread of its own.
+//! A small HTTP server for read-only endpoints, which runs on its own thread.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -19,46 +19,48 @@ use tokio::task::{JoinHandle, yield_now};
 use tokio::time::{sleep, timeout};
 use tracing::debug;
 
-use crate::cluster::background::Background;
+use crate::background::Background;
 
-/// The greatest number of simultaneous readers. A further one takes the place of the oldest.
+/// The maximum number of simultaneous HTTP clients. A further client displaces the oldest.
 pub(crate) const READERS_MAX: usize = 64;
 
 /// The limits of one request.
 #[derive(Clone, Copy)]
 struct Limits {
-    /// The time for the request and its answer.
+    /// The time limit for reading the request and writing the response.
     time: Duration,
-    /// The length of its head in bytes.
+    /// The maximum length of the request head in bytes.
     head_bytes: usize,
 }
 
-/// The limits for the pages of nodes.
+/// The limits for the HTTP endpoints of nodes.
 const TIGHT: Limits = Limits { time: Duration::from_secs(5), head_bytes: 8 << 10 };
 
-/// The limits for pages that take long to compute, and whose addresses describe a whole run.
+/// The limits for pages that take long to compute, and whose URLs describe a whole run.
 const WIDE: Limits = Limits { time: Duration::from_secs(600), head_bytes: 32 << 10 };
 
 /// How long to pause when the system cannot accept a connection.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
-/// The answer to a request.
+/// An HTTP response.
 pub(crate) type Page = Response<Full<Bytes>>;
 
-/// The answers of a server. Their type is erased, so that hyper is compiled once for all servers.
+/// The request handler of a server. Its type is erased, so that hyper is compiled once for all
+/// servers.
 type Pages =
     Arc<dyn Fn(Request<Incoming>) -> Pin<Box<dyn Future<Output = Page> + Send>> + Send + Sync>;
 
-/// Answers requests with the result of `page`, until the returned thread is dropped.
+/// Starts a server thread that answers HTTP requests with the result of `page`, until the returned
+/// handle is dropped.
 ///
 /// # Errors
 /// If the system provides no thread.
-pub(crate) fn start<F: Future<Output = Page> + Send + 'static>(
+pub(crate) fn start_server<F: Future<Output = Page> + Send + 'static>(
     name: &'static str,
     socket: std::net::TcpListener,
     page: impl Fn(Request<Incoming>) -> F + Send + Sync + 'static,
 ) -> std::io::Result<Background> {
-    spawn(name, socket, TIGHT, Arc::new(move |request| Box::pin(page(request))))
+    spawn_server_thread(name, socket, TIGHT, Arc::new(move |request| Box::pin(page(request))))
 }
 
 /// Answers requests with the result of `page`, until the program ends. `page` runs on the calling
@@ -78,7 +80,7 @@ pub fn serve_pages(
         let stopped = |_| text_page(StatusCode::SERVICE_UNAVAILABLE, "the program has stopped\n");
         Box::pin(async move { answered.await.unwrap_or_else(stopped) })
     });
-    let _thread = spawn("pages", socket, WIDE, pages)?;
+    let _thread = spawn_server_thread("pages", socket, WIDE, pages)?;
     for (request, answer) in &asked {
         // The client may have disconnected.
         drop(answer.send(page(&request).map(Full::from)));
@@ -86,16 +88,19 @@ pub fn serve_pages(
     Ok(())
 }
 
-fn spawn(
+fn spawn_server_thread(
     name: &'static str,
     socket: std::net::TcpListener,
     limits: Limits,
     pages: Pages,
 ) -> std::io::Result<Background> {
-    Background::start(name, move || Ok(serve(name, TcpListener::from_std(socket)?, limits, pages)))
+    Background::start(name, move || {
+        Ok(accept_connections(name, TcpListener::from_std(socket)?, limits, pages))
+    })
 }
 
-async fn serve(name: &'static str, socket: TcpListener, limits: Limits, pages: Pages) {
+/// Accepts connections forever, and answers one request on each within the time limit.
+async fn accept_connections(name: &'static str, socket: TcpListener, limits: Limits, pages: Pages) {
     let mut readers = VecDeque::<JoinHandle<()>>::new();
     loop {
         match socket.accept().await {
@@ -123,19 +128,21 @@ async fn serve(name: &'static str, socket: TcpListener, limits: Limits, pages: P
     }
 }
 
-/// Answers one request.
+/// Reads one HTTP request from `stream`, and writes the response.
 async fn serve_request(stream: TcpStream, limits: Limits, pages: Pages) -> hyper::Result<()> {
     let answer = move |request| {
         let pages = Arc::clone(&pages);
-        async move { Ok::<_, Infallible>(answer(request, pages).await) }
+        async move { Ok::<_, Infallible>(validate_and_respond(request, pages).await) }
     };
     let mut http = http1::Builder::new();
     http.keep_alive(false).max_buf_size(limits.head_bytes);
     http.serve_connection(TokioIo::new(stream), service_fn(answer)).await
 }
 
-async fn answer(request: Request<Incoming>, pages: Pages) -> Page {
-    // RFC 9112, section 3.2.
+/// Returns the response of `pages` to `request`, after checking the `Host` header. Only GET and
+/// HEAD are allowed.
+async fn validate_and_respond(request: Request<Incoming>, pages: Pages) -> Page {
+    // RFC 9112, section 3.2, requires exactly one `Host` header in HTTP/1.1.
     let hosts = request.headers().get_all(HOST).iter().count();
     if hosts > 1 || hosts == 0 && request.version() >= Version::HTTP_11 {
         return text_page(StatusCode::BAD_REQUEST, "a request needs one header `Host`\n");
@@ -150,14 +157,14 @@ async fn answer(request: Request<Incoming>, pages: Pages) -> Page {
     refused
 }
 
-/// A page of plain text.
+/// Returns a plain-text response with `status` and `text`.
 pub(crate) fn text_page(status: StatusCode, text: impl Into<Bytes>) -> Page {
     let mut page = Response::new(Full::new(text.into()));
     *page.status_mut() = status;
     with_content_type(page, "text/plain; charset=utf-8")
 }
 
-/// The same page with another type of content.
+/// Returns `page` with its `Content-Type` header set to `content_type`.
 pub(crate) fn with_content_type(mut page: Page, content_type: &'static str) -> Page {
     page.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(content_type));
     page

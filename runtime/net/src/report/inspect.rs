@@ -1,17 +1,17 @@
-//! Inspection: the states of running nodes.
+//! Inspects the states of running nodes.
 //!
-//! A node copies its process between two events, and shows the copy when these events are on disk.
-//! An inspection is no event: it changes neither the state nor the log.
+//! A node copies its process between two events, and hands out the copy once the preceding events
+//! are on disk. An inspection is not an event: it changes neither the state nor the log.
 
 mod pages;
 
 use std::collections::BTreeMap;
 
-use evc_base::alternatives;
+use evc_base::unknown_name_hint;
 use evc_runtime::{Loc, Process, Value};
 use tokio::sync::{mpsc, oneshot};
 
-pub(crate) use pages::serve;
+pub(crate) use pages::serve_state_endpoints;
 
 /// How many inspections may wait for one node; further callers wait until the queue has space.
 const WAITING_MAX: usize = 16;
@@ -23,7 +23,7 @@ pub(crate) type Inspections<P> = mpsc::Receiver<oneshot::Sender<Option<P>>>;
 #[derive(Clone)]
 pub struct Inspector<P>(BTreeMap<Loc, mpsc::Sender<oneshot::Sender<Option<P>>>>);
 
-/// Why a node shows no state.
+/// The reason why the state of a node cannot be inspected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InspectError {
     /// The node belongs to another program.
@@ -43,8 +43,8 @@ impl<P: Process> Inspector<P> {
         Self(BTreeMap::new())
     }
 
-    /// Adds a node, and returns the requests that it has to answer.
-    pub(crate) fn add(&mut self, at: Loc) -> Inspections<P> {
+    /// Registers the node `at`, and returns the channel on which it receives inspection requests.
+    pub(crate) fn add_node(&mut self, at: Loc) -> Inspections<P> {
         let (requests, inspections) = mpsc::channel(WAITING_MAX);
         self.0.insert(at, requests);
         inspections
@@ -55,8 +55,8 @@ impl<P: Process> Inspector<P> {
         self.0.keys().copied()
     }
 
-    /// A copy of the process of a node. A generated process has a method for each part of its
-    /// state.
+    /// Returns a copy of the process of the node `at`. A generated process has a method for each
+    /// part of its state.
     ///
     /// # Errors
     /// If the node does not run here, has no process, or has stopped.
@@ -67,7 +67,7 @@ impl<P: Process> Inspector<P> {
         copy.await.map_err(|_| InspectError::Stopped(at))?.ok_or(InspectError::NoProcess(at))
     }
 
-    /// The state variables of a node, with their values.
+    /// Returns the state variables of the node `at`, with their values.
     ///
     /// # Errors
     /// As for [`Inspector::process`].
@@ -76,7 +76,8 @@ impl<P: Process> Inspector<P> {
     }
 }
 
-/// The part of a state at a path, such as `Server.view`: a variable, followed by fields.
+/// Returns the part of `state` at `path`, which is a variable followed by fields, such as
+/// `Server.view`.
 ///
 /// # Errors
 /// The reason, with the names that exist, if the state has no such part.
@@ -89,7 +90,7 @@ pub fn select(state: &[(String, Value)], path: &str) -> Result<Value, String> {
     let Some((fields, mut value)) = matches.min_by_key(|(rest, _)| rest.len()) else {
         let name = path.split('.').next().unwrap_or(path);
         let names: Vec<&str> = state.iter().map(|(name, _)| name.as_str()).collect();
-        let help = alternatives(name, "part", "parts", &names);
+        let help = unknown_name_hint(name, "part", "parts", &names);
         return Err(format!("the state has no part `{name}`: {help}"));
     };
     for field in fields.split('.').skip(1) {
@@ -102,7 +103,7 @@ pub fn select(state: &[(String, Value)], path: &str) -> Result<Value, String> {
                 let names: Vec<&str> = entries.iter().map(|(name, _)| *name).collect();
                 format!(
                     "there is no field `{field}`: {}",
-                    alternatives(field, "field", "fields", &names)
+                    unknown_name_hint(field, "field", "fields", &names)
                 )
             },
         )?;

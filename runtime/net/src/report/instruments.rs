@@ -1,8 +1,8 @@
 //! Counters and histograms that their owner updates, and that a node's metrics show once they are
 //! [registered](crate::Counters::register).
 //!
-//! The thread of the metrics reads them directly, so they stay current while their owner waits for
-//! a disk.
+//! The metrics thread reads the instruments directly, so they stay current while their owner waits
+//! for a disk.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -18,14 +18,14 @@ const BUCKETS: usize = 18;
 /// The upper bound of the first bucket.
 const FIRST_BOUND: Duration = Duration::from_micros(125);
 
-/// The source of the metrics with some name.
+/// A counter or histogram that is exported as a metric.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub enum Instrument {
     /// The counter `evc_NAME_total`.
     Counter(Counter),
-    /// The histogram `evc_NAME_seconds`. An operation that hangs never gets into it, so the gauge
-    /// `evc_NAME_pending_seconds` has the age of the oldest unfinished operation.
+    /// The histogram `evc_NAME_seconds`. An operation that hangs is never recorded in it, so the
+    /// gauge `evc_NAME_pending_seconds` reports the age of the oldest unfinished operation.
     Histogram(Histogram),
 }
 
@@ -64,15 +64,15 @@ impl Histogram {
 /// The content of a [`Histogram`].
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Durations {
-    /// The number of durations between each bound and the one before.
+    /// For each bucket, the number of durations between the previous bound and its own.
     buckets: [u64; BUCKETS],
     pub count: u64,
     pub sum: Duration,
-    /// The beginnings of the unfinished operations.
+    /// The start times of the unfinished operations.
     pending: Vec<Instant>,
 }
 
-fn bounds() -> impl Iterator<Item = Duration> {
+fn bucket_bounds() -> impl Iterator<Item = Duration> {
     (0..BUCKETS).map(|bucket| FIRST_BOUND * (1 << bucket))
 }
 
@@ -80,15 +80,15 @@ impl Durations {
     fn record(&mut self, duration: Duration) {
         self.count += 1;
         self.sum += duration;
-        let mut buckets = bounds().zip(&mut self.buckets);
+        let mut buckets = bucket_bounds().zip(&mut self.buckets);
         if let Some((_, count)) = buckets.find(|(bound, _)| duration <= *bound) {
             *count += 1;
         }
     }
 
-    /// Each upper bound, with the number of all durations up to it.
-    pub fn cumulative(&self) -> impl Iterator<Item = (Duration, u64)> {
-        bounds().zip(self.buckets).scan(0, |total, (bound, count)| {
+    /// Returns each bucket's upper bound, with the number of durations up to that bound.
+    pub fn cumulative_counts(&self) -> impl Iterator<Item = (Duration, u64)> {
+        bucket_bounds().zip(self.buckets).scan(0, |total, (bound, count)| {
             *total += count;
             Some((bound, *total))
         })
@@ -110,7 +110,7 @@ pub struct Stopwatch {
 }
 
 impl Stopwatch {
-    /// Records nothing, because the operation has not taken place.
+    /// Stops the timer without recording a duration, because the operation did not take place.
     pub(crate) fn cancel(mut self) {
         self.is_cancelled = true;
     }

@@ -11,65 +11,67 @@ use evc_runtime::wire::WireError;
 use evc_runtime::{Fault, Header, Loc, Schema, Value};
 use tracing::{debug, error, info, warn};
 
-use crate::clients::inputs::InputError;
+use crate::frame::FrameError;
+use crate::handshake::HandshakeError;
+use crate::inputs::InputError;
 use crate::report::counters::{CAUSES, Counters};
 use crate::report::printable::printable;
 use crate::report::recorder::Recorder;
 use crate::report::streams;
 use crate::signing::SignatureError;
-use crate::transport::frame::FrameError;
-use crate::transport::handshake::HandshakeError;
-use crate::transport::socket::Peer;
+use crate::socket::Peer;
 
-pub use crate::transport::queue::Loss;
+pub use crate::queue::Loss;
 
 /// Observes the nodes of a run. The methods are called from the nodes' tasks, so they must return
 /// soon and not block. By default they do nothing.
 pub trait Observer: Send + Sync + 'static {
-    /// Whether [`Observer::output`] is used: it requires converting bodies to values.
+    /// Returns whether [`Observer::output`] should be called, which requires converting message
+    /// bodies to values.
     fn wants_outputs(&self) -> bool {
         true
     }
 
-    /// The node `from` has sent a message to the external location `to`.
+    /// Called when the node `from` has sent a message to the external location `to`.
     fn output(&self, from: Loc, to: Loc, header: &Header, body: &Value) {
         let _ = (from, to, header, body);
     }
 
-    /// Whether [`Observer::event`] is used: it requires converting bodies to values.
+    /// Returns whether [`Observer::event`] should be called, which requires converting message
+    /// bodies to values.
     fn wants_events(&self) -> bool {
         false
     }
 
-    /// A message arrives at the node `at`; `from` is `None` for boot and initial messages, and for
-    /// actions, which have no sender.
+    /// Called when the node `at` handles a message. `from` is `None` for boot and initial messages
+    /// and for actions, which have no sender.
     fn event(&self, at: Loc, from: Option<Loc>, header: &Header, body: &Value) {
         let _ = (at, from, header, body);
     }
 
-    /// The last event at `at` ended in a fault: its message is consumed, the state is unchanged,
-    /// nothing is sent.
+    /// Called when the last event at `at` failed with a run-time error. Its message is consumed,
+    /// the state is unchanged, and nothing is sent.
     fn fault(&self, at: Loc, fault: &Fault) {
         let _ = (at, fault);
     }
 
-    /// A message from `from` to `to` will not arrive.
+    /// Called when a message from `from` to `to` is lost.
     fn lost(&self, from: Loc, to: Loc, loss: &Loss) {
         let _ = (from, to, loss);
     }
 
-    /// `from` is connected to `to`.
+    /// Called when `from` has connected to `to`.
     fn reached(&self, from: Loc, to: Loc) {
         let _ = (from, to);
     }
 
-    /// An attempt to connect `from` to `to` failed, or a connection was cut.
+    /// Called when an attempt to connect `from` to `to` has failed, or a connection was cut.
     fn unreached(&self, from: Loc, to: Loc, error: &DialError) {
         let _ = (from, to, error);
     }
 
-    /// The node `at` closed a connection because of what `peer` did. If the peer is a program of
-    /// this machine that uses a Unix socket, its address is `127.0.0.1:0`.
+    /// Called when the node `at` has closed a connection because of what `peer` did. A peer on this
+    /// machine that uses a Unix socket has the address `127.0.0.1:0`.
     fn rejected(&self, at: Loc, peer: SocketAddr, rejection: &Rejection) {
         let _ = (at, peer, rejection);
     }
@@ -97,8 +99,8 @@ impl Observer for Console {
 }
 
 impl Console {
-    /// An observer that prints the same lines, with values as the specification of a schema writes
-    /// them: `some 1` instead of `inl 1`.
+    /// Returns an observer that prints like `Console`, but with values in the syntax of the
+    /// specification of `schema`: `some 1` instead of `inl 1`.
     pub fn of(schema: &impl Schema) -> Arc<dyn Observer> {
         Arc::new(Spelled(Spellings::of(schema)))
     }
@@ -114,7 +116,7 @@ impl Observer for Spelled {
 }
 
 fn print_output(from: Loc, to: Loc, header: &Header, body: &str) {
-    streams::print(&(printable(&format!("{from} -> {to}  {header} {body}")) + "\n"));
+    streams::print_line(&(printable(&format!("{from} -> {to}  {header} {body}")) + "\n"));
 }
 
 /// Why a location cannot be reached.
@@ -132,7 +134,7 @@ pub enum DialError {
 }
 
 impl DialError {
-    /// The cause under which the [`Counters`] counts it.
+    /// Returns the cause under which [`Counters`] counts this error.
     pub fn cause(&self) -> &'static str {
         match self {
             Self::Connect(_) => "unreached: no connection",
@@ -157,7 +159,7 @@ pub enum Rejection {
     /// The payload of a frame is not a message of the specification.
     #[error("not a message of this specification: {0}")]
     Message(WireError),
-    /// It is an action, which only the process itself can take.
+    /// The message is an action, which only the process itself can take.
     #[error("`{0}` is an action, which cannot be sent")]
     Action(Header),
     /// The peer is an external location, which must not send the message.
@@ -172,7 +174,7 @@ pub enum Rejection {
 }
 
 impl Rejection {
-    /// The cause under which the [`Counters`] counts it.
+    /// Returns the cause under which [`Counters`] counts this rejection.
     pub fn cause(&self) -> &'static str {
         match self {
             Self::TooManyConnections(_) => "rejected: too many connections",
@@ -217,38 +219,39 @@ pub(crate) struct Reporter {
 }
 
 impl Reporter {
-    /// Whether the observer needs every event.
+    /// Returns whether the trace or the observer needs every event.
     pub fn wants_events(&self) -> bool {
         self.recorder.is_some() || self.observer.wants_events()
     }
 
-    /// Waits for the trace, before messages leave the program.
+    /// Waits briefly until the trace is written. This is called before messages leave the program.
     pub fn flush_trace(&self) {
         if let Some(recorder) = &self.recorder {
             recorder.flush();
         }
     }
 
-    /// Counts a cause. Returns the number of omitted log lines if the log should have a line now.
-    fn count(&self, cause: &'static str, of: Option<Loc>) -> Option<u64> {
+    /// Counts an error with this `cause`. If it should be logged now, returns the number of log
+    /// lines suppressed since the last one.
+    fn count_error(&self, cause: &'static str, of: Option<Loc>) -> Option<u64> {
         debug_assert!(CAUSES.iter().any(|(known, _)| *known == cause), "`{cause}` is no cause");
-        self.counters.add(cause, of)
+        self.counters.count_error(cause, of)
     }
 
     /// Reports that the system cannot accept connections.
-    pub fn accept_failed(&self, error: &std::io::Error) {
-        if let Some(suppressed) = self.count("rejected: cannot accept", None) {
+    pub fn report_accept_failure(&self, error: &std::io::Error) {
+        if let Some(suppressed) = self.count_error("rejected: cannot accept", None) {
             warn!("{}: cannot accept connections: {error}{}", self.at, Suppressed(suppressed));
         }
     }
 
-    pub fn lost(&self, to: Loc, loss: &Loss) {
-        self.lost_named(to, None, loss);
+    pub fn report_loss(&self, to: Loc, loss: &Loss) {
+        self.report_loss_with_header(to, None, loss);
     }
 
     /// Reports a lost message, with its header if that is known.
-    pub fn lost_named(&self, to: Loc, header: Option<&Header>, loss: &Loss) {
-        if let Some(suppressed) = self.count(loss.cause(), Some(to)) {
+    pub fn report_loss_with_header(&self, to: Loc, header: Option<&Header>, loss: &Loss) {
+        if let Some(suppressed) = self.count_error(loss.cause(), Some(to)) {
             let suppressed = Suppressed(suppressed);
             let named = header.map(|header| format!(" `{header}`")).unwrap_or_default();
             match loss {
@@ -263,9 +266,12 @@ impl Reporter {
         self.observer.lost(self.at, to, loss);
     }
 
-    /// Reports a message that this version cannot express, from a peer that has not translated it.
-    pub fn skipped(&self, from: Loc, header: &Header) {
-        if let Some(suppressed) = self.count(Loss::Version(header.clone()).cause(), Some(from)) {
+    /// Reports that a message was skipped because this version has no such `header`, and the peer
+    /// `from` did not translate it.
+    pub fn report_skipped_message(&self, from: Loc, header: &Header) {
+        if let Some(suppressed) =
+            self.count_error(Loss::Version(header.clone()).cause(), Some(from))
+        {
             let at = self.at;
             let suppressed = Suppressed(suppressed);
             info!(
@@ -274,11 +280,11 @@ impl Reporter {
         }
     }
 
-    /// Reports the messages that remain when the node stops, in one line: no later line could
-    /// report omitted ones.
-    pub fn left(&self, to: Loc, messages: usize) {
+    /// Reports that `messages` to `to` remain unsent when the node stops. They are logged in one
+    /// line, since no later line could report suppressed ones.
+    pub fn report_unsent_at_stop(&self, to: Loc, messages: usize) {
         for _ in 0..messages {
-            self.count(Loss::Stopped.cause(), Some(to));
+            self.count_error(Loss::Stopped.cause(), Some(to));
             self.observer.lost(self.at, to, &Loss::Stopped);
         }
         match messages {
@@ -288,17 +294,19 @@ impl Reporter {
         }
     }
 
-    pub fn unsigned(&self, to: Loc) {
-        if let Some(suppressed) = self.count("unsigned", Some(to)) {
+    /// Reports that a message to `to` is sent without a signature, because the node has no key.
+    pub fn report_unsigned(&self, to: Loc) {
+        if let Some(suppressed) = self.count_error("unsigned", Some(to)) {
             let suppressed = Suppressed(suppressed);
             let why = "[signers] has no key of this node";
             warn!("{}: a message to {to} is sent without a signature: {why}{suppressed}", self.at);
         }
     }
 
-    /// Reports a closed connection. `from` is the peer's location, if the handshake accepted it.
-    pub fn rejected(&self, peer: &Peer, from: Option<Loc>, rejection: &Rejection) {
-        if let Some(suppressed) = self.count(rejection.cause(), None) {
+    /// Reports that the connection from `peer` was rejected and closed. `from` is the peer's
+    /// location, if the handshake accepted it.
+    pub fn report_rejection(&self, peer: &Peer, from: Option<Loc>, rejection: &Rejection) {
+        if let Some(suppressed) = self.count_error(rejection.cause(), None) {
             let at = self.at;
             let suppressed = Suppressed(suppressed);
             match from {
@@ -311,17 +319,18 @@ impl Reporter {
         self.observer.rejected(self.at, peer.address(), rejection);
     }
 
-    pub fn fault(&self, fault: &Fault) {
-        if let Some(suppressed) = self.count("fault", None) {
+    /// Reports a run-time error of the process.
+    pub fn report_fault(&self, fault: &Fault) {
+        if let Some(suppressed) = self.count_error("fault", None) {
             error!("{}: {fault}; the message has no effect{}", self.at, Suppressed(suppressed));
         }
         self.observer.fault(self.at, fault);
     }
 
-    /// `has_changed` says whether the last attempt had another result. A repeated failure is only
-    /// logged at a lower level.
-    pub fn unreached(&self, to: Loc, address: &str, error: &DialError, has_changed: bool) {
-        let line = self.count(error.cause(), Some(to));
+    /// Reports that `to` cannot be reached at `address`. `has_changed` says whether the previous
+    /// attempt had a different result; a repeated failure is logged at a lower level.
+    pub fn report_unreachable(&self, to: Loc, address: &str, error: &DialError, has_changed: bool) {
+        let line = self.count_error(error.cause(), Some(to));
         match (error, line) {
             (DialError::Handshake(error), Some(suppressed))
                 if has_changed && !error.is_passing() =>
@@ -343,8 +352,9 @@ impl Reporter {
         self.observer.unreached(self.at, to, error);
     }
 
-    /// `has_changed` says whether it was reported as unreachable before.
-    pub fn reached(&self, to: Loc, address: &str, has_changed: bool) {
+    /// Reports a successful connection to `to`. `has_changed` says whether `to` was reported as
+    /// unreachable before.
+    pub fn report_connected(&self, to: Loc, address: &str, has_changed: bool) {
         if has_changed {
             info!("{}: {to} at {address} is reached", self.at);
         } else {
@@ -354,7 +364,7 @@ impl Reporter {
     }
 }
 
-/// The number of omitted lines about the same cause.
+/// The number of suppressed log lines about the same cause, displayed as ` (3 more not shown)`.
 pub(crate) struct Suppressed(pub u64);
 
 impl std::fmt::Display for Suppressed {

@@ -1,9 +1,9 @@
-//! Text from outside, for a terminal or a log.
+//! Escapes untrusted text for a terminal or a log.
 //!
 //! The name of a location may contain any character, and so may a string from a client.
 
-/// A text as one line that cannot control a terminal: line breaks, other control characters and
-/// those that change the direction of a line are escaped as in Rust.
+/// Returns `text` as one line that cannot control a terminal. Line breaks, other control characters
+/// and characters that change the text direction are escaped as in Rust.
 pub fn printable(text: &str) -> String {
     let mut line = String::with_capacity(text.len());
     for c in text.chars() {
@@ -16,7 +16,7 @@ pub fn printable(text: &str) -> String {
     line
 }
 
-/// Like [`printable`], for a text with several lines.
+/// Applies [`printable`] to each line of `text`, keeping the line feeds.
 pub fn printable_lines(text: &str) -> String {
     text.split('\n').map(printable).collect::<Vec<_>>().join("\n")
 }

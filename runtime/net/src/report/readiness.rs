@@ -1,4 +1,4 @@
-//! Readiness: the reasons for which a running node does not serve its cluster.
+//! Tracks the reasons why a running node is not ready to serve its cluster.
 
 use std::sync::atomic::{AtomicU16, Ordering};
 
@@ -6,25 +6,25 @@ use std::sync::atomic::{AtomicU16, Ordering};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Unready {
-    /// It has a data folder, and still asks its peers whether that is the newest one.
+    /// The node is still asking its peers whether its data folder is the newest copy.
     Unconfirmed,
-    /// Its data folder is new or an old copy, and a peer has seen messages of the node that the
+    /// The node's data folder is new or stale, and a peer has seen messages of the node that the
     /// folder lacks.
     LostState,
-    /// More peers refuse its connections than accept them.
+    /// More peers reject the node's connections than accept them.
     Refused,
-    /// It has missed so much that its protocol cannot catch up. The application reports this.
+    /// The node has missed so much that its protocol cannot catch up. The application reports this.
     LeftBehind,
-    /// Its certificate, or that of its authority, has expired.
+    /// The node's certificate, or that of its certificate authority, has expired.
     CertificateExpired,
-    /// Its peers refuse it permanently.
+    /// The node's peers reject it permanently.
     Retired,
-    /// Its protocol needs a leader, and it knows none. The application reports this.
+    /// The node's protocol needs a leader, and the node knows none. The application reports this.
     NoLeader,
-    /// A peer has other data, and it is open which of the two is right. The application reports
-    /// this.
+    /// A peer has different data, and it is unknown which of the two is right. The application
+    /// reports this.
     Disputed,
-    /// Its calls fail or take too long, for whatever reason. The application reports this.
+    /// The node's calls fail or take too long, for whatever reason. The application reports this.
     Stalled,
 }
 
@@ -42,7 +42,7 @@ impl Unready {
         Self::Stalled,
     ];
 
-    /// Its name in metrics and on the page `/ready`.
+    /// Returns the name of this reason in metrics and at the endpoint `/ready`.
     #[must_use]
     pub fn cause(self) -> &'static str {
         match self {
@@ -63,13 +63,13 @@ impl Unready {
     }
 }
 
-/// The reasons that apply to one node now. They decide the page `/ready` and the metric
-/// `evc_unready`.
+/// The set of reasons why one node is currently not ready. It determines the endpoint `/ready` and
+/// the metric `evc_unready`.
 #[derive(Debug, Default)]
 pub struct Readiness(AtomicU16);
 
 impl Readiness {
-    /// Records whether a reason applies. Returns whether that is a change.
+    /// Records whether `reason` applies, and returns whether that is a change.
     pub fn set(&self, reason: Unready, applies: bool) -> bool {
         let before = if applies {
             self.0.fetch_or(reason.bit(), Ordering::Relaxed)

@@ -22,19 +22,20 @@ use crate::report::spool::{Sink, Spool};
 /// The first characters of every file of this format.
 const START: &[u8] = b"{\"live\":";
 
-/// Writes to one file.
+/// A writer of a live trace to one file.
 pub(crate) struct Recorder {
     file: Arc<File>,
     spool: Spool,
-    /// Whether the spool has dropped a line. A trace must not have a gap.
+    /// Whether the spool has dropped a line, which ends the trace because it must not have a gap.
     has_ended: AtomicBool,
     began: Instant,
-    /// The nodes that lie.
+    /// The Byzantine nodes.
     liars: Vec<Loc>,
 }
 
 impl Recorder {
-    /// Starts to record the run `run`, appending to the file. `liars` are the nodes that lie.
+    /// Starts to record the run with the ID `run`, appending to the file at `path`. `liars` are the
+    /// Byzantine nodes.
     ///
     /// # Errors
     /// If the file cannot be written, is not a trace, or another program is writing to it.
@@ -76,14 +77,14 @@ impl Recorder {
         self.spool.drain();
     }
 
-    /// How long the run has lasted, in milliseconds.
-    pub fn time_ms(&self) -> u64 {
+    /// Returns how long the run has lasted, in milliseconds.
+    pub fn elapsed_ms(&self) -> u64 {
         u64::try_from(self.began.elapsed().as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// Writes an event.
-    pub fn event(&self, record: &Record, origin: Origin) {
-        self.write(|out| {
+    /// Writes the event `record` to the trace.
+    pub fn record_event(&self, record: &Record, origin: Origin) {
+        self.write_line(|out| {
             if self.liars.contains(&record.loc) {
                 live::write_event_of_liar(record, origin, out)
             } else {
@@ -92,22 +93,24 @@ impl Recorder {
         });
     }
 
-    /// Records that a process faults while it computes the offers of its first state.
-    pub fn offer_fault(&self, at: Loc, fault: &Fault) {
-        self.write(|out| live::write_offer_fault(at, self.time_ms(), fault, out));
+    /// Records that the process at `at` failed at run time while computing the offers of its first
+    /// state.
+    pub fn record_offer_fault(&self, at: Loc, fault: &Fault) {
+        self.write_line(|out| live::write_offer_fault(at, self.elapsed_ms(), fault, out));
     }
 
     /// Records that a delayed message leaves its node.
-    pub fn departed(&self, at: Loc, sent: Sent) {
-        self.write(|out| live::write_departed(at, self.time_ms(), sent, out));
+    pub fn record_departure(&self, at: Loc, sent: Sent) {
+        self.write_line(|out| live::write_departed(at, self.elapsed_ms(), sent, out));
     }
 
     /// Records that a message cannot be sent.
-    pub fn lost(&self, at: Loc, sent: Sent, why: &str) {
-        self.write(|out| live::write_lost(at, self.time_ms(), sent, why, out));
+    pub fn record_loss(&self, at: Loc, sent: Sent, why: &str) {
+        self.write_line(|out| live::write_lost(at, self.elapsed_ms(), sent, why, out));
     }
 
-    fn write(&self, line: impl FnOnce(&mut String)) {
+    /// Appends the text that `line` writes to the trace. If the spool is full, ends the trace.
+    fn write_line(&self, line: impl FnOnce(&mut String)) {
         if self.has_ended.load(Ordering::Relaxed) {
             return;
         }
@@ -121,7 +124,7 @@ impl Recorder {
 }
 
 impl Drop for Recorder {
-    /// Frees the file for the next run; the thread of the spool closes it later.
+    /// Unlocks the file for the next run; the spool's thread closes it later.
     fn drop(&mut self) {
         self.flush();
         if let Err(error) = self.file.unlock() {
@@ -141,12 +144,12 @@ impl Sink for TraceFile {
         }
     }
 
-    fn dropped(&mut self, _: u64) {
+    fn report_dropped(&mut self, _: u64) {
         self.0 = None;
     }
 }
 
-/// The milliseconds since 1970.
+/// Returns the wall-clock time in milliseconds since 1970.
 #[expect(clippy::disallowed_methods, reason = "only this clock is shared by several programs")]
 fn now_ms() -> io::Result<u64> {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).map_err(io::Error::other)?;

@@ -27,16 +27,17 @@ pub(crate) trait Sink: Send + 'static {
     fn write(&mut self, lines: &[u8]);
 
     /// Reports the number of lines that were dropped after the written ones.
-    fn dropped(&mut self, lines: u64);
+    fn report_dropped(&mut self, lines: u64);
 }
 
-/// The end of a spool that takes lines. When it is dropped, the thread writes the rest and ends.
+/// A bounded buffer of lines that a background thread writes to a sink. When it is dropped, the
+/// thread writes the rest and ends.
 pub(crate) struct Spool(Arc<Shared>);
 
 /// The error for a line that a full spool has dropped.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Dropped {
-    /// Whether the spool took the line before it.
+    /// Whether this is the first dropped line, that is, the previous line was accepted.
     pub is_first: bool,
 }
 
@@ -58,7 +59,7 @@ struct Buffer {
     dropped: u64,
     /// Whether the thread waits for work.
     is_idle: bool,
-    /// Whether a wait has timed out since the thread was idle.
+    /// Whether a wait has timed out since the thread was last idle.
     is_behind: bool,
     is_closed: bool,
 }
@@ -70,14 +71,14 @@ impl Buffer {
 }
 
 impl Spool {
-    /// Starts a thread of that name.
+    /// Creates a spool, and starts a thread called `name` that writes its lines to `sink`.
     ///
     /// # Errors
     /// If the system provides no thread.
     pub fn start(name: &str, sink: impl Sink) -> io::Result<Self> {
         let shared = Arc::new(Shared::default());
         let writer = Arc::clone(&shared);
-        thread::Builder::new().name(name.to_owned()).spawn(move || writer.write(sink))?;
+        thread::Builder::new().name(name.to_owned()).spawn(move || writer.run_writer(sink))?;
         Ok(Self(shared))
     }
 
@@ -88,7 +89,7 @@ impl Spool {
     pub fn push(&self, line: &[u8]) -> Result<(), Dropped> {
         let mut buffer = self.0.lock();
         if buffer.dropped == 0 && !buffer.has_room(line) {
-            buffer = self.0.wait(buffer, |buffer| buffer.has_room(line));
+            buffer = self.0.wait_briefly_until(buffer, |buffer| buffer.has_room(line));
         }
         if buffer.dropped > 0 || !buffer.has_room(line) {
             buffer.dropped += 1;
@@ -111,7 +112,7 @@ impl Spool {
     pub fn flush(&self) {
         let buffer = self.0.lock();
         if !buffer.is_behind {
-            drop(self.0.wait(buffer, |buffer| buffer.bytes == 0));
+            drop(self.0.wait_briefly_until(buffer, |buffer| buffer.bytes == 0));
         }
     }
 
@@ -139,8 +140,9 @@ impl Shared {
         self.buffer.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Waits for a condition, at most for [`WAIT_MAX`].
-    fn wait<'s>(
+    /// Waits until the condition `holds`, for at most [`WAIT_MAX`]. On a timeout, marks the sink as
+    /// slow.
+    fn wait_briefly_until<'s>(
         &self,
         buffer: MutexGuard<'s, Buffer>,
         holds: impl Fn(&Buffer) -> bool,
@@ -151,8 +153,8 @@ impl Shared {
         buffer
     }
 
-    /// Writes until the spool is closed and empty.
-    fn write(&self, mut sink: impl Sink) {
+    /// Writes the buffered lines to `sink` until the spool is closed and empty.
+    fn run_writer(&self, mut sink: impl Sink) {
         let mut buffer = self.lock();
         loop {
             if let Some(chunk) = buffer.chunks.pop_front() {
@@ -164,7 +166,7 @@ impl Shared {
             } else if buffer.dropped > 0 {
                 let lines = std::mem::take(&mut buffer.dropped);
                 drop(buffer);
-                sink.dropped(lines);
+                sink.report_dropped(lines);
                 buffer = self.lock();
             } else if buffer.is_closed {
                 return;

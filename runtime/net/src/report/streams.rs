@@ -1,4 +1,4 @@
-//! Standard output and standard error of a program with nodes, each behind a [`Spool`].
+//! Standard output and standard error of a program with nodes, each buffered by a [`Spool`].
 
 use std::io::{self, Write};
 use std::sync::OnceLock;
@@ -11,20 +11,20 @@ static OUTPUT: OnceLock<Spool> = OnceLock::new();
 static LOG: OnceLock<Spool> = OnceLock::new();
 
 /// Prints a line, which includes its line break, to standard output.
-pub(crate) fn print(line: &str) {
-    let output = OUTPUT.get_or_init(|| start("output", StandardOutput { has_failed: false }));
+pub(crate) fn print_line(line: &str) {
+    let output = OUTPUT.get_or_init(|| start_spool("output", StandardOutput { has_failed: false }));
     if let Err(Dropped { is_first: true }) = output.push(line.as_bytes()) {
         warn!("standard output is read too slowly: outputs are sent, but not printed");
     }
 }
 
 /// Waits briefly until the outputs are printed.
-pub(crate) fn flush() {
+pub(crate) fn flush_output() {
     OUTPUT.get().inspect(|output| output.flush());
 }
 
 /// Waits until the outputs and the log are written, however long that takes.
-pub(crate) fn drain() {
+pub(crate) fn drain_output_and_log() {
     [&OUTPUT, &LOG].into_iter().filter_map(OnceLock::get).for_each(Spool::drain);
 }
 
@@ -33,7 +33,7 @@ pub(crate) fn is_log_blocked() -> bool {
     LOG.get().is_some_and(Spool::is_behind)
 }
 
-fn start(name: &str, sink: impl Sink) -> Spool {
+fn start_spool(name: &str, sink: impl Sink) -> Spool {
     Spool::start(name, sink).expect("the system provides a thread")
 }
 
@@ -42,7 +42,7 @@ pub(crate) struct LogWriter;
 
 impl Write for LogWriter {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
-        let log = LOG.get_or_init(|| start("log", StandardError));
+        let log = LOG.get_or_init(|| start_spool("log", StandardError));
         // The log itself says how many lines were dropped.
         if log.push(line).is_ok() {
             // The program may end after any line.
@@ -70,7 +70,7 @@ impl Sink for StandardOutput {
         }
     }
 
-    fn dropped(&mut self, lines: u64) {
+    fn report_dropped(&mut self, lines: u64) {
         warn!("standard output is read again; outputs that were not printed: {lines}");
     }
 }
@@ -83,7 +83,7 @@ impl Sink for StandardError {
         drop(io::stderr().write_all(lines));
     }
 
-    fn dropped(&mut self, lines: u64) {
+    fn report_dropped(&mut self, lines: u64) {
         self.write(format!("the log was read too slowly; missing lines: {lines}\n").as_bytes());
     }
 }

@@ -1,20 +1,20 @@
-//! Replaces the keys in a program without signatures, where nothing can be signed or verified.
+//! Stubs for the key types in a build without signatures, where nothing can be signed or verified.
 
 use evc_runtime::signed::{HASH_BYTES, SALT_BYTES, SIGNATURE_BYTES};
 
-/// A private key; no value exists.
+/// An uninhabited stub for a private key.
 pub(super) enum PrivateKey {}
 
 impl PrivateKey {
-    pub fn read(_text: &str) -> Result<Self, String> {
+    pub fn from_pem(_text: &str) -> Result<Self, String> {
         Err("this program was built without signatures".to_owned())
     }
 
-    pub fn write(&self) -> Result<String, String> {
+    pub fn to_pem(&self) -> Result<String, String> {
         match *self {}
     }
 
-    pub fn public(&self) -> [u8; 32] {
+    pub fn public_key_bytes(&self) -> [u8; 32] {
         match *self {}
     }
 
@@ -27,7 +27,7 @@ impl PrivateKey {
     }
 }
 
-/// A public key; no value exists.
+/// An uninhabited stub for a public key.
 pub(super) enum PreparedKey {}
 
 impl PreparedKey {
@@ -35,7 +35,7 @@ impl PreparedKey {
         None
     }
 
-    pub fn accepts(&self, _bytes: &[u8], _signature: &[u8; SIGNATURE_BYTES]) -> bool {
+    pub fn is_valid_signature(&self, _bytes: &[u8], _signature: &[u8; SIGNATURE_BYTES]) -> bool {
         match *self {}
     }
 }
@@ -47,7 +47,9 @@ pub(super) struct SignedMessage<'s> {
     pub signature: &'s [u8; SIGNATURE_BYTES],
 }
 
-/// Whether the keys accept all signatures.
+/// Returns whether all signatures in `batch` are valid.
 pub(super) fn verify_batch(batch: &[SignedMessage<'_>]) -> bool {
-    batch.iter().all(|SignedMessage { key, message, signature }| key.accepts(message, signature))
+    batch
+        .iter()
+        .all(|SignedMessage { key, message, signature }| key.is_valid_signature(message, signature))
 }

@@ -18,24 +18,25 @@ pub(super) struct PrivateKey(SigningKey);
 
 impl PrivateKey {
     /// Parses a PKCS#8 key in PEM format.
-    pub fn read(text: &str) -> Result<Self, String> {
+    pub fn from_pem(text: &str) -> Result<Self, String> {
         let key = SigningKey::from_pkcs8_pem(text);
         key.map(Self).map_err(|error| format!("it is not an Ed25519 private key: {error}"))
     }
 
-    /// The text of a key file in version 1 of PKCS#8, RFC 5208. Version 2 also contains the public
+    /// Encodes the key as PEM in version 1 of PKCS#8 (RFC 5208). Version 2 also contains the public
     /// key, but OpenSSL reads it only from 3.2 on.
-    pub fn write(&self) -> Result<String, String> {
+    pub fn to_pem(&self) -> Result<String, String> {
         let key = KeypairBytes { secret_key: self.0.to_bytes(), public_key: None };
         let text = key.to_pkcs8_pem(LineEnding::LF);
         text.map(|text| text.to_string()).map_err(|error| error.to_string())
     }
 
-    pub fn public(&self) -> [u8; 32] {
+    pub fn public_key_bytes(&self) -> [u8; 32] {
         self.0.verifying_key().to_bytes()
     }
 
-    /// The salt of a value in a tree, which only the owner of the key can compute.
+    /// Returns the salt for the Merkle-tree leaf of the value with the digest `content`. Only the
+    /// owner of the key can compute it.
     pub fn salt(&self, content: &[u8; HASH_BYTES]) -> [u8; SALT_BYTES] {
         let hash = Sha256::new().chain_update(b"evml salt 1").chain_update(self.0.as_bytes());
         let hash = hash.chain_update(content).finalize();
@@ -61,7 +62,8 @@ pub(super) struct PreparedKey {
 }
 
 impl PreparedKey {
-    /// `None` if the bytes are not a key, or a weak key for which anyone can sign.
+    /// Prepares the public key `bytes`. Returns `None` if they are not a key, or are a weak key for
+    /// which anyone can sign.
     pub fn new(bytes: &[u8; 32]) -> Option<Self> {
         let key = VerifyingKey::from_bytes(bytes).ok().filter(|key| !key.is_weak())?;
         let low = -key.to_edwards();
@@ -69,13 +71,13 @@ impl PreparedKey {
         Some(Self { bytes: *bytes, low, high })
     }
 
-    /// Whether the signature is one of this message by this key.
-    pub fn accepts(&self, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> bool {
-        let Some(Terms { point, scalar, hash }) = self.terms(message, signature) else {
+    /// Returns whether `signature` is a valid signature of `message` by this key.
+    pub fn is_valid_signature(&self, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> bool {
+        let Some(Terms { point, scalar, hash }) = self.equation_terms(message, signature) else {
             return false;
         };
         // `k` is split into halves for `A` and `2^128 A`, so the sum takes half as many steps.
-        let (low, high) = halves(&hash.to_bytes());
+        let (low, high) = split_in_halves(&hash.to_bytes());
         let low = HalfWidthScalar::from_bytes(low);
         let high = HalfWidthScalar::from_bytes(high);
         let sum = EdwardsPoint::vartime_triple_scalar_mul_basepoint(
@@ -85,9 +87,10 @@ impl PreparedKey {
         sum.compress() == point || point.decompress().is_some_and(is_local)
     }
 
-    /// The terms of the equation; `None` if the signature contains no scalar.
-    fn terms(&self, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> Option<Terms> {
-        let (point, scalar) = halves(signature);
+    /// Returns the terms of the verification equation, or `None` if `signature` contains no
+    /// canonical scalar.
+    fn equation_terms(&self, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> Option<Terms> {
+        let (point, scalar) = split_in_halves(signature);
         let scalar = Option::from(Scalar::from_canonical_bytes(scalar))?;
         let hash = Sha512::new().chain_update(point).chain_update(self.bytes);
         let hash = hash.chain_update(message).finalize().into();
@@ -110,18 +113,18 @@ pub(super) struct SignedMessage<'s> {
     pub signature: &'s [u8; SIGNATURE_BYTES],
 }
 
-/// Whether the keys accept all signatures. For sixteen signatures, this takes little more than half
-/// as long as checking them one by one.
+/// Returns whether all signatures in `batch` are valid. For sixteen signatures, this takes little
+/// more than half as long as checking them one by one.
 ///
 /// It adds up the equations, each multiplied by a different number. If an equation does not hold,
 /// the sum does not either, except for one in 2^128 choices of the numbers. The numbers are derived
 /// from everything that is checked, so an attacker cannot choose signatures to fit them.
 pub(super) fn verify_batch(batch: &[SignedMessage<'_>]) -> bool {
     if let [SignedMessage { key, message, signature }] = batch {
-        return key.accepts(message, signature);
+        return key.is_valid_signature(message, signature);
     }
     let terms = batch.iter().map(|SignedMessage { key, message, signature }| {
-        let Terms { point, scalar, hash } = key.terms(message, signature)?;
+        let Terms { point, scalar, hash } = key.equation_terms(message, signature)?;
         Some((point.decompress()?, scalar, hash, key.low))
     });
     let Some(terms) = terms.collect::<Option<Vec<_>>>() else { return false };
@@ -145,8 +148,10 @@ pub(super) fn verify_batch(batch: &[SignedMessage<'_>]) -> bool {
     EdwardsPoint::vartime_multiscalar_mul(scalars, points).is_small_order()
 }
 
-/// The first and the second half of some bytes.
-fn halves<const ALL: usize, const HALF: usize>(bytes: &[u8; ALL]) -> ([u8; HALF], [u8; HALF]) {
+/// Splits `bytes` into their first and second half.
+fn split_in_halves<const ALL: usize, const HALF: usize>(
+    bytes: &[u8; ALL],
+) -> ([u8; HALF], [u8; HALF]) {
     const { assert!(ALL == 2 * HALF) };
     let both = bytes.first_chunk().zip(bytes.last_chunk());
     both.map(|(first, second)| (*first, *second)).expect("half of the bytes are fewer")

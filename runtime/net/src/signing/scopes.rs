@@ -13,17 +13,17 @@ use evc_runtime::Loc;
 /// The scope of values that are valid for all versions of a specification.
 pub(crate) const EVERY_VERSION: u128 = 0;
 
-/// The scopes that the nodes of a program use.
+/// The signature scopes that the nodes of a program sign for and accept.
 pub(crate) struct Scopes(Mutex<Known>);
 
 struct Known {
     accepted: Vec<u128>,
-    /// The peers of an older evc, with their fingerprints.
+    /// The peers that run an older evc, with their fingerprints.
     older: BTreeMap<Loc, u128>,
 }
 
 impl Scopes {
-    /// The scopes of a specification whose messages have this fingerprint.
+    /// Creates the scopes for a specification whose messages have this `fingerprint`.
     pub fn new(fingerprint: u128) -> Self {
         Self(Mutex::new(Known {
             accepted: vec![EVERY_VERSION, fingerprint],
@@ -31,37 +31,38 @@ impl Scopes {
         }))
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
+    fn lock_known(&self) -> MutexGuard<'_, Known> {
         // No code under the lock can panic.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Accepts the values that were signed for an earlier version.
-    pub fn accept(&self, fingerprint: u128) {
-        let accepted = &mut self.known().accepted;
+    /// Accepts from now on the values that were signed for the earlier version with this
+    /// `fingerprint`.
+    pub fn accept_fingerprint(&self, fingerprint: u128) {
+        let accepted = &mut self.lock_known().accepted;
         if !accepted.contains(&fingerprint) {
             accepted.push(fingerprint);
         }
     }
 
     /// Records whether a peer runs an older evc. If it does, `older` is its fingerprint.
-    pub fn set_peer(&self, peer: Loc, older: Option<u128>) {
+    pub fn set_older_peer(&self, peer: Loc, older: Option<u128>) {
         match older {
-            Some(fingerprint) => self.known().older.insert(peer, fingerprint),
-            None => self.known().older.remove(&peer),
+            Some(fingerprint) => self.lock_known().older.insert(peer, fingerprint),
+            None => self.lock_known().older.remove(&peer),
         };
     }
 
-    /// The scope for which values are signed now.
+    /// Returns the scope for which values are signed now.
     pub fn current(&self) -> u128 {
-        self.known().older.values().next().copied().unwrap_or(EVERY_VERSION)
+        self.lock_known().older.values().next().copied().unwrap_or(EVERY_VERSION)
     }
 
-    /// The accepted scopes, the current one first.
+    /// Returns the accepted scopes, starting with the current one.
     pub fn accepted(&self) -> Vec<u128> {
         let current = self.current();
         let others =
-            self.known().accepted.iter().copied().filter(|scope| *scope != current).collect();
+            self.lock_known().accepted.iter().copied().filter(|scope| *scope != current).collect();
         [vec![current], others].concat()
     }
 }

@@ -22,36 +22,42 @@ type Hash = [u8; HASH_BYTES];
 /// The first half of a sibling whose second half is the tag of a type.
 const BEFORE_TAG: &[u8; 16] = b"evml signed type";
 
-/// The place of a value in a tree that has no other value.
-pub(super) fn place(salt: [u8; SALT_BYTES], tag: Option<TypeTag>) -> Place {
+/// Returns the Merkle path of a value that is alone in its tree. The path contains only the type
+/// `tag`, if there is one.
+pub(super) fn single_value_path(salt: [u8; SALT_BYTES], tag: Option<TypeTag>) -> Place {
     let sibling = |tag| [*BEFORE_TAG, tag].concat().try_into().expect("two halves fill a hash");
     Place { salt, beside: tag.into_iter().map(sibling).collect() }
 }
 
-/// The tag in the place of a value, if there is one.
-pub(super) fn tag(place: &Place) -> Option<TypeTag> {
+/// Returns the type tag in the Merkle path `place`, if there is one.
+pub(super) fn type_tag_in_path(place: &Place) -> Option<TypeTag> {
     place.beside.first()?.strip_prefix(BEFORE_TAG)?.try_into().ok()
 }
 
-fn leaf(salt: &[u8; SALT_BYTES], value: &Digest) -> Hash {
+fn hash_leaf(salt: &[u8; SALT_BYTES], value: &Digest) -> Hash {
     Sha256::new().chain_update([0]).chain_update(salt).chain_update(value.bytes()).finalize().into()
 }
 
-fn join(one: &Hash, other: &Hash) -> Hash {
+/// Returns the hash of the inner node with the children `one` and `other`, in either order.
+fn hash_inner_node(one: &Hash, other: &Hash) -> Hash {
     let first = one.min(other);
     let second = one.max(other);
     Sha256::new().chain_update([1]).chain_update(first).chain_update(second).finalize().into()
 }
 
-/// The root of the tree in which a value has that place.
-pub(super) fn root(value: &Digest, place: &Place) -> Hash {
-    place.beside.iter().fold(leaf(&place.salt, value), |node, beside| join(&node, beside))
+/// Computes the root hash from the digest `value` and its Merkle path `place`.
+pub(super) fn compute_root(value: &Digest, place: &Place) -> Hash {
+    place
+        .beside
+        .iter()
+        .fold(hash_leaf(&place.salt, value), |node, beside| hash_inner_node(&node, beside))
 }
 
-/// Joins the trees of single values, each with its [place]. Returns the root, and the new places
-/// in the same order.
-pub(super) fn build(values: Vec<(&Digest, Place)>) -> (Hash, Vec<Place>) {
-    let mut level: Vec<Hash> = values.iter().map(|(value, place)| root(value, place)).collect();
+/// Builds one Merkle tree from `values`, each with its initial [path](single_value_path). Returns
+/// the root, and the extended paths in the same order.
+pub(super) fn build_merkle_tree(values: Vec<(&Digest, Place)>) -> (Hash, Vec<Place>) {
+    let mut level: Vec<Hash> =
+        values.iter().map(|(value, place)| compute_root(value, place)).collect();
     let mut places: Vec<Place> = values.into_iter().map(|(_, place)| place).collect();
     let mut height = 0;
     while level.len() > 1 {
@@ -61,7 +67,7 @@ pub(super) fn build(values: Vec<(&Digest, Place)>) -> (Hash, Vec<Place>) {
         level = level
             .chunks(2)
             .map(|pair| match pair {
-                [one, other] => join(one, other),
+                [one, other] => hash_inner_node(one, other),
                 _ => *pair.first().expect("no chunk is empty"),
             })
             .collect();

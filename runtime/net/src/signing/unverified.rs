@@ -34,7 +34,8 @@ pub(crate) struct ProcessCopier {
 }
 
 impl ProcessCopier {
-    fn copy<P: Process>(&mut self, process: &P) -> Option<P> {
+    /// Clones `process`, unless copying is paused because a recent copy was too slow.
+    fn try_copy<P: Process>(&mut self, process: &P) -> Option<P> {
         if self.pause > 0 {
             self.pause -= 1;
             return None;
@@ -48,31 +49,32 @@ impl ProcessCopier {
     }
 }
 
-/// The state through which the node tells a connection what became of the connection's messages.
+/// The shared state through which a node reports to a connection whether the connection's messages
+/// passed signature verification.
 #[derive(Default)]
 pub(crate) struct ConnectionState {
     /// The number of unhandled messages that have signatures to verify.
     waiting: AtomicUsize,
-    /// Why the node has refused a message.
+    /// The reason why the node has rejected a message.
     refused: OnceLock<SignatureError>,
-    /// Notifies the connection of the refusal.
+    /// Notifies the connection that a message was rejected.
     refusal: Notify,
-    /// Notifies the connection that no message with signatures to verify waits.
+    /// Notifies the connection that no message with unverified signatures is waiting.
     done: Notify,
 }
 
 impl ConnectionState {
-    /// The signatures that the node still has to verify for a message, perhaps none. The node
-    /// ignores the message if it has refused an earlier message of the connection.
-    pub fn unverified(self: &Arc<Self>, signatures: Vec<ValueSignature>) -> Unverified {
+    /// Registers the `signatures` of a message, perhaps none, for later verification by the node.
+    /// The node ignores the message if it has rejected an earlier message of this connection.
+    pub fn defer_verification(self: &Arc<Self>, signatures: Vec<ValueSignature>) -> Unverified {
         if !signatures.is_empty() {
             self.waiting.fetch_add(1, Ordering::Relaxed);
         }
         Unverified { signatures, origin: Arc::clone(self) }
     }
 
-    /// Waits until the node has refused a message.
-    pub async fn refusal(&self) -> SignatureError {
+    /// Waits until the node has rejected a message, and returns the reason.
+    pub async fn wait_for_rejection(&self) -> SignatureError {
         loop {
             if let Some(error) = self.refused.get() {
                 return *error;
@@ -84,10 +86,10 @@ impl ConnectionState {
     /// Waits until the node has handled all messages with signatures to verify.
     ///
     /// # Errors
-    /// If it has refused one.
-    pub async fn handled(&self) -> Result<(), SignatureError> {
+    /// If the node has rejected one of them.
+    pub async fn wait_until_handled(&self) -> Result<(), SignatureError> {
         loop {
-            // Before the check, so that no notification is missed.
+            // Register before the check, so that no notification is missed.
             let done = self.done.notified();
             if self.waiting.load(Ordering::Acquire) == 0 {
                 return self.refused.get().map_or(Ok(()), |error| Err(*error));
@@ -104,7 +106,7 @@ pub(crate) struct Unverified {
 }
 
 impl Unverified {
-    /// Whether the node has refused an earlier message of the same connection.
+    /// Returns whether the node has rejected an earlier message of the same connection.
     pub fn is_refused(&self) -> bool {
         self.origin.refused.get().is_some()
     }
@@ -114,10 +116,10 @@ impl Unverified {
         &self.signatures
     }
 
-    /// Lets a process handle the message. `None` if the node refuses the message, which then has no
-    /// effect. If the node verifies the signatures, it also verifies some from `ahead`, which
-    /// belong to waiting messages.
-    pub fn step<'c, P: Process>(
+    /// Steps `process` with `msg`, and verifies the signatures unless the message has no effect.
+    /// Returns `None`, with no effect, if a signature is invalid. Some signatures from `ahead`,
+    /// which belong to waiting messages, are verified in the same batch.
+    pub fn step_and_verify<'c, P: Process>(
         &'c self,
         verifier: &Verifier,
         ahead: impl Iterator<Item = &'c ValueSignature>,
@@ -129,7 +131,7 @@ impl Unverified {
         if verifier.are_cached(&self.signatures) {
             return Some(process.step(msg, fx));
         }
-        let Some(mut next) = copier.copy(process) else {
+        let Some(mut next) = copier.try_copy(process) else {
             return self.verify(verifier, ahead).then(|| process.step(msg, fx));
         };
         let stepped = next.step(msg, fx);
@@ -146,15 +148,16 @@ impl Unverified {
         Some(stepped)
     }
 
-    /// Verifies the signatures. If one is invalid, tells the connection.
+    /// Verifies the signatures together with some from `ahead`, and returns whether this message's
+    /// are valid. If not, notifies the connection.
     fn verify<'c>(
         &'c self,
         verifier: &Verifier,
         ahead: impl Iterator<Item = &'c ValueSignature>,
     ) -> bool {
         verifier.verify_ahead(self.signatures.iter().chain(ahead));
-        let Err(error) = verifier.verify_here(&self.signatures) else { return true };
-        // There is no earlier refusal: after a refusal, no message of this connection is handled.
+        let Err(error) = verifier.verify_on_this_thread(&self.signatures) else { return true };
+        // No earlier error is set, because no message of a connection is handled after a rejection.
         self.origin.refused.get_or_init(|| error);
         self.origin.refusal.notify_one();
         false

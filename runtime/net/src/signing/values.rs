@@ -20,8 +20,9 @@
 //! A signature is valid for one signer, value and [type](evc_runtime::signed_types), wherever it is
 //! received from and in every version of the specification. The digest covers only the form of the
 //! value. If another signed type has that form too, the signer puts the tag of the type into the
-//! tree, and a receiver refuses the value at a place of another type. A receiver need not demand a
-//! tag, because a liar cannot remove one. So the signatures of an older evc stay valid.
+//! tree, and a receiver rejects the value where another type is expected. A receiver need not
+//! demand a tag, because a Byzantine node cannot remove one. So the signatures of an older evc stay
+//! valid.
 //!
 //! Several signatures that arrive together are verified together, which takes less time. Nodes that
 //! disagreed about a signature would close the connections of the peers that pass it on, so the
@@ -41,9 +42,9 @@ use tokio::task::JoinSet;
 
 use super::keys::{SignedMessage, verify_batch};
 use super::{SignatureError, Signer, Verifier, tree};
-use crate::transport::handshake::push_name;
+use crate::frame::push_name;
 
-/// The subject of a signature.
+/// The hash that a signature covers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 enum Subject {
     /// The digest of a value.
@@ -52,22 +53,22 @@ enum Subject {
     Tree([u8; HASH_BYTES]),
 }
 
-/// How many valid signatures a node remembers at least. It remembers at most twice as many.
+/// The minimum number of valid signatures that a node caches. It caches at most twice as many.
 const CACHE_MIN: usize = 1 << 13;
 
-/// The greatest batch of signatures. A larger batch takes longer for each, because of the
-/// processor's memory.
+/// The maximum size of a batch of signatures. A larger batch takes longer per signature, because of
+/// the processor's memory.
 const BATCH_MAX: usize = 16;
 
-/// The fewest signatures that are verified before they are needed.
+/// The minimum number of signatures that are worth verifying before they are needed.
 const AHEAD_MIN: usize = 4;
 
-/// The fewest signatures for which another thread is used.
+/// The minimum number of signatures for which another thread is used.
 const SHARE_MIN: usize = 16;
 
-/// Whether the signatures are few enough to verify at once: split among threads, each would take
-/// longer.
-pub(crate) fn is_few(signatures: usize) -> bool {
+/// Returns whether `signatures` is a number small enough to verify on the current thread, since
+/// splitting so few among threads would take longer.
+pub(crate) fn is_small_batch(signatures: usize) -> bool {
     signatures < SHARE_MIN
 }
 
@@ -87,19 +88,19 @@ impl Hash for ValueSignature {
 }
 
 impl ValueSignature {
-    /// The signature in the proof of a value with that digest.
-    fn of(signer: Loc, content: &Digest, proof: &Proof) -> Self {
+    /// Extracts the signature from the `proof` of a value whose digest is `content`.
+    fn from_proof(signer: Loc, content: &Digest, proof: &Proof) -> Self {
         let subject = match &proof.place {
             None => Subject::Value(*content.bytes()),
-            Some(place) => Subject::Tree(tree::root(content, place)),
+            Some(place) => Subject::Tree(tree::compute_root(content, place)),
         };
         Self { signature: proof.signature, signer, subject }
     }
 }
 
-/// The tag of the type that a proof covers, if it has one.
-fn tag_of(proof: &Proof) -> Option<TypeTag> {
-    proof.place.as_deref().and_then(tree::tag)
+/// Returns the tag of the type that `proof` covers, if it has one.
+fn type_tag_of_proof(proof: &Proof) -> Option<TypeTag> {
+    proof.place.as_deref().and_then(tree::type_tag_in_path)
 }
 
 #[expect(clippy::disallowed_types, reason = "the set is never iterated")]
@@ -120,7 +121,7 @@ impl SignatureCache {
         self.recent.insert(value_signature);
     }
 
-    /// Whether the signature is remembered. A signature that is used again stays in the cache for
+    /// Returns whether `value_signature` is cached. A hit keeps the signature in the cache for
     /// longer.
     fn contains(&mut self, value_signature: &ValueSignature) -> bool {
         if self.recent.contains(value_signature) {
@@ -131,7 +132,7 @@ impl SignatureCache {
     }
 }
 
-/// The verification of signed values at one location.
+/// The cache and the thread budget for verifying signed values.
 pub(super) struct ValueVerification {
     cache: Mutex<SignatureCache>,
     /// One permit for each processor.
@@ -146,17 +147,17 @@ impl ValueVerification {
         Self { cache: Mutex::default(), threads, threads_max }
     }
 
-    fn is_valid(&self, value_signature: &ValueSignature) -> bool {
+    fn is_cached_as_valid(&self, value_signature: &ValueSignature) -> bool {
         self.cache.lock().unwrap_or_else(PoisonError::into_inner).contains(value_signature)
     }
 
-    fn remember(&self, value_signature: ValueSignature) {
+    fn cache_as_valid(&self, value_signature: ValueSignature) {
         self.cache.lock().unwrap_or_else(PoisonError::into_inner).insert(value_signature);
     }
 }
 
-/// The bytes that are signed.
-fn signed(scope: u128, signer: Loc, subject: Subject) -> Vec<u8> {
+/// Returns the bytes that the signature of a value, or of a tree of values, covers.
+fn value_bytes_to_sign(scope: u128, signer: Loc, subject: Subject) -> Vec<u8> {
     // The prefixes are different, so that a signature for another purpose is not valid here.
     let (purpose, hash) = match subject {
         Subject::Value(hash) => (b"evml signed value v1", hash),
@@ -169,16 +170,17 @@ fn signed(scope: u128, signer: Loc, subject: Subject) -> Vec<u8> {
     bytes
 }
 
-/// Values to be signed, by the digests of their contents and the tags that they need.
+/// The values to be signed, grouped by the digest of their content and the type tag that they need.
 type Unsigned = BTreeMap<(Digest, Option<TypeTag>), Vec<Signed<()>>>;
 
 impl Signer {
-    fn value_signature(&self, scope: u128, subject: Subject) -> ValueSignature {
-        let signature = self.private_key.sign(&signed(scope, self.at, subject));
+    fn sign_subject(&self, scope: u128, subject: Subject) -> ValueSignature {
+        let signature = self.private_key.sign(&value_bytes_to_sign(scope, self.at, subject));
         ValueSignature { signature, signer: self.at, subject }
     }
 
-    /// Signs a value of this location, and the tag of its type if there is one.
+    /// Signs one `value` of this location, covering the `tag` of its type if there is one, and
+    /// attaches the signature to it.
     fn sign_value(
         &self,
         scope: u128,
@@ -189,27 +191,30 @@ impl Signer {
         if tag.is_some() {
             return self.sign_tree(scope, &[((content.clone(), tag), vec![value.clone()])].into());
         }
-        let value_signature = self.value_signature(scope, Subject::Value(*content.bytes()));
+        let value_signature = self.sign_subject(scope, Subject::Value(*content.bytes()));
         value.prove(value_signature.signature);
         value_signature
     }
 
-    /// Makes one signature for some values of this location.
+    /// Signs the root of a Merkle tree over `values`, and attaches to each value the signature and
+    /// its path in the tree.
     fn sign_tree(&self, scope: u128, values: &Unsigned) -> ValueSignature {
         let leaves = values.keys().map(|(content, tag)| {
-            (content, tree::place(self.private_key.salt(content.bytes()), *tag))
+            (content, tree::single_value_path(self.private_key.salt(content.bytes()), *tag))
         });
-        let (root, places) = tree::build(leaves.collect());
-        let value_signature = self.value_signature(scope, Subject::Tree(root));
+        let (root, places) = tree::build_merkle_tree(leaves.collect());
+        let value_signature = self.sign_subject(scope, Subject::Tree(root));
         for (same, place) in values.values().zip(places) {
             let proof =
                 Proof { signature: value_signature.signature, place: Some(Arc::new(place)) };
-            same.iter().for_each(|value| value.prove(proof.clone()));
+            for value in same {
+                value.prove(proof.clone());
+            }
         }
         value_signature
     }
 
-    /// Signs the values of this location that are in a message.
+    /// Signs the values in `msg` whose signer is this location.
     pub fn sign_own_values<S: Schema>(&self, scope: u128, schema: &S, msg: &S::Msg) {
         SignedTypes::of(schema).each_to_sign(schema, msg, self.at, |value, content, tag| {
             if *value.signer() == self.at {
@@ -220,8 +225,8 @@ impl Signer {
 }
 
 impl Verifier {
-    /// Why a location without a private key cannot sign.
-    pub fn missing_key(&self) -> SignatureError {
+    /// Returns the error for an attempt to sign at this location without a private key.
+    pub fn missing_key_error(&self) -> SignatureError {
         SignatureError::UnknownSigner(self.at)
     }
 
@@ -244,36 +249,42 @@ impl Verifier {
             }
             let author = *value.signer();
             let is_own = author == self.at;
-            let proof = value.proof().filter(|proof| !is_own || tag_of(proof) == needed_tag);
-            passes_on_tags |= !is_own && proof.as_ref().and_then(tag_of).is_some();
-            let value_signature = match proof.map(|it| ValueSignature::of(author, content, &it)) {
-                Some(value_signature) if self.keys.values.is_valid(&value_signature) => return,
+            let proof =
+                value.proof().filter(|proof| !is_own || type_tag_of_proof(proof) == needed_tag);
+            passes_on_tags |= !is_own && proof.as_ref().and_then(type_tag_of_proof).is_some();
+            let value_signature = match proof
+                .map(|it| ValueSignature::from_proof(author, content, &it))
+            {
+                Some(value_signature) if self.keys.values.is_cached_as_valid(&value_signature) => {
+                    return;
+                }
                 _ if is_own => signer().map(|signer| {
                     signer.sign_value(self.keys.scopes.current(), value, content, needed_tag)
                 }),
-                Some(value_signature) => {
-                    self.check(&value_signature).map(|()| value_signature).map_err(E::from)
-                }
+                Some(value_signature) => self
+                    .check_in_any_scope(&value_signature)
+                    .map(|()| value_signature)
+                    .map_err(E::from),
                 None => Err(SignatureError::Unproven(author).into()),
             };
             match value_signature {
-                Ok(value_signature) => self.keys.values.remember(value_signature),
+                Ok(value_signature) => self.keys.values.cache_as_valid(value_signature),
                 Err(error) => result = Err(error),
             }
         });
         if passes_on_tags {
-            self.check_types(schema, msg)?;
+            self.check_type_tags(schema, msg)?;
         }
         result
     }
 
-    /// Checks that no value in a message was signed as a value of a rival type. Any other tag is
-    /// ignored: it may be that of the same type in an earlier version, or an older evc may have
-    /// accepted and stored it.
-    fn check_types<S: Schema>(&self, schema: &S, msg: &S::Msg) -> Result<(), SignatureError> {
+    /// Checks that no value in `msg` was signed as a value of another signed type with the same
+    /// form. Any other tag is ignored: it may be that of the same type in an earlier version, or an
+    /// older evc may have accepted and stored it.
+    fn check_type_tags<S: Schema>(&self, schema: &S, msg: &S::Msg) -> Result<(), SignatureError> {
         let mut result = Ok(());
         self.keys.types.each(schema.header(msg), &schema.body(msg), &mut |value, declared| {
-            let covered = value.proof().as_ref().and_then(tag_of);
+            let covered = value.proof().as_ref().and_then(type_tag_of_proof);
             if let Some((covered, declared)) = covered.zip(declared)
                 && covered != declared
                 && self.keys.types.rivals(value.content(), declared).any(|rival| rival == covered)
@@ -285,8 +296,8 @@ impl Verifier {
         result
     }
 
-    /// Makes one signature for all new values in the messages that this location is going to send,
-    /// if there are several such values.
+    /// Signs all new values of this location in `messages` with one shared signature, if there are
+    /// several such values.
     pub fn sign_together<'m, S: Schema>(
         &self,
         signer: &Signer,
@@ -303,15 +314,16 @@ impl Verifier {
         }
         // A single value is signed when it is sent.
         if new.len() > 1 {
-            self.keys.values.remember(signer.sign_tree(self.keys.scopes.current(), &new));
+            self.keys.values.cache_as_valid(signer.sign_tree(self.keys.scopes.current(), &new));
         }
     }
 
-    /// The signatures in a received message that have to be verified.
+    /// Returns the signatures in the received `msg` that are not cached, and so have to be
+    /// verified.
     ///
     /// # Errors
     /// If a value has no signature, or one for another type, or if its signer has no key.
-    pub fn signatures<S: Schema>(
+    pub fn signatures_to_verify<S: Schema>(
         &self,
         schema: &S,
         msg: &S::Msg,
@@ -322,56 +334,58 @@ impl Verifier {
         schema.each_signed(msg, &mut |value, content| {
             let signer = *value.signer();
             let proof = value.proof();
-            has_tags |= proof.as_ref().and_then(tag_of).is_some();
-            match proof.map(|proof| ValueSignature::of(signer, content, &proof)) {
+            has_tags |= proof.as_ref().and_then(type_tag_of_proof).is_some();
+            match proof.map(|proof| ValueSignature::from_proof(signer, content, &proof)) {
                 _ if !self.keys.known.contains_key(&signer) => {
                     missing.get_or_insert(SignatureError::UnknownSigner(signer));
                 }
                 None => {
                     missing.get_or_insert(SignatureError::Unproven(signer));
                 }
-                Some(value_signature) if self.keys.values.is_valid(&value_signature) => {}
+                Some(value_signature) if self.keys.values.is_cached_as_valid(&value_signature) => {}
                 Some(value_signature) => signatures.push(value_signature),
             }
         });
         if has_tags {
-            self.check_types(schema, msg)?;
+            self.check_type_tags(schema, msg)?;
         }
         missing.map_or(Ok(signatures), Err)
     }
 
-    /// The key and the bytes against which a signature is verified for that scope.
-    fn signed_message<'s>(
+    /// Returns the key and the bytes against which `value_signature` is verified for `scope`.
+    fn verification_input<'s>(
         &'s self,
         scope: u128,
         value_signature: &'s ValueSignature,
     ) -> Result<SignedMessage<'s>, SignatureError> {
         let ValueSignature { signature, signer, subject } = value_signature;
         let key = self.keys.known.get(signer).ok_or(SignatureError::UnknownSigner(*signer))?;
-        Ok(SignedMessage { key, message: signed(scope, *signer, *subject), signature })
+        Ok(SignedMessage { key, message: value_bytes_to_sign(scope, *signer, *subject), signature })
     }
 
-    fn check(&self, value_signature: &ValueSignature) -> Result<(), SignatureError> {
+    /// Checks that `value_signature` is valid for one of the accepted scopes, without using the
+    /// cache.
+    fn check_in_any_scope(&self, value_signature: &ValueSignature) -> Result<(), SignatureError> {
         for scope in self.keys.scopes.accepted() {
             let SignedMessage { key, message, signature } =
-                self.signed_message(scope, value_signature)?;
-            if key.accepts(&message, signature) {
+                self.verification_input(scope, value_signature)?;
+            if key.is_valid_signature(&message, signature) {
                 return Ok(());
             }
         }
         Err(SignatureError::Forged(value_signature.signer))
     }
 
-    /// Verifies signatures, which the caller has numbered in ascending order. A few signatures are
-    /// verified at once; a larger number is verified on other threads.
+    /// Verifies `signatures`, which the caller has numbered in ascending order. A few signatures
+    /// are verified on the current thread; a larger number is split among other threads.
     ///
     /// # Errors
     /// The first invalid signature, with its number.
-    pub async fn verify(
+    pub async fn verify_in_parallel(
         self: &Arc<Self>,
         signatures: Vec<(usize, ValueSignature)>,
     ) -> Result<(), (usize, SignatureError)> {
-        if is_few(signatures.len()) {
+        if is_small_batch(signatures.len()) {
             return self.verify_all(signatures);
         }
         let share = signatures.len().div_ceil(self.keys.values.threads_max).max(SHARE_MIN);
@@ -394,6 +408,8 @@ impl Verifier {
         first.map_or(Ok(()), Err)
     }
 
+    /// Verifies `signatures` as a batch on the current thread. If the batch fails, checks them one
+    /// by one, and returns the first invalid signature's number and error.
     fn verify_all(
         &self,
         signatures: Vec<(usize, ValueSignature)>,
@@ -407,9 +423,11 @@ impl Verifier {
         signatures.into_iter().try_for_each(verify)
     }
 
-    /// Whether all these signatures were found valid before.
+    /// Returns whether all `signatures` are cached as valid.
     pub fn are_cached(&self, signatures: &[ValueSignature]) -> bool {
-        signatures.iter().all(|value_signature| self.keys.values.is_valid(value_signature))
+        signatures
+            .iter()
+            .all(|value_signature| self.keys.values.is_cached_as_valid(value_signature))
     }
 
     /// Verifies signatures before they are needed, if there are enough that verifying them together
@@ -424,40 +442,46 @@ impl Verifier {
         }
     }
 
-    /// Verifies a few signatures.
+    /// Verifies a few `signatures` on the current thread.
     ///
     /// # Errors
-    /// The first invalid one.
-    pub fn verify_here(&self, signatures: &[ValueSignature]) -> Result<(), SignatureError> {
+    /// The error of the first invalid signature.
+    pub fn verify_on_this_thread(
+        &self,
+        signatures: &[ValueSignature],
+    ) -> Result<(), SignatureError> {
         let signatures = signatures.iter().copied().enumerate().collect();
         self.verify_all(signatures).map_err(|(_, error)| error)
     }
 
-    /// Whether several signatures are valid for the current scope; they are then remembered.
+    /// Batch-verifies `signatures` for the current scope, and returns whether all are valid. Each
+    /// valid batch is added to the cache.
     fn is_valid_batch<'c>(&self, signatures: impl Iterator<Item = &'c ValueSignature>) -> bool {
         // Several values of a message can have the same signature.
-        let new = signatures.filter(|value_signature| !self.keys.values.is_valid(value_signature));
+        let new = signatures
+            .filter(|value_signature| !self.keys.values.is_cached_as_valid(value_signature));
         let new: Vec<&ValueSignature> = new.collect::<BTreeSet<_>>().into_iter().collect();
         let scope = self.keys.scopes.current();
         new.chunks(BATCH_MAX).all(|signatures| {
             let batch = signatures
                 .iter()
-                .map(|value_signature| self.signed_message(scope, value_signature));
+                .map(|value_signature| self.verification_input(scope, value_signature));
             let hold = batch.collect::<Result<Vec<_>, _>>().is_ok_and(|all| verify_batch(&all));
             if hold {
-                signatures
-                    .iter()
-                    .for_each(|value_signature| self.keys.values.remember(**value_signature));
+                for value_signature in signatures {
+                    self.keys.values.cache_as_valid(**value_signature);
+                }
             }
             hold
         })
     }
 
+    /// Verifies `value_signature` unless it is cached, and caches it if it is valid.
     fn verify_one(&self, value_signature: &ValueSignature) -> Result<(), SignatureError> {
-        // It may be the same as one before it.
-        if !self.keys.values.is_valid(value_signature) {
-            self.check(value_signature)?;
-            self.keys.values.remember(*value_signature);
+        // An identical signature may just have been verified.
+        if !self.keys.values.is_cached_as_valid(value_signature) {
+            self.check_in_any_scope(value_signature)?;
+            self.keys.values.cache_as_valid(*value_signature);
         }
         Ok(())
     }

@@ -6,11 +6,11 @@ use evc_runtime::{Effects, Loc, Process};
 use super::data::Folder;
 use super::kit::{Messages, Msg, config, msg, player, within};
 use crate::Directory;
+use crate::handshake::MessageId;
 use crate::journal::entry::Entry;
 use crate::journal::restore::Restorer;
 use crate::journal::{self, Held, Journal};
 use crate::node::Durability;
-use crate::transport::handshake::MessageId;
 
 #[test]
 fn an_event_is_durable_if_a_restart_would_show_it() {
@@ -19,7 +19,7 @@ fn an_event_is_durable_if_a_restart_would_show_it() {
     let events = [("ping", 0), ("ping", 0), ("plan", 1), ("plan", 3), ("act", 2), ("act", 1)];
     let are_durable = events.map(|(header, n)| {
         process.step(msg(header, n), &mut Effects::new()).unwrap();
-        durability.has_changed(&process)
+        durability.update_and_detect_change(&process)
     });
     assert_eq!(are_durable, [true, false, true, false, false, true]);
 }
@@ -29,12 +29,12 @@ fn open(folder: &Folder, schema: &Messages) -> Journal<Msg> {
     let (at, process) = player("a");
     let process = process.unwrap();
     let restorer = Restorer { at, config: &config, schema, process, predecessor: None };
-    journal::open(
+    journal::open_and_recover(
         &folder.0,
         restorer,
-        &Directory::of(&config),
+        &Directory::from_config(&config),
         false,
-        crate::Stopper::new().stopping(),
+        crate::Stopper::new().stop_signal(),
     )
     .unwrap()
     .journal
@@ -45,16 +45,16 @@ fn open(folder: &Folder, schema: &Messages) -> Journal<Msg> {
 async fn waits(journal: &mut Journal<Msg>, schema: &Messages, to: &str, is_durable: bool) -> bool {
     journal.record(schema, &Entry::Action(&msg("act", 2)));
     if is_durable {
-        journal.barrier();
+        journal.append_barrier();
     }
-    journal.hold(Loc::new(to), msg("done", 2), Sent { event: 0, send: 0 });
+    journal.hold_message(Loc::new(to), msg("done", 2), Sent { event: 0, send: 0 });
     let is_released = |journal: &mut Journal<Msg>| {
-        std::iter::from_fn(|| journal.release()).any(|held| matches!(held, Held::Message(..)))
+        std::iter::from_fn(|| journal.release_next()).any(|held| matches!(held, Held::Message(..)))
     };
     if is_released(journal) {
         return false;
     }
-    journal.flush();
+    journal.flush_if_needed();
     while !is_released(journal) {
         within(journal.changed()).await;
     }
@@ -79,10 +79,10 @@ async fn a_barrier_is_written_at_once_and_no_clock_writes_the_entries_after_it()
     let folder = Folder::new("idle-barriers");
     let schema = Messages::with_restarts();
     let mut journal = open(&folder, &schema);
-    journal.flush();
+    journal.flush_if_needed();
     journal.record(&schema, &Entry::Received(Loc::new("b"), MessageId::begin(), &msg("ping", 0)));
-    assert_eq!((journal.is_urgent(), journal.next_due()), (false, None));
-    journal.barrier();
+    assert_eq!((journal.is_urgent(), journal.flush_deadline()), (false, None));
+    journal.append_barrier();
     assert!(journal.is_urgent());
 }
 

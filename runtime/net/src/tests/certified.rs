@@ -197,13 +197,14 @@ async fn nobody_speaks_for_another_location() {
     let config = config(&folder);
     let mut nodes = start(&config, &["a", "b"]).await;
     // The certificate is that of the client, but the hello names `b`.
-    let from = crate::transport::security::Security::of(&config, Loc::new("client")).unwrap();
-    let hello = |from, to| crate::transport::handshake::Hello {
-        version: crate::transport::handshake::version(false),
+    let from =
+        crate::transport::security::Security::from_config(&config, Loc::new("client")).unwrap();
+    let hello = |from, to| crate::handshake::Hello {
+        version: crate::handshake::version(false),
         fingerprint: evc_runtime::Schema::fingerprint(&Messages::new()),
         from: Loc::new(from),
         to: Loc::new(to),
-        first: crate::transport::handshake::MessageId::begin(),
+        first: crate::handshake::MessageId::begin(),
     };
     let route = |hello, address| crate::transport::link::Route {
         hello,
@@ -372,12 +373,12 @@ async fn no_byte_of_a_failed_write_arrives() {
     folder.sound();
     let config = config(&folder);
     let known = ["a", "b"].map(Loc::new);
-    let [dialer, listener] = known.map(|at| Security::of(&config, at).unwrap());
+    let [dialer, listener] = known.map(|at| Security::from_config(&config, at).unwrap());
     let bytes = vec![7; 200_000];
     for (cut, capacity) in (5_000..200_000).step_by(4_999).zip([100, 40_000, 300_000].repeat(20)) {
         let (local, far) = cut_after(cut, capacity);
         let send = async {
-            let mut connection = dialer.dial(local, Loc::new("b")).await.unwrap();
+            let mut connection = dialer.secure_outgoing(local, Loc::new("b")).await.unwrap();
             let mut accepted = 0;
             while let Ok(count @ 1..) = connection.write(&bytes[accepted..]).await {
                 accepted += count;
@@ -385,7 +386,7 @@ async fn no_byte_of_a_failed_write_arrives() {
             accepted
         };
         let receive = async {
-            let (mut connection, _) = listener.accept(far).await.unwrap();
+            let (mut connection, _) = listener.secure_incoming(far).await.unwrap();
             let mut received = Vec::new();
             connection.read_to_end(&mut received).await.unwrap_err();
             received.len()

@@ -13,7 +13,7 @@ use super::data::{Folder, start};
 use super::kit::{
     self, Running, Seen, client, config, config_with, exchange, msg, receive, send, within,
 };
-use crate::transport::handshake::{MAGIC, VERSION};
+use crate::handshake::{MAGIC, VERSION};
 use crate::{Client, Config, Unready};
 
 /// Replaces the folder of `a` in `to` by a copy of that in `from`, as `cp` does.

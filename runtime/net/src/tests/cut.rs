@@ -6,13 +6,13 @@ use std::task::{Context, Poll, ready};
 
 use tokio::io::{AsyncWrite, DuplexStream, WriteHalf, duplex, join, split};
 
-use crate::transport::connection::Connection;
+use crate::connection::Connection;
 
 /// Both ends of a connection that buffers `capacity` bytes. The first end can write `bytes` bytes.
 pub fn cut_after(bytes: usize, capacity: usize) -> (Connection, Connection) {
     let (local, far) = duplex(capacity);
     let (reader, writer) = split(local);
-    (Connection::over(join(reader, Limited { writer, left: bytes })), Connection::over(far))
+    (Connection::plain(join(reader, Limited { writer, left: bytes })), Connection::plain(far))
 }
 
 /// A writer that fails when no bytes are left.

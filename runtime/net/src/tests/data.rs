@@ -137,24 +137,24 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     let (at, process) = player("a");
     let process = process.unwrap();
     let restorer = Restorer { at, config: &config, schema: &schema, process, predecessor: None };
-    let mut journal = journal::open(
+    let mut journal = journal::open_and_recover(
         &folder.0,
         restorer,
-        &Directory::of(&config),
+        &Directory::from_config(&config),
         false,
-        crate::Stopper::new().stopping(),
+        crate::Stopper::new().stop_signal(),
     )
     .unwrap()
     .journal;
     let long = msg("long", 100_000);
     let note = |journal: &mut Journal<_>| {
         journal.record(&schema, &Entry::Initial(&long));
-        journal.flush();
+        journal.flush_if_needed();
     };
     note(&mut journal);
     within(journal.changed()).await;
     let (write, written) = std::sync::mpsc::channel();
-    journal.save(None, move |_| written.recv().unwrap());
+    journal.save_snapshot(None, move |_| written.recv().unwrap());
     let mut notes = 0;
     while !journal.is_full() {
         notes += 1;

@@ -52,7 +52,7 @@ fn a_location_is_ready_until_its_certificate_or_that_of_its_authority_expires() 
         let readiness = Readiness::default();
         // The clock may be set back.
         for (seconds, has_expired) in [(0, false), (1, true), (0, false)] {
-            identity.report(&readiness, Time(year(2500).0 + seconds));
+            identity.report_expiry(&readiness, Time(year(2500).0 + seconds));
             assert_eq!(readiness.has(Unready::CertificateExpired), has_expired);
         }
     }

@@ -11,9 +11,9 @@ use super::kit::{
     start_with, within,
 };
 use crate::config::Config;
+use crate::frame;
+use crate::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::node::OWN_MAX;
-use crate::transport::frame;
-use crate::transport::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::transport::listener::CONNECTIONS_MAX;
 
 async fn connect(config: &Config) -> TcpStream {

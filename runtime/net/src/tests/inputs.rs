@@ -32,7 +32,9 @@ async fn a_node_refuses_a_client_that_does_not_know_the_rule() {
 #[tokio::test]
 async fn a_client_refuses_the_output_of_another_client() {
     let mut config = config();
-    config.places.iter_mut().for_each(|place| place.external = true);
+    for place in &mut config.places {
+        place.external = true;
+    }
     let receiver = client(&strict(&config)).await;
     let sender = Client::open(&config, Loc::new("b"), Messages::new()).await.unwrap();
     let sent = sender.send(Loc::new("client"), &msg("done", 1), LIMIT).await;

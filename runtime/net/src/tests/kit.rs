@@ -179,15 +179,27 @@ impl Process for Player {
             }
             // Sends `-n` messages to the other node, and asks it for an answer behind them.
             "burst" if n < 0 => {
-                (n..0).for_each(|_| fx.send(b, msg("done", 0)));
+                for _ in n..0 {
+                    fx.send(b, msg("done", 0));
+                }
                 fx.send(b, msg("ping", 0));
             }
-            "burst" => (1..=n).for_each(|i| fx.send(client, msg("done", i))),
-            "flood" => (0..n).for_each(|_| fx.send(client, msg("long", LONG as i64))),
+            "burst" => {
+                for i in 1..=n {
+                    fx.send(client, msg("done", i));
+                }
+            }
+            "flood" => {
+                for _ in 0..n {
+                    fx.send(client, msg("long", LONG as i64));
+                }
+            }
             // `oath` has an effect only if it is signed, wherever it is received.
             "vow" => {
                 let oath = Msg { signed: true, ..msg("oath", n) };
-                [a, b].into_iter().for_each(|to| fx.send(to, oath.clone()));
+                for to in [a, b] {
+                    fx.send(to, oath.clone());
+                }
             }
             "oath" if received.signed => fx.send(client, msg("done", n)),
             "plan" => self.plans.extend(1..=n),
@@ -212,7 +224,9 @@ impl Process for Player {
     }
 
     fn offer(&self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
-        self.plans.iter().for_each(|n| fx.send(self.at, msg("act", *n)));
+        for n in &self.plans {
+            fx.send(self.at, msg("act", *n));
+        }
         Ok(())
     }
 
@@ -490,7 +504,7 @@ pub async fn exchange(client: &mut Client<Messages>, n: i64) {
 
 /// What a link says about messages of this fingerprint, without keys.
 pub fn link_context(fingerprint: u128) -> LinkContext {
-    let versions = Versions::of_client(Table::unlisted(fingerprint), None);
-    let keys = PublicKeys::of(&config(), &Messages::new()).unwrap();
+    let versions = Versions::for_client(Table::unlisted(fingerprint), None);
+    let keys = PublicKeys::from_config(&config(), &Messages::new()).unwrap();
     LinkContext { versions: Arc::new(versions), keys, signer: None }
 }

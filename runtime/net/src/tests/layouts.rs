@@ -55,18 +55,18 @@ async fn a_killed_node_restarts_once_before_its_state_gets_another_layout() {
     let open = |shape| {
         let process = Lives { shape, restarts: 0 };
         let restorer = Restorer { at: Loc::new("a"), config, schema, process, predecessor: None };
-        journal::open(
+        journal::open_and_recover(
             &folder.0,
             restorer,
-            &Directory::of(config),
+            &Directory::from_config(config),
             false,
-            crate::Stopper::new().stopping(),
+            crate::Stopper::new().stop_signal(),
         )
         .unwrap()
     };
     let Reopened { mut journal, snapshot, .. } = open("first : Int");
-    let state = snapshot.save(schema);
-    journal.save(None, |_| state);
+    let state = snapshot.to_bytes(schema);
+    journal.save_snapshot(None, |_| state);
     while journal.is_saving() {
         journal.changed().await;
     }

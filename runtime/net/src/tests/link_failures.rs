@@ -11,9 +11,7 @@ use super::kit::{
     LIMIT, LONG, Messages, Seen, address, client, config, exchange, msg, receive, send, start,
     unused, within,
 };
-use crate::transport::handshake::{
-    self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, version,
-};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, version};
 use crate::transport::link::{QUEUE_BYTES_MAX, QUEUE_MAX};
 use crate::{Config, LevelFilter};
 

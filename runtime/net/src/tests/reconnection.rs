@@ -11,14 +11,12 @@ use super::kit::{
     reporter, send, start, within,
 };
 use crate::Stopper;
-use crate::clients::client::{Listening, listen};
+use crate::clients::client::{Listening, create_client_listener};
+use crate::connection::LocalDialer;
 use crate::directory::{Address, Moves};
+use crate::frame;
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version};
 use crate::signing::PublicKeys;
-use crate::transport::connection::LocalDialer;
-use crate::transport::frame;
-use crate::transport::handshake::{
-    self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version,
-};
 use crate::transport::link::{Link, Route};
 use crate::transport::security::Security;
 
@@ -143,13 +141,13 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
         stays_connected: false,
         admission: None,
     };
-    let (link, work) = Link::new(route, reporter, stopper.stopping());
+    let (link, work) = Link::new(route, reporter, stopper.stop_signal());
     let work = tokio::spawn(work);
     let policy = policy(from, to);
     let mut received = Vec::new();
     for round in 0..ROUNDS {
         for number in round * FRAMES..(round + 1) * FRAMES {
-            link.send(&numbered(number)).await.unwrap();
+            link.push_with_retries(&numbered(number)).await.unwrap();
         }
         let (mut stream, _) = within(socket.accept()).await.unwrap();
         let hello = handshake::accept(&mut stream, &policy, &Proof::NotAsked).await.unwrap();
@@ -194,9 +192,9 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
         stays_connected: false,
         admission: None,
     };
-    let (link, work) = Link::new(route, reporter, stopper.stopping());
+    let (link, work) = Link::new(route, reporter, stopper.stop_signal());
     let work = tokio::spawn(work);
-    link.send(&numbered(7)).await.unwrap();
+    link.push_with_retries(&numbered(7)).await.unwrap();
     drop(link);
     let mut stream = BufReader::new(within(dialled.recv()).await.unwrap());
     let policy = policy(from, to);
@@ -230,15 +228,15 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
         stays_connected: false,
         admission: None,
     };
-    let (link, work) = Link::new(route, reporter, stopper.stopping());
+    let (link, work) = Link::new(route, reporter, stopper.stop_signal());
     let work = tokio::spawn(work);
     let policy = policy(from, to);
-    link.send(&numbered(0)).await.unwrap();
+    link.push_with_retries(&numbered(0)).await.unwrap();
     let (mut stopped, _) = within(socket.accept()).await.unwrap();
     handshake::accept(&mut stopped, &policy, &Proof::NotAsked).await.unwrap();
     // More than the system's buffers can hold.
     for number in 1.. {
-        if link.send(&numbered(number)).await.is_err() {
+        if link.push_with_retries(&numbered(number)).await.is_err() {
             break;
         }
     }
@@ -268,9 +266,16 @@ async fn a_new_connection_waits_until_the_old_one_is_empty() {
     let stopper = Stopper::new();
     let (reporter, mut seen) = reporter(Loc::new("client"));
     let schema = Arc::new(Messages::new());
-    let keys = PublicKeys::of(&config, &*schema).unwrap();
-    let listening =
-        listen(&config, &schema, &keys, &Security::Open, reporter, stopper.stopping()).await;
+    let keys = PublicKeys::from_config(&config, &*schema).unwrap();
+    let listening = create_client_listener(
+        &config,
+        &schema,
+        &keys,
+        &Security::Open,
+        reporter,
+        stopper.stop_signal(),
+    )
+    .await;
     let Listening { listener, mut inbox, .. } = listening.unwrap();
     tokio::spawn(listener.run());
     let from = Loc::new("a");

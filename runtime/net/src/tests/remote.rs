@@ -42,7 +42,9 @@ impl Process for Active {
 
     fn offer(&self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
         let count = if self.0.halted() { 0 } else { self.1 % 4 };
-        (0..count).for_each(|n| fx.send_after(n as u64, Loc::new("a"), msg("again", n)));
+        for n in 0..count {
+            fx.send_after(n as u64, Loc::new("a"), msg("again", n));
+        }
         match self.1 % 5 {
             4 => Err(Fault::new(FaultKind::DivisionByZero, Site::new("odd.evml", 4, 8))),
             _ => Ok(()),
@@ -212,8 +214,10 @@ fn equal_states_have_one_number_whatever_leads_there() {
     let mut at = 0;
     while let Some((state, process)) = known.get(at).cloned() {
         at += 1;
-        let more = known.len() < 60 && !process.halted();
-        for msg in messages.iter().filter(|_| more) {
+        if known.len() >= 60 || process.halted() {
+            continue;
+        }
+        for msg in &messages {
             let mut state = state.clone();
             let mut process = process.clone();
             let mut fx = Effects::new();

@@ -9,7 +9,7 @@ use super::kit::{
     start_with, unused, within,
 };
 use crate::Config;
-use crate::transport::queue::QUEUE_MAX;
+use crate::queue::QUEUE_MAX;
 
 #[tokio::test]
 async fn two_nodes_and_a_client() {
@@ -89,7 +89,7 @@ async fn a_node_waits_for_room_at_a_node_of_its_program() {
     let config = config();
     let nodes = start(&config, &["a", "b"]).await;
     let mut client = client(&config).await;
-    let count = 3 * crate::node::inbox::LOCAL_MESSAGES_MAX as u64;
+    let count = 3 * crate::inbox::LOCAL_MESSAGES_MAX as u64;
     send(&client, "a", msg("burst", -(count as i64))).await;
     assert_eq!(receive(&mut client).await, "a done 1");
     assert_eq!(nodes.tallies[&evc_runtime::Loc::new("b")].events(), count + 1);

@@ -112,7 +112,7 @@ async fn a_signature_counts_at_one_place_and_from_one_sender() {
     let config = keys.known(&config(), &["b", "client"]);
     let nodes = start(&config, &["a", "b"]).await;
     let print = Messages::new().fingerprint();
-    let signer = |name, print| Signer::of(&config, Loc::new(name), print).unwrap().unwrap();
+    let signer = |name, print| Signer::load(&config, Loc::new(name), print).unwrap().unwrap();
     let cases = [
         // Signatures for `b`, by another sender, and for another specification.
         ("client", signer("client", print), "b"),

@@ -15,10 +15,10 @@ use tokio::task::{JoinHandle, yield_now};
 use super::data::Folder;
 use super::kit::{LIMIT, address, unused, within};
 use super::signed::Keys;
+use crate::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::signing::scopes::EVERY_VERSION;
 use crate::signing::unverified::{ConnectionState, ProcessCopier};
 use crate::signing::{PublicKeys, Signer, Verifier};
-use crate::transport::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::{
     Client, ClientError, Cluster, Config, Counters, DataError, Options, RunError, Silent, Stopper,
     frame,
@@ -62,7 +62,9 @@ impl Process for Relay {
             Msg::Say(n) => fx.send(Loc::new("b"), Msg::Pass(Signed::new(self.at, n))),
             Msg::Count(last) => {
                 let signed = (1..=last).map(|n| Signed::new(self.at, n));
-                signed.for_each(|value| fx.send(Loc::new("b"), Msg::Pass(value)));
+                for value in signed {
+                    fx.send(Loc::new("b"), Msg::Pass(value));
+                }
             }
             Msg::Pass(value) => {
                 fx.send(Loc::new("client"), Msg::Heard(value.clone()));
@@ -70,7 +72,9 @@ impl Process for Relay {
             }
             Msg::Tell => {
                 let kept = self.kept.iter().cloned();
-                kept.for_each(|value| fx.send(Loc::new("c"), Msg::Pass(value)));
+                for value in kept {
+                    fx.send(Loc::new("c"), Msg::Pass(value));
+                }
             }
             Msg::Boot | Msg::Heard(_) | Msg::Named(_) => {}
         }
@@ -260,7 +264,7 @@ async fn no_process_sees_a_value_with_a_false_signature() {
     let config = keys.known(&config(""), &["a", "client"]);
     let a = Loc::new("a");
     let print = Messages::new().fingerprint();
-    let own = Signer::of(&config, a, print).unwrap().unwrap();
+    let own = Signer::load(&config, a, print).unwrap().unwrap();
     let signed = |scope, msg: Msg| {
         own.sign_own_values(scope, &Messages::new(), &msg);
         let Value::Signed(signed) = Messages::new().body(&msg) else { panic!("it is signed") };
@@ -269,7 +273,7 @@ async fn no_process_sees_a_value_with_a_false_signature() {
     let by = |at: &str, n| Signed::new(Loc::new(at), n);
     let value = |n| Msg::Pass(by("a", n));
     let named = Msg::Named(Signed::new(a, Tok::new("7")));
-    let verifier = Verifier::new(a, PublicKeys::of(&config, &Messages::new()).unwrap());
+    let verifier = Verifier::new(a, PublicKeys::from_config(&config, &Messages::new()).unwrap());
     let together = [7, 8].map(|n| by("a", n));
     let messages = together.clone().map(Msg::Pass);
     verifier.sign_together(&own, &Messages::new(), messages.iter());
@@ -297,7 +301,9 @@ async fn no_process_sees_a_value_with_a_false_signature() {
         value
     };
     for (count, (what, value, proof)) in (1..).zip(forged) {
-        proof.into_iter().for_each(|proof| value.prove(proof));
+        if let Some(proof) = proof {
+            value.prove(proof);
+        }
         let mut stream = introduce(&config).await;
         // What arrives together is verified together. The messages before a false one arrive.
         let batch = [framed(sound(count)), framed(value), framed(sound(99))].concat();
@@ -352,8 +358,8 @@ fn a_message_has_the_same_effect_whether_the_process_is_copied_or_not() {
     let config = keys.known(&config(""), &["a"]);
     let [a, b] = ["a", "b"].map(Loc::new);
     let print = Messages::new().fingerprint();
-    let verifier = Verifier::new(b, PublicKeys::of(&config, &Messages::new()).unwrap());
-    let signer = Signer::of(&config, a, print).unwrap().unwrap();
+    let verifier = Verifier::new(b, PublicKeys::from_config(&config, &Messages::new()).unwrap());
+    let signer = Signer::load(&config, a, print).unwrap().unwrap();
     for (pause, is_valid) in [(0, true), (0, false), (9, true), (9, false)] {
         let value = Signed::new(a, 7);
         value.prove([7; 64]);
@@ -364,10 +370,11 @@ fn a_message_has_the_same_effect_whether_the_process_is_copied_or_not() {
         let mut fx = Effects::new();
         let mut relay = Relay { at: b, kept: Vec::new() };
         let msg = Msg::Pass(value);
-        let signatures = verifier.signatures(&Messages::new(), &msg).unwrap();
-        let unverified = Arc::new(ConnectionState::default()).unverified(signatures);
+        let signatures = verifier.signatures_to_verify(&Messages::new(), &msg).unwrap();
+        let unverified = Arc::new(ConnectionState::default()).defer_verification(signatures);
         let ahead = std::iter::empty();
-        let done = unverified.step(&verifier, ahead, &mut copier, &mut relay, msg, &mut fx);
+        let done =
+            unverified.step_and_verify(&verifier, ahead, &mut copier, &mut relay, msg, &mut fx);
         assert_eq!(done, is_valid.then_some(Ok(())));
         assert_eq!((relay.kept.len(), fx.sends().len()), (is_valid.into(), is_valid.into()));
         assert_eq!(unverified.is_refused(), !is_valid);
@@ -380,10 +387,11 @@ fn signatures_of_many_waiting_messages_are_verified_together() {
     let config = keys.known(&config(""), &["a"]);
     let [a, b] = ["a", "b"].map(Loc::new);
     let print = Messages::new().fingerprint();
-    let signer = Signer::of(&config, a, print).unwrap().unwrap();
+    let signer = Signer::load(&config, a, print).unwrap().unwrap();
     // How many messages wait, and which of them has a false signature.
     for (waiting, forged) in [(2, 9), (7, 9), (7, 3), (7, 0)] {
-        let verifier = Verifier::new(b, PublicKeys::of(&config, &Messages::new()).unwrap());
+        let verifier =
+            Verifier::new(b, PublicKeys::from_config(&config, &Messages::new()).unwrap());
         let messages: Vec<_> = (0..=waiting).map(|n| Signed::new(a, n)).collect();
         for value in &messages {
             signer.sign_own_values(EVERY_VERSION, &Messages::new(), &Msg::Pass(value.clone()));
@@ -392,16 +400,17 @@ fn signatures_of_many_waiting_messages_are_verified_together() {
             value.prove([7; 64]);
         }
         let signatures = |value: &Signed<i64>| {
-            verifier.signatures(&Messages::new(), &Msg::Pass(value.clone())).unwrap()
+            verifier.signatures_to_verify(&Messages::new(), &Msg::Pass(value.clone())).unwrap()
         };
         let all: Vec<_> = messages.iter().map(signatures).collect();
         let mut copier = ProcessCopier::default();
         let mut fx = Effects::new();
         let mut relay = Relay { at: b, kept: Vec::new() };
-        let unverified = Arc::new(ConnectionState::default()).unverified(all[0].clone());
+        let unverified = Arc::new(ConnectionState::default()).defer_verification(all[0].clone());
         let ahead = all[1..].iter().flatten();
         let msg = Msg::Pass(messages[0].clone());
-        let done = unverified.step(&verifier, ahead, &mut copier, &mut relay, msg, &mut fx);
+        let done =
+            unverified.step_and_verify(&verifier, ahead, &mut copier, &mut relay, msg, &mut fx);
         assert_eq!(done.is_some(), forged != 0);
         for (place, signatures) in all.iter().enumerate() {
             let is_verified = place == 0 || waiting > 2;
@@ -468,18 +477,22 @@ evc_runtime::schema! {
 #[test]
 fn only_the_tag_of_a_rival_type_is_refused() {
     fn accepts(config: &Config, schema: &impl Schema<Msg = Msg>, msg: Msg) -> bool {
-        let verifier = Verifier::new(Loc::new("b"), PublicKeys::of(config, schema).unwrap());
-        verifier.signatures(schema, &msg).and_then(|all| verifier.verify_here(&all)).is_ok()
+        let verifier =
+            Verifier::new(Loc::new("b"), PublicKeys::from_config(config, schema).unwrap());
+        verifier
+            .signatures_to_verify(schema, &msg)
+            .and_then(|all| verifier.verify_on_this_thread(&all))
+            .is_ok()
     }
     let keys = Keys::new("rivals", &["a"]);
     let config = keys.known(&config(""), &["a"]);
     let a = Loc::new("a");
     let twins = Twins::new();
-    let signer = Signer::of(&config, a, twins.fingerprint()).unwrap().unwrap();
+    let signer = Signer::load(&config, a, twins.fingerprint()).unwrap().unwrap();
     let [alone, passed, heard, untagged] = [7; 4].map(|n| Signed::new(a, n));
     signer.sign_own_values(EVERY_VERSION, &twins, &Msg::Pass(alone.clone()));
     let together = [Msg::Pass(passed.clone()), Msg::Heard(heard.clone())];
-    let verifier = Verifier::new(a, PublicKeys::of(&config, &twins).unwrap());
+    let verifier = Verifier::new(a, PublicKeys::from_config(&config, &twins).unwrap());
     verifier.sign_together(&signer, &twins, together.iter());
     for (value, is_command) in [(alone, true), (passed, true), (heard, false)] {
         assert_eq!(accepts(&config, &twins, Msg::Pass(value.clone())), is_command);

@@ -1,4 +1,5 @@
-//! Bulk connections: bytes between the applications of two nodes, beside their messages.
+//! Bulk connections carry raw bytes between the applications of two nodes, separately from the
+//! nodes' messages.
 //!
 //! Data that are too large for a message, such as a snapshot, pass through neither the memory nor
 //! the log of a node. A bulk connection has the address, the TLS and the handshake of a link. After
@@ -12,15 +13,15 @@ use evc_runtime::Loc;
 use tokio::sync::mpsc;
 
 use crate::directory::Address;
-use crate::directory::routes::Routes;
+use crate::handshake::Hello;
 use crate::report::observe::DialError;
 use crate::signing::PublicKeys;
-use crate::transport::handshake::Hello;
 use crate::transport::link::{LinkContext, Route, dial};
+use crate::transport::routes::Routes;
 use crate::transport::security::Security;
 use crate::versions::{Purpose, Versions};
 
-pub use crate::transport::connection::Stream;
+pub use crate::connection::Stream;
 
 /// The bulk connections that peers have opened, with their locations.
 pub type Incoming = mpsc::Receiver<(Loc, Box<dyn Stream>)>;
@@ -31,18 +32,20 @@ pub struct Dialer {
     hello: Hello,
     security: Security,
     keys: Arc<PublicKeys>,
-    /// The versions end with the node, because they keep its folder locked.
+    /// A weak reference, because the versions keep the node's data folder locked and must be
+    /// dropped with the node.
     versions: Weak<Versions>,
 }
 
 impl Dialer {
-    pub(crate) fn of(Routes { hello, security, link_context, .. }: &Routes) -> Self {
+    pub(crate) fn from_routes(Routes { hello, security, link_context, .. }: &Routes) -> Self {
         let keys = Arc::clone(&link_context.keys);
         let versions = Arc::downgrade(&link_context.versions);
         Self { hello: *hello, security: security.clone(), keys, versions }
     }
 
-    /// Connects to a node at an address. `to` may be the name of the node's machine.
+    /// Opens a bulk connection to the node `to` at `address`. `to` may also be the name of the
+    /// node's machine.
     ///
     /// # Errors
     /// If the node cannot be reached, or refuses.

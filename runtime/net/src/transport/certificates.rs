@@ -10,8 +10,8 @@ use crate::config::ConfigError;
 use crate::report::counters::Counters;
 use crate::transport::security::Security;
 
-/// The time between two checks of the dates. A timer for the expiry of a certificate would miss a
-/// jump of the system's clock.
+/// The time between two checks of the expiry dates. A timer set for the expiry itself would miss a
+/// jump of the system clock.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The certificates of the nodes of a [`Cluster`](crate::Cluster), and of the clients in its
@@ -27,7 +27,7 @@ struct Owner {
 }
 
 impl Certificates {
-    /// Adds a location, if it has a certificate.
+    /// Registers a location's `security` settings and `counters`, if it has a certificate.
     pub(crate) fn add(&self, security: &Security, counters: &Arc<Counters>) {
         if !matches!(security, Security::Open) {
             let owner = Owner { security: security.clone(), counters: Arc::clone(counters) };
@@ -35,35 +35,35 @@ impl Certificates {
         }
     }
 
-    /// Reads the files of each location again, as SIGHUP does. New connections use them, and open
-    /// ones stay. Blocks. Returns an error for each location that keeps its old certificates,
-    /// because the new ones cannot be used.
+    /// Reloads the certificate files of each location, as SIGHUP does. New connections use the new
+    /// certificates, and open connections stay open. Blocks. Returns an error for each location
+    /// that keeps its old certificates, because the new ones cannot be used.
     #[must_use = "the errors are not logged"]
     pub fn reload(&self) -> Vec<ConfigError> {
         let owners = self.owners();
         let errors = owners.iter().filter_map(|owner| owner.security.reload().err()).collect();
-        self.report();
+        self.report_expiry();
         errors
     }
 
-    /// Reports certificates that expire, now and until the result is dropped.
-    pub(crate) fn monitor(self) -> JoinSet<()> {
-        self.report();
+    /// Reports expiring certificates now, and periodically until the returned task set is dropped.
+    pub(crate) fn monitor_expiry(self) -> JoinSet<()> {
+        self.report_expiry();
         let mut task = JoinSet::new();
         if !self.owners().is_empty() {
             task.spawn(async move {
                 loop {
                     sleep(CHECK_INTERVAL).await;
-                    self.report();
+                    self.report_expiry();
                 }
             });
         }
         task
     }
 
-    fn report(&self) {
+    fn report_expiry(&self) {
         for Owner { security, counters } in self.owners() {
-            security.report(counters.readiness());
+            security.report_expiry(counters.readiness());
         }
     }
 

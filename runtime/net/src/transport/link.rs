@@ -16,8 +16,8 @@
 //! - a message is lost only if the queue is full (it holds [a limited number](QUEUE_MAX) of
 //!   messages, and [fewer long ones](QUEUE_BYTES_MAX)), if it is longer than a frame, if the node
 //!   stops, if the connection was cut after the system had taken the whole message, or if the peer
-//!   refuses it, for example because it names a location that is not in the peer's configuration:
-//!   then the peer closes the connection, and the messages sent behind the refused one are lost
+//!   rejects it, for example because it names a location that is not in the peer's configuration:
+//!   then the peer closes the connection, and the messages sent after the rejected one are lost
 //!   too;
 //! - a message that the peer's version of the specification lacks, or cannot express, is counted
 //!   and not sent.
@@ -41,35 +41,35 @@ use tokio::task::yield_now;
 use tokio::time::sleep;
 
 use self::status::State;
-use crate::cluster::stop::Stopping;
+use crate::admission::Admission;
+use crate::connection::{Connection, GONE, LocalDialer};
 use crate::directory::Address;
+use crate::frame::{self, Whole};
+use crate::handshake::{self, HandshakeError, Hello, Negotiated, TAKEN};
 use crate::host::BoxFuture;
-use crate::journal::admission::Admission;
-use crate::journal::starts::Starts;
 use crate::latch::Latch;
+use crate::queue::{Loss, Queue, Room};
 use crate::report::metrics::Gauge;
 use crate::report::observe::{DialError, Reporter};
 use crate::signing::{PublicKeys, Signer};
-use crate::transport::connection::{Connection, GONE, LocalDialer};
-use crate::transport::frame::{self, Whole};
-use crate::transport::handshake::{self, HandshakeError, Hello, Negotiated, TAKEN};
-use crate::transport::queue::{Loss, Queue, Room};
+use crate::socket;
+use crate::starts::Starts;
+use crate::stop::Stopping;
 use crate::transport::security::Security;
-use crate::transport::socket;
 use crate::versions::translator::Translator;
 use crate::versions::{Purpose, VersionInfo, Versions};
 
 pub(crate) use self::status::LinkStatus;
-pub use crate::transport::queue::{QUEUE_BYTES_MAX, QUEUE_MAX};
-pub use crate::transport::socket::PEER_TIMEOUT;
+pub use crate::queue::{QUEUE_BYTES_MAX, QUEUE_MAX};
+pub use crate::socket::PEER_TIMEOUT;
 
-/// The delay after the first failed connection attempt, and the greatest one.
+/// The delay after the first failed connection attempt, and the maximum delay.
 pub const BACK_OFF: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
 
 /// How long a stopping node continues to write queued messages.
 pub const FLUSH_TIME_MAX: Duration = Duration::from_secs(1);
 
-/// How often other tasks may run before a message for a full queue is lost.
+/// How many times a sender yields to other tasks before it drops a message for a full queue.
 const TURNS_WHEN_FULL: u32 = 8;
 
 /// The data that all links of a location share: its versions, and its keys.
@@ -77,7 +77,7 @@ const TURNS_WHEN_FULL: u32 = 8;
 pub(crate) struct LinkContext {
     pub versions: Arc<Versions>,
     pub keys: Arc<PublicKeys>,
-    /// Its private key, if it signs messages.
+    /// The location's private key, if it signs messages.
     pub signer: Option<Arc<Signer>>,
 }
 
@@ -88,7 +88,7 @@ pub(crate) struct Route {
     pub link_context: LinkContext,
     pub address: Address,
     pub security: Security,
-    /// The connection to a node of the same program.
+    /// The in-memory dialer, if the destination is a node of the same program.
     pub local_dialer: Option<LocalDialer>,
     /// Whether to connect before there is anything to send, so that the peer knows this run.
     pub at_once: bool,
@@ -99,8 +99,8 @@ pub(crate) struct Route {
 }
 
 impl Route {
-    /// The starts of the sender, if it answers challenges on this route.
-    fn starts(&self) -> Option<&Starts> {
+    /// Returns the sender's history of starts, if it answers challenges on this route.
+    fn sender_starts(&self) -> Option<&Starts> {
         self.admission.as_ref()?.starts()
     }
 }
@@ -109,7 +109,7 @@ impl Route {
 #[derive(Debug)]
 pub(crate) struct Link {
     queue: Arc<Queue>,
-    /// Whether lost messages keep their numbers.
+    /// Whether lost messages keep their sequence numbers, by being replaced with gap frames.
     has_gaps: bool,
     status: Arc<LinkStatus>,
 }
@@ -122,8 +122,8 @@ impl Link {
         stopping: Stopping,
     ) -> (Self, BoxFuture<'static, ()>) {
         let queue = Arc::new(Queue::default());
-        let mut link = Self::over(&queue);
-        link.has_gaps = route.starts().is_some();
+        let mut link = Self::from_queue(&queue);
+        link.has_gaps = route.sender_starts().is_some();
         let status = link.status();
         let table = Arc::clone(&route.link_context.versions.table);
         let pending = Vec::new();
@@ -141,20 +141,20 @@ impl Link {
         (link, Box::pin(worker.run()))
     }
 
-    /// The sending end of a queue that the caller writes to a connection.
-    pub fn over(queue: &Arc<Queue>) -> Self {
+    /// Creates a link without a task of its own; the caller writes `queue` to a connection.
+    pub fn from_queue(queue: &Arc<Queue>) -> Self {
         Self { queue: Arc::clone(queue), has_gaps: false, status: Arc::new(LinkStatus::new()) }
     }
 
-    /// The state of its connection.
+    /// Returns the status of the link's connection.
     pub fn status(&self) -> Arc<LinkStatus> {
         Arc::clone(&self.status)
     }
 
-    /// Reports how many messages wait.
-    pub fn waiting(&self) -> Gauge {
+    /// Returns a gauge that reports how many messages are queued.
+    pub fn length_gauge(&self) -> Gauge {
         let queue = Arc::downgrade(&self.queue);
-        Box::new(move || queue.upgrade().map_or(0, |queue| queue.messages()))
+        Box::new(move || queue.upgrade().map_or(0, |queue| queue.message_count()))
     }
 
     /// Queues a frame, if there is space now.
@@ -165,20 +165,22 @@ impl Link {
         self.queue.push(frame)
     }
 
-    /// The room for further messages.
-    pub fn room(&self) -> Room {
-        self.queue.room()
+    /// Returns the free capacity of the link's queue.
+    pub fn remaining_room(&self) -> Room {
+        self.queue.remaining_room()
     }
 
-    /// Queues frames for which there is [room](Self::room); `false` if the link has ended.
+    /// Queues frames for which there is [room](Self::remaining_room); `false` if the link has
+    /// ended.
     pub fn append(&self, frames: &[u8], messages: usize) -> bool {
         self.queue.append(frames, messages)
     }
 
-    /// Skips the numbers of some messages, such as a lost one.
-    pub fn skip(&self, count: u64) {
+    /// Skips `count` sequence numbers, for example that of a lost message. Does nothing on a link
+    /// without gap frames.
+    pub fn skip_sequence_numbers(&self, count: u64) {
         if self.has_gaps {
-            self.queue.skip(count);
+            self.queue.skip_sequence_numbers(count);
         }
     }
 
@@ -187,7 +189,7 @@ impl Link {
     ///
     /// # Errors
     /// If the queue stays full, or the link has ended because the node stops.
-    pub async fn send(&self, frame: &[u8]) -> Result<(), Loss> {
+    pub async fn push_with_retries(&self, frame: &[u8]) -> Result<(), Loss> {
         for _ in 0..TURNS_WHEN_FULL {
             match self.push(frame) {
                 Err(Loss::QueueFull) => yield_now().await,
@@ -204,8 +206,8 @@ impl Drop for Link {
     }
 }
 
-/// Connects and does the handshake. Falls back to older versions of the protocol if the peer
-/// refuses.
+/// Connects along `route` and performs the handshake. Falls back to older protocol versions if the
+/// peer refuses.
 pub(crate) fn dial(
     route: &Route,
     purpose: Purpose,
@@ -213,33 +215,38 @@ pub(crate) fn dial(
     Box::pin(async move {
         let LinkContext { versions, keys, .. } = &route.link_context;
         let initiate = async |purpose, starts| {
-            let mut connection = connect(route).await?;
+            let mut connection = open_connection(route).await?;
             let negotiated =
                 handshake::initiate(&mut connection, route.hello, versions, purpose, starts);
             let negotiated = negotiated.await.map_err(DialError::Handshake)?;
             Ok((connection, negotiated))
         };
-        let mut dialled = initiate(purpose, route.starts()).await;
-        // An older evc knows no inquiry. It accepts or refuses the node like any other connection.
+        let mut dialled = initiate(purpose, route.sender_starts()).await;
+        // An older evc does not support inquiries. It accepts or refuses the node as on any other
+        // connection.
         let purpose = if purpose == Purpose::Inquiry { Purpose::Messages } else { purpose };
-        if route.starts().is_some() && is_refused_before(&dialled, handshake::CHALLENGED) {
+        if route.sender_starts().is_some()
+            && is_refused_by_older_peer(&dialled, handshake::CHALLENGED)
+        {
             dialled = initiate(purpose, None).await;
         }
-        if purpose == Purpose::Messages && is_refused_before(&dialled, handshake::VERSION) {
+        if purpose == Purpose::Messages && is_refused_by_older_peer(&dialled, handshake::VERSION) {
             dialled = dial_legacy(route).await;
         }
         if let Some(admission) = &route.admission {
             admission.record_handshake(route.hello.to, dialled.as_ref().map(drop)).await;
         }
         let dialled = dialled?;
-        keys.scopes
-            .set_peer(route.hello.to, dialled.1.is_legacy.then_some(dialled.1.table.fingerprint));
+        keys.scopes.set_older_peer(
+            route.hello.to,
+            dialled.1.is_legacy.then_some(dialled.1.table.fingerprint),
+        );
         Ok(dialled)
     })
 }
 
-/// Whether a peer has refused in a version of the protocol before `version`.
-fn is_refused_before<T>(dialled: &Result<T, DialError>, version: u16) -> bool {
+/// Returns whether `dialled` is a refusal by a peer whose protocol version is older than `version`.
+fn is_refused_by_older_peer<T>(dialled: &Result<T, DialError>, version: u16) -> bool {
     matches!(
         dialled,
         Err(DialError::Handshake(HandshakeError::Refused { theirs, .. })) if *theirs < version
@@ -250,12 +257,12 @@ fn is_refused_before<T>(dialled: &Result<T, DialError>, version: u16) -> bool {
 /// the handshake of the predecessor first, then that of this version.
 async fn dial_legacy(route: &Route) -> Result<(Connection, Negotiated), DialError> {
     let versions = &route.link_context.versions;
-    let admitted = versions.admit(route.hello.to, VersionInfo::default());
+    let admitted = versions.check_peer_version(route.hello.to, VersionInfo::default());
     admitted.map_err(|why| DialError::Handshake(HandshakeError::Incompatible(why)))?;
     let attempt = async |hello, table: &Arc<Table>| {
-        let mut connection = connect(route).await?;
+        let mut connection = open_connection(route).await?;
         handshake::dial(&mut connection, hello).await.map_err(DialError::Handshake)?;
-        handshake::compare(&versions.table, table).map_err(DialError::Handshake)?;
+        handshake::check_tables_compatible(&versions.table, table).map_err(DialError::Handshake)?;
         Ok((connection, Negotiated::legacy(Arc::clone(table))))
     };
     if let Some(old) = &versions.old {
@@ -268,19 +275,22 @@ async fn dial_legacy(route: &Route) -> Result<(Connection, Negotiated), DialErro
     attempt(route.hello, &versions.table).await
 }
 
-async fn connect(route: &Route) -> Result<Connection, DialError> {
+/// Opens a connection along `route`, in memory or over a secured socket, without the handshake.
+async fn open_connection(route: &Route) -> Result<Connection, DialError> {
     if let Some(local_dialer) = &route.local_dialer {
         return local_dialer.dial().map_err(DialError::Connect);
     }
-    let stream = socket::connect(route.hello.from, &route.address.now())
+    let stream = socket::connect(route.hello.from, &route.address.current())
         .await
         .map_err(DialError::Connect)?;
     let to = route.hello.to;
-    let machine = route.link_context.versions.directory.as_ref().map_or(to, |it| it.machine(to));
-    let secured = route.security.dial(stream, machine).await;
+    let machine =
+        route.link_context.versions.directory.as_ref().map_or(to, |it| it.certificate_owner(to));
+    let secured = route.security.secure_outgoing(stream, machine).await;
     secured.map_err(DialError::Handshake)
 }
 
+/// The task of a link, which connects to the peer and writes the queued messages.
 struct Worker {
     route: Route,
     reporter: Reporter,
@@ -289,7 +299,7 @@ struct Worker {
     status: Arc<LinkStatus>,
     /// Messages taken from the queue, in the form in which they are written.
     pending: Vec<u8>,
-    /// The table by which they are encoded.
+    /// The message table with which the pending messages are encoded.
     table: Arc<Table>,
     /// The start of the first message that no connection has written completely.
     begin: usize,
@@ -305,13 +315,15 @@ enum End {
 }
 
 impl Worker {
+    /// Writes the link's messages until the link is closed or the node is excluded. After a stop or
+    /// the peer's retirement, it continues for at most `FLUSH_TIME_MAX`.
     async fn run(mut self) {
         let mut stopping = self.stopping.clone();
         let directory = self.route.link_context.versions.directory.clone();
-        let to = self.to();
+        let to = self.destination();
         let retirement = async move {
             match &directory {
-                Some(directory) => directory.retirement(to).await,
+                Some(directory) => directory.wait_until_retired(to).await,
                 None => std::future::pending().await,
             }
         };
@@ -325,96 +337,110 @@ impl Worker {
         let admission = self.route.admission.clone();
         let exclusion = async move {
             match &admission {
-                Some(admission) => admission.exclusion().await,
+                Some(admission) => admission.wait_until_excluded().await,
                 None => std::future::pending().await,
             }
         };
         tokio::select! {
             biased;
             () = Latch::new(exclusion) => {}
-            () = self.carry() => {}
+            () = self.connect_and_write() => {}
             () = Latch::new(deadline) => {}
         }
-        self.abandon();
+        self.close_and_report_unsent();
     }
 
     /// Closes the link, and reports its unsent messages as lost.
-    fn abandon(self) {
+    fn close_and_report_unsent(self) {
         self.queue.close();
         self.status.set(State::Failing);
-        let pending = frame::whole(self.pending.get(self.begin..).unwrap_or_default());
-        let left = pending.messages + self.queue.messages();
+        let pending =
+            frame::count_complete_frames(self.pending.get(self.begin..).unwrap_or_default());
+        let left = pending.messages + self.queue.message_count();
         let directory = self.route.link_context.versions.directory.as_ref();
-        if directory.is_some_and(|directory| directory.is_retired(self.to())) {
-            (0..left).for_each(|_| self.reporter.lost(self.to(), &Loss::NoPlace));
+        if directory.is_some_and(|directory| directory.is_retired(self.destination())) {
+            for _ in 0..left {
+                self.reporter.report_loss(self.destination(), &Loss::NoPlace);
+            }
         } else {
-            self.reporter.left(self.to(), left);
+            self.reporter.report_unsent_at_stop(self.destination(), left);
         }
     }
 
-    fn to(&self) -> Loc {
+    fn destination(&self) -> Loc {
         self.route.hello.to
     }
 
-    async fn carry(&mut self) {
+    /// Waits for the node's admission, and then connects and writes messages, reconnecting after
+    /// each cut, until the link ends.
+    async fn connect_and_write(&mut self) {
         if let Some(admission) = &self.route.admission
             && !admission.wait_until_admitted(&mut self.stopping).await
         {
             return;
         }
         loop {
-            if self.pending.is_empty() && !self.is_needed().await {
+            if self.pending.is_empty() && !self.wait_until_needed().await {
                 return;
             }
-            let Some((mut connection, negotiated)) = self.connect().await else { return };
+            let Some((mut connection, negotiated)) = self.connect_with_retry().await else {
+                return;
+            };
             self.status.set(State::Connected(Arc::clone(&negotiated.table)));
-            let end = self.serve(&mut connection, &negotiated).await;
+            let end = self.serve_connection(&mut connection, &negotiated).await;
             self.status.set(State::Idle);
             match end {
                 End::Done => return,
                 // When a run stops, nodes close each other's connections; this loses nothing.
                 End::Cut(_) if self.stopping.is_set() && self.pending.is_empty() => {}
-                End::Cut(error) => self.unreached(&DialError::Cut(error)),
+                End::Cut(error) => self.record_failure(&DialError::Cut(error)),
             }
         }
     }
 
-    /// Waits for a reason to connect; `false` if the link has ended.
-    async fn is_needed(&mut self) -> bool {
+    /// Waits until there is a reason to connect. Returns `false` if the link has ended.
+    async fn wait_until_needed(&mut self) -> bool {
         if std::mem::take(&mut self.route.at_once) {
             return true;
         }
         let was_cut = self.failing.is_some();
         tokio::select! {
             biased;
-            more = self.queue.wait() => more,
-            () = self.status.wanted() => true,
+            more = self.queue.wait_for_messages() => more,
+            () = self.status.wait_until_wanted() => true,
             () = sleep(BACK_OFF.1), if was_cut && self.route.stays_connected => true,
         }
     }
 
-    fn unreached(&mut self, error: &DialError) {
+    /// Records and reports a failed connection attempt or a cut connection.
+    fn record_failure(&mut self, error: &DialError) {
         let last = self.failing.replace(error.cause());
-        self.reporter.unreached(self.to(), &self.route.address.now(), error, last != self.failing);
+        self.reporter.report_unreachable(
+            self.destination(),
+            &self.route.address.current(),
+            error,
+            last != self.failing,
+        );
     }
 
-    /// Connects, with retries; gives up at the first failure after the node has stopped.
-    async fn connect(&mut self) -> Option<(Connection, Negotiated)> {
+    /// Connects to the peer, retrying with back-off. Gives up at the first failure after the node
+    /// has stopped.
+    async fn connect_with_retry(&mut self) -> Option<(Connection, Negotiated)> {
         let (mut pause, pause_max) = BACK_OFF;
         loop {
             let last = self.stopping.is_set();
             self.route.address.forget_changes();
             match dial(&self.route, Purpose::Messages).await {
                 Ok(connection) => {
-                    self.reporter.reached(
-                        self.to(),
-                        &self.route.address.now(),
+                    self.reporter.report_connected(
+                        self.destination(),
+                        &self.route.address.current(),
                         self.failing.is_some(),
                     );
                     self.failing = None;
                     return Some(connection);
                 }
-                Err(error) => self.unreached(&error),
+                Err(error) => self.record_failure(&error),
             }
             self.status.set(State::Failing);
             if last {
@@ -428,42 +454,50 @@ impl Worker {
         }
     }
 
-    async fn serve(&mut self, connection: &mut Connection, negotiated: &Negotiated) -> End {
+    /// Writes queued messages to `connection` until the link ends or the connection is cut.
+    async fn serve_connection(
+        &mut self,
+        connection: &mut Connection,
+        negotiated: &Negotiated,
+    ) -> End {
         loop {
             if self.pending.is_empty() {
                 tokio::select! {
                     biased;
-                    more = self.queue.wait() => if !more {
-                        return finish(connection).await;
+                    more = self.queue.wait_for_messages() => if !more {
+                        return close_and_await_ack(connection).await;
                     },
-                    end = next_byte(connection) => return End::Cut(unexpected(end)),
+                    end = next_byte(connection) => return End::Cut(unexpected_read_error(end)),
                 }
                 if self.route.local_dialer.is_none() {
                     // Writing to a socket takes longer than most events. So the node first handles
                     // what it can, and the resulting messages are written together.
                     yield_now().await;
                 }
-                self.gather();
+                self.take_queued_messages();
             }
-            if let Err(why) =
-                self.route.link_context.versions.admit(self.to(), negotiated.version_info)
+            if let Err(why) = self
+                .route
+                .link_context
+                .versions
+                .check_peer_version(self.destination(), negotiated.version_info)
             {
                 return End::Cut(io::Error::other(why));
             }
-            self.translate(&negotiated.table);
-            if self.route.starts().is_some() && !negotiated.is_challenged {
+            self.translate_pending(&negotiated.table);
+            if self.route.sender_starts().is_some() && !negotiated.is_challenged {
                 self.remove_gaps();
             }
-            if let Err(error) = self.write(connection).await {
+            if let Err(error) = self.write_pending(connection).await {
                 return End::Cut(error);
             }
         }
     }
 
-    /// Takes all waiting messages, to write them together.
-    fn gather(&mut self) {
-        frame::empty(&mut self.pending);
-        self.queue.take(&mut self.pending);
+    /// Moves all queued messages to `pending`, so that they are written together.
+    fn take_queued_messages(&mut self) {
+        frame::reset_buffer(&mut self.pending);
+        self.queue.take_all(&mut self.pending);
         if !Arc::ptr_eq(&self.table, &self.route.link_context.versions.table) {
             self.table = Arc::clone(&self.route.link_context.versions.table);
         }
@@ -472,67 +506,70 @@ impl Worker {
         }
     }
 
-    /// Encodes the pending messages by the table of a connection.
-    fn translate(&mut self, table: &Arc<Table>) {
-        let to = self.to();
+    /// Re-encodes the pending messages for the peer's message `table`, if it differs.
+    fn translate_pending(&mut self, table: &Arc<Table>) {
+        let to = self.destination();
         let signer = self.route.link_context.signer.as_deref();
         let codecs = &self.route.link_context.versions.table.codecs;
         let Some(translator) = Translator::new(&self.table, table, codecs, to, signer) else {
             return;
         };
         let frames = self.pending.get(self.begin..).unwrap_or_default();
-        let has_gaps = self.route.starts().is_some();
-        self.pending =
-            translator.translate(frames, has_gaps, &mut |loss| self.reporter.lost(to, &loss));
+        let has_gaps = self.route.sender_starts().is_some();
+        self.pending = translator
+            .translate(frames, has_gaps, &mut |loss| self.reporter.report_loss(to, &loss));
         self.begin = 0;
         self.table = Arc::clone(table);
-        self.queue.resized(self.pending.len());
+        self.queue.set_bytes_in_writing(self.pending.len());
     }
 
-    /// Removes the pending gaps for an older evc. The numbers of the next connection start after
-    /// them.
+    /// Removes the pending gap frames, which an older evc does not support. The sequence numbers of
+    /// the next connection start after the gaps.
     fn remove_gaps(&mut self) {
         let frames = self.pending.get(self.begin..).unwrap_or_default();
-        let lost = frame::whole(frames).lost;
+        let lost = frame::count_complete_frames(frames).lost;
         if lost > 0 {
             self.route.hello.first.number += lost;
             self.pending = frame::without_gaps(frames);
             self.begin = 0;
-            self.queue.resized(self.pending.len());
+            self.queue.set_bytes_in_writing(self.pending.len());
         }
     }
 
     /// Writes everything pending. After an error, messages that were not written completely remain
     /// pending.
-    async fn write(&mut self, connection: &mut Connection) -> io::Result<()> {
+    async fn write_pending(&mut self, connection: &mut Connection) -> io::Result<()> {
         // How many of the pending bytes the system has accepted.
         let mut taken = 0;
         while let Some(rest) =
             self.pending.get(self.begin + taken..).filter(|rest| !rest.is_empty())
         {
-            let count = self.in_time(connection.write(rest)).await?;
+            let count = self.with_write_timeout(connection.write(rest)).await?;
             if count == 0 {
                 return Err(io::ErrorKind::WriteZero.into());
             }
             taken += count;
             let written = self.pending.get(self.begin..self.begin + taken).unwrap_or_default();
-            let Whole { bytes, messages, lost } = frame::whole(written);
+            let Whole { bytes, messages, lost } = frame::count_complete_frames(written);
             taken -= bytes;
             self.begin += bytes;
-            self.queue.written(bytes);
-            // The next connection starts after them.
+            self.queue.record_written(bytes);
+            // The next connection starts after these messages.
             self.route.hello.first.number += messages as u64 + lost;
-            self.reporter.counters.sent(messages);
+            self.reporter.counters.count_sent(messages);
         }
         self.pending.clear();
         self.begin = 0;
         // With TLS, accepted bytes are not necessarily written yet.
-        self.in_time(connection.flush()).await
+        self.with_write_timeout(connection.flush()).await
     }
 
-    /// Waits for a write, unless the peer reads nothing for too long. There is no time limit for a
-    /// node of this program, because it cannot fail alone.
-    async fn in_time<T>(&self, written: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    /// Waits for the write `written`, and fails if the peer reads nothing for too long. There is no
+    /// time limit for a node of this program, because it cannot fail alone.
+    async fn with_write_timeout<T>(
+        &self,
+        written: impl Future<Output = io::Result<T>>,
+    ) -> io::Result<T> {
         if self.route.local_dialer.is_some() {
             return written.await;
         }
@@ -549,24 +586,26 @@ impl Worker {
 }
 
 /// Ends the connection and waits until the peer confirms that it has accepted everything.
-async fn finish(connection: &mut Connection) -> End {
+async fn close_and_await_ack(connection: &mut Connection) -> End {
     if let Err(error) = connection.shutdown().await {
         return End::Cut(error);
     }
     match next_byte(connection).await {
         Ok(Some(TAKEN)) => End::Done,
-        end => End::Cut(unexpected(end)),
+        end => End::Cut(unexpected_read_error(end)),
     }
 }
 
+/// Reads one byte from `connection`; returns `None` if the peer has closed it.
 async fn next_byte(connection: &mut Connection) -> io::Result<Option<u8>> {
     let mut byte = [0];
     let count = connection.read(&mut byte).await?;
     Ok(byte.into_iter().take(count).next())
 }
 
-/// The error for a peer that closes the connection or sends data. A link expects neither.
-fn unexpected(end: io::Result<Option<u8>>) -> io::Error {
+/// Returns the error for a read that completed on a link, which expects the peer neither to close
+/// the connection nor to send data.
+fn unexpected_read_error(end: io::Result<Option<u8>>) -> io::Error {
     use io::{Error, ErrorKind};
     match end {
         Ok(None) => Error::new(ErrorKind::UnexpectedEof, GONE),

@@ -28,32 +28,32 @@ use tracing::{error, info, warn};
 use self::guests::FirstAttempt;
 use self::order::ConnectionOrder;
 use self::reassembly::{Budget, Reassembly};
-use crate::clients::inputs::InputRule;
-use crate::cluster::stop::Stopping;
-use crate::directory::guest_links::GuestLinks;
+use crate::connection::{Connection, Stream};
 use crate::directory::{Address, Directory};
+use crate::frame::{self, FrameError};
+use crate::handshake::{
+    self, AcceptPolicy, HandshakeError, Hello, MessageId, Negotiated, Proof, TAKEN,
+};
 use crate::host::BoxFuture;
-use crate::journal::starts::StartId;
-use crate::node::inbox::{Delivery, InboxSender, SIZE_MAX};
+use crate::inbox::{Delivery, InboxSender, SIZE_MAX};
+use crate::inputs::InputRule;
 use crate::report::metrics::Gauge;
 use crate::report::observe::{Rejection, Reporter};
 use crate::signing::unverified::ConnectionState;
-use crate::signing::values::{ValueSignature, is_few};
+use crate::signing::values::{ValueSignature, is_small_batch};
 use crate::signing::{SignatureError, Verifier, split_signed};
-use crate::transport::connection::{Connection, Stream};
-use crate::transport::frame::{self, FrameError};
-use crate::transport::handshake::{
-    self, AcceptPolicy, HandshakeError, Hello, MessageId, Negotiated, Proof, TAKEN,
-};
+use crate::socket::{Acceptor, Peer};
+use crate::starts::StartId;
+use crate::stop::Stopping;
+use crate::transport::guest_links::GuestLinks;
 use crate::transport::link::BACK_OFF;
 use crate::transport::security::Security;
-use crate::transport::socket::{Acceptor, Peer};
 use crate::versions::renumbering::{Renumbered, Renumbering};
 use crate::versions::{Purpose, Versions};
 
 pub use self::guests::GUEST_CONNECTIONS_MAX;
 
-/// The greatest number of connections to one node, or two for each location of the configuration if
+/// The maximum number of connections to one node, or two for each location of the configuration if
 /// that is more. Each location has an equal share; if a location exceeds its share, its oldest
 /// connections are closed.
 pub const CONNECTIONS_MAX: usize = 256;
@@ -67,7 +67,7 @@ const BATCH_SIZE_MAX: usize = SIZE_MAX / 16;
 
 /// The source of the connections of a listener.
 pub(crate) enum ConnectionSource {
-    /// Peers connect to a socket, which follows an address.
+    /// Peers connect to a socket, which is rebound when the address changes.
     Socket(Acceptor, Address),
     /// The location is a guest, which connects to the nodes.
     Subscriptions(FirstAttempt),
@@ -97,9 +97,9 @@ pub(crate) struct Listener<S: Schema> {
 }
 
 impl<S: Schema> Listener<S> {
-    /// Reports how many messages wait for the node.
-    pub fn waiting(&self) -> Gauge {
-        self.inbox.waiting()
+    /// Returns a gauge that reports how many messages are waiting in the node's inbox.
+    pub fn inbox_gauge(&self) -> Gauge {
+        self.inbox.length_gauge()
     }
 
     /// Accepts connections until the run stops or the inbox is closed.
@@ -146,23 +146,23 @@ impl<S: Schema> Listener<S> {
             ConnectionSource::Subscriptions(first_attempt) => {
                 return tokio::select! {
                     () = stopping.wait() => {}
-                    () = shared.inbox.closed() => {}
+                    () = shared.inbox.wait_until_closed() => {}
                     () = shared.receive_all_outputs(first_attempt) => {}
                 };
             }
         };
         let mut connections = JoinSet::new();
         let mut handshakes = VecDeque::<Handshake>::new();
-        let here = socket.here();
+        let here = socket.local_address();
         let (sender, mut moves) = mpsc::channel(1);
-        // It ends with this function.
+        // Dropping this set cancels the task when the function returns.
         let mut moving = JoinSet::new();
-        moving.spawn(follow_address(shared.reporter.at, address, here.clone(), sender));
+        moving.spawn(rebind_on_address_change(shared.reporter.at, address, here.clone(), sender));
         loop {
-            shared.reporter.counters.connected(connections.len());
+            shared.reporter.counters.set_connection_count(connections.len());
             tokio::select! {
                 () = stopping.wait() => break,
-                () = shared.inbox.closed() => break,
+                () = shared.inbox.wait_until_closed() => break,
                 Some(ended) = connections.join_next() => report_panic(ended),
                 Some(connection) = local.recv() => {
                     connections.spawn(Arc::clone(&shared).serve_local(connection, here.clone()));
@@ -173,7 +173,7 @@ impl<S: Schema> Listener<S> {
                         handshakes.retain(|handshake| handshake.pending.strong_count() > 0);
                         let token = Arc::new(());
                         let pending = Arc::downgrade(&token);
-                        let serve = Arc::clone(&shared).serve(stream, peer.clone(), token);
+                        let serve = Arc::clone(&shared).serve_remote(stream, peer.clone(), token);
                         let task = connections.spawn(serve);
                         handshakes.push_back(Handshake { pending, peer, task });
                         let free = shared.guest_permits.available_permits();
@@ -181,17 +181,17 @@ impl<S: Schema> Listener<S> {
                             let oldest = handshakes.pop_front().expect("there is the new one");
                             oldest.task.abort();
                             let rejection = Rejection::TooManyConnections(connections_max);
-                            shared.reporter.rejected(&oldest.peer, None, &rejection);
+                            shared.reporter.report_rejection(&oldest.peer, None, &rejection);
                         }
                     }
                     Err(error) => {
-                        shared.reporter.accept_failed(&error);
+                        shared.reporter.report_accept_failure(&error);
                         sleep(ACCEPT_PAUSE).await;
                     }
                 },
             }
         }
-        // The tasks keep the data folder locked.
+        // Wait for the tasks to end, because they keep the data folder locked.
         connections.shutdown().await;
     }
 }
@@ -204,9 +204,9 @@ struct Handshake {
     task: AbortHandle,
 }
 
-/// Listens at each new address of a location, and sends the sockets. Retries if the new address is
-/// not assigned to the machine yet.
-async fn follow_address(
+/// Binds a new socket whenever the `address` of the location `at` changes, and sends it to `moves`.
+/// Retries if the new address is not assigned to the machine yet.
+async fn rebind_on_address_change(
     at: Loc,
     mut address: Address,
     mut here: Peer,
@@ -219,12 +219,12 @@ async fn follow_address(
             () = sleep(BACK_OFF.1), if failing.is_some() => {}
         }
         address.forget_changes();
-        let now = address.now();
-        match bind_elsewhere(&now, &here).await {
+        let now = address.current();
+        match bind_if_different(&now, &here).await {
             Ok(None) => failing = None,
             Ok(Some(socket)) => {
                 info!("{at}: listening at {now}");
-                here = socket.here();
+                here = socket.local_address();
                 if moves.send(socket).await.is_err() {
                     return;
                 }
@@ -240,14 +240,15 @@ async fn follow_address(
     }
 }
 
-/// Binds an address, unless the socket at `here` already listens there.
-async fn bind_elsewhere(address: &str, here: &Peer) -> io::Result<Option<Acceptor>> {
-    if here.is_at(address).await? {
+/// Binds `address`, unless the socket at `here` already listens there.
+async fn bind_if_different(address: &str, here: &Peer) -> io::Result<Option<Acceptor>> {
+    if here.matches_address(address).await? {
         return Ok(None);
     }
     Acceptor::bind(address).await.map(Some)
 }
 
+/// Logs an error if a connection's task has `ended` with a panic.
 pub(crate) fn report_panic(ended: Result<(), JoinError>) {
     if let Err(error) = ended
         && error.is_panic()
@@ -276,11 +277,11 @@ struct Shared<S: Schema> {
     defers_verification: bool,
 }
 
-/// Waits until the node has refused a message. Never completes if the node does not verify
-/// messages.
-async fn refusal(origin: Option<&ConnectionState>) -> SignatureError {
+/// Waits until the node has rejected a message of the connection. Never completes if `origin` is
+/// `None`, which means that the node does not verify messages itself.
+async fn wait_for_rejection(origin: Option<&ConnectionState>) -> SignatureError {
     match origin {
-        Some(origin) => origin.refusal().await,
+        Some(origin) => origin.wait_for_rejection().await,
         None => std::future::pending().await,
     }
 }
@@ -296,15 +297,15 @@ enum Role {
     Guest,
 }
 
-/// The sender of frames.
+/// The peer that sends the frames of a connection.
 #[derive(Clone, Copy)]
 struct Source<'s> {
     from: Loc,
     role: Role,
     negotiated: &'s Negotiated,
-    /// The translation of its messages, unless they are those of this version.
+    /// The translation of the peer's messages, unless they are those of this version.
     numbers: Option<&'s Renumbering>,
-    /// Whether its messages may mention locations that the directory does not have.
+    /// Whether the peer's messages may mention locations that are not in the directory.
     admits_names: bool,
 }
 
@@ -315,7 +316,7 @@ impl Source<'_> {
     }
 }
 
-/// The position of a connection in the messages of its sender.
+/// The position of a connection in its sender's sequence of messages.
 struct Position {
     next: MessageId,
     /// How many of the next messages the node has received before.
@@ -331,8 +332,9 @@ struct Batch<M> {
     size: usize,
 }
 
-/// Does the handshake of the accepting side, which is the same for all schemas.
-fn respond<'a>(
+/// Performs the accepting side of the handshake. It is not generic, so it is the same code for all
+/// schemas.
+fn respond_to_hello<'a>(
     connection: Connection,
     policy: &'a AcceptPolicy,
     directory: &'a Directory,
@@ -349,36 +351,39 @@ fn respond<'a>(
 
 impl<S: Schema> Shared<S> {
     /// Serves a connection from another program.
-    async fn serve(self: Arc<Self>, stream: Connection, peer: Peer, pending: Arc<()>) {
-        let accepted = match self.security.accept(stream).await {
-            Ok((connection, proof)) => self.accept(connection, &proof).await,
+    async fn serve_remote(self: Arc<Self>, stream: Connection, peer: Peer, pending: Arc<()>) {
+        let accepted = match self.security.secure_incoming(stream).await {
+            Ok((connection, proof)) => self.accept_handshake(connection, &proof).await,
             Err(error) => Err(error),
         };
         drop(pending);
-        self.receive(accepted, &peer, false).await;
+        self.serve_after_handshake(accepted, &peer, false).await;
     }
 
     /// Serves a connection from a node of this program.
     async fn serve_local(self: Arc<Self>, connection: Connection, here: Peer) {
-        let accepted = self.accept(connection, &Proof::NotAsked).await;
-        self.receive(accepted, &here, true).await;
+        let accepted = self.accept_handshake(connection, &Proof::NotAsked).await;
+        self.serve_after_handshake(accepted, &here, true).await;
     }
 
-    async fn accept(&self, connection: Connection, proof: &Proof) -> Accepted {
+    /// Performs the accepting side of the handshake, and records whether the peer runs an older
+    /// evc.
+    async fn accept_handshake(&self, connection: Connection, proof: &Proof) -> Accepted {
         let Self { policy, directory, versions, .. } = self;
         let (stream, hello, negotiated) =
-            respond(connection, policy, directory, versions, proof).await?;
-        self.verifier
-            .keys
-            .scopes
-            .set_peer(hello.from, negotiated.is_legacy.then_some(negotiated.table.fingerprint));
+            respond_to_hello(connection, policy, directory, versions, proof).await?;
+        self.verifier.keys.scopes.set_older_peer(
+            hello.from,
+            negotiated.is_legacy.then_some(negotiated.table.fingerprint),
+        );
         Ok((stream, hello, negotiated))
     }
 
-    /// Receives the messages of a connection, and reports why it is closed.
-    async fn receive(&self, accepted: Accepted, peer: &Peer, is_local: bool) {
+    /// Serves a connection after its handshake according to its purpose, and reports why it was
+    /// rejected, if it was.
+    async fn serve_after_handshake(&self, accepted: Accepted, peer: &Peer, is_local: bool) {
         match accepted {
-            Err(error) => self.reporter.rejected(peer, None, &Rejection::Handshake(error)),
+            Err(error) => self.reporter.report_rejection(peer, None, &Rejection::Handshake(error)),
             Ok((stream, hello, negotiated)) if negotiated.purpose == Purpose::Bulk => {
                 if let Some(bulk) = &self.bulk {
                     // If the application has ended, closing the connection tells the peer.
@@ -389,19 +394,19 @@ impl<S: Schema> Shared<S> {
                 let served = if self.directory.is_guest(hello.from) {
                     self.serve_guest(stream, hello, &negotiated, is_local).await
                 } else {
-                    self.take_frames(stream, hello, &negotiated, is_local).await
+                    self.receive_frames(stream, hello, &negotiated, is_local).await
                 };
                 if let Err(rejection) = served {
-                    self.reporter.rejected(peer, Some(hello.from), &rejection);
+                    self.reporter.report_rejection(peer, Some(hello.from), &rejection);
                 }
             }
         }
     }
 
-    /// Challenges a node with a data folder, and returns its start. Records the start, unless the
-    /// connection is an inquiry. With an open directory, an inquiry records a new peer, and then
-    /// confirms that: founders rely on it.
-    async fn challenge(
+    /// Tests whether the data folder of the peer `from` is stale, and returns the peer's start.
+    /// Records the start, unless the connection is an inquiry. With an open directory, an inquiry
+    /// also records a new peer and confirms that to it, because founders rely on this.
+    async fn challenge_and_record_start(
         &self,
         stream: &mut BufReader<Connection>,
         from: Loc,
@@ -410,36 +415,39 @@ impl<S: Schema> Shared<S> {
     ) -> Result<StartId, HandshakeError> {
         let guard = &self.policy.restart_guard;
         let witnessed = guard.witnessed(from, run);
-        let start = handshake::challenge(stream, witnessed).await?;
+        let start = handshake::challenge_peer(stream, witnessed).await?;
         let start = start.ok_or(HandshakeError::StaleFolder(from))?;
         let is_open_inquiry = purpose == Purpose::Inquiry && self.directory.is_open();
         if purpose != Purpose::Inquiry || is_open_inquiry && !guard.has_recorded(from).await {
-            guard.adopt(from, run, start, witnessed).await?;
+            guard.record_peer_start(from, run, start, witnessed).await?;
         }
         if is_open_inquiry {
-            handshake::confirm(stream).await;
+            handshake::confirm_run_recorded(stream).await;
         }
         Ok(start)
     }
 
-    /// Receives the frames after a hello, until the peer ends the connection or opens a newer one.
-    async fn take_frames(
+    /// Receives the frames after a hello and delivers their messages to the inbox, until the peer
+    /// ends the connection or opens a newer one.
+    async fn receive_frames(
         &self,
         mut stream: BufReader<Connection>,
         Hello { from, first, .. }: Hello,
         negotiated: &Negotiated,
         is_local: bool,
     ) -> Result<(), Rejection> {
-        let mut connection_guard = self.connection_order.wait(from, first.run).await;
+        let mut connection_guard = self.connection_order.wait_for_turn(from, first.run).await;
         let mut start = None;
         if negotiated.is_challenged {
-            let challenged = self.challenge(&mut stream, from, first.run, negotiated.purpose).await;
+            let challenged = self
+                .challenge_and_record_start(&mut stream, from, first.run, negotiated.purpose)
+                .await;
             start = Some(challenged.map_err(Rejection::Handshake)?);
         }
         if negotiated.purpose == Purpose::Inquiry {
             return Ok(());
         }
-        let duplicates = self.policy.restart_guard.duplicates(from, first);
+        let duplicates = self.policy.restart_guard.count_duplicates(from, first);
         let mut position = Position { next: first, duplicates };
         let reassembly = Reassembly { budget: &self.budget, from, is_local };
         let role = match () {
@@ -455,30 +463,32 @@ impl<S: Schema> Shared<S> {
         loop {
             let read = tokio::select! {
                 biased;
-                read = reassembly.read(&mut stream, &mut payload) => read,
-                () = connection_guard.expired() => return Ok(()),
-                error = refusal(origin.as_deref()) => return Err(Rejection::Signature(error)),
+                read = reassembly.read_frame(&mut stream, &mut payload) => read,
+                () = connection_guard.wait_until_expired() => return Ok(()),
+                error = wait_for_rejection(origin.as_deref()) => {
+                    return Err(Rejection::Signature(error))
+                }
             };
             let Some(share) = read.map_err(Rejection::Frame)? else { break };
             connection_guard.mark_used();
-            self.reporter.counters.heard(from);
-            self.inbox.room().await;
+            self.reporter.counters.record_contact(from);
+            self.inbox.wait_for_room().await;
             let admits_names = self.directory.is_open() || self.directory.has_guests();
             let source = Source { from, role, negotiated, numbers: numbers.as_ref(), admits_names };
             let decoded =
                 self.decode_batch(&source, &payload, stream.buffer(), &mut position, &mut batch);
             let reservation = self.inbox.reserve(std::mem::take(&mut batch.size));
-            frame::empty(&mut payload);
+            frame::reset_buffer(&mut payload);
             drop(share);
-            let verified = self.verify(&mut batch, origin.as_ref()).await;
+            let verified = self.verify_or_defer(&mut batch, origin.as_ref()).await;
             let refused = |why| Rejection::Handshake(HandshakeError::Incompatible(why));
-            self.versions.admit(from, negotiated.version_info).map_err(refused)?;
+            self.versions.check_peer_version(from, negotiated.version_info).map_err(refused)?;
             if self.directory.is_retired(from) {
                 batch.deliveries.clear();
                 self.inbox.deliver(&mut batch.deliveries, reservation);
                 return Err(Rejection::Handshake(HandshakeError::Retired(from)));
             }
-            if !self.policy.restart_guard.advance(from, start, position.next)
+            if !self.policy.restart_guard.record_next_message(from, start, position.next)
                 || !self.inbox.deliver(&mut batch.deliveries, reservation)
             {
                 // The peer has started again, or the node has stopped. Closing without the last
@@ -488,7 +498,7 @@ impl<S: Schema> Shared<S> {
             stream.consume(verified.and(decoded)?);
         }
         if let Some(origin) = origin {
-            origin.handled().await.map_err(Rejection::Signature)?;
+            origin.wait_until_handled().await.map_err(Rejection::Signature)?;
         }
         let ended = async {
             stream.write_u8(TAKEN).await?;
@@ -497,16 +507,16 @@ impl<S: Schema> Shared<S> {
         ended.await.map_err(|error| Rejection::Frame(FrameError::Cut(error)))
     }
 
-    /// Verifies the signed values of a batch, or leaves that to the node. The messages before the
-    /// first invalid one remain in the batch.
-    async fn verify(
+    /// Verifies the signed values of a batch, or defers that to the node. If a signature is
+    /// invalid, only the messages before it remain in the batch.
+    async fn verify_or_defer(
         &self,
         Batch { deliveries, signatures, .. }: &mut Batch<S::Msg>,
         origin: Option<&Arc<ConnectionState>>,
     ) -> Result<(), Rejection> {
         let mut verified = Ok(());
-        if !signatures.is_empty() && (origin.is_none() || !is_few(signatures.len())) {
-            verified = self.verifier.verify(std::mem::take(signatures)).await;
+        if !signatures.is_empty() && (origin.is_none() || !is_small_batch(signatures.len())) {
+            verified = self.verifier.verify_in_parallel(std::mem::take(signatures)).await;
         }
         if let Err((index, _)) = verified {
             deliveries.truncate(index);
@@ -516,7 +526,7 @@ impl<S: Schema> Shared<S> {
             for (index, delivery) in deliveries.iter_mut().enumerate() {
                 let taken = std::iter::from_fn(|| signatures.next_if(|(of, _)| *of == index));
                 let taken = taken.map(|(_, value_signature)| value_signature).collect();
-                delivery.unverified = Some(Box::new(origin.unverified(taken)));
+                delivery.unverified = Some(Box::new(origin.defer_verification(taken)));
             }
         }
         verified.map_err(|(_, error)| Rejection::Signature(error))
@@ -537,23 +547,25 @@ impl<S: Schema> Shared<S> {
         let mut rest = buffered;
         loop {
             let message_id = position.next;
-            let gap = if source.negotiated.is_challenged { frame::gap(payload) } else { None };
-            // The first number can be arbitrary.
+            let gap =
+                if source.negotiated.is_challenged { frame::parse_gap(payload) } else { None };
+            // The peer chooses the first number, so the addition may overflow.
             position.next.number = message_id.number.wrapping_add(gap.unwrap_or(1));
             if position.duplicates > 0 || gap.is_some() {
                 position.duplicates = position.duplicates.saturating_sub(gap.unwrap_or(1));
             } else {
-                self.decode(source, message_id, payload, batch)?;
+                self.decode_message(source, message_id, payload, batch)?;
             }
-            match frame::split(rest) {
+            match frame::split_first_frame(rest) {
                 Some(next) if batch.size < BATCH_SIZE_MAX => (payload, rest) = next,
                 _ => return Ok(buffered.len() - rest.len()),
             }
         }
     }
 
-    /// Adds the message in a frame to a batch, unless only the peer's version has that message.
-    fn decode(
+    /// Decodes and checks the message in `payload`, and adds it to `batch`. Skips a message that
+    /// only the peer's version has.
+    fn decode_message(
         &self,
         source: &Source<'_>,
         message_id: MessageId,
@@ -571,11 +583,11 @@ impl<S: Schema> Shared<S> {
         }
         let mut renumbered = Vec::new();
         if let Some(numbers) = numbers {
-            let written = numbers.write(source.reader(message), &mut renumbered);
+            let written = numbers.translate_into(source.reader(message), &mut renumbered);
             if let Renumbered::Unknown(header) | Renumbered::Inexpressible(header) =
                 written.map_err(Rejection::Message)?
             {
-                self.reporter.skipped(from, header);
+                self.reporter.report_skipped_message(from, header);
                 return Ok(());
             }
             message = &renumbered;
@@ -592,14 +604,17 @@ impl<S: Schema> Shared<S> {
         match role {
             Role::Node => {}
             Role::Client => {
-                let admitted = self.input_rule.admit(self.reporter.at, from, &*self.schema, &msg);
+                let admitted =
+                    self.input_rule.check_received(self.reporter.at, from, &*self.schema, &msg);
                 admitted.map_err(Rejection::Input)?;
             }
             Role::Guest => self.input_rule.check(&*self.schema, &msg).map_err(Rejection::Guest)?,
         }
         if has_signed {
-            let signatures =
-                self.verifier.signatures(&*self.schema, &msg).map_err(Rejection::Signature)?;
+            let signatures = self
+                .verifier
+                .signatures_to_verify(&*self.schema, &msg)
+                .map_err(Rejection::Signature)?;
             batch.signatures.extend(std::iter::repeat(batch.deliveries.len()).zip(signatures));
         }
         let msg = if signed.is_some() { self.schema.mark(msg, true) } else { msg };

@@ -2,35 +2,35 @@
 //!
 //! With a table `[tls]` in the configuration, both ends show a certificate of the cluster's
 //! authority, and each end may act only as the location that its certificate names. A program
-//! without the cargo feature `tls` refuses such a configuration.
+//! without the cargo feature `tls` rejects such a configuration.
 
 use evc_runtime::Loc;
 
 use crate::config::{Config, ConfigError};
+use crate::connection::Connection;
+use crate::handshake::{HandshakeError, Proof};
 use crate::host::BoxFuture;
 use crate::report::metrics::Expiries;
 use crate::report::readiness::Readiness;
-use crate::transport::connection::Connection;
-use crate::transport::handshake::{HandshakeError, Proof};
 #[cfg(feature = "tls")]
 use crate::transport::tls::{Identity, Time};
 
 /// How one location's connections are secured.
 #[derive(Clone)]
 pub(crate) enum Security {
-    /// Not at all.
+    /// Connections are neither encrypted nor authenticated.
     Open,
-    /// With the certificate of the location.
+    /// Connections use mutual TLS with the location's certificate.
     #[cfg(feature = "tls")]
     Tls(std::sync::Arc<Identity>),
 }
 
 impl Security {
-    /// The security that the configuration requires for the location `at`.
+    /// Loads the security settings that `config` requires for the location `at`.
     ///
     /// # Errors
     /// If a certificate or key cannot be used, or this program has no TLS.
-    pub fn of(config: &Config, at: Loc) -> Result<Self, ConfigError> {
+    pub fn from_config(config: &Config, at: Loc) -> Result<Self, ConfigError> {
         let Some(files) = &config.tls else { return Ok(Self::Open) };
         let at = config.guest_pattern(at).map_or(at, Loc::new);
         #[cfg(feature = "tls")]
@@ -55,18 +55,18 @@ impl Security {
     }
 
     /// Reports certificates that expire soon or have expired.
-    pub fn report(&self, readiness: &Readiness) {
+    pub fn report_expiry(&self, readiness: &Readiness) {
         match self {
             Self::Open => {
                 let _ = readiness;
             }
             #[cfg(feature = "tls")]
-            Self::Tls(identity) => identity.report(readiness, Time::now()),
+            Self::Tls(identity) => identity.report_expiry(readiness, Time::now()),
         }
     }
 
-    /// The source of the metric of its certificates.
-    pub fn expiries(&self) -> Expiries {
+    /// Returns a function that lists when the location's certificates expire, for metrics.
+    pub fn expiry_source(&self) -> Expiries {
         match self.clone() {
             Self::Open => Box::new(Vec::new),
             #[cfg(feature = "tls")]
@@ -78,14 +78,18 @@ impl Security {
     ///
     /// # Errors
     /// If the two ends do not agree on TLS, or the peer cannot prove that it is `to`.
-    pub async fn dial(&self, stream: Connection, to: Loc) -> Result<Connection, HandshakeError> {
+    pub async fn secure_outgoing(
+        &self,
+        stream: Connection,
+        to: Loc,
+    ) -> Result<Connection, HandshakeError> {
         match self {
             Self::Open => {
                 let _ = to;
                 Ok(stream)
             }
             #[cfg(feature = "tls")]
-            Self::Tls(identity) => identity.dial(stream, to).await,
+            Self::Tls(identity) => identity.secure_outgoing(stream, to).await,
         }
     }
 
@@ -93,7 +97,7 @@ impl Security {
     ///
     /// # Errors
     /// If the two ends do not agree on TLS.
-    pub fn accept(
+    pub fn secure_incoming(
         &self,
         stream: Connection,
     ) -> BoxFuture<'_, Result<(Connection, Proof), HandshakeError>> {
@@ -101,7 +105,7 @@ impl Security {
             match self {
                 Self::Open => Ok((stream, Proof::NotAsked)),
                 #[cfg(feature = "tls")]
-                Self::Tls(identity) => identity.accept(stream).await,
+                Self::Tls(identity) => identity.secure_incoming(stream).await,
             }
         })
     }

@@ -1,19 +1,19 @@
-//! The versions that a node has run, and those that it refuses.
+//! The versions that a node has run, and the versions that it rejects.
 
 use std::collections::BTreeSet;
 
 use evc_runtime::Storage;
 use evc_runtime::wire::{self, Reader, WireError};
 
-/// The version of a peer or a module that does not state its version, because an older evc has made
-/// it.
+/// The version of a peer or a module that does not state its version, because it was built by an
+/// older evc.
 pub(crate) const UNKNOWN: u128 = 0;
 
-/// The version of a node without a process, which fits every other one.
+/// The version of a node without a process, which is compatible with every other version.
 pub(crate) const ANY: u128 = u128::MAX;
 
-/// The digest of the version of a process.
-pub(crate) fn version(storage: &Storage) -> u128 {
+/// Returns the version digest in a process's `storage` description, or `UNKNOWN`.
+pub(crate) fn version_digest(storage: &Storage) -> u128 {
     storage.description.as_ref().and_then(|described| described.version().ok()).unwrap_or(UNKNOWN)
 }
 
@@ -31,61 +31,64 @@ pub(crate) struct Lineage {
     pub older_evc: Option<u128>,
 }
 
-/// The stage of a node in a switch, after which it refuses older versions.
+/// The stage of a node in a version switch, after which it rejects older versions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Stage {
-    /// It works with its predecessor.
+    /// The node still works with its predecessor.
     #[default]
     Open,
-    /// It refuses older versions, unless a client withdraws this.
+    /// The node rejects older versions, unless a client withdraws the request.
     Agreed,
-    /// It refuses older versions permanently, and may have received the message of the switch.
+    /// The node rejects older versions permanently, and may have received the message of the
+    /// switch.
     Switched,
 }
 
 impl Stage {
-    /// The stage with this number.
-    pub fn numbered(number: u8) -> Option<Self> {
+    /// Returns the stage that `number` encodes.
+    pub fn from_number(number: u8) -> Option<Self> {
         [Self::Open, Self::Agreed, Self::Switched].get(usize::from(number)).copied()
     }
 }
 
-/// The agreement of a node to a switch. Its data folder keeps it in a note.
+/// A node's agreement to a version switch, which is stored in its data folder.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Agreement {
-    /// The version that has agreed, and the one before it.
+    /// The version that has agreed. `predecessor` is the version before it.
     pub version: u128,
     pub predecessor: u128,
     /// The other versions that the node had run by then.
     pub former: Vec<u128>,
     pub stage: Stage,
-    /// The versions that the node refuses because of earlier agreements.
+    /// The versions that the node rejects because of earlier agreements.
     pub retired: Vec<u128>,
 }
 
 impl Agreement {
-    /// The versions that the node refuses.
-    pub fn refused(&self) -> Vec<u128> {
-        let now = [self.predecessor, UNKNOWN].into_iter().chain(self.former.iter().copied());
-        let now = now.filter(|_| self.stage > Stage::Open);
-        let mut refused: Vec<u128> = self.retired.iter().copied().chain(now).collect();
+    /// Returns the versions that the node rejects, sorted.
+    pub fn rejected_versions(&self) -> Vec<u128> {
+        let mut refused = self.retired.clone();
+        if self.stage > Stage::Open {
+            refused.extend([self.predecessor, UNKNOWN]);
+            refused.extend(self.former.iter().copied());
+        }
         refused.sort_unstable();
         refused.dedup();
         refused
     }
 
-    /// The agreement of a node that starts with a version, after it has run `earlier` ones. The
-    /// agreement of an earlier version can no longer be withdrawn.
-    pub fn inherited(self, version: u128, predecessor: u128, earlier: &[u128]) -> Self {
+    /// Returns the agreement of a node that now starts with `version`, after it has run the
+    /// `earlier` versions. What an earlier version agreed to can no longer be withdrawn.
+    pub fn carry_over_to(self, version: u128, predecessor: u128, earlier: &[u128]) -> Self {
         if self.version == version && self.stage > Stage::Open {
             return self;
         }
-        let former = others(earlier.iter().copied(), [version, predecessor]);
-        Self { version, predecessor, former, stage: Stage::Open, retired: self.refused() }
+        let former = known_versions_except(earlier.iter().copied(), [version, predecessor]);
+        Self { version, predecessor, former, stage: Stage::Open, retired: self.rejected_versions() }
     }
 
-    /// Its bytes.
-    pub fn bytes(&self) -> Vec<u8> {
+    /// Encodes the agreement for the data folder.
+    pub fn to_bytes(&self) -> Vec<u8> {
         let mut out = vec![self.stage as u8];
         out.extend(self.version.to_be_bytes());
         out.extend(self.predecessor.to_be_bytes());
@@ -94,12 +97,12 @@ impl Agreement {
         out
     }
 
-    /// Reads it.
-    pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
+    /// Decodes an agreement from `bytes`.
+    pub fn from_bytes(bytes: &[u8]) -> Result<Self, WireError> {
         let mut input = Reader::trusting(bytes);
         let number = input.take_byte()?;
         let agreement = Self {
-            stage: Stage::numbered(number).ok_or(WireError::UnknownVariant(number.into()))?,
+            stage: Stage::from_number(number).ok_or(WireError::UnknownVariant(number.into()))?,
             version: take_digest(&mut input)?,
             predecessor: take_digest(&mut input)?,
             retired: take_digests(&mut input)?,
@@ -109,8 +112,11 @@ impl Agreement {
     }
 }
 
-/// The known versions among some, in order, without the two `except`.
-pub(crate) fn others(versions: impl Iterator<Item = u128>, except: [u128; 2]) -> Vec<u128> {
+/// Returns `versions` sorted and deduplicated, without `UNKNOWN`, `ANY` and the two in `except`.
+pub(crate) fn known_versions_except(
+    versions: impl Iterator<Item = u128>,
+    except: [u128; 2],
+) -> Vec<u128> {
     let is_other = |version: &u128| !except.contains(version) && ![UNKNOWN, ANY].contains(version);
     versions.filter(is_other).collect::<BTreeSet<_>>().into_iter().collect()
 }
@@ -127,13 +133,13 @@ pub(crate) fn take_last_digests(input: &mut Reader<'_>) -> Result<Vec<u128>, Wir
     if input.remaining() == 0 { Ok(Vec::new()) } else { take_digests(input) }
 }
 
-/// Appends some digests.
+/// Appends `digests` to `out`, preceded by their count.
 pub(crate) fn put_digests(digests: &[u128], out: &mut Vec<u8>) {
     wire::put_len(digests.len(), out);
     out.extend(digests.iter().flat_map(|digest| digest.to_be_bytes()));
 }
 
-/// Reads some digests.
+/// Reads a list of digests that is preceded by its count.
 pub(crate) fn take_digests(input: &mut Reader<'_>) -> Result<Vec<u128>, WireError> {
     (0..input.take_len()?).map(|_| take_digest(input)).collect()
 }

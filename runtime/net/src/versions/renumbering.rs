@@ -1,5 +1,5 @@
-//! The translation of encoded messages for another version, which may declare them in another
-//! order, and with more or fewer constructors and fields.
+//! Translates encoded messages for another version, which may declare them in another order, and
+//! with more or fewer constructors and fields.
 
 use std::sync::Arc;
 
@@ -18,15 +18,15 @@ pub(crate) struct Renumbering {
 /// The result of renumbering a message.
 pub(crate) enum Renumbered<'r> {
     Written,
-    /// The other table lacks the message with this header.
+    /// The target table has no message with this header.
     Unknown(&'r Header),
-    /// It lacks a constructor or a field that the message with this header uses.
+    /// The target table lacks a constructor or a field that the message with this header uses.
     Inexpressible(&'r Header),
 }
 
 impl Renumbering {
-    /// The translation between two tables; `None` if they are the same. `codecs` are those of this
-    /// program.
+    /// Returns the translation from the table `from` to the table `to`, or `None` if they are the
+    /// same. `codecs` are those of this program.
     pub fn between(from: &Arc<Table>, to: &Table, codecs: &[Codec]) -> Option<Self> {
         if from.fingerprint == to.fingerprint {
             return None;
@@ -42,8 +42,8 @@ impl Renumbering {
         Some(Self { from: Arc::clone(from), translations })
     }
 
-    /// Appends the whole input, which is one message, as the other table has it.
-    pub fn write(
+    /// Translates the single message in `input` for the target table, and appends it to `out`.
+    pub fn translate_into(
         &self,
         mut input: Reader<'_>,
         out: &mut Vec<u8>,
@@ -63,9 +63,10 @@ impl Renumbering {
         Ok(Renumbered::Written)
     }
 
-    /// Reads a message of a log, for the schema of the other table. The end of the message is not
-    /// known in advance, so this tries longer and longer prefixes of the input.
-    pub fn decode<S: Schema>(
+    /// Decodes a logged message from `input` with `schema`, which belongs to the target table. The
+    /// end of the message is not known in advance, so this tries longer and longer prefixes of the
+    /// input.
+    pub fn decode_logged_message<S: Schema>(
         &self,
         schema: &S,
         input: &mut Reader<'_>,

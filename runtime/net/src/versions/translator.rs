@@ -7,9 +7,9 @@ use evc_runtime::Loc;
 use evc_runtime::upgrade::{Codec, Table};
 use evc_runtime::wire::Reader;
 
+use crate::frame::{self, FrameError, PAYLOAD_BYTES_MAX};
+use crate::queue::Loss;
 use crate::signing::{self, Signer};
-use crate::transport::frame::{self, FrameError, PAYLOAD_BYTES_MAX};
-use crate::transport::queue::Loss;
 use crate::versions::renumbering::{Renumbered, Renumbering};
 
 /// A translation of the frames of one link.
@@ -22,8 +22,8 @@ pub(crate) struct Translator<'d> {
 }
 
 impl<'d> Translator<'d> {
-    /// The translation of the frames for `to` from one table to another; `None` if the tables are
-    /// the same. `codecs` are those of this program.
+    /// Creates a translator of frames for `to`, from the table `from` to `table`. Returns `None` if
+    /// the tables are the same. `codecs` are those of this program.
     pub fn new(
         from: &Arc<Table>,
         table: &Table,
@@ -35,8 +35,8 @@ impl<'d> Translator<'d> {
         Some(Self { numbers, fingerprint: table.fingerprint, to, signer })
     }
 
-    /// Translates whole frames. `lost` is called for each message that the peer cannot get; with
-    /// `has_gaps`, a gap takes its place.
+    /// Translates the complete `frames`, and returns the result. Calls `lost` for each message that
+    /// the peer cannot receive; if `has_gaps` is set, a gap frame takes its place.
     pub fn translate(
         &self,
         mut frames: &[u8],
@@ -51,9 +51,9 @@ impl<'d> Translator<'d> {
         };
         let mut out = Vec::with_capacity(frames.len());
         let mut message = Vec::new();
-        while let Some((payload, rest)) = frame::split(frames) {
+        while let Some((payload, rest)) = frame::split_first_frame(frames) {
             frames = rest;
-            if let Some(count) = frame::gap(payload) {
+            if let Some(count) = frame::parse_gap(payload) {
                 frame::append_gap(&mut out, count);
                 continue;
             }
@@ -61,14 +61,14 @@ impl<'d> Translator<'d> {
             message.clear();
             let original = signed.map_or(payload, |(message, _)| message);
             let length = |message: &[u8]| payload.len() - original.len() + message.len();
-            let written = self.numbers.write(Reader::trusting(original), &mut message);
+            let written = self.numbers.translate_into(Reader::trusting(original), &mut message);
             match written.expect("this side has encoded it") {
                 Renumbered::Inexpressible(header) => lose(Loss::Value(header.clone()), &mut out),
                 Renumbered::Unknown(header) => lose(Loss::Version(header.clone()), &mut out),
                 Renumbered::Written if length(&message) > PAYLOAD_BYTES_MAX => {
                     lose(Loss::TooLong(FrameError::TooLong(length(&message))), &mut out);
                 }
-                Renumbered::Written => frame::append(&mut out, |out| match self.signer {
+                Renumbered::Written => frame::append_frame(&mut out, |out| match self.signer {
                     Some(signer) if signed.is_some() => {
                         signer.sign_message_for(self.fingerprint, self.to, out, |out| {
                             out.extend(&message)

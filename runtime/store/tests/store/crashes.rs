@@ -51,7 +51,7 @@ fn write(
         path: String::new(),
         source,
     })??;
-    some.iter().try_for_each(|placed| store.written(placed))
+    some.iter().try_for_each(|placed| store.mark_written(placed))
 }
 
 /// Appends some batches, to a new log now and then. Returns the last one that has begun, with what
@@ -69,11 +69,11 @@ fn go_on(
     let mut left = 1 + machine.below(6);
     while left > 0 || !placed.is_empty() {
         if store.is_idle() && machine.below(4) == 0 {
-            begun = Some((store.begin(b"head")?, expected.kept));
+            begun = Some((store.begin_log(b"head")?, expected.kept));
         }
         let next = match left {
             0 => None,
-            _ => store.place(&batch(expected.given))?,
+            _ => store.place_batch(&batch(expected.given))?,
         };
         let must_write = next.is_none();
         if let Some(next) = next {
@@ -85,7 +85,7 @@ fn go_on(
         if must_write || machine.below(3) == 0 {
             write(machine, store, &mut batch_writer, &mut placed)?;
         }
-        numbers.retain(|number| *number >= store.synced());
+        numbers.retain(|number| *number >= store.synced_up_to());
         expected.kept = expected.given - numbers.len() as u64;
     }
     Ok(begun)
@@ -99,8 +99,8 @@ fn live(machine: &Machine, expected: &mut Expected) -> Result<(), StoreError> {
     assert!(kept.run.is_none_or(|run| run == 7));
     // What has come back must not get lost later.
     *expected = Expected { kept: found, given: found };
-    let mut begun = Some((store.begin(b"head")?, found));
-    let mut states = store.states();
+    let mut begun = Some((store.begin_log(b"head")?, found));
+    let mut states = store.state_writer();
     for _ in 0..3 {
         let mut go_on = |expected| go_on(machine, &mut store, expected);
         begun = match begun {
@@ -108,8 +108,8 @@ fn live(machine: &Machine, expected: &mut Expected) -> Result<(), StoreError> {
                 // The log goes on while the state is written.
                 let mut kept = Ok(());
                 let state = before.to_be_bytes();
-                let next =
-                    machine.together(|| go_on(expected), || kept = states.keep(number, &state));
+                let next = machine
+                    .together(|| go_on(expected), || kept = states.store_state(number, &state));
                 kept?;
                 next?
             }
@@ -215,13 +215,13 @@ fn a_history_that_was_not_kept_is_missing() {
 fn a_full_disk_is_told_before_the_store_ends() {
     let machine = Machine::new(1);
     let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
-    store.begin(b"head").unwrap();
+    store.begin_log(b"head").unwrap();
     machine.disk().capacity = Some(1000);
     let mut count = 0;
     let mut told = None;
     while append(&mut store, &batch(count)).is_ok() {
         count += 1;
-        if !store.notices().is_empty() {
+        if !store.take_notices().is_empty() {
             told = Some(count);
         }
         assert!(count < 100);
@@ -232,6 +232,6 @@ fn a_full_disk_is_told_before_the_store_ends() {
     let (mut store, kept) = Store::open(folder(&machine), 7).unwrap();
     assert!(kept.notices.is_empty(), "{:?}", kept.notices);
     assert_eq!(self::count(&kept), count);
-    store.begin(b"head").unwrap();
+    store.begin_log(b"head").unwrap();
     append(&mut store, &batch(count)).unwrap();
 }

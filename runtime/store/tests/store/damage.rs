@@ -1,31 +1,33 @@
 //! Damaged files are refused, and never read as something else.
 
 use evc_disk::{Machine, path};
-use evc_store::format::{HEAD_BYTES, without_space};
+use evc_store::format::{HEAD_BYTES, trim_trailing_zeros};
 use evc_store::{Kept, Note, Notice, Store, StoreError, fs, read};
 
 use crate::{append, content, folder, is_path_of};
 
 /// Writes batches of which none waits for another.
 fn append_at_once(store: &mut Store, batches: [&[u8]; 2]) {
-    let placed = batches.map(|batch| store.place(batch).unwrap().unwrap());
+    let placed = batches.map(|batch| store.place_batch(batch).unwrap().unwrap());
     for placed in &placed {
         store.batch_writer().write(placed).unwrap();
     }
-    placed.iter().for_each(|placed| store.written(placed).unwrap());
+    for placed in &placed {
+        store.mark_written(placed).unwrap();
+    }
 }
 
 /// A store with a state and two logs.
 fn machine() -> (Machine, Kept) {
     let machine = Machine::new(3);
     let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
-    store.begin(b"first").unwrap();
+    store.begin_log(b"first").unwrap();
     append(&mut store, b"gone").unwrap();
-    let number = store.begin(b"second").unwrap();
-    store.states().keep(number, b"state").unwrap();
+    let number = store.begin_log(b"second").unwrap();
+    store.state_writer().store_state(number, b"state").unwrap();
     append(&mut store, b"a").unwrap();
     append(&mut store, b"b").unwrap();
-    store.begin(b"third").unwrap();
+    store.begin_log(b"third").unwrap();
     append(&mut store, b"c").unwrap();
     append_at_once(&mut store, [b"d", b"e"]);
     append(&mut store, b"f").unwrap();
@@ -64,7 +66,7 @@ fn every_changed_byte_is_found() {
         let end = if name == "watermark" {
             bytes.len() - HEAD_BYTES
         } else {
-            without_space(&bytes).len()
+            trim_trailing_zeros(&bytes).len()
         };
         for place in 0..bytes.len() {
             let (machine, _) = machine();
@@ -102,7 +104,7 @@ fn no_file_loses_its_end_in_silence() {
 fn an_older_copy_of_the_last_log_is_found() {
     let machine = Machine::new(3);
     let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
-    store.begin(b"first").unwrap();
+    store.begin_log(b"first").unwrap();
     let name = "log-00000000000000000000";
     let older = content(&machine, name);
     append(&mut store, b"a").unwrap();
@@ -115,12 +117,12 @@ fn an_older_copy_of_the_last_log_is_found() {
 fn an_interrupted_write_is_cut_off() {
     let machine = Machine::new(3);
     let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
-    store.begin(b"first").unwrap();
+    store.begin_log(b"first").unwrap();
     append(&mut store, b"a").unwrap();
-    let placed = store.place(b"b").unwrap().unwrap();
+    let placed = store.place_batch(b"b").unwrap().unwrap();
     store.batch_writer().write(&placed).unwrap();
     machine.disk().edit(&path("log-00000000000000000000"), |bytes| {
-        let last = without_space(bytes).len() - 1;
+        let last = trim_trailing_zeros(bytes).len() - 1;
         bytes[last] ^= 1;
     });
     let found = read(&folder(&machine)).unwrap();
@@ -154,7 +156,7 @@ fn a_folder_with_only_a_note_or_a_watermark_is_not_new() {
     for left in ["watermark", "starts"] {
         let (machine, _) = machine();
         let (store, _) = Store::open(folder(&machine), 7).unwrap();
-        store.notes().write(Note::Starts, b"one").unwrap();
+        store.note_writer().write(Note::Starts, b"one").unwrap();
         for name in files(&machine).iter().filter(|name| *name != left) {
             fs::remove_file(&path(name)).unwrap();
         }
@@ -167,15 +169,15 @@ fn what_another_program_is_writing_is_not_damaged() {
     for seed in 0..500 {
         let machine = Machine::new(seed);
         let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
-        store.begin(b"first").unwrap();
+        store.begin_log(b"first").unwrap();
         append(&mut store, b"a").unwrap();
         let found = machine.together(
             || [(); 4].map(|()| read(&folder(&machine))),
             || {
                 for _ in 0..4 {
-                    let number = store.begin(b"next").unwrap();
+                    let number = store.begin_log(b"next").unwrap();
                     append(&mut store, b"b").unwrap();
-                    store.states().keep(number, b"state").unwrap();
+                    store.state_writer().store_state(number, b"state").unwrap();
                     append(&mut store, b"c").unwrap();
                 }
             },

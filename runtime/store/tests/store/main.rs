@@ -30,7 +30,7 @@ fn is_path_of(shown: &str, name: &str) -> bool {
 
 /// Appends a batch, and waits until it would survive a crash.
 fn append(store: &mut Store, batch: &[u8]) -> Result<(), StoreError> {
-    let placed = store.place(batch)?.expect("nothing is being written");
+    let placed = store.place_batch(batch)?.expect("nothing is being written");
     store.batch_writer().write(&placed)?;
-    store.written(&placed)
+    store.mark_written(&placed)
 }

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use evc_runtime::rng::Rng;
 
-use evc_store::format::without_space;
+use evc_store::format::trim_trailing_zeros;
 use evc_store::{BatchWriter, Disk, Placed, Store, read};
 
 /// A folder that is removed at the end.
@@ -23,7 +23,9 @@ fn write(store: &mut Store, batch_writers: &mut [BatchWriter], placed: &mut Vec<
             scope.spawn(|| batch_writer.write(placed).unwrap());
         }
     });
-    placed.drain(..).for_each(|placed| store.written(&placed).unwrap());
+    for placed in placed.drain(..) {
+        store.mark_written(&placed).unwrap();
+    }
 }
 
 #[test]
@@ -39,17 +41,17 @@ fn batches_of_all_lengths_come_back() {
             kept.logs.iter().flat_map(|log| &log.batches).cloned().collect::<Vec<_>>(),
             expected
         );
-        let number = store.begin(b"head").unwrap();
+        let number = store.begin_log(b"head").unwrap();
         let mut batch_writers = [store.batch_writer(), store.batch_writer(), store.batch_writer()];
         let mut placed = Vec::new();
         for length in lengths {
             // These bytes cannot be compressed.
             let batch: Vec<u8> = (0..length).map(|_| rng.below(256) as u8).collect();
-            let mut next = store.place(&batch).unwrap();
+            let mut next = store.place_batch(&batch).unwrap();
             if next.is_none() {
                 // The file has to grow.
                 write(&mut store, &mut batch_writers, &mut placed);
-                next = store.place(&batch).unwrap();
+                next = store.place_batch(&batch).unwrap();
             }
             placed.push(next.unwrap());
             if placed.len() > length % batch_writers.len() {
@@ -60,12 +62,12 @@ fn batches_of_all_lengths_come_back() {
         write(&mut store, &mut batch_writers, &mut placed);
         if life == 1 {
             // Everything before the last log is gone.
-            store.states().keep(number, b"state").unwrap();
+            store.state_writer().store_state(number, b"state").unwrap();
             expected.drain(..200);
         }
         // The log was written into space that it had.
         let log = std::fs::read(folder.0.join(format!("log-{number:020}"))).unwrap();
-        assert!(without_space(&log).len() < log.len());
+        assert!(trim_trailing_zeros(&log).len() < log.len());
     }
     let kept = read(&Disk::reader(&folder.0)).unwrap();
     assert_eq!(kept.state.as_deref(), Some(&b"state"[..]));

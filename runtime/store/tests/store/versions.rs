@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 
 use evc_disk::{Machine, path};
-use evc_store::format::without_space;
+use evc_store::format::trim_trailing_zeros;
 use evc_store::{Disk, Note, Notice, Store, StoreError, fs, read};
 use sha2::{Digest, Sha256};
 
@@ -47,7 +47,7 @@ fn a_folder_of_the_first_version_goes_on() {
     let (mut store, kept) = Store::open(folder(&machine), 8).unwrap();
     assert_eq!((kept.run, kept.notices.len()), (Some(7), 0));
     assert_eq!(kept.logs[0].batches, [b"aaaa", b"bbbb"]);
-    store.begin(b"next").unwrap();
+    store.begin_log(b"next").unwrap();
     append(&mut store, b"cccc").unwrap();
     let kept = read(&folder(&machine)).unwrap();
     let batches: Vec<_> = kept.logs.iter().map(|log| log.batches.concat()).collect();
@@ -107,15 +107,17 @@ const LOG: [&str; 5] = [
 fn the_fifth_version_is_written_with_the_frames_of_the_second() {
     let machine = Machine::new(1);
     let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
-    store.begin(b"head").unwrap();
-    let placed = [b"a", b"b"].map(|batch| store.place(batch).unwrap().unwrap());
+    store.begin_log(b"head").unwrap();
+    let placed = [b"a", b"b"].map(|batch| store.place_batch(batch).unwrap().unwrap());
     for placed in &placed {
         store.batch_writer().write(placed).unwrap();
     }
-    placed.iter().for_each(|placed| store.written(placed).unwrap());
+    for placed in &placed {
+        store.mark_written(placed).unwrap();
+    }
     let log = content(&machine, "log-00000000000000000000");
     let expected = LOG.concat().replace("6576636461746102", "6576636461746105");
-    assert_eq!(without_space(&log), bytes(&expected));
+    assert_eq!(trim_trailing_zeros(&log), bytes(&expected));
 }
 
 #[test]
@@ -123,10 +125,10 @@ fn a_note_replaces_the_one_before() {
     let machine = Machine::new(1);
     let (mut store, kept) = Store::open(folder(&machine), 7).unwrap();
     assert!(kept.notes.is_empty());
-    store.begin(b"head").unwrap();
+    store.begin_log(b"head").unwrap();
     for content in [&b"agreed"[..], b"final"] {
         for note in Note::ALL {
-            store.notes().write(note, content).unwrap();
+            store.note_writer().write(note, content).unwrap();
             assert_eq!(read(&folder(&machine)).unwrap().notes[&note], content);
         }
     }
@@ -152,7 +154,7 @@ fn the_second_version_is_read() {
 fn an_older_folder_gets_a_watermark_and_needs_it_from_then_on() {
     let machine = machine();
     let (mut store, _) = Store::open(folder(&machine), 7).unwrap();
-    store.begin(b"next").unwrap();
+    store.begin_log(b"next").unwrap();
     append(&mut store, b"c").unwrap();
     let expected = [
         "65766364617461050000000000000007",

@@ -10,11 +10,29 @@ use tokio::net::TcpStream;
 
 type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
 
-/// The two systems.
+/// A system that is measured.
 #[derive(Clone, Copy, Debug)]
 pub enum System {
     Kv,
+    /// The build of `kv` that the variable `KV_BEFORE` names.
+    EarlierKv,
     Etcd,
+}
+
+impl System {
+    /// The two systems of this run, in the order of their figures in the table.
+    pub fn compared() -> [Self; 2] {
+        let has_earlier = std::env::var_os("KV_BEFORE").is_some();
+        [Self::Kv, if has_earlier { Self::EarlierKv } else { Self::Etcd }]
+    }
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Kv => "kv",
+            Self::EarlierKv => "`KV_BEFORE`",
+            Self::Etcd => "etcd",
+        }
+    }
 }
 
 /// A connection to a server.
@@ -40,7 +58,7 @@ impl Client {
         let stream = TcpStream::connect(address).await?;
         stream.set_nodelay(true)?;
         Ok(match system {
-            System::Kv => Self::Kv(BufReader::new(stream)),
+            System::Kv | System::EarlierKv => Self::Kv(BufReader::new(stream)),
             System::Etcd => {
                 let (requests, connection) = h2::client::handshake(stream).await?;
                 tokio::spawn(connection);

@@ -33,13 +33,13 @@ pub enum Fault {
     HungDisk,
 }
 
-/// The mean times of `kv` and of etcd, in milliseconds. Each failover has a new cluster.
+/// The mean times of both systems, in milliseconds. Each failover has a new cluster.
 pub async fn compare(fault: Fault, folder: &Path) -> [f64; 2] {
     let mut sums = [Duration::ZERO; 2];
     for round in 0..FAILOVERS {
         // The faults are spread evenly over the time between two heartbeats.
         let delay = HEARTBEAT + HEARTBEAT * round / FAILOVERS;
-        for (system, sum) in [System::Kv, System::Etcd].into_iter().zip(&mut sums) {
+        for (system, sum) in System::compared().into_iter().zip(&mut sums) {
             let mut servers = Servers::start(system, Hardware::FailingDisks, folder);
             let gap = timeout(RUN_TIME_MAX, measure(system, &mut servers, fault, delay)).await;
             *sum += gap.unwrap_or_else(|_| {

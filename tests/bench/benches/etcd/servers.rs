@@ -58,7 +58,9 @@ impl Servers {
         let folder = folder.join(format!("{system:?}-{hardware:?}"));
         fs::create_dir_all(folder.join("data")).expect("the folder can be made");
         let proxies = NAMES.map(|name| Proxy::start(&address(name)).expect("a port is free"));
-        proxies.iter().for_each(|proxy| proxy.narrow(1_000_000));
+        for proxy in proxies.iter() {
+            proxy.narrow(1_000_000);
+        }
         let advertised = |name: &str| match NAMES.iter().zip(&proxies).find(|it| *it.0 == name) {
             Some((_, proxy)) if hardware == Hardware::NarrowLinks => proxy.address().to_string(),
             _ => address(name),
@@ -66,7 +68,7 @@ impl Servers {
         let start = |name: &str| {
             let clients = address(&format!("clients {name}"));
             let options = match system {
-                System::Kv => {
+                System::Kv | System::EarlierKv => {
                     let places = NAMES.map(|peer| {
                         let address = if peer == name { address(peer) } else { advertised(peer) };
                         format!("{peer} = \"{address}\"\n")
@@ -126,7 +128,7 @@ impl Servers {
 fn failover_options(system: System, metrics: &str) -> String {
     let heartbeat = HEARTBEAT.as_millis();
     let own = match system {
-        System::Kv => format!("--heartbeat {heartbeat} --metrics {metrics}"),
+        System::Kv | System::EarlierKv => format!("--heartbeat {heartbeat} --metrics {metrics}"),
         System::Etcd => {
             format!("--heartbeat-interval {heartbeat} --listen-metrics-urls http://{metrics}")
         }
@@ -139,6 +141,7 @@ fn command(system: System, hardware: Hardware) -> Command {
         System::Kv => std::env::var_os("KV").unwrap_or_else(|| {
             std::env::current_exe().expect("it has a path").with_file_name("../kv").into()
         }),
+        System::EarlierKv => std::env::var_os("KV_BEFORE").expect("only this variable selects it"),
         System::Etcd => std::env::var_os("ETCD").unwrap_or_else(|| "etcd".into()),
     };
     if matches!(hardware, Hardware::Native | Hardware::NarrowLinks) {

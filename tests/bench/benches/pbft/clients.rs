@@ -95,7 +95,9 @@ impl Clients {
             orders.send((share.count(), time)).expect("the clients live");
         }
         let mut all = Work::default();
-        self.0.iter().for_each(|(_, works)| all.join(works.recv().expect("the clients live")));
+        for (_, works) in self.0.iter() {
+            all.join(works.recv().expect("the clients live"));
+        }
         all
     }
 }

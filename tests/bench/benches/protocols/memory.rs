@@ -28,7 +28,9 @@ pub fn is_weighed(protocols: &Protocols) -> bool {
                     taken.extend(resident());
                 }
             });
-            taken.iter().for_each(|bytes| println!("{bytes}"));
+            for bytes in taken.iter() {
+                println!("{bytes}");
+            }
         }
     }
     true

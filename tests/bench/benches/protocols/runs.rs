@@ -89,7 +89,9 @@ fn decide<P: Process>(
 ) -> Done {
     assert_eq!(queue.output(), None, "nothing is decided yet");
     let mut asked = OUTSTANDING.min(commands);
-    (1..=asked).for_each(|cmd| ask(cmd, &mut |to, msg| queue.send(to, msg)));
+    for cmd in 1..=asked {
+        ask(cmd, &mut |to, msg| queue.send(to, msg));
+    }
     let mut decided: Vec<(i64, i64)> = Vec::with_capacity(commands as usize);
     while let Some(msg) = queue.output() {
         let (slot, cmd) = told(&msg);

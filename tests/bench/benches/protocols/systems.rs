@@ -119,7 +119,9 @@ impl System for TwoThirds {
     fn ask(&self, cmd: i64, send: &mut dyn FnMut(Loc, Self::Msg)) {
         // Who asks also counts the slots.
         let msg = Self::Msg::Propose(cmd, 7 * cmd);
-        self.params.voters.iter().for_each(|to| send(*to, msg.clone()));
+        for to in self.params.voters.iter() {
+            send(*to, msg.clone());
+        }
     }
 
     fn told(msg: &Self::Msg) -> (i64, i64) {
@@ -192,7 +194,9 @@ impl System for Paxos {
 
     fn ask(&self, cmd: i64, send: &mut dyn FnMut(Loc, Self::Msg)) {
         let first = self.params.replicas.iter().next();
-        first.into_iter().for_each(|to| send(*to, Self::Msg::Request(7 * cmd)));
+        if let Some(to) = first {
+            send(*to, Self::Msg::Request(7 * cmd));
+        }
     }
 
     fn told(msg: &Self::Msg) -> (i64, i64) {
@@ -272,7 +276,9 @@ impl System for Aneris {
 
     fn ask(&self, cmd: i64, send: &mut dyn FnMut(Loc, Self::Msg)) {
         let msg = Self::Msg::Broadcast((self.client, cmd), 7 * cmd);
-        self.params.replicas.iter().for_each(|to| send(*to, msg.clone()));
+        for to in self.params.replicas.iter() {
+            send(*to, msg.clone());
+        }
     }
 
     fn told(msg: &Self::Msg) -> (i64, i64) {

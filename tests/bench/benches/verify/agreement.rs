@@ -38,7 +38,7 @@ impl<M> Agreement<M> {
 }
 
 impl<P: Process> Observer<P> for Agreement<P::Msg> {
-    fn see(&mut self, _: Loc, _: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<LabelId> {
+    fn label_step(&mut self, _: Loc, _: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<LabelId> {
         let mut outputs = sends.iter().filter(|send| self.external.contains(&send.to));
         let Some(Send { msg, .. }) = outputs.next() else { return Vec::new() };
         assert!(outputs.next().is_none(), "a step has at most one output");

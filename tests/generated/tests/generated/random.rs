@@ -206,7 +206,7 @@ impl Subject {
         let sources = &self.analysis.sources;
         let values = evc_random::parameters(&self.system, &mut rng);
         let program = match Program::new(&self.system, values.clone(), sources) {
-            Ok(program) => program.stored(&self.system, sources),
+            Ok(program) => program.with_storage(&self.system, sources),
             Err(refused) => return self.refuses(&values, &refused.to_string()),
         };
         let reference = Reference::new(&self.analysis.hir, sources, &values);
@@ -218,7 +218,7 @@ impl Subject {
         let generated = generated::run(self.key, &runner, &self.given(&values));
         let generated = generated.unwrap_or_else(|error| panic!("{}: {error}", self.key));
         let context = format!("{}, run {seed}, parameters {values:?}", self.key);
-        let is_in_place = !evc_ir::in_place::variables(&self.system).is_empty();
+        let is_in_place = !evc_ir::in_place::in_place_variables(&self.system).is_empty();
         let [seen, interpreted] = [generated.clone(), interpreted].map(|ran| {
             if is_in_place { Ran { trace: with_one_fault(&ran.trace), ..ran } } else { ran }
         });
@@ -286,7 +286,7 @@ impl Subject {
     fn actions(&self) -> impl Iterator<Item = Header> {
         let actions = self.system.messages.iter();
         let actions = actions.filter(|message| message.direction == Direction::Action);
-        let tokens = actions.filter_map(|action| action.header.literal());
+        let tokens = actions.filter_map(|action| action.header.literal_tokens());
         tokens.map(|tokens| Header::new(tokens.iter().map(|token| token.as_str())))
     }
 

@@ -89,7 +89,7 @@ impl Scenario {
         let analysis = evc_driver::analyse(&Disk, file).expect("it can be read");
         let hir = &analysis.hir;
         let sources = &analysis.sources;
-        config.constructors = evc_driver::constructors(hir);
+        config.constructors = evc_driver::constructor_names(hir);
         let system = evc_driver::lower(&analysis);
         let system = system.unwrap_or_else(|found| panic!("{name}: {found:#?}"));
         let names: Vec<_> = hir.params.iter().map(|param| param.name.as_str()).collect();

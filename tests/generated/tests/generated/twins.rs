@@ -98,7 +98,7 @@ twins! {
 #[test]
 fn types() {
     let (sources, usual) = systems::system("types");
-    let system = evc_driver::as_written(&systems::analysis("types"), &usual);
+    let system = evc_driver::lower_keeping_functions(&systems::analysis("types"), &usual);
     compared!(types, system, sources);
 }
 

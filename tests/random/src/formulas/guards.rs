@@ -139,21 +139,19 @@ impl Generator<'_> {
         let body = self.formula(depth, &inner);
         let size = self.rng.below(4) as usize;
         let q = self.name("q");
-        let (ty, guard, members): (_, _, &[&str]) = match self.once_in(2) {
-            true => ("Loc Set", format!("set-size {q} >= {size}"), &["a", "b"]),
-            false => {
-                let guard = format!("sub-bag ::Loc {q} {{a; b; a}} /\\ bag-size {q} >= {size}");
-                ("Loc Bag", guard, &["a", "b", "a"])
-            }
+        let (ty, guard, members): (_, _, &[&str]) = if self.once_in(2) {
+            ("Loc Set", format!("set-size {q} >= {size}"), &["a", "b"])
+        } else {
+            let guard = format!("sub-bag ::Loc {q} {{a; b; a}} /\\ bag-size {q} >= {size}");
+            ("Loc Bag", guard, &["a", "b", "a"])
         };
-        let text = match self.once_in(2) {
-            true => {
-                format!("(exists {q} : {ty}. {guard} /\\ (forall {name} in {q} : {}))", body.text)
-            }
-            false => format!(
+        let text = if self.once_in(2) {
+            format!("(exists {q} : {ty}. {guard} /\\ (forall {name} in {q} : {}))", body.text)
+        } else {
+            format!(
                 "(not (forall {q} : {ty}. {guard} => (exists {name} in {q} : not {})))",
                 body.text
-            ),
+            )
         };
         Term::new(text, move |env| {
             members.iter().filter(|loc| body.eval(&env.with(Value::Loc(loc)))).count() >= size

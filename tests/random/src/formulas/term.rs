@@ -87,9 +87,10 @@ impl Generator<'_> {
     /// A term that drives type inference, annotated so that evc does not infer `Nat`.
     pub(super) fn annotated(&mut self, ty: Ty, scope: &[Variable]) -> Term {
         let term = self.term(ty, scope);
-        match scope.iter().any(|variable| variable.ty == Ty::Nat) {
-            true => term.map(&format!("($1 : {ty})"), |value| value),
-            false => term,
+        if scope.iter().any(|variable| variable.ty == Ty::Nat) {
+            term.map(&format!("($1 : {ty})"), |value| value)
+        } else {
+            term
         }
     }
 

@@ -35,9 +35,12 @@ fn specification(rng: &mut Rng) -> String {
     let numbers = if value.contains('k') { ", k in {1; 2}" } else { "" };
     let singled = rng.below(6);
     // A condition that is true in a symmetric protocol, with its comment.
-    let unless = |line: u64, loc: &str| match singled == line {
-        true => [format!("{loc} <> home"), ASYMMETRY.to_owned()],
-        false => ["true".to_owned(), String::new()],
+    let unless = |line: u64, loc: &str| {
+        if singled == line {
+            [format!("{loc} <> home"), ASYMMETRY.to_owned()]
+        } else {
+            ["true".to_owned(), String::new()]
+        }
     };
     let [may_pick, on_enable] = unless(0, "n");
     let [listens, on_handler] = unless(1, "n");

@@ -251,7 +251,9 @@ impl Model {
     /// The step of the receiver of a message.
     pub fn step(&self, message: Message, mut before: Local) -> Outcome {
         if message.kind == Kind::Restarted {
-            self.volatile.iter().for_each(|field| before.fields[*field as usize] = 0);
+            for field in &self.volatile {
+                before.fields[*field as usize] = 0;
+            }
             if self.has_volatile_votes {
                 before.votes = Local::default().votes;
             }

@@ -215,9 +215,10 @@ impl Writer<'_> {
             _ => format!("{name} {}", arguments.join(" ")),
         };
         let given: Vec<_> = function.params.iter().flat_map(Ty::variables).collect();
-        match function.result.variables().iter().all(|variable| given.contains(variable)) {
-            true => format!("({text})"),
-            false => format!("({text} : {result})"),
+        if function.result.variables().iter().all(|variable| given.contains(variable)) {
+            format!("({text})")
+        } else {
+            format!("({text} : {result})")
         }
     }
 

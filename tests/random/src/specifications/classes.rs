@@ -161,9 +161,10 @@ impl Writer<'_> {
         self.scoped(|this| {
             let parameter = this.parameter(&of);
             let class = this.class_of(ty, depth);
-            match this.one_in(3) {
-                true => format!("({source} >> {parameter} >> {class})"),
-                false => format!("({source} >>= (\\{parameter}. {class}))"),
+            if this.one_in(3) {
+                format!("({source} >> {parameter} >> {class})")
+            } else {
+                format!("({source} >>= (\\{parameter}. {class}))")
             }
         })
     }
@@ -172,9 +173,10 @@ impl Writer<'_> {
     fn feedback(&mut self, ty: &Ty, depth: u32) -> String {
         let (source, of) = self.any_class(depth);
         let function = self.of_values(&[of, ty.clone()], ty, 1);
-        let default = match self.one_in(4) {
-            true => String::new(),
-            false => format!(" ? {}", self.of_location(&ty.clone().bag(), 1)),
+        let default = if self.one_in(4) {
+            String::new()
+        } else {
+            format!(" ? {}", self.of_location(&ty.clone().bag(), 1))
         };
         format!("({function} o ({source}, Prior(self){default}))")
     }

@@ -39,13 +39,15 @@ impl Writer<'_> {
     fn clauses(&mut self, result: &Ty, depth: u32) -> String {
         let mut clauses = Vec::new();
         for _ in 0..self.one_of(&[1, 1, 2, 2, 3]) {
-            let is_condition = match clauses.is_empty() {
-                true => *result != Ty::Bool && self.one_in(6),
-                false => self.loops >= LOOPS_MAX || !self.one_in(3),
+            let is_condition = if clauses.is_empty() {
+                *result != Ty::Bool && self.one_in(6)
+            } else {
+                self.loops >= LOOPS_MAX || !self.one_in(3)
             };
-            clauses.push(match is_condition {
-                true => self.expr(&Ty::Bool, depth.clamp(1, 2)),
-                false => self.generator(result, depth),
+            clauses.push(if is_condition {
+                self.expr(&Ty::Bool, depth.clamp(1, 2))
+            } else {
+                self.generator(result, depth)
             });
         }
         clauses.join(", ")

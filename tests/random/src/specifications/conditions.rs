@@ -67,9 +67,10 @@ impl Writer<'_> {
     /// A formula with a part that faults unless a guard protects it. The guard may occur again.
     fn guarded_formula(&mut self) -> String {
         let (guard, partial) = self.guard();
-        let first = match self.one_in(3) {
-            true => format!("((!{}) & {partial})", parenthesised(&guard)),
-            false => format!("({guard} or {partial})"),
+        let first = if self.one_in(3) {
+            format!("((!{}) & {partial})", parenthesised(&guard))
+        } else {
+            format!("({guard} or {partial})")
         };
         self.remember(&guard, &Ty::Bool);
         self.remember(&first, &Ty::Bool);

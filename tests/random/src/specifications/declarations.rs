@@ -41,9 +41,10 @@ impl Writer<'_> {
             }
             let (declaration, class) = self.process(&state, is_volatile);
             lines.push(declaration);
-            main.push(match is_volatile && self.one_in(3) {
-                true => format!("(Once(go'base) >> _ >> {class})"),
-                false => class,
+            main.push(if is_volatile && self.one_in(3) {
+                format!("(Once(go'base) >> _ >> {class})")
+            } else {
+                class
             });
         }
         if size == Size::Large && self.one_in(2) {
@@ -142,14 +143,13 @@ impl Writer<'_> {
             let text = self.looped(|this| {
                 let first = this.parameter(&params[0]);
                 // A loop may pass its state on by a function that gives a value of its type.
-                let old = match params.contains(&result) {
-                    true => this.bind_accumulator(state),
-                    false => this.bind_old(state),
+                let old = if params.contains(&result) {
+                    this.bind_accumulator(state)
+                } else {
+                    this.bind_old(state)
                 };
-                let body = match result == *state {
-                    true => this.changed(&old, 2),
-                    false => this.expr(&result, 2),
-                };
+                let body =
+                    if result == *state { this.changed(&old, 2) } else { this.expr(&result, 2) };
                 format!("let {name} {first} ({} : {state}) : {result} = {body} ;;", old.text)
             });
             (text, params)
@@ -218,10 +218,8 @@ impl Writer<'_> {
             let parameter = argument.as_ref().map(|ty| this.parameter(ty)).unwrap_or_default();
             let ty = this.any_type();
             let kind = this.one_of(&["State", "Memory"]);
-            let of_library = match this.one_in(4) {
-                true => this.call(&Ty::Class(ty.clone().into()), 1),
-                false => None,
-            };
+            let of_library =
+                if this.one_in(4) { this.call(&Ty::Class(ty.clone().into()), 1) } else { None };
             let class = match of_library {
                 Some(class) => (class, ty),
                 None if this.one_in(2) => this.any_class(2),
@@ -243,10 +241,8 @@ impl Writer<'_> {
         messages.retain(|message| message.direction != Direction::Output);
         let text = self.scoped(|this| {
             let parameter = argument.as_ref().map(|ty| this.parameter(ty)).unwrap_or_default();
-            let first = match this.one_in(4) {
-                true => this.of_location(state, 1),
-                false => "\\slf. first".to_owned(),
-            };
+            let first =
+                if this.one_in(4) { this.of_location(state, 1) } else { "\\slf. first".to_owned() };
             let mut lines = vec![format!("process Server {parameter} = {first}")];
             for Message { name, ty, .. } in &messages {
                 lines.push(this.handler(name, ty, state, true));

@@ -85,13 +85,15 @@ impl Writer<'_> {
         let start: Vec<_> = names.iter().map(|_| self.integer()).collect();
         let next: Vec<_> = names.iter().map(|_| self.next_number(&operands)).collect();
         let [state, start, next] = [&names, &start, &next].map(|parts| parts.join(", "));
-        let fold = match self.one_in(4) {
-            true => format!("reduce (\\{element}. \\({state}). ({next}))"),
-            false => format!("list_accum (\\({state}). \\{element}. ({next}))"),
+        let fold = if self.one_in(4) {
+            format!("reduce (\\{element}. \\({state}). ({next}))")
+        } else {
+            format!("list_accum (\\({state}). \\{element}. ({next}))")
         };
-        let result = match is_extreme {
-            true => format!("{} * {}", self.one_of(&names), self.one_of(&[2, 4, 7])),
-            false => self.arithmetic(&names),
+        let result = if is_extreme {
+            format!("{} * {}", self.one_of(&names), self.one_of(&[2, 4, 7]))
+        } else {
+            self.arithmetic(&names)
         };
         let number = format!("(let ({state}) = {fold} ({start}) {list} in {result})");
         Some(self.derived(ty, &number))

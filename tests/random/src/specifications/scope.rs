@@ -35,7 +35,9 @@ impl Writer<'_> {
     pub fn declare_parameter(&mut self, name: &str, ty: &Ty) {
         let start = self.scope.len();
         self.declare(name, ty, Origin::Parameter);
-        self.scope[start..].iter_mut().for_each(|known| known.origin = Origin::Parameter);
+        for known in &mut self.scope[start..] {
+            known.origin = Origin::Parameter;
+        }
     }
 
     /// A new variable in scope.

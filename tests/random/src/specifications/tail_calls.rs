@@ -30,9 +30,10 @@ impl Writer<'_> {
         let Countdown { name, counter, sum, result, end } = &function;
         let mut step = format!("({name} ({counter} - 1) ({sum} + {}))", self.below(3));
         for _ in 0..self.below(4) {
-            step = match self.risks(3) {
-                true => self.nesting(&function, &step),
-                false => self.ending(&function, &step),
+            step = if self.risks(3) {
+                self.nesting(&function, &step)
+            } else {
+                self.ending(&function, &step)
             };
         }
         let call = format!(

@@ -311,9 +311,10 @@ impl Writer<'_> {
         let ty = &old.ty;
         match self.below(12) {
             0..=3 if let Some(call) = self.call_on(old, &step(ty)) => {
-                match bags.is_empty() && self.one_in(3) {
-                    true => call,
-                    false => self.after_step(&call, ty, bags, less),
+                if bags.is_empty() && self.one_in(3) {
+                    call
+                } else {
+                    self.after_step(&call, ty, bags, less)
                 }
             }
             4 | 5 => self.around(1, &|this| this.step_from(old, bags, less)),

@@ -37,7 +37,9 @@ impl Leases {
 
     /// Demands that each lease that a client has seen has ended by now.
     pub fn make_due(&mut self) {
-        self.0.iter_mut().for_each(|lease| lease.is_due = lease.seen.is_some());
+        for lease in &mut self.0 {
+            lease.is_due = lease.seen.is_some();
+        }
     }
 
     /// Judges a reply that has just shown the holder of a key, to a call from the time `sent`.

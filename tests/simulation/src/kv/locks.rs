@@ -13,7 +13,7 @@ use tokio::time::sleep;
 use tracing::info;
 
 use super::leases::Leases;
-use super::service::Endpoint;
+use crate::kv_service::Endpoint;
 use crate::servers::{Cluster, POLL};
 use crate::threads::elapsed;
 

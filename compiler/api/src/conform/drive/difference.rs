@@ -1,4 +1,4 @@
-//! The ways in which a test of a program fails: a wrong answer, a malformed one, or none.
+//! The ways in which a tested program can fail: a wrong answer, a malformed answer, or no answer.
 
 use evc_chart::sequence::Chart;
 use evc_conform::Origin;
@@ -11,7 +11,7 @@ use crate::error::Error;
 use crate::left_out::{LeftOut, Omission, OmissionKind};
 use crate::style::Style;
 
-/// The greatest width of a malformed answer in an error.
+/// The maximum number of columns of a malformed answer that an error message quotes.
 const MALFORMED_COLUMNS_MAX: usize = 500;
 
 /// Where the steps of a run come from.
@@ -21,23 +21,23 @@ pub(super) enum Schedule {
     Search,
 }
 
-/// A shortest or shrunk run whose last answer has no explanation.
+/// A shortest or shrunk run in which the specification does not explain the program's last answer.
 pub struct Difference {
-    /// The run up to that answer.
+    /// The run up to the unexplained answer.
     pub run: Replay,
     /// The chart of the run without marks.
     chart: Chart,
     name: String,
     schedule: Schedule,
     transcript: Vec<Exchange>,
-    /// The words that name the answer.
+    /// The label of the unexplained answer, such as `answer 3`.
     place: String,
     answer: Answer,
     reason: String,
 }
 
-/// Returns the word that stands for an answer in JSON.
-pub(super) fn verdict(answer: Answer) -> &'static str {
+/// Returns the value of the JSON field `verdict` for `answer`.
+pub(super) fn json_verdict(answer: Answer) -> &'static str {
     match answer {
         Answer::Yes => "followed",
         Answer::Unknown => "incomplete",
@@ -45,8 +45,8 @@ pub(super) fn verdict(answer: Answer) -> &'static str {
     }
 }
 
-/// Returns the error for a program that has broken the protocol of questions and answers.
-pub(super) fn broken(broken: ProtocolError, schedule: Schedule) -> Error {
+/// Builds the error for a program that did not answer a question, or sent a malformed answer.
+pub(super) fn protocol_error(broken: ProtocolError, schedule: Schedule) -> Error {
     let run = match schedule {
         Schedule::Random { seed } => format!("with the seed {seed}, "),
         Schedule::Search => String::new(),
@@ -58,7 +58,8 @@ pub(super) fn broken(broken: ProtocolError, schedule: Schedule) -> Error {
         ProtocolError::Malformed(Exchange { question, answer }, reason) => {
             let answer = shortened(&answer, MALFORMED_COLUMNS_MAX);
             let message = format!(
-                "{run}an answer is invalid: {reason}\n  question  {question}\n  answer    {answer}"
+                "{run}the program's answer is invalid: {reason}\n  question  {question}\n  \
+                 answer    {answer}"
             );
             Error::input(message).help(
                 r#"an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error"#,
@@ -84,7 +85,7 @@ impl Difference {
             schedule,
             transcript: transcript.clone(),
             place,
-            answer: subject::answer(refusal),
+            answer: subject::answer_for_refusal(refusal),
             reason: refusal.report(&subject.model, "the program", &name_of),
         }
     }
@@ -101,12 +102,13 @@ impl Difference {
         }
     }
 
-    /// Returns the comparison of the answer with the specification.
+    /// Returns the text that compares the program's answer with what the specification allows.
     pub(super) fn reason(&self) -> &str {
         self.reason.trim_end()
     }
 
-    /// Names the runs that were not made, if it is not certain that the program differs.
+    /// Lists the remaining runs as left out if it is uncertain whether the program differs.
+    /// Otherwise the list is empty.
     pub(super) fn left_out(&self) -> LeftOut {
         let mut left_out = LeftOut::default();
         if self.answer == Answer::Unknown {
@@ -118,26 +120,31 @@ impl Difference {
 
     /// Returns the line that names the answer, and says what is wrong with it.
     pub(super) fn summary(&self) -> String {
-        format!("{}: {}", self.place, self.finding())
+        format!("{}: {}", self.place, self.describe_mismatch())
     }
 
-    /// Says that no run explains the last answer, and whether that is certain.
-    fn finding(&self) -> String {
+    /// Returns the phrase that says that no run explains the last answer. Its wording shows whether
+    /// that is certain.
+    fn describe_mismatch(&self) -> String {
         let name = &self.name;
         match self.schedule {
             _ if self.answer == Answer::Unknown => {
-                format!("found no run of `{name}` that explains it")
+                format!("found no run of the specification `{name}` that explains this answer")
             }
-            Schedule::Random { .. } => format!("no run of `{name}` explains it"),
+            Schedule::Random { .. } => {
+                format!("no run of the specification `{name}` explains this answer")
+            }
             // A history may join two runs that meet in one state, so it need not be a run.
-            Schedule::Search => format!("the program differs from its stand-in in `{name}`"),
+            Schedule::Search => format!("the program differs from the specification `{name}`"),
         }
     }
 
+    /// Renders the difference as text: the chart of a random run, the questions and answers, and
+    /// the reason for the mismatch.
     pub(super) fn text(&self, style: &Style) -> String {
         let Self { place, reason, .. } = self;
         let mut text = match self.schedule {
-            Schedule::Random { .. } => style.draw(&self.chart) + "\n",
+            Schedule::Random { .. } => style.render_chart(&self.chart) + "\n",
             // Only one node has events, and the questions show them.
             Schedule::Search => String::new(),
         };
@@ -145,14 +152,17 @@ impl Difference {
             text += &format!("{number:3}  asked     {question}\n     answered  {answer}\n");
         }
         let bad = style.palette.bad;
-        text += &format!("\n{place}: {bad}{}{bad:#}\n{reason}", self.finding());
+        text += &format!("\n{place}: {bad}{}{bad:#}\n{reason}", self.describe_mismatch());
         text + &match self.schedule {
             Schedule::Random { seed } => {
                 format!(
-                    "no step of this run can be left out; `--seed {seed} --runs 1` repeats it\n"
+                    "no step can be removed from this run; `--seed {seed} --runs 1` \
+                     reproduces it\n"
                 )
             }
-            Schedule::Search => "the program has followed all shorter histories\n".to_owned(),
+            Schedule::Search => {
+                "the program matched the specification on all shorter histories\n".to_owned()
+            }
         }
     }
 }

@@ -1,4 +1,5 @@
-//! What a program is told at its start, and how many questions it has answered.
+//! The parameters that a tested program receives at its start, and the counts of the questions that
+//! it answered.
 
 use std::collections::BTreeMap;
 
@@ -8,7 +9,7 @@ use serde::Serialize;
 
 use crate::deployment::Deployment;
 
-/// The numbers of the questions, by their kinds.
+/// The number of questions of each kind that the program answered.
 #[derive(Serialize)]
 pub(super) struct Questions {
     receives: BTreeMap<String, u64>,
@@ -17,7 +18,7 @@ pub(super) struct Questions {
 }
 
 impl Questions {
-    pub(super) fn of(coverage: &Coverage) -> Self {
+    pub(super) fn from_coverage(coverage: &Coverage) -> Self {
         Self {
             receives: coverage.receipts.clone(),
             time: coverage.ticks,
@@ -25,22 +26,24 @@ impl Questions {
         }
     }
 
-    /// Returns a line such as ``questions: 12 with `add`, 30 about the time``.
+    /// Returns a line that counts the questions, such as ``12 delivering `add` ``.
     pub(super) fn text(&self) -> String {
-        let receipts = self.receives.iter().map(|(name, count)| format!("{count} with `{name}`"));
+        let receipts =
+            self.receives.iter().map(|(name, count)| format!("{count} delivering `{name}`"));
         let mut kinds: Vec<String> = receipts.collect();
         if self.time > 0 {
-            kinds.push(format!("{} about the time", self.time));
+            kinds.push(format!("{} letting time pass", self.time));
         }
         if self.restarts > 0 {
-            kinds.push(format!("{} about a restart", self.restarts));
+            kinds.push(format!("{} restarting the node", self.restarts));
         }
-        format!("questions: {}\n", kinds.join(", "))
+        format!("questions that the program answered: {}\n", kinds.join(", "))
     }
 }
 
-/// Returns the parameters whose values have a form in JSON.
-pub(super) fn parameters(deployment: &Deployment) -> Vec<(String, Value)> {
+/// Returns the names and values of the parameters that can be sent as JSON, that is, all except
+/// functions.
+pub(super) fn json_parameters(deployment: &Deployment) -> Vec<(String, Value)> {
     let names = deployment.analysis.hir.params.iter().map(|param| param.name.to_string());
     let all = names.zip(deployment.values.iter().cloned());
     all.filter(|(_, value)| !matches!(value, Value::Function(_))).collect()

@@ -1,8 +1,9 @@
-//! A program takes the steps that its stand-in takes in a search.
+//! Tests a program against the steps that its node takes in a state-space search of the
+//! specification.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_base::{counted, joined};
+use evc_base::{count_with_noun, join_with_and};
 use evc_config::Failures;
 use evc_conform::Model;
 use evc_conform::drive::{Coverage, Driver, Outcome};
@@ -11,9 +12,9 @@ use evc_runtime::{Loc, stack};
 use evc_verify::SearchedSteps;
 use serde::Serialize;
 
-use super::difference::{Difference, Schedule, broken, verdict};
+use super::difference::{Difference, Schedule, json_verdict, protocol_error};
 use super::histories::{History, NodeHistories, Purpose};
-use super::questions::{Questions, parameters};
+use super::questions::{Questions, json_parameters};
 use crate::answer::Answer;
 use crate::conform::subject::Subject;
 use crate::deployment::Deployment;
@@ -24,10 +25,11 @@ use crate::left_out::{LeftOut, Omission, OmissionKind};
 use crate::style::Style;
 use crate::verify;
 
-/// The greatest number of histories that a program gets. They take some minutes.
+/// The maximum number of histories that are sent to a program. That many take a few minutes.
 const HISTORIES_MAX: usize = 200_000;
 
-/// The verdicts on the claims of a specification, and the comparison of a program with its steps.
+/// The result of verifying a specification's claims and then comparing a program with the
+/// specification's steps.
 pub struct Searched {
     verification: verify::Report,
     comparison: Comparison,
@@ -36,7 +38,7 @@ pub struct Searched {
 }
 
 enum Comparison {
-    /// The specification violates a claim, so its steps are no standard for a program.
+    /// The specification violates a claim, so it cannot serve as the reference for a program.
     Skipped,
     Followed {
         summary: String,
@@ -46,7 +48,7 @@ enum Comparison {
     Differed(Box<Difference>),
 }
 
-/// The numbers of the histories, by their purposes.
+/// The number of histories played for each purpose.
 #[derive(Clone, Copy, Default, Serialize)]
 struct Counts {
     transitions: u64,
@@ -65,14 +67,14 @@ impl Counts {
     }
 }
 
-/// Verifies a specification, and lets a program take each step that some nodes take in its runs.
-/// `failures` take precedence over those of the configuration. `ask` passes a line of JSON to the
-/// program, and returns its answer or the reason why there is none.
+/// Verifies a specification, and then tests a program on each step that `nodes` take in the
+/// specification's runs. `failures` override those of the configuration. `ask` passes a line of
+/// JSON to the program, and returns its answer or the reason why there is none.
 ///
 /// # Errors
 /// If a node does not exist, has no event or takes an action, or if the program does not answer as
 /// it has to.
-pub fn searched(
+pub fn verify_and_test_program(
     deployment: &Deployment,
     nodes: &[String],
     failures: &Failures,
@@ -97,17 +99,23 @@ pub fn searched(
             return Ok(Searched { verification, comparison: Comparison::Skipped, left_out });
         }
 
-        let searched =
-            verify::searched_steps(&subject.deployment, &subject.system, &nodes, failures, host)?;
+        let searched = verify::collect_node_steps(
+            &subject.deployment,
+            &subject.system,
+            &nodes,
+            failures,
+            host,
+        )?;
         let requests = received_messages(&subject.model, &searched.steps)?;
         subject.model.allow_requests(requests);
         let restart_message = subject.model.restart_message();
-        let sources = NodeHistories::of_all_nodes(&searched, restart_message.as_ref());
+        let sources = NodeHistories::for_all_nodes(&searched, restart_message.as_ref());
         let length_max = sources.iter().map(NodeHistories::length_max).max().unwrap_or(0);
-        let mut histories = (1..=length_max)
-            .flat_map(|length| sources.iter().flat_map(move |source| source.of_length(length)));
+        let mut histories = (1..=length_max).flat_map(|length| {
+            sources.iter().flat_map(move |source| source.histories_of_length(length))
+        });
 
-        let parameters = parameters(deployment);
+        let parameters = json_parameters(deployment);
         let mut coverage = Coverage::default();
         let mut counts = Counts::default();
         for History { node, events, purpose } in histories.by_ref().take(HISTORIES_MAX) {
@@ -121,7 +129,7 @@ pub fn searched(
                 coverage,
             };
             let outcome =
-                driver.play_history(&events).map_err(|it| broken(it, Schedule::Search))?;
+                driver.play_history(&events).map_err(|it| protocol_error(it, Schedule::Search))?;
             if let Outcome::Differed(found) = outcome {
                 let difference = Difference::new(&found, Schedule::Search, &subject, true);
                 left_out.add_all(&difference.left_out());
@@ -143,15 +151,18 @@ pub fn searched(
         left_out.add_all(&missing_steps);
         for source in sources.iter().filter(|source| !source.has_restarts()) {
             let description = format!("the restarts of `{}`", source.node());
-            let reason = "they change its state, and the configuration has none";
+            let reason = "a restart changes its state, and the configuration allows no restart";
             left_out.add(Omission::described(OmissionKind::Run, description, reason).accepted());
         }
         let uncompared = coverage.uncompared_states(&subject.model);
-        let reason = "the answers do not show all of `state`";
+        let reason = "the program's answers omit all or part of their member `state`";
         left_out.add(Omission::named(OmissionKind::State, uncompared, reason).accepted());
-        let summary = summary(deployment, &nodes, counts, missing_steps.is_empty());
-        let comparison =
-            Comparison::Followed { summary, counts, questions: Questions::of(&coverage) };
+        let summary = success_summary(deployment, &nodes, counts, missing_steps.is_empty());
+        let comparison = Comparison::Followed {
+            summary,
+            counts,
+            questions: Questions::from_coverage(&coverage),
+        };
         Ok(Searched { verification, comparison, left_out })
     })
 }
@@ -182,8 +193,9 @@ fn received_messages(model: &Model, steps: &SearchedSteps) -> Result<BTreeSet<(L
     Ok(all)
 }
 
-/// Returns the last line of the report on a program that has followed all histories.
-fn summary(
+/// Returns the last line of the report for a program that followed all histories. `is_whole` says
+/// whether the histories covered all searched steps.
+fn success_summary(
     deployment: &Deployment,
     nodes: &BTreeSet<Loc>,
     counts: Counts,
@@ -191,18 +203,19 @@ fn summary(
 ) -> String {
     let names: Vec<String> = nodes.iter().map(Loc::to_string).collect();
     format!(
-        "{}: the program follows it as {} in {}, {}; {}; {} after a restart",
+        "{}: the program matches the specification of {} in {} ({}), in {} after another path to \
+         the same state, and in {} after a restart",
         deployment.name(),
-        joined(&names),
-        counted(counts.transitions, "local transition"),
+        join_with_and(&names),
+        count_with_noun(counts.transitions, "local transition"),
         if is_whole { "all that were searched" } else { "but there are more" },
-        counted(counts.second_steps, "second step"),
+        count_with_noun(counts.second_steps, "step"),
         counts.after_restart
     )
 }
 
 impl Searched {
-    /// [`Answer::Yes`] if all claims are verified, and the program has followed all steps.
+    /// Returns [`Answer::Yes`] if all claims are verified and the program followed all steps.
     pub fn answer(&self) -> Answer {
         match &self.comparison {
             Comparison::Skipped => Answer::No,
@@ -229,7 +242,7 @@ impl Searched {
         &self.left_out
     }
 
-    /// Returns the report on the claims, and then that on the program.
+    /// Renders the report on the claims as text, followed by the report on the program.
     pub fn text(&self, style: &Style) -> String {
         // The first report lists its own omissions.
         let mut further = LeftOut::default();
@@ -249,7 +262,7 @@ impl Searched {
         format!("{of_claims}\n{}", further.above_last_line(&of_program, style))
     }
 
-    /// Returns the report as one line of JSON. The manual describes the members.
+    /// Returns the report as one line of JSON. The manual describes the fields.
     pub fn json(&self) -> String {
         #[derive(Serialize)]
         struct Details<'a> {
@@ -261,12 +274,12 @@ impl Searched {
             verification: Raw,
         }
         let mut details = Details {
-            verdict: verdict(self.answer()),
+            verdict: json_verdict(self.answer()),
             summary: String::new(),
             reason: None,
             questions: None,
             histories: None,
-            verification: json::raw(self.verification.json().trim_end()),
+            verification: json::raw_json(self.verification.json().trim_end()),
         };
         match &self.comparison {
             Comparison::Skipped => {
@@ -284,6 +297,6 @@ impl Searched {
                 details.reason = Some(difference.reason());
             }
         }
-        json::line("drive", self.answer(), &self.left_out, &details)
+        json::report_line("drive", self.answer(), &self.left_out, &details)
     }
 }

@@ -31,7 +31,7 @@ function line(step) {
   if (step.kind === "boot") return [`${step.node}: `, html("span", "boot", "h")];
   if (step.kind === "crash") return [`${step.node}: `, html("span", "crashes and restarts", "h")];
   if (step.kind === "lose") return [...message(step), ` to ${step.node} is lost`];
-  if (step.kind === "lie") return [`${step.node}: `, ...message(step), ` (${step.by} lies)`];
+  if (step.kind === "lie") return [`${step.node}: `, ...message(step), ` (sent by Byzantine ${step.by})`];
   return [`${step.node}: `, ...message(step), step.kind === "duplicate" ? " (duplicate)" : ""];
 }
 

@@ -9,9 +9,9 @@ pub const CORRIDOR: i32 = 64;
 /// The centre of a box with its half width, and the indices of its row and column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Spot {
-    /// The centre.
+    /// The x coordinate of the centre.
     pub x: i32,
-    /// The centre.
+    /// The y coordinate of the centre.
     pub y: i32,
     /// Half of its width.
     pub half: i32,
@@ -19,7 +19,7 @@ pub struct Spot {
     pub row: i32,
     /// Its column.
     pub column: i32,
-    /// The number of its band.
+    /// The index of its band, the group of rows with the same value of the second counter.
     pub band: usize,
 }
 
@@ -28,9 +28,9 @@ pub struct Spot {
 pub struct Curve([(i32, i32); 4]);
 
 impl Curve {
-    /// The arrow between two boxes of the same or of adjacent columns. `shift` separates arrows
-    /// that would run side by side.
-    pub fn between(from: Spot, to: Spot, shift: i32) -> Self {
+    /// Returns the curve of an arrow between two boxes in the same column or in adjacent columns.
+    /// `shift` is a vertical offset that separates parallel arrows.
+    pub fn between_boxes(from: Spot, to: Spot, shift: i32) -> Self {
         let start_y = from.y + shift;
         let end_y = to.y + shift;
         let right = from.x + from.half;
@@ -44,49 +44,58 @@ impl Curve {
             return Self([(x, start_y), (out, start_y), (out, end_y), (x, end_y)]);
         }
         let side = (to.column - from.column).signum();
-        Self::level((from.x + side * from.half, start_y), (to.x - side * to.half, end_y))
+        Self::with_horizontal_ends(
+            (from.x + side * from.half, start_y),
+            (to.x - side * to.half, end_y),
+        )
     }
 
-    /// The parts of an arrow that passes columns on a lane at some height.
-    pub fn along(from: Spot, to: Spot, shift: i32, lane: i32) -> Vec<Self> {
+    /// Returns the three curves of an arrow that skips columns: into the horizontal lane at height
+    /// `lane`, along it, and out of it.
+    pub fn along_lane(from: Spot, to: Spot, shift: i32, lane: i32) -> Vec<Self> {
         let side = (to.column - from.column).signum();
         let start = (from.x + side * from.half, from.y + shift);
         let end = (to.x - side * to.half, to.y + shift);
         let entry = (start.0 + side * CORRIDOR, lane);
         let exit = (end.0 - side * CORRIDOR, lane);
-        vec![Self::level(start, entry), Self::level(entry, exit), Self::level(exit, end)]
+        vec![
+            Self::with_horizontal_ends(start, entry),
+            Self::with_horizontal_ends(entry, exit),
+            Self::with_horizontal_ends(exit, end),
+        ]
     }
 
-    /// The curve between two points that is horizontal at both.
-    fn level((x, y): (i32, i32), (to_x, to_y): (i32, i32)) -> Self {
+    /// Returns the curve between two points that is horizontal at both ends.
+    fn with_horizontal_ends((x, y): (i32, i32), (to_x, to_y): (i32, i32)) -> Self {
         let bend = (to_x - x).signum() * CORRIDOR * 5 / 8;
         Self([(x, y), (x + bend, y), (to_x - bend, to_y), (to_x, to_y)])
     }
 
-    /// The arrow from a box to itself, at some distance from its left edge.
-    pub fn turn(spot: Spot, offset: i32) -> Self {
+    /// Returns the curve of an arrow from the box `spot` to itself, `offset` pixels from the box's
+    /// left edge.
+    pub fn self_loop(spot: Spot, offset: i32) -> Self {
         let x = spot.x - spot.half + offset;
         let y = spot.y - HALF;
         Self([(x - 5, y), (x - 9, y - 17), (x + 6, y - 17), (x + 6, y)])
     }
 
-    /// A stub: a short arrow that stands for a longer one. It leaves the box `offset` from the
-    /// box's left edge.
+    /// Returns a stub: a short arrow that replaces a long one. It leaves the box `from` at `offset`
+    /// pixels from the left edge.
     pub fn stub(from: Spot, offset: i32) -> Self {
         let x = from.x - from.half + offset;
         let y = from.y + HALF;
         Self([(x, y), (x, y + 2), (x, y + 6), (x, y + 9)])
     }
 
-    /// Consecutive curves as the data of an SVG path.
-    pub fn path(curves: &[Self]) -> String {
+    /// Returns the `d` attribute of the SVG path that consists of the consecutive `curves`.
+    pub fn svg_path_data(curves: &[Self]) -> String {
         let start = curves.first().map(|Self([(x, y), ..])| format!("M{x} {y}"));
         let part = |Self([_, (a, b), (c, d), (x, y)]): &Self| format!("C{a} {b} {c} {d} {x} {y}");
         start.into_iter().chain(curves.iter().map(part)).collect()
     }
 
-    /// The head at its end as the data of an SVG path.
-    pub fn head(self) -> String {
+    /// Returns the `d` attribute of the SVG path for the arrowhead at the end of the curve.
+    pub fn arrowhead_path_data(self) -> String {
         let [.., (before, _), (x, y)] = self.0;
         match (before - x).signum() {
             0 => format!("M{x} {y}l-4 -6h8z"),
@@ -94,8 +103,8 @@ impl Curve {
         }
     }
 
-    /// The point of the curve at the parameter `at`, in hundredths.
-    pub fn point(self, at: i64) -> (i32, i32) {
+    /// Returns the point of the curve at the parameter `at`, which runs from 0 to 100.
+    pub fn point_at(self, at: i64) -> (i32, i32) {
         let rest = 100 - at;
         let weights = [rest * rest * rest, 3 * rest * rest * at, 3 * rest * at * at, at * at * at];
         let sum = |of: fn(&(i32, i32)) -> i32| {
@@ -106,8 +115,8 @@ impl Curve {
         (sum(|point| point.0), sum(|point| point.1))
     }
 
-    /// Its last point.
-    pub fn end(self) -> (i32, i32) {
+    /// Returns the end point of the curve.
+    pub fn end_point(self) -> (i32, i32) {
         self.0[3]
     }
 }

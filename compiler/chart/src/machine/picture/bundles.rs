@@ -5,18 +5,19 @@ use crate::machine::text;
 
 /// The transitions of a state that differ only in the bodies and destinations of messages.
 pub struct Bundle<'a> {
-    /// The kind of message that the process gets.
+    /// The kind of message that the process receives.
     pub message: &'a str,
     /// The kinds of messages that it sends.
     pub sent: Vec<&'a str>,
     /// The next state; `None` if it is beyond a bound.
     pub next: Option<usize>,
-    /// The transitions in words.
+    /// A description of each transition.
     pub texts: Vec<String>,
 }
 
-/// The bundles of a state.
-pub fn bundles(machine: &StateMachine, state: usize) -> Vec<Bundle<'_>> {
+/// Groups the transitions of `state` that have the same kinds of received and sent messages and the
+/// same next state.
+pub fn bundle_transitions(machine: &StateMachine, state: usize) -> Vec<Bundle<'_>> {
     let mut bundles: Vec<Bundle<'_>> = Vec::new();
     for transition in machine.transitions(state) {
         let mut sent: Vec<&str> = Vec::new();
@@ -25,7 +26,7 @@ pub fn bundles(machine: &StateMachine, state: usize) -> Vec<Bundle<'_>> {
                 sent.push(&send.letter.name);
             }
         }
-        let effects = text::effects(&transition).join("; ");
+        let effects = text::describe_effects(&transition).join("; ");
         let colon = if effects.is_empty() { "" } else { ": " };
         let text = format!("{}{colon}{effects}", transition.letter.label);
         let message = transition.letter.name.as_str();

@@ -7,17 +7,17 @@ use evc_runtime::Value;
 use crate::machine::automaton::StateMachine;
 use crate::machine::states::{Variable, words};
 
-/// The least number of values of the counter that determines the columns.
+/// The minimum number of values of the counter that determines the columns.
 const COLUMNS_MIN: usize = 3;
 
-/// A grid has at most this many places for each state.
+/// The maximum number of grid cells per state.
 const PLACES_MAX: usize = 6;
 
-/// The places of the states.
+/// An arrangement of a machine's states in rows and columns.
 pub struct Grid {
     /// The name of the variable that determines the column, in words.
     pub counter: String,
-    /// Its values.
+    /// The values of that variable, one per column.
     pub columns: Vec<String>,
     /// The rows.
     pub rows: Vec<Row>,
@@ -29,7 +29,7 @@ pub struct Grid {
 pub struct Row {
     /// The value of the second counter, if this is the first row with that value.
     pub band: Option<String>,
-    /// The common part of the states of the row.
+    /// A description of the values that all states of the row share.
     pub label: String,
 }
 
@@ -37,11 +37,12 @@ pub struct Row {
 type Key<'a> = (Option<&'a Value>, Vec<&'a Value>);
 
 impl Grid {
-    /// The grid of a machine; `None` if no variable is a counter, or if most places would be empty.
-    pub fn of(machine: &StateMachine) -> Option<Self> {
+    /// Arranges the states of `machine` in a grid. Returns `None` if no variable is a counter, or
+    /// if most cells would be empty.
+    pub fn for_machine(machine: &StateMachine) -> Option<Self> {
         let states = &machine.states;
-        let mut counters = counters(states);
-        // Of equally long counters, the first one becomes the columns.
+        let mut counters = find_counters(states);
+        // If several counters have equally many values, the first one determines the columns.
         counters.sort_by_key(|(_, values)| std::cmp::Reverse(values.len()));
         let (counter, values) = counters.first()?;
         let second = counters.get(1).map(|(at, _)| *at);
@@ -82,7 +83,7 @@ impl Grid {
             last = *band;
             let name = second.and_then(|second| names.get(second));
             let heading = name.zip(*band).map(|(name, value)| format!("{name}: {value:#}"));
-            rows.push(Row { band: heading.filter(|_| is_new), label: label(&own, others) });
+            rows.push(Row { band: heading.filter(|_| is_new), label: row_label(&own, others) });
         }
         Some(Self {
             counter: names.get(*counter)?.clone(),
@@ -93,8 +94,9 @@ impl Grid {
     }
 }
 
-/// The variables whose values are integers, with these values.
-fn counters(states: &[Vec<Variable>]) -> Vec<(usize, BTreeSet<Value>)> {
+/// Returns the index and the values of each integer variable that takes more than one value in
+/// `states`.
+fn find_counters(states: &[Vec<Variable>]) -> Vec<(usize, BTreeSet<Value>)> {
     let count = states.first().map_or(0, Vec::len);
     let counter = |at: usize| {
         let values: BTreeSet<Value> =
@@ -105,8 +107,9 @@ fn counters(states: &[Vec<Variable>]) -> Vec<(usize, BTreeSet<Value>)> {
     (0..count).filter_map(counter).collect()
 }
 
-/// The names of the true Boolean variables, and the non-Boolean variables with their values.
-fn label(variables: &[&Variable], values: &[&Value]) -> String {
+/// Builds the label of a row: the names of the true Boolean `variables`, and the non-Boolean ones
+/// with their `values`.
+fn row_label(variables: &[&Variable], values: &[&Value]) -> String {
     let part = |(var, value): (&&Variable, &&Value)| match value {
         Value::Bool(false) => None,
         Value::Bool(true) => Some(words(&var.name)),

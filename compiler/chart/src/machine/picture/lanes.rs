@@ -1,9 +1,10 @@
-//! Lanes: the horizontal lines above a row. Arrows that pass columns run along them.
+//! Assigns lanes: the horizontal tracks above a row, along which the arrows that skip columns run.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
-/// The arrows that may share a lane: those for one kind of message to one state, from one side.
+/// Identifies the arrows that may share a lane: they have the same kind of message, lead to the
+/// same state, and come from the same side.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Traffic<'a> {
     /// The row of the state.
@@ -17,8 +18,9 @@ pub struct Traffic<'a> {
 }
 
 impl<'a> Traffic<'a> {
-    /// The traffic of an arrow from a column to a place; `None` if it passes no column.
-    pub fn of(from: usize, (row, column): (usize, usize), message: &'a str) -> Option<Self> {
+    /// Returns the lane-sharing group of an arrow from the column `from` to the given cell, or
+    /// `None` if the arrow skips no column.
+    pub fn for_arrow(from: usize, (row, column): (usize, usize), message: &'a str) -> Option<Self> {
         let traffic = Self { row, column, is_from_left: from < column, message };
         (from.abs_diff(column) > 1).then_some(traffic)
     }
@@ -32,8 +34,9 @@ pub struct Lanes<'a> {
 }
 
 impl<'a> Lanes<'a> {
-    /// Assigns lanes to arrows, each given by its traffic and the column of its start.
-    pub fn of(arrows: impl Iterator<Item = (Traffic<'a>, usize)>) -> Self {
+    /// Assigns a lane to each of `arrows`, which are given by their group and their start column.
+    /// Groups whose column ranges do not overlap may share a lane.
+    pub fn assign(arrows: impl Iterator<Item = (Traffic<'a>, usize)>) -> Self {
         let mut spans: BTreeMap<Traffic<'a>, RangeInclusive<usize>> = BTreeMap::new();
         for (traffic, from) in arrows {
             let span = spans.entry(traffic).or_insert(traffic.column..=traffic.column);
@@ -56,13 +59,13 @@ impl<'a> Lanes<'a> {
         Self { numbers, counts: taken.into_iter().map(|(row, ends)| (row, ends.len())).collect() }
     }
 
-    /// The number of the lane for this traffic, counted upwards from the row.
-    pub fn number(&self, traffic: Traffic<'a>) -> usize {
+    /// Returns the index of the lane for `traffic`, counted upwards from the row.
+    pub fn lane_index(&self, traffic: Traffic<'a>) -> usize {
         *self.numbers.get(&traffic).expect("all arrows have been given")
     }
 
     /// The number of lanes above a row.
-    pub fn count(&self, row: usize) -> usize {
+    pub fn lane_count(&self, row: usize) -> usize {
         self.counts.get(&row).copied().unwrap_or(0)
     }
 }

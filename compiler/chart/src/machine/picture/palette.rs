@@ -14,9 +14,9 @@ const COLOURS: [(&str, &str); 8] = [
     ("#57606a", "#8b949e"),
 ];
 
-/// The kinds of messages that a machine gets and sends, in order; the index of a kind determines
-/// its colour.
-pub fn kinds(machine: &StateMachine) -> Vec<&str> {
+/// Returns the names of the messages that `machine` receives and then those that it sends, without
+/// duplicates. The index of a name determines its colour.
+pub fn message_kinds(machine: &StateMachine) -> Vec<&str> {
     let steps = machine.table.all_steps();
     let got = steps.iter().filter_map(|step| machine.letters.get(step.message as usize));
     let mut got: Vec<_> = got.collect();
@@ -31,13 +31,13 @@ pub fn kinds(machine: &StateMachine) -> Vec<&str> {
     kinds
 }
 
-/// The class of the colour of a kind.
-pub fn class(kinds: &[&str], name: &str) -> usize {
+/// Returns the number of the CSS colour class for the message `name`.
+pub fn colour_class(kinds: &[&str], name: &str) -> usize {
     kinds.iter().position(|kind| *kind == name).unwrap_or(0) % COLOURS.len()
 }
 
-/// The style sheets of all colours, for light and dark backgrounds.
-pub fn styles() -> (String, String) {
+/// Returns the CSS rules for all colours: one style sheet for light and one for dark backgrounds.
+pub fn colour_style_sheets() -> (String, String) {
     let all = |of: fn(&(&str, &str)) -> String| -> String {
         let class = |(at, colour)| format!(".k{at}{{color:{}}}", of(colour));
         COLOURS.iter().enumerate().map(class).collect()

@@ -3,7 +3,7 @@ use std::sync::Arc;
 use evc_runtime::Value;
 use serde_json::Value as Json;
 
-use super::html;
+use super::render_html;
 use crate::sequence::tests::{Run, SEVEN, all_sorts_chart, jumble, locs};
 use crate::sequence::{Chart, Scene};
 use evc_deployment::history::Journal;
@@ -45,21 +45,21 @@ fn idle(names: &[String]) -> String {
         headers: &[],
         violated: None,
     };
-    html(&Chart::new(&Run::default().trace(0), &scene))
+    render_html(&Chart::new(&Run::default().trace(0), &scene))
 }
 
 #[test]
 fn every_event_is_in_the_data() {
     for count in [150, 2000] {
-        let data = data(&html(&jumble(&SEVEN, count)));
+        let data = data(&render_html(&jumble(&SEVEN, count)));
         assert_eq!(events(&data), (0..count as u64).collect::<Vec<u64>>());
     }
-    assert_eq!(events(&data(&html(&all_sorts_chart()))), (0..8).collect::<Vec<u64>>());
+    assert_eq!(events(&data(&render_html(&all_sorts_chart()))), (0..8).collect::<Vec<u64>>());
 }
 
 #[test]
 fn the_data_tell_everything_about_a_message() {
-    let data = data(&html(&all_sorts_chart()));
+    let data = data(&render_html(&all_sorts_chart()));
     let text = |number: &Json| {
         let number = number.as_u64().and_then(|number| usize::try_from(number).ok());
         list(&data, "texts")[number.expect("a text has a number")].clone()
@@ -96,7 +96,7 @@ fn hostile_values_are_texts() {
         headers: &[],
         violated: None,
     };
-    let page = html(&Chart::new(&run.trace(0), &scene));
+    let page = render_html(&Chart::new(&run.trace(0), &scene));
     let idle = idle(&[]);
     for tag in ["<script", "</script", "<b>", "</pre>", "</title>", "<!--"] {
         assert_eq!(page.matches(tag).count(), idle.matches(tag).count(), "{tag}");
@@ -113,7 +113,7 @@ fn hostile_values_are_texts() {
 
 #[test]
 fn a_page_needs_nothing_else() {
-    let page = html(&all_sorts_chart());
+    let page = render_html(&all_sorts_chart());
     assert!(page.contains("default-src 'none'"));
     let addresses = page.match_indices("http").map(|(at, _)| &page[at..]);
     for address in addresses {
@@ -145,7 +145,7 @@ fn states_are_told_by_what_changes() {
         headers: &[],
         violated: None,
     };
-    let data = data(&html(&Chart::new(&run.trace(0), &scene)));
+    let data = data(&render_html(&Chart::new(&run.trace(0), &scene)));
     assert_eq!(data["texts"], serde_json::json!(["start", "count", "0", "1"]));
     assert_eq!(data["starts"], serde_json::json!([[1, 2], [1, 2]]));
     assert_eq!(data["moments"], serde_json::json!([[0, 3, [1, 3]], [1, 4, []]]));
@@ -160,18 +160,18 @@ fn few_and_many_lanes_have_pages() {
     }
     let names: Vec<String> = (1..=100).map(|number| format!("n{number}")).collect();
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
-    let page = html(&jumble(&names, 300));
+    let page = render_html(&jumble(&names, 300));
     assert_eq!(events(&data(&page)).len(), 300);
 }
 
 #[test]
 fn equal_runs_give_equal_pages() {
-    assert_eq!(html(&jumble(&SEVEN, 500)), html(&jumble(&SEVEN, 500)));
+    assert_eq!(render_html(&jumble(&SEVEN, 500)), render_html(&jumble(&SEVEN, 500)));
 }
 
 #[test]
 fn the_text_of_a_long_run_is_folded() {
-    let page = html(&jumble(&SEVEN, 2000));
+    let page = render_html(&jumble(&SEVEN, 2000));
     assert!(page.contains("events 200 to 1899 left out"));
     let (_, text) = page.split_once("<pre>").expect("there is a text");
     let (text, _) = text.split_once("</pre>").expect("the text ends");

@@ -3,10 +3,10 @@ use std::sync::Arc;
 use evc_runtime::{Header, Loc, Value};
 use expect_test::expect;
 
-use super::steps;
+use super::render_steps;
 use crate::palette::Palette;
 use crate::sequence::tests::{Run, at, locs, lost};
-use crate::sequence::{Chart, Scene, Violated, text};
+use crate::sequence::{Chart, Scene, Violated, render_text};
 use evc_deployment::history::{Deed, Journal};
 
 /// A run with every kind of step.
@@ -53,20 +53,20 @@ fn chart() -> Chart {
 #[test]
 fn each_step_is_told_with_what_it_changed() {
     expect![[r#"
-           2  n1 receives begin 7; sends ballot 7 to n1, n2; hint to n2
-              hint to n2 is lost
-        e1 3  n2 receives ballot 7 from n1
-                 Seen: [] → [7]
-                 Round.done: false → true
-                 sends chosen [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19; 20; 21; 22; 23; 24; 25; 26; 27; 28; 29; 30; 31; 32; 33; 34; 35; 36; 37; 38; 39] to client
-           4  n1 receives ballot 7 from itself; sends tick (after 100 ms) to n1
-                 Seen: [] → [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19]
-              n2 crashed
-              n2 recovered
-        e2 5  n2 receives begin 8
-                 Seen: [] → [8]
+        2  n1 receives begin 7; sends ballot 7 to n1, n2; hint to n2
+           hint to n2 is lost
+        3  n2 receives ballot 7 from n1  ← e1
+              Seen: [] → [7]
+              Round.done: false → true
+              sends chosen [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19; 20; 21; 22; 23; 24; 25; 26; 27; 28; 29; 30; 31; 32; 33; 34; 35; 36; 37; 38; 39] to client
+        4  n1 receives ballot 7 from itself; sends tick (after 100 ms) to n1
+              Seen: [] → [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19]
+           n2 crashed
+           n2 recovered
+        5  n2 receives begin 8  ← e2
+              Seen: [] → [8]
     "#]]
-    .assert_eq(&steps(&chart(), &Palette::PLAIN));
+    .assert_eq(&render_steps(&chart(), &Palette::PLAIN));
 }
 
 #[test]
@@ -92,20 +92,20 @@ fn charts_name_the_claim_and_mark_its_events() {
         e2 5       │   o─ begin 8 ──>│                                             ┊
                   n1                n2                                          client
     "#]]
-    .assert_eq(&text(&chart(), Some(80)));
+    .assert_eq(&render_text(&chart(), Some(80)));
 }
 
 #[test]
 fn colours_change_nothing_else() {
-    let coloured = steps(&chart(), &Palette::COLOURED);
+    let coloured = render_steps(&chart(), &Palette::COLOURED);
     assert!(coloured.contains("\u{1b}["));
     assert_eq!(
         anstream::adapter::strip_str(&coloured).to_string(),
-        steps(&chart(), &Palette::PLAIN)
+        render_steps(&chart(), &Palette::PLAIN)
     );
     for width in [None, Some(80), Some(60), Some(20)] {
-        let coloured = crate::sequence::painted(&chart(), width, &Palette::COLOURED);
+        let coloured = crate::sequence::render_coloured_text(&chart(), width, &Palette::COLOURED);
         let plain = anstream::adapter::strip_str(&coloured).to_string();
-        assert_eq!(plain, text(&chart(), width));
+        assert_eq!(plain, render_text(&chart(), width));
     }
 }

@@ -6,7 +6,7 @@ use evc_runtime::{Loc, Value};
 use expect_test::expect;
 
 use crate::sequence::tests::{Run, assert_well_formed, at, locs};
-use crate::sequence::{Chart, Scene, html, svg, text};
+use crate::sequence::{Chart, Scene, render_html, render_svg, render_text};
 use evc_deployment::history::{Changed, Deed, Journal, Moment};
 
 /// A run with every kind of incident.
@@ -57,7 +57,7 @@ fn deeds_stand_where_they_were_done() {
                            ╳ crashed              │             │
                           n1                     n2            n3
     "#]]
-    .assert_eq(&text(&stormy(), Some(80)));
+    .assert_eq(&render_text(&stormy(), Some(80)));
     expect![[r#"
         storm: timed schedule, seed 1, 3 events
 
@@ -71,7 +71,7 @@ fn deeds_stand_where_they_were_done() {
             2  ·  ──> n3  start
                n1 crashed
     "#]]
-    .assert_eq(&text(&stormy(), Some(10)));
+    .assert_eq(&render_text(&stormy(), Some(10)));
 }
 
 #[test]
@@ -79,12 +79,12 @@ fn nodes_are_down_and_networks_parted_for_a_while() {
     let chart = stormy();
     assert_eq!(chart.partitions(), [(2, Some(5))]);
     assert_eq!(chart.downs(), [(2, 3, Some(6)), (0, 8, None)]);
-    let picture = svg(&chart);
+    let picture = render_svg(&chart);
     assert_well_formed(&picture);
     for part in ["class=\"parted\"", "partition: n1 n2 | n3", "class=\"risen\"", "life dead"] {
         assert!(picture.contains(part), "{part} is missing in {picture}");
     }
-    let page = html(&chart);
+    let page = render_html(&chart);
     for part in ["\"change\":\"partition\"", "\"change\":\"heal\"", "\"change\":\"recovery\""] {
         assert!(page.contains(part), "{part} is missing");
     }

@@ -22,37 +22,39 @@ struct Cell {
 }
 
 impl Line {
-    /// The same line with another style for the next text.
-    pub(super) fn with(mut self, pen: Style) -> Self {
+    /// Returns the line with `pen` as the style for the text that is written next.
+    pub(super) fn with_pen(mut self, pen: Style) -> Self {
         self.pen = pen;
         self
     }
 
     /// Writes a text at a column, in the given style.
-    pub(super) fn paint(&mut self, x: usize, text: &str, pen: Style) {
+    pub(super) fn put_styled_text(&mut self, x: usize, text: &str, pen: Style) {
         let previous = std::mem::replace(&mut self.pen, pen);
-        self.put(x, text);
+        self.put_text(x, text);
         self.pen = previous;
     }
 
     /// Writes a character that is one column wide.
-    pub(super) fn set(&mut self, x: usize, c: char) {
-        self.cell(x, Cell { base: Some(c), marks: String::new(), style: self.pen });
+    pub(super) fn put_char(&mut self, x: usize, c: char) {
+        self.set_cell(x, Cell { base: Some(c), marks: String::new(), style: self.pen });
     }
 
-    /// Writes a text at a column.
-    pub(super) fn put(&mut self, x: usize, text: &str) {
+    /// Writes `text` at column `x`, in the current style.
+    pub(super) fn put_text(&mut self, x: usize, text: &str) {
         let mut next = x;
         for c in text.chars() {
             let columns = char_columns(c);
             if columns == 0 {
                 let last = next.checked_sub(1).and_then(|last| self.cells.get_mut(last));
-                last.into_iter().for_each(|cell| cell.marks.push(c));
+                if let Some(cell) = last {
+                    cell.marks.push(c);
+                }
                 continue;
             }
-            self.set(next, c);
+            self.put_char(next, c);
             for second in 1..columns {
-                self.cell(next + second, Cell { style: self.pen, ..Cell::default() });
+                self.set_cell(next + second, Cell { style: self.pen, ..Cell::default() });
             }
             next += columns;
         }
@@ -74,7 +76,8 @@ impl Line {
         out.push_str(&format!("{style:#}\n"));
     }
 
-    fn cell(&mut self, x: usize, cell: Cell) {
+    /// Stores `cell` at column `x`, and pads the line with blanks if it is shorter.
+    fn set_cell(&mut self, x: usize, cell: Cell) {
         while self.cells.len() <= x {
             self.cells.push(Cell { base: Some(' '), ..Cell::default() });
         }

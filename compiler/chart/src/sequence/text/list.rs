@@ -1,28 +1,30 @@
 //! Renders a chart as a list, for terminals that are too narrow for lanes.
 
-use super::{columns, ink, number};
+use super::{columns, event_number_text, message_style};
 use crate::palette::Palette;
 use crate::sequence::{Arrow, Change, Chart, End, Row};
 
-/// Stands for the sender of a message from outside the system.
+/// The placeholder for the sender of a message from outside the system.
 const OUTSIDE: &str = "·";
-/// Stands for a receiver that is not a location of the system.
+/// The placeholder for a receiver that is not a location of the system.
 const NOBODY: &str = "?";
 
-/// Appends the list to `out`, with one line per row.
-pub(super) fn write(chart: &Chart, palette: &Palette, out: &mut String) {
+/// Appends `chart` to `out` as a list, with one line per row.
+pub(super) fn write_list(chart: &Chart, palette: &Palette, out: &mut String) {
     let names = chart.lanes.iter().map(|lane| columns(&lane.name));
     let widest = names.max().unwrap_or(0).max(1);
-    let numbers = super::numbers(chart);
+    let numbers = super::number_column_width(chart);
     for row in &chart.rows {
         match row {
             Row::Boots(boots) => {
-                let names: Vec<&str> = boots.iter().map(|boot| name(chart, boot.lane)).collect();
+                let names: Vec<&str> =
+                    boots.iter().map(|boot| lane_name(chart, boot.lane)).collect();
                 out.push_str(&format!("{:>numbers$}  {}\n", "boot", names.join(" ")));
             }
             Row::Change(change) => {
-                let lane =
-                    change.lane().map_or(String::new(), |lane| name(chart, lane).to_owned() + " ");
+                let lane = change
+                    .lane()
+                    .map_or(String::new(), |lane| lane_name(chart, lane).to_owned() + " ");
                 let style = match change {
                     Change::Recovery(_) | Change::Heal(_) => palette.good,
                     _ => palette.bad,
@@ -31,13 +33,14 @@ pub(super) fn write(chart: &Chart, palette: &Palette, out: &mut String) {
                 out.push_str(&format!("{:numbers$}  {lane}{style}{words}{style:#}\n", ""));
             }
             Row::Fold(fold) => out.push_str(&format!("{:numbers$}  … {}\n", "", fold.advice())),
-            Row::Arrow(arrow) => message(chart, palette, arrow, numbers, widest, out),
+            Row::Arrow(arrow) => write_message_line(chart, palette, arrow, numbers, widest, out),
         }
     }
 }
 
-/// A line about a message, after an event number. Names are padded to the given width.
-fn message(
+/// Appends a line such as `3  a ──> b  ping` for the message `arrow`. The event number is padded to
+/// `numbers` columns, and the names to `widest`.
+fn write_message_line(
     chart: &Chart,
     palette: &Palette,
     arrow: &Arrow,
@@ -46,7 +49,7 @@ fn message(
     out: &mut String,
 ) {
     let number = match arrow.end {
-        End::Event { number: event, .. } => number(chart, event),
+        End::Event { number: event, .. } => event_number_text(chart, event),
         _ => String::new(),
     };
     let stroke = match arrow.end {
@@ -54,12 +57,12 @@ fn message(
         End::Lost => "──×",
         End::Pending | End::Undelivered => "┄┄ ",
     };
-    let from = arrow.from.map_or(OUTSIDE, |point| name(chart, point.lane));
-    let to = arrow.to.map_or(NOBODY, |lane| name(chart, lane));
+    let from = arrow.from.map_or(OUTSIDE, |point| lane_name(chart, point.lane));
+    let to = arrow.to.map_or(NOBODY, |lane| lane_name(chart, lane));
     let (from, stroke, to) = if arrow.is_action() { (to, " ◆ ", "") } else { (from, stroke, to) };
-    let from = padded(from, widest);
-    let to = padded(to, widest);
-    let ink = ink(palette, arrow.colour);
+    let from = pad_right(from, widest);
+    let to = pad_right(to, widest);
+    let ink = message_style(palette, arrow.colour);
     let line = arrow.label.line();
     let rest = line.strip_prefix(&arrow.label.header).unwrap_or_default();
     let header = &arrow.label.header;
@@ -71,11 +74,11 @@ fn message(
     }
 }
 
-fn name(chart: &Chart, lane: usize) -> &str {
+fn lane_name(chart: &Chart, lane: usize) -> &str {
     chart.lanes.get(lane).map_or(NOBODY, |lane| lane.name.as_str())
 }
 
-fn padded(text: &str, width: usize) -> String {
+fn pad_right(text: &str, width: usize) -> String {
     let blanks = width.saturating_sub(columns(text));
     format!("{text}{}", " ".repeat(blanks))
 }

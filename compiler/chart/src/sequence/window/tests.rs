@@ -1,7 +1,7 @@
 use expect_test::expect;
 
 use crate::sequence::tests::{SEVEN, all_sorts_chart, assert_well_formed, jumble};
-use crate::sequence::{Arrow, Chart, End, Row, svg, text};
+use crate::sequence::{Arrow, Chart, End, Row, render_svg, render_text};
 
 /// The numbers of the events that have arrows.
 fn numbers(chart: &Chart) -> Vec<u64> {
@@ -29,7 +29,7 @@ fn what_is_left_out_is_told() {
                 … events 6 to 7, 1 crash left out (--chart-from 6 --chart-to 7 shows them)
                   n1                           n2      n3    client
     "#]]
-    .assert_eq(&text(&chart.window(&(4..=5)), Some(90)));
+    .assert_eq(&render_text(&chart.window(&(4..=5)), Some(90)));
     expect![[r#"
         all <sorts>: random schedule, seed 7, 8 events; event 3 left out; events 6 to 7, 1 crash left out
 
@@ -40,7 +40,7 @@ fn what_is_left_out_is_told() {
                n2     ┄┄  n1      late (1, 42) (pending)
             5  n1     ──> n3      ask (1, 42)
                … events 6 to 7, 1 crash left out (--chart-from 6 --chart-to 7 shows them)
-    "#]].assert_eq(&text(&chart.window(&(4..=5)), Some(30)));
+    "#]].assert_eq(&render_text(&chart.window(&(4..=5)), Some(30)));
 }
 
 #[test]
@@ -60,7 +60,7 @@ fn a_long_chart_is_folded_in_its_middle() {
     assert_eq!(numbers(&folded), kept);
     assert!(folded.circumstances.ends_with("400 events; events 60 to 369 left out"));
     assert_eq!(chart.folded(400), chart, "what is short enough stays whole");
-    assert_well_formed(&svg(&folded));
+    assert_well_formed(&render_svg(&folded));
 }
 
 #[test]
@@ -86,7 +86,7 @@ fn a_crash_in_a_fold_is_not_forgotten() {
     let chart = all_sorts_chart().window(&(0..=5));
     let fold = chart.rows.len() - 1;
     assert_eq!(chart.downs(), [(2, fold, None)]);
-    assert!(svg(&chart).contains("class=\"life dead\""));
+    assert!(render_svg(&chart).contains("class=\"life dead\""));
 }
 
 #[test]

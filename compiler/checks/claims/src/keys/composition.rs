@@ -2,38 +2,48 @@
 //!
 //! A class that compares its key with `(n, k)` reacts to a pair that may occur in no message,
 //! although `n` and `k` do. So does a class that compares the parts of its key one by one. The
-//! analysis reads all definitions that the claim names, and does not ask where a value goes.
+//! analysis reads all definitions that the claim uses, and is flow-insensitive.
 
 use std::collections::BTreeSet;
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, Component, DataFunction, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
+use evc_hir::{
+    Builtin, Component, DataFunction, Expr, ExprKind, Hir, LocalId, Pat, PatKind, class_combinator,
+    literal, logical_form,
+};
 
-/// The types that a claim composes. A type variable in them stands for any type.
+/// The types whose values a claim builds from parts, or whose keys it takes apart. A type variable
+/// in them matches any type.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Composed(BTreeSet<TyId>);
 
-/// The search for these types.
+/// The state of the search for composed types.
 struct Scan<'h> {
     hir: &'h Hir,
     /// The variables whose values contain a key, or a part of one.
     carriers: &'h BTreeSet<LocalId>,
-    /// The variables with which tuple patterns end. A tuple of them is no new value.
+    /// The lists of variables with which tuple patterns end. Rebuilding a tuple from such a list
+    /// creates no new value.
     matched: BTreeSet<Vec<LocalId>>,
     types: BTreeSet<TyId>,
 }
 
 impl Composed {
-    /// The types that some expressions compose, if these variables carry keys.
-    pub(crate) fn of(hir: &Hir, exprs: &[&Expr], carriers: &BTreeSet<LocalId>) -> Self {
-        let all = reachable(hir, exprs);
+    /// Finds the types that `exprs` build from parts or take keys apart in. `carriers` are the
+    /// variables that contain keys.
+    pub(crate) fn find_in(hir: &Hir, exprs: &[&Expr], carriers: &BTreeSet<LocalId>) -> Self {
+        let all = reachable_expressions(hir, exprs);
         let mut scan = Scan { hir, carriers, matched: BTreeSet::new(), types: BTreeSet::new() };
-        all.iter().copied().flat_map(patterns).for_each(|pat| scan.pattern(pat));
-        all.into_iter().for_each(|expr| scan.expression(expr));
+        for pat in all.iter().copied().flat_map(own_patterns) {
+            scan.scan_pattern(pat);
+        }
+        for expr in all {
+            scan.scan_expression(expr);
+        }
         Self(scan.types)
     }
 
-    /// Whether a type without variables is among them.
+    /// Returns whether `ty`, a type without variables, is composed. A bag type always is.
     pub(super) fn contains(&self, hir: &Hir, ty: TyId) -> bool {
         // Each class collects its values in bags.
         matches!(hir.types.view(ty), View::Con(Con::Bag, _))
@@ -42,29 +52,38 @@ impl Composed {
 }
 
 impl Scan<'_> {
-    fn pattern(&mut self, pat: &Pat) {
+    /// Adds the types that `pat` takes apart while they may contain a key, and every list type that
+    /// it splits.
+    fn scan_pattern(&mut self, pat: &Pat) {
         let mut has_key = false;
-        pat.each_variable(&mut |id| has_key |= self.carriers.contains(&id));
+        pat.for_each_variable(&mut |id| has_key |= self.carriers.contains(&id));
         match &pat.kind {
             PatKind::Tuple(parts) => {
-                for (at, ty) in self.suffixes(pat.ty, parts.len()).into_iter().enumerate() {
-                    self.matched.extend(parts[at..].iter().map(bound).collect::<Option<Vec<_>>>());
+                for (at, ty) in self.tuple_suffix_types(pat.ty, parts.len()).into_iter().enumerate()
+                {
+                    self.matched.extend(
+                        parts[at..].iter().map(pattern_as_variable).collect::<Option<Vec<_>>>(),
+                    );
                     self.types.extend(has_key.then_some(ty));
                 }
-                parts.iter().for_each(|part| self.pattern(part));
+                for part in parts {
+                    self.scan_pattern(part);
+                }
             }
             PatKind::Record(fields) => {
                 self.types.extend(has_key.then_some(pat.ty));
-                fields.iter().for_each(|(_, field)| self.pattern(field));
+                for (_, field) in fields {
+                    self.scan_pattern(field);
+                }
             }
             PatKind::Cons(first, rest) => {
                 // The tail of a list does not count as a value that occurs.
                 self.types.insert(pat.ty);
-                self.pattern(first);
-                self.pattern(rest);
+                self.scan_pattern(first);
+                self.scan_pattern(rest);
             }
             PatKind::Inl(inner) | PatKind::Inr(inner) | PatKind::Constructor(_, _, inner) => {
-                self.pattern(inner);
+                self.scan_pattern(inner);
             }
             PatKind::Wild
             | PatKind::Var(_)
@@ -77,22 +96,25 @@ impl Scan<'_> {
         }
     }
 
-    /// Adds the types that an expression composes, apart from those of its operands.
+    /// Adds the types that `expr` itself composes, without looking at its operands.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn expression(&mut self, expr: &Expr) {
+    fn scan_expression(&mut self, expr: &Expr) {
         match &expr.kind {
             ExprKind::Tuple(parts) => {
-                for (at, ty) in self.suffixes(expr.ty, parts.len()).into_iter().enumerate() {
-                    let variables: Option<Vec<_>> = parts[at..].iter().map(used).collect();
+                for (at, ty) in
+                    self.tuple_suffix_types(expr.ty, parts.len()).into_iter().enumerate()
+                {
+                    let variables: Option<Vec<_>> =
+                        parts[at..].iter().map(expr_as_variable).collect();
                     if !variables.is_some_and(|variables| self.matched.contains(&variables)) {
                         self.types.insert(ty);
                     }
                 }
             }
-            ExprKind::Access(whole, _) => self.selection(whole),
+            ExprKind::Access(whole, _) => self.add_selected_type(whole),
             ExprKind::Apply(function, pair) => {
                 if let ExprKind::Builtin(Builtin::First | Builtin::Second) = function.kind {
-                    self.selection(pair);
+                    self.add_selected_type(pair);
                 }
             }
             ExprKind::Record(_)
@@ -104,27 +126,22 @@ impl Scan<'_> {
             | ExprKind::Abstract(..)
             | ExprKind::Data(_, _, DataFunction::Build)
             | ExprKind::Builtin(Builtin::Inl | Builtin::Inr | Builtin::Cons | Builtin::Append) => {
-                self.result(expr.ty);
+                self.add_result_type(expr.ty);
             }
             ExprKind::Elements(source) => match self.hir.types.view(source.ty) {
                 View::Con(Con::List, _) => {}
-                View::Con(Con::Bag, _) => self.result(expr.ty),
-                View::Con(..) | View::Var | View::Generic(_) => self.all_within(expr.ty),
+                View::Con(Con::Bag, _) => self.add_result_type(expr.ty),
+                View::Con(..) | View::Var | View::Generic(_) => self.add_type_and_parts(expr.ty),
             },
-            ExprKind::Constant(id, _) => self.primitive(self.hir[*id].scheme.ty),
+            ExprKind::Constant(id, _) => self.add_primitive_types(self.hir[*id].scheme.ty),
             ExprKind::Component(_, Component::Base | Component::Verify) => {}
-            ExprKind::Component(..) | ExprKind::Operation(..) => self.primitive(expr.ty),
+            ExprKind::Component(..) | ExprKind::Operation(..) => self.add_primitive_types(expr.ty),
             ExprKind::Local(..)
             | ExprKind::Global(..)
             | ExprKind::Param(_)
             | ExprKind::Builtin(_)
             | ExprKind::Data(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            | literal!()
             | ExprKind::Type(_)
             | ExprKind::Member(..)
             | ExprKind::ToInt(_)
@@ -133,69 +150,59 @@ impl Scan<'_> {
             | ExprKind::LetRec(..)
             | ExprKind::If(..)
             | ExprKind::Case(..)
-            | ExprKind::Compose(..)
-            | ExprKind::ComposeBags(..)
-            | ExprKind::State(..)
-            | ExprKind::Parallel(..)
-            | ExprKind::At(..)
-            | ExprKind::Delegate(..)
-            | ExprKind::Until(..)
-            | ExprKind::Default(..)
-            | ExprKind::Otherwise(..)
-            | ExprKind::Form(..)
-            | ExprKind::Null
-            | ExprKind::Simulated(..)
+            | class_combinator!()
             | ExprKind::ClassRec(..)
             | ExprKind::Wait(..)
             | ExprKind::Any(_)
-            | ExprKind::Holds(_)
-            | ExprKind::Logic(..)
-            | ExprKind::Quantified(..)
-            | ExprKind::Observes(..)
+            | logical_form!()
             | ExprKind::Error => {}
         }
     }
 
-    /// Adds the type of a value of which a part is selected, if a key may be in it.
-    fn selection(&mut self, whole: &Expr) {
+    /// Adds the type of `whole`, from which a part is selected, if it may contain a key.
+    fn add_selected_type(&mut self, whole: &Expr) {
         if !whole.free_variables().is_disjoint(self.carriers) {
             self.types.insert(whole.ty);
         }
     }
 
-    /// Adds the type of a value, or that of its result if it is a function.
-    fn result(&mut self, ty: TyId) {
+    /// Adds `ty`, or its final result type if it is a function type.
+    fn add_result_type(&mut self, ty: TyId) {
         match self.hir.types.view(ty) {
-            View::Con(Con::Arrow, [_, result]) => self.result(*result),
+            View::Con(Con::Arrow, [_, result]) => self.add_result_type(*result),
             _ => {
                 self.types.insert(ty);
             }
         }
     }
 
-    /// Adds the types that a function without a text may build: for its result, and for the
-    /// functions that it gets.
-    fn primitive(&mut self, ty: TyId) {
+    /// Adds the types that a primitive function of type `ty` may build: for its result, and for the
+    /// functions that it receives.
+    fn add_primitive_types(&mut self, ty: TyId) {
         let types = &self.hir.types;
         let View::Con(Con::Arrow, [parameter, result]) = types.view(ty) else {
-            return self.all_within(ty);
+            return self.add_type_and_parts(ty);
         };
-        if types.any(*parameter, &|view| matches!(view, View::Con(Con::Arrow, _))) {
-            self.all_within(*parameter);
+        if types.any_part(*parameter, &|view| matches!(view, View::Con(Con::Arrow, _))) {
+            self.add_type_and_parts(*parameter);
         }
-        self.primitive(*result);
+        self.add_primitive_types(*result);
     }
 
-    /// Adds a type and its parts. A function can only pass on the values of a type variable.
-    fn all_within(&mut self, ty: TyId) {
+    /// Adds `ty` and all types inside it. Type variables are skipped, since a function can only
+    /// pass their values on.
+    fn add_type_and_parts(&mut self, ty: TyId) {
         if let View::Con(_, parts) = self.hir.types.view(ty) {
             self.types.insert(ty);
-            parts.iter().for_each(|part| self.all_within(*part));
+            for part in parts {
+                self.add_type_and_parts(*part);
+            }
         }
     }
 
-    /// The types of the nested pairs that make up a tuple of `count` components.
-    fn suffixes(&self, tuple: TyId, count: usize) -> Vec<TyId> {
+    /// Returns the types of the nested pairs that make up `tuple`, which has `count` components.
+    /// For example, `A * B * C` gives itself and `B * C`.
+    fn tuple_suffix_types(&self, tuple: TyId, count: usize) -> Vec<TyId> {
         let rest = |ty: &TyId| match self.hir.types.view(*ty) {
             View::Con(Con::Product, [_, rest]) => Some(*rest),
             _ => None,
@@ -204,7 +211,8 @@ impl Scan<'_> {
     }
 }
 
-/// Whether two types are equal for some values of their variables. `Nat` counts as `Int`.
+/// Returns whether two types may be equal for some choice of their type variables. `Nat` counts as
+/// `Int`.
 pub(super) fn may_equal(hir: &Hir, one: TyId, other: TyId) -> bool {
     match (hir.types.view(one), hir.types.view(other)) {
         (View::Con(Con::Int | Con::Nat, _), View::Con(Con::Int | Con::Nat, _)) => true,
@@ -215,13 +223,13 @@ pub(super) fn may_equal(hir: &Hir, one: TyId, other: TyId) -> bool {
     }
 }
 
-/// All parts of some expressions, and of the definitions that they name.
-fn reachable<'h>(hir: &'h Hir, exprs: &[&'h Expr]) -> Vec<&'h Expr> {
+/// Returns all subexpressions of `exprs`, and of the definitions that they use.
+fn reachable_expressions<'h>(hir: &'h Hir, exprs: &[&'h Expr]) -> Vec<&'h Expr> {
     let mut all = Vec::new();
     let mut visited = BTreeSet::new();
     let mut pending = exprs.to_vec();
     while let Some(next) = pending.pop() {
-        next.each(&mut |expr| {
+        next.for_each_subexpr(&mut |expr| {
             all.push(expr);
             if let ExprKind::Global(id, _) = expr.kind
                 && visited.insert(id)
@@ -233,8 +241,8 @@ fn reachable<'h>(hir: &'h Hir, exprs: &[&'h Expr]) -> Vec<&'h Expr> {
     all
 }
 
-/// The patterns of an expression, without those of its operands.
-fn patterns(expr: &Expr) -> Vec<&Pat> {
+/// Returns the patterns of `expr` itself, without those in its operands.
+fn own_patterns(expr: &Expr) -> Vec<&Pat> {
     match &expr.kind {
         ExprKind::Lambda(pat, _) | ExprKind::Let(pat, ..) | ExprKind::ClassRec(pat, ..) => {
             vec![&**pat]
@@ -244,12 +252,12 @@ fn patterns(expr: &Expr) -> Vec<&Pat> {
     }
 }
 
-/// The variable that a pattern consists of.
-fn bound(pat: &Pat) -> Option<LocalId> {
+/// Returns the variable if `pat` is just a variable.
+fn pattern_as_variable(pat: &Pat) -> Option<LocalId> {
     if let PatKind::Var(id) = pat.kind { Some(id) } else { None }
 }
 
-/// The variable that an expression consists of.
-fn used(expr: &Expr) -> Option<LocalId> {
+/// Returns the variable if `expr` is just a local variable.
+fn expr_as_variable(expr: &Expr) -> Option<LocalId> {
     if let ExprKind::Local(id, _) = expr.kind { Some(id) } else { None }
 }

@@ -1,11 +1,13 @@
-//! The origin of a value: which of its parts may be something other than data.
+//! The origin of a value, which says which of its parts may be literals or computed, rather than
+//! data from messages and parameters.
 
 use std::collections::BTreeSet;
 
 use evc_hir::{LocalId, Pat, PatKind};
 use evc_runtime::Value;
 
-/// The greatest length of a path. It bounds the origins of functions that nest their argument.
+/// The maximum length of a path to a part. It keeps origins finite for functions that nest their
+/// argument.
 const DEPTH_MAX: usize = 8;
 
 /// A component of a pair or of a record. Longer tuples are pairs that are nested to the right.
@@ -19,20 +21,22 @@ pub(super) enum Part<'h> {
 /// A source of values that may occur in no message.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 enum Source {
-    /// An integer, a string or a token of the text.
+    /// An integer, string or token literal in the specification.
     Literal(Value),
     Computation,
 }
 
-/// The sources of a value, each with the path to the part that it may reach. It may also reach all
-/// parts of that part. All other parts are data.
+/// The literals and computations that may reach a value, each with the path to the part that it may
+/// reach. It may also reach anything inside that part. All other parts are data from messages and
+/// parameters.
 ///
-/// A class, a list or a bag has the origin of its elements, and a map that of its entries. Any
-/// other type, such as a function, has no parts.
+/// A class, a list or a bag has the origin of its elements, and a map has the origin of its
+/// entries. Any other type, such as a function, has no parts.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Origin<'h>(BTreeSet<(Vec<Part<'h>>, Source)>);
 
 impl<'h> Origin<'h> {
+    /// Returns the origin of a value that comes only from messages and parameters.
     pub(super) fn data() -> Self {
         Self::default()
     }
@@ -46,15 +50,15 @@ impl<'h> Origin<'h> {
     }
 
     pub(super) fn pair(first: Self, second: Self) -> Self {
-        first.inside(Part::First).or(second.inside(Part::Second))
+        first.nested_in(Part::First).union(second.nested_in(Part::Second))
     }
 
     pub(super) fn is_data(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The literals that the value may contain; `None` if some part is computed.
-    pub(super) fn literals(self) -> Option<Vec<Value>> {
+    /// Returns the literals that the value may contain, or `None` if some part may be computed.
+    pub(super) fn into_literals(self) -> Option<Vec<Value>> {
         let literal = |(_, source)| match source {
             Source::Literal(value) => Some(value),
             Source::Computation => None,
@@ -62,32 +66,32 @@ impl<'h> Origin<'h> {
         self.0.into_iter().map(literal).collect()
     }
 
-    /// The number of sources, which grows when the origin does.
-    pub(super) fn size(&self) -> usize {
+    /// Returns the number of sources, which grows whenever the origin does.
+    pub(super) fn source_count(&self) -> usize {
         self.0.len()
     }
 
-    /// The origin of a value that has this origin or another one.
-    pub(super) fn or(mut self, other: Self) -> Self {
+    /// Returns the origin of a value that has either this origin or `other`.
+    pub(super) fn union(mut self, other: Self) -> Self {
         self.0.extend(other.0);
         self
     }
 
-    /// The origin of a value that is made of the parts of this one in any way.
+    /// Returns the origin of a value in which any source of this origin may reach any part.
     pub(super) fn mixed(self) -> Self {
         Self(self.0.into_iter().map(|(_, source)| (Vec::new(), source)).collect())
     }
 
-    /// The origin of a value that has this one as a part, and otherwise data.
-    pub(super) fn inside(self, part: Part<'h>) -> Self {
+    /// Returns the origin of a value whose `part` has this origin, and whose other parts are data.
+    pub(super) fn nested_in(self, part: Part<'h>) -> Self {
         let longer = |(path, source): (Vec<Part<'h>>, Source)| {
             ([part].into_iter().chain(path).take(DEPTH_MAX).collect(), source)
         };
         Self(self.0.into_iter().map(longer).collect())
     }
 
-    /// The origin of a part.
-    pub(super) fn part(&self, part: Part<'_>) -> Self {
+    /// Returns the origin of the given `part` of the value.
+    pub(super) fn select_part(&self, part: Part<'_>) -> Self {
         let shorter = |(path, source): &(Vec<Part<'h>>, Source)| match path.split_first() {
             Some((first, _)) if *first != part => None,
             Some((_, rest)) => Some((rest.to_vec(), source.clone())),
@@ -96,18 +100,20 @@ impl<'h> Origin<'h> {
         Self(self.0.iter().filter_map(shorter).collect())
     }
 
-    /// The origins of the components of a tuple. The last one has all that remain.
+    /// Returns the origins of the `count` components of a tuple. The last component covers the rest
+    /// of the tuple.
     pub(super) fn components(mut self, count: usize) -> Vec<Self> {
         let mut components = Vec::new();
         for _ in 1..count {
-            components.push(self.part(Part::First));
-            self = self.part(Part::Second);
+            components.push(self.select_part(Part::First));
+            self = self.select_part(Part::Second);
         }
         components.push(self);
         components
     }
 
-    /// Visits the variables of a pattern that matches the value, each with its origin.
+    /// Matches `pat` against a value of this origin, and calls `visit` with each variable and its
+    /// origin.
     pub(super) fn each_variable(self, pat: &Pat, visit: &mut dyn FnMut(LocalId, Self)) {
         match &pat.kind {
             PatKind::Var(id) => visit(*id, self),
@@ -118,7 +124,7 @@ impl<'h> Origin<'h> {
             }
             PatKind::Record(fields) => {
                 for (name, pat) in fields {
-                    self.part(Part::Field(name)).each_variable(pat, visit);
+                    self.select_part(Part::Field(name)).each_variable(pat, visit);
                 }
             }
             PatKind::Cons(first, rest) => {
@@ -141,6 +147,6 @@ impl<'h> Origin<'h> {
 
 impl FromIterator<Self> for Origin<'_> {
     fn from_iter<T: IntoIterator<Item = Self>>(origins: T) -> Self {
-        origins.into_iter().fold(Self::data(), Self::or)
+        origins.into_iter().fold(Self::data(), Self::union)
     }
 }

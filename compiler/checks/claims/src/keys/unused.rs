@@ -1,4 +1,5 @@
-//! Values that occur nowhere. One of them stands for all keys that equal no data.
+//! Generates values that occur nowhere in a run. One such value represents all keys that equal no
+//! data.
 
 use std::collections::BTreeSet;
 
@@ -9,43 +10,44 @@ use evc_reference::Reference;
 use evc_reference::datum::{Datum, Universe};
 use evc_runtime::{Digest, Signed, Tok, Value};
 
-/// The least number that stands for unused values of a type parameter.
+/// The smallest integer that is used to make unused values for a type parameter.
 const NUMBER_MIN: i64 = 1_000_000;
 
 /// A source of values that do not occur in a universe.
 pub(super) struct Unused<'a> {
     pub(super) reference: &'a Reference,
     pub(super) universe: &'a Universe,
-    /// The place of the key.
+    /// The source location of the key.
     pub(super) span: Span,
 }
 
 impl Unused<'_> {
-    /// `count` different values of a type, or fewer if the type has no more. `None` if it may have
-    /// more, but they are not known.
-    pub(super) fn values(&self, ty: TyId, count: usize) -> Option<Vec<Datum>> {
+    /// Returns `count` distinct unused values of `ty`, or fewer if the type has no more. Returns
+    /// `None` if it may have more, but they cannot be constructed.
+    pub(super) fn unused_values(&self, ty: TyId, count: usize) -> Option<Vec<Datum>> {
         let occurring = self.universe.values(self.reference, ty);
         let mut taken: BTreeSet<Datum> = occurring.into_iter().flatten().collect();
         if let Some(all) = self.reference.listed_values(ty) {
             return Some(all.into_iter().filter(|it| !taken.contains(it)).take(count).collect());
         }
-        let examples = (0..taken.len() + count).map_while(|number| self.example(ty, number, &[]));
+        let examples =
+            (0..taken.len() + count).map_while(|number| self.example_value(ty, number, &[]));
         let examples = examples.filter_map(|value| self.reference.datum(ty, &value));
         let found: Vec<Datum> =
             examples.filter(|it| taken.insert(it.clone())).take(count).collect();
         (found.len() == count).then_some(found)
     }
 
-    /// A value of a type, if possible another one for each number. The type occurs inside the
-    /// declarations of the types `outer`.
-    fn example(&self, ty: TyId, number: usize, outer: &[TypeDefId]) -> Option<Value> {
+    /// Constructs a value of `ty`, if possible a different value for each `number`. `outer` lists
+    /// the enclosing declared types, to stop recursion.
+    fn example_value(&self, ty: TyId, number: usize, outer: &[TypeDefId]) -> Option<Value> {
         let reference = self.reference;
         let small = || reference.all_values(ty)?.into_iter().next();
-        if let Some(known) = small().or_else(|| self.universe.unused(reference, ty, number)) {
+        if let Some(known) = small().or_else(|| self.universe.unused_value(reference, ty, number)) {
             return reference.exported(&known, ty, self.span);
         }
         let View::Con(con, args) = reference.hir().types.view(ty) else { return None };
-        let part = |ty: &TyId| self.example(*ty, number, outer);
+        let part = |ty: &TyId| self.example_value(*ty, number, outer);
         let parts = || args.iter().map(part).collect::<Option<Vec<_>>>();
         Some(match (con, args) {
             (Con::Product, _) => Value::tuple(parts()?),
@@ -57,19 +59,25 @@ impl Unused<'_> {
             }
             (Con::Sum, [left, _]) => Value::Inl(part(left)?.into()),
             (Con::Named(id, _), _) if !outer.contains(id) => {
-                self.declared(ty, number, &[outer, &[*id]].concat())?
+                self.example_of_declared_type(ty, number, &[outer, &[*id]].concat())?
             }
             _ => return None,
         })
     }
 
-    /// The same for a type with a declaration.
-    fn declared(&self, ty: TyId, number: usize, outer: &[TypeDefId]) -> Option<Value> {
+    /// Constructs a value of the declared type `ty`, if possible a different value for each
+    /// `number`.
+    fn example_of_declared_type(
+        &self,
+        ty: TyId,
+        number: usize,
+        outer: &[TypeDefId],
+    ) -> Option<Value> {
         let reference = self.reference;
         let View::Con(Con::Named(id, _), args) = reference.hir().types.view(ty) else {
             panic!("the type has a declaration");
         };
-        let part = |ty: TyId| self.example(ty, number, outer);
+        let part = |ty: TyId| self.example_value(ty, number, outer);
         Some(match (&reference.hir()[*id].kind, args) {
             (TypeDefKind::Data(variants), _) => {
                 let built = variants.iter().filter_map(|it| Some((it, part(it.ty)?)));
@@ -89,20 +97,21 @@ impl Unused<'_> {
                 let bytes = (number as u64).to_le_bytes();
                 Value::Digest(Digest::from(std::array::from_fn(|at| bytes[at % bytes.len()])))
             }
-            // Only its values show which type a parameter stands for.
+            // Only the values of a type parameter show which type it represents.
             (TypeDefKind::Parameter { .. }, _) => {
                 let known = self.universe.values(reference, ty)?;
-                similar(&reference.exported(known.first()?, ty, self.span)?, number)?
+                similar_value(&reference.exported(known.first()?, ty, self.span)?, number)?
             }
             _ => return None,
         })
     }
 }
 
-/// A value like the given one, but with integers, strings and tokens that depend on a number.
-fn similar(value: &Value, number: usize) -> Option<Value> {
+/// Returns a value of the same shape as `value`, with integers, strings and tokens that depend on
+/// `number`.
+fn similar_value(value: &Value, number: usize) -> Option<Value> {
     let all = |parts: &[Value]| -> Option<Vec<Value>> {
-        parts.iter().map(|part| similar(part, number)).collect()
+        parts.iter().map(|part| similar_value(part, number)).collect()
     };
     Some(match value {
         Value::Int(_) => Value::Int(NUMBER_MIN + i64::try_from(number).ok()?),

@@ -1,7 +1,8 @@
 //! The values that are tried for keys.
 //!
-//! A key of a type that the claim [composes](Composed) takes all combinations of the values of its
-//! parts. Any other key or part takes the values that occur, and unused ones for all others.
+//! A key whose type the claim [composes](Composed) takes all combinations of the values of its
+//! parts. Any other key or part takes the values that occur, plus unused values that represent all
+//! others.
 
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
@@ -14,11 +15,11 @@ use super::composition::{Composed, may_equal};
 use super::unused::Unused;
 use crate::decision::Samples;
 
-/// A value that is tried.
+/// A value that is tried for a key.
 #[derive(Clone)]
 pub(crate) struct Choice {
     pub(crate) value: Datum,
-    /// Whether it or a part occurs nowhere, and stands for all such values.
+    /// Whether the value, or a part of it, occurs nowhere and represents all such values.
     pub(crate) is_unused: bool,
 }
 
@@ -30,11 +31,11 @@ pub(crate) struct KeyValues<'a> {
     reference: &'a Reference,
     universe: &'a Universe,
     composed: &'a Composed,
-    /// The greatest number of combinations for one key.
+    /// The maximum number of combinations for one key.
     most: usize,
-    /// The types of the keys and parts that have got unused values.
+    /// The types of the keys and parts that have been given unused values so far.
     earlier: Vec<TyId>,
-    /// The types of which the values that occur were taken.
+    /// The types for which the values that occur were used.
     pub(crate) samples: Samples,
     /// Whether values that were left out could matter.
     pub(crate) is_open: bool,
@@ -61,13 +62,15 @@ impl<'a> KeyValues<'a> {
         }
     }
 
-    /// The values of the next key, which has this type and place.
-    pub(crate) fn of(&mut self, ty: TyId, span: Span) -> Result<Vec<Choice>, TooMany> {
-        self.within(ty, span, &[])
+    /// Returns the values to try for the next key, which has the type `ty` and is declared at
+    /// `span`.
+    pub(crate) fn values_for_key(&mut self, ty: TyId, span: Span) -> Result<Vec<Choice>, TooMany> {
+        self.values_for_part(ty, span, &[])
     }
 
-    /// The values of a part that occurs inside the declarations of the types `outer`.
-    fn within(
+    /// Returns the values to try for a key, or a part of a key, of type `ty`. `outer` lists the
+    /// enclosing declared types, to stop recursion.
+    fn values_for_part(
         &mut self,
         ty: TyId,
         span: Span,
@@ -76,37 +79,41 @@ impl<'a> KeyValues<'a> {
         let reference = self.reference;
         let hir = reference.hir();
         if let Some(all) = all_values(reference, ty) {
-            return Ok(used(all));
+            return Ok(used_choices(all));
         }
         if !self.has_parts(ty) || !self.composed.contains(hir, ty) {
-            return Ok(self.whole(ty, span));
+            return Ok(self.occurring_and_unused(ty, span));
         }
         self.has_combined = true;
         match hir.types.view(ty) {
-            View::Con(Con::Product, parts) => self.product(parts, span, outer, &Datum::tuple),
-            View::Con(Con::Record(_), parts) => {
-                self.product(parts, span, outer, &|row| Datum::record(reference.fields(ty), row))
+            View::Con(Con::Product, parts) => {
+                self.product_values(parts, span, outer, &Datum::tuple)
             }
-            View::Con(Con::Sum, [left, right]) => {
-                self.union(&[(Constructor::Left, *left), (Constructor::Right, *right)], span, outer)
-            }
+            View::Con(Con::Record(_), parts) => self.product_values(parts, span, outer, &|row| {
+                Datum::record(reference.fields(ty), row)
+            }),
+            View::Con(Con::Sum, [left, right]) => self.variant_values(
+                &[(Constructor::Left, *left), (Constructor::Right, *right)],
+                span,
+                outer,
+            ),
             View::Con(Con::Named(id, _), [])
                 if !outer.contains(id)
                     && let TypeDefKind::Data(variants) = &hir[*id].kind =>
             {
                 let numbered = (0..).zip(variants);
                 let variants = numbered.map(|(at, it)| (Constructor::Data(*id, at), it.ty));
-                self.union(&variants.collect::<Vec<_>>(), span, &[outer, &[*id]].concat())
+                self.variant_values(&variants.collect::<Vec<_>>(), span, &[outer, &[*id]].concat())
             }
-            // The parts of lists, maps and recursive types have no end of combinations.
-            _ => Ok(used(reference.listed_values(ty).unwrap_or_else(|| {
+            // The parts of lists, maps and recursive types have infinitely many combinations.
+            _ => Ok(used_choices(reference.listed_values(ty).unwrap_or_else(|| {
                 self.is_open = true;
-                self.occurring(ty)
+                self.occurring_values(ty)
             }))),
         }
     }
 
-    /// Whether a value of a type can be built from others without a computation.
+    /// Returns whether a value of `ty` can be built from other values without a computation.
     fn has_parts(&self, ty: TyId) -> bool {
         let hir = self.reference.hir();
         match hir.types.view(ty) {
@@ -120,28 +127,31 @@ impl<'a> KeyValues<'a> {
         }
     }
 
-    /// The values of a type that occur, and unused ones.
-    fn whole(&mut self, ty: TyId, span: Span) -> Vec<Choice> {
+    /// Returns the values of `ty` that occur, followed by unused values, without combining parts.
+    fn occurring_and_unused(&mut self, ty: TyId, span: Span) -> Vec<Choice> {
         let Self { reference, universe, .. } = *self;
-        // Each earlier key or part may have the same unused value, or another one.
+        // This key may share its unused value with each earlier key or part, or differ from all of
+        // them.
         let earlier = self.earlier.iter().filter(|it| may_equal(reference.hir(), **it, ty)).count();
         self.earlier.push(ty);
-        let unused = Unused { reference, universe, span }.values(ty, earlier + 1);
+        let unused = Unused { reference, universe, span }.unused_values(ty, earlier + 1);
         self.is_open |= unused.is_none();
-        let mut choices = used(self.occurring(ty));
+        let mut choices = used_choices(self.occurring_values(ty));
         choices.extend(unused.into_iter().flatten().map(|value| Choice { value, is_unused: true }));
         choices
     }
 
-    fn occurring(&mut self, ty: TyId) -> Vec<Datum> {
+    /// Returns the values of `ty` that occur, and records their number in `samples`.
+    fn occurring_values(&mut self, ty: TyId) -> Vec<Datum> {
         let values = self.universe.values(self.reference, ty).into_iter().flatten();
         let values: Vec<Datum> = values.collect();
         self.samples.insert(self.reference.hir().types.show(ty), values.len());
         values
     }
 
-    /// The values that `build` makes of one value for each part.
-    fn product(
+    /// Calls `build` on each combination of one value for each type in `parts`, and returns the
+    /// results.
+    fn product_values(
         &mut self,
         parts: &[TyId],
         span: Span,
@@ -150,7 +160,7 @@ impl<'a> KeyValues<'a> {
     ) -> Result<Vec<Choice>, TooMany> {
         let mut rows: Vec<Vec<Choice>> = vec![Vec::new()];
         for part in parts {
-            let choices = self.within(*part, span, outer)?;
+            let choices = self.values_for_part(*part, span, outer)?;
             if rows.len().saturating_mul(choices.len()) > self.most {
                 return Err(TooMany);
             }
@@ -166,8 +176,9 @@ impl<'a> KeyValues<'a> {
         Ok(rows.into_iter().map(built).collect())
     }
 
-    /// The values that some constructors make, each with the type of its argument.
-    fn union(
+    /// Returns the values that the constructors in `variants` can build. Each constructor is given
+    /// with the type of its argument.
+    fn variant_values(
         &mut self,
         variants: &[(Constructor, TyId)],
         span: Span,
@@ -175,7 +186,7 @@ impl<'a> KeyValues<'a> {
     ) -> Result<Vec<Choice>, TooMany> {
         let mut all = Vec::new();
         for (constructor, ty) in variants {
-            for Choice { value, is_unused } in self.within(*ty, span, outer)? {
+            for Choice { value, is_unused } in self.values_for_part(*ty, span, outer)? {
                 let value = self.reference.construct(*constructor, &[value]);
                 all.push(Choice { value: value.expect("the argument has its type"), is_unused });
             }
@@ -184,7 +195,7 @@ impl<'a> KeyValues<'a> {
     }
 }
 
-/// All values of a type, if it has few.
+/// Returns all values of `ty`, if it has only a few. For `Loc`, these are the known locations.
 pub(crate) fn all_values(reference: &Reference, ty: TyId) -> Option<Vec<Datum>> {
     match reference.hir().types.view(ty) {
         View::Con(Con::Loc, _) => reference.locations(),
@@ -192,6 +203,7 @@ pub(crate) fn all_values(reference: &Reference, ty: TyId) -> Option<Vec<Datum>> 
     }
 }
 
-fn used(values: Vec<Datum>) -> Vec<Choice> {
+/// Wraps `values` as choices that are not marked as unused.
+fn used_choices(values: Vec<Datum>) -> Vec<Choice> {
     values.into_iter().map(|value| Choice { value, is_unused: false }).collect()
 }

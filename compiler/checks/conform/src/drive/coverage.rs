@@ -1,4 +1,4 @@
-//! What the runs with a program have covered.
+//! Records which messages and state variables the test runs of a program have covered.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,8 @@ use crate::model::{Kind, Model};
 use crate::run::Run;
 use crate::run::entry::Entry;
 
-/// The questions to a program and the messages of some runs.
+/// Coverage statistics of test runs: the questions sent to the program, and the messages that
+/// occurred.
 #[derive(Clone, Debug, Default)]
 pub struct Coverage {
     /// For the name of each message, how often the program has received it.
@@ -21,13 +22,13 @@ pub struct Coverage {
     pub restarts: u64,
     /// The messages that some node has sent or received.
     occurred: BTreeSet<Kind>,
-    /// The indices of the variables that some event of the program has changed, while its answer
-    /// has not shown their whole values.
+    /// The indices of the state variables that an event of the program changed without the answer
+    /// reporting their complete values.
     unshown: BTreeSet<usize>,
 }
 
 impl Coverage {
-    /// Returns the number of the questions, apart from those that start a run.
+    /// Returns the number of questions sent to the program, excluding those that start a run.
     pub fn questions(&self) -> u64 {
         self.receipts.values().sum::<u64>() + self.ticks + self.restarts
     }
@@ -42,14 +43,15 @@ impl Coverage {
             .collect()
     }
 
-    /// Returns the names of the states that have changed without a comparison with the program.
+    /// Returns the names of the state variables that changed without being fully compared with the
+    /// program's state.
     pub fn uncompared_states<'m>(&self, model: &'m Model) -> Vec<&'m str> {
         let variables = model.variables.iter().enumerate();
         let unshown = variables.filter(|(index, _)| self.unshown.contains(index));
         unshown.map(|(_, (name, _))| name.as_str()).collect()
     }
 
-    /// Counts the question that a step at the program's node asks.
+    /// Counts `step`, a step at the program's node, as a receipt, a clock tick or a restart.
     pub(super) fn count_question(&mut self, model: &Model, step: &Step) {
         match step {
             Step::Deliver { message, .. } | Step::Inject { message, .. } => {
@@ -61,8 +63,8 @@ impl Coverage {
         }
     }
 
-    /// Notes the messages of a finished run.
-    pub(super) fn note_messages(&mut self, run: &Run<'_>) {
+    /// Records which kinds of messages were sent or received in the finished `run`.
+    pub(super) fn record_messages(&mut self, run: &Run<'_>) {
         for entry in run.histories.values().flatten() {
             let received = entry.event.as_ref().and_then(|event| event.trigger.message());
             let sent = entry.sent().iter().map(|envelope| &envelope.message);
@@ -70,16 +72,16 @@ impl Coverage {
         }
     }
 
-    /// Notes the variables that differ between two entries of the program's node, unless the line
-    /// of the later entry shows their whole values.
-    pub(super) fn note_unshown_changes(&mut self, before: &Entry, after: &Entry) {
+    /// Records the state variables that differ between the entries `before` and `after` of the
+    /// program's node, unless the line of `after` reports their complete values.
+    pub(super) fn record_unreported_changes(&mut self, before: &Entry, after: &Entry) {
         let (Some(old), Some(new)) = (&before.state.after.machine, &after.state.after.machine)
         else {
             return;
         };
         let shown = after.line.iter().flat_map(|line| &line.state);
         let whole: BTreeSet<usize> = shown
-            .filter(|(_, pattern)| pattern.value().is_some())
+            .filter(|(_, pattern)| pattern.exact_value().is_some())
             .map(|(index, _)| *index)
             .collect();
         for (index, (old, new)) in old.variables().iter().zip(new.variables()).enumerate() {

@@ -19,8 +19,9 @@ const RESTART_GAP: u64 = 15;
 /// How much likelier the arrival of a message is than an action, a request or a timer.
 const MESSAGE_WEIGHT: u64 = 4;
 
-/// The number of times in a row that time passes for a program whose node offers no action. The
-/// program must stay silent then, but further questions would only fill the run.
+/// The maximum number of consecutive clock ticks for a program whose node offers no action. The
+/// ticks check that the program stays silent, but more of them would only use up the steps of the
+/// run.
 const IDLE_TICKS_MAX: u32 = 20;
 
 /// The failures and the clients of the simulated runs.
@@ -32,11 +33,11 @@ pub struct Environment {
     pub duplication: Probability,
     /// Whether messages from one node to another arrive in order, and once.
     pub is_ordered: bool,
-    /// The greatest number of restarts in a run.
+    /// The maximum number of restarts in a run.
     pub restarts: u32,
     /// The nodes that may restart, and whether each keeps its state.
     pub restarting: Vec<(Loc, Recovery)>,
-    /// The clients, each with its greatest number of requests and the requests that it may send.
+    /// The clients, each with its maximum number of requests and the requests that it may send.
     pub clients: Vec<(u32, Vec<(Loc, Message)>)>,
 }
 
@@ -71,16 +72,18 @@ pub struct Schedule {
     driven: Loc,
     /// For each message that was seen in flight, the number of its remaining deliveries.
     arrivals: BTreeMap<u64, u32>,
-    /// For each client, the steps from which its remaining requests are due, the earliest last.
+    /// For each client, the step numbers at which its remaining requests become due, in descending
+    /// order.
     requests_due: Vec<Vec<u64>>,
     /// The number of the next step. It jumps ahead if only a later request can happen.
     now: u64,
-    /// How often time has passed since the latest event of the program, while it had no action.
+    /// The number of clock ticks since the program's latest event during which its node offered no
+    /// action.
     idle_ticks: u32,
 }
 
 impl Schedule {
-    /// The schedule of a seed, for a run of at most `steps_max` steps.
+    /// Creates the random schedule for `seed`, for a run of at most `steps_max` steps.
     pub fn new(environment: &Environment, driven: Loc, seed: u64, steps_max: usize) -> Self {
         let mut rng = Rng::new(seed);
         Self {
@@ -94,9 +97,10 @@ impl Schedule {
         }
     }
 
-    /// The next step; `None` if nothing can happen.
-    pub fn next(&mut self, run: &Run<'_>) -> Option<Step> {
-        let step = self.choose(run)?;
+    /// Picks the next step of `run` at random and advances the schedule. Returns `None` if nothing
+    /// can happen.
+    pub fn next_step(&mut self, run: &Run<'_>) -> Option<Step> {
+        let step = self.choose_step(run)?;
         self.now += 1;
         match &step {
             Step::Time if !has_offers(run, self.driven) => self.idle_ticks += 1,
@@ -108,8 +112,10 @@ impl Schedule {
         Some(step)
     }
 
-    fn choose(&mut self, run: &Run<'_>) -> Option<Step> {
-        let in_flight = self.in_flight(run);
+    /// Picks a restart, a delivery, an action, a clock tick or a client request at random. Returns
+    /// `None` if nothing can happen.
+    fn choose_step(&mut self, run: &Run<'_>) -> Option<Step> {
+        let in_flight = self.deliverable_messages(run);
         let has_actions =
             run.model.messages.iter().any(|message| message.direction == Direction::Action);
         let may_idle = has_actions && self.idle_ticks < IDLE_TICKS_MAX;
@@ -124,7 +130,7 @@ impl Schedule {
         let clients: Vec<usize> = clients.map(|(client, _)| client).collect();
         if self.left.restarts > 0 && self.rng.below(RESTART_GAP) == 0 {
             self.left.restarts -= 1;
-            let (node, recovery) = *any(&self.left.restarting, &mut self.rng);
+            let (node, recovery) = *pick_random(&self.left.restarting, &mut self.rng);
             return Some(Step::Restart(node, recovery));
         }
         let weight = |envelope: &Envelope| if envelope.is_local() { 1 } else { MESSAGE_WEIGHT };
@@ -141,26 +147,29 @@ impl Schedule {
         }
         Some(match acting.get(chosen as usize) {
             Some(node) if *node == self.driven => Step::Time,
-            Some(node) => {
-                Step::Act(*node, any(&run.offers(*node, run.state(*node)), &mut self.rng).clone())
-            }
+            Some(node) => Step::Act(
+                *node,
+                pick_random(&run.offered_actions(*node, run.state(*node)), &mut self.rng).clone(),
+            ),
             None => {
                 let client = clients.get(chosen as usize - acting.len()).expect("it was counted");
-                self.request_of(*client)
+                self.take_client_request(*client)
             }
         })
     }
 
-    /// Takes one request from a client.
-    fn request_of(&mut self, client: usize) -> Step {
+    /// Uses up one of the due requests of `client`, and returns the delivery of a random request
+    /// from its list.
+    fn take_client_request(&mut self, client: usize) -> Step {
         self.requests_due.get_mut(client).expect("each client has its steps").pop();
         let (_, requests) = self.left.clients.get(client).expect("it is one of the clients");
-        let (to, message) = any(requests, &mut self.rng).clone();
+        let (to, message) = pick_random(requests, &mut self.rng).clone();
         Step::Deliver { from: None, to, message }
     }
 
-    /// The messages that may arrive next. Decides whether each new message is lost or duplicated.
-    fn in_flight(&mut self, run: &Run<'_>) -> Vec<Rc<Envelope>> {
+    /// Returns the messages that may arrive next. For each message not seen before, decides at
+    /// random whether it is lost or duplicated.
+    fn deliverable_messages(&mut self, run: &Run<'_>) -> Vec<Rc<Envelope>> {
         let Self { left, rng, arrivals, .. } = self;
         let all = run.model.nodes().flat_map(|node| run.inbox(node).all());
         let mut links = BTreeSet::new();
@@ -186,9 +195,9 @@ impl Schedule {
     }
 }
 
-/// Draws, for each request of each client, the step from which it is due. Half of the requests are
-/// due together with the previous one, so that requests also overlap. The last quarter of the run
-/// is left for their effects.
+/// Picks at random, for each request of each client, the step at which it becomes due. Half of the
+/// requests become due together with the previous request, so that requests also overlap. The last
+/// quarter of the run is left for their effects.
 fn spread_requests(environment: &Environment, steps_max: u64, rng: &mut Rng) -> Vec<Vec<u64>> {
     let latest = steps_max - steps_max / 4;
     let mut previous = 0;
@@ -209,9 +218,10 @@ fn spread_requests(environment: &Environment, steps_max: u64, rng: &mut Rng) -> 
 }
 
 fn has_offers(run: &Run<'_>, node: Loc) -> bool {
-    !run.offers(node, run.state(node)).is_empty()
+    !run.offered_actions(node, run.state(node)).is_empty()
 }
 
-fn any<'t, T>(all: &'t [T], rng: &mut Rng) -> &'t T {
+/// Returns a random element of `all`, which must not be empty.
+fn pick_random<'t, T>(all: &'t [T], rng: &mut Rng) -> &'t T {
     all.get(rng.below(all.len() as u64) as usize).expect("there is something to choose")
 }

@@ -1,37 +1,38 @@
-//! Fills the placeholders of templates with the members of a line, and checks their types.
+//! Fills the placeholders of templates with the fields of a log line, and checks their types.
 //!
 //! Without a line, every placeholder is `_`. That is how a mapping is checked when it is read.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_base::{Code, Diagnostic, Span, alternatives, codes};
+use evc_base::{Code, Diagnostic, Span, codes, unknown_name_hint};
 use evc_ir::Ty;
 use evc_runtime::{Tok, Value};
 use serde_json::Value as Json;
 
-use super::items::{Item, arrays};
+use super::items::{Item, wildcard_arrays};
 use super::template::{Form, Template};
-use crate::json::{self, member, mismatch, scalar};
+use crate::json::{self, mismatch_message, scalar_text, value_at_path};
 use crate::model::{Model, TypeDefinition};
 use crate::object::Object;
 use crate::pattern::{Collection, Pattern, Tag};
 use crate::timestamp::{ClockForm, Time};
 
-/// The table `[words]` of a mapping. For the path of a member, it has the template that replaces
-/// each value; `*` matches any other value.
+/// The table `[words]` of a mapping. For each field path, it maps the field's values to the
+/// templates that replace them; `*` matches any other value.
 pub type Substitutions = BTreeMap<String, BTreeMap<String, Template>>;
 
 type Filled<T = Pattern> = Result<T, Box<Diagnostic>>;
 
-/// The lookups of placeholders in lines.
+/// A record of which placeholders were looked up in log lines, and which were found.
 #[derive(Default)]
 pub struct Usage {
-    /// The placeholders that were used, each with its path and whether any line had that member.
+    /// The placeholders that were used, each with its path and whether any line had that field.
     placeholders: BTreeMap<Span, (String, bool)>,
-    /// The placeholders since [`Self::begin_lookups`], each with the path that the line lacked.
+    /// The placeholders looked up since [`Self::begin_lookups`], each with its path if the line
+    /// lacked it.
     latest: Vec<(Span, Option<String>)>,
-    /// For each entry of `[lines]`, the placeholders whose members one of its lines had.
+    /// For each entry of `[lines]`, the placeholders that were found in at least one of its lines.
     found: BTreeMap<Vec<String>, BTreeSet<Span>>,
 }
 
@@ -39,17 +40,18 @@ pub struct Usage {
 pub struct Absent<'u> {
     /// The path in the mapping.
     pub written: &'u str,
-    /// The same with the index of an item in place of each `*`.
+    /// The path with an array index in place of each `*`.
     pub indexed: &'u str,
 }
 
 impl Usage {
-    /// Begins the lookups of an entry in a line.
+    /// Starts recording the placeholder lookups for a new line.
     pub fn begin_lookups(&mut self) {
         self.latest.clear();
     }
 
-    /// Ends the lookups of an entry, and returns the paths that the line has lacked.
+    /// Records which of the current line's lookups succeeded for `entry`, and returns the paths
+    /// that the line lacked.
     pub fn end_lookups(&mut self, entry: &[String]) -> impl Iterator<Item = Absent<'_>> {
         let found =
             self.latest.iter().filter(|(_, absent)| absent.is_none()).map(|(span, _)| *span);
@@ -58,27 +60,28 @@ impl Usage {
             None => drop(self.found.insert(entry.into(), found.collect())),
         }
         self.latest.iter().filter_map(|(span, absent)| {
-            Some(Absent { indexed: absent.as_ref()?, written: self.path(*span) })
+            Some(Absent { indexed: absent.as_ref()?, written: self.placeholder_path(*span) })
         })
     }
 
-    /// Whether a line of an entry had a path.
+    /// Returns whether `path` was found in some line that matched `entry`.
     pub fn is_found_for(&self, entry: &[String], path: &str) -> bool {
-        self.found.get(entry).into_iter().flatten().any(|span| self.path(*span) == path)
+        self.found.get(entry).into_iter().flatten().any(|span| self.placeholder_path(*span) == path)
     }
 
-    fn path(&self, placeholder: Span) -> &str {
+    fn placeholder_path(&self, placeholder: Span) -> &str {
         &self.placeholders.get(&placeholder).expect("each lookup records its placeholder").0
     }
 
-    /// Whether a path was looked up, and no line had it.
+    /// Returns whether `path` was looked up but not found in any line.
     pub fn is_never_found(&self, path: &str) -> bool {
         let lookups = || self.placeholders.values().filter(|(other, _)| other == path);
         lookups().next().is_some() && lookups().all(|(_, is_found)| !is_found)
     }
 
-    /// The warnings for members that no line had, each at its first placeholder.
-    pub fn warnings(&self) -> Vec<Diagnostic> {
+    /// Returns a warning for each field that no line had, located at the first placeholder for that
+    /// field.
+    pub fn missing_field_warnings(&self) -> Vec<Diagnostic> {
         let mut missing = BTreeMap::new();
         for (span, (path, _)) in &self.placeholders {
             missing.entry(path).or_insert(*span);
@@ -88,7 +91,7 @@ impl Usage {
             let message =
                 format!("the log lines that use this entry never have the member `{path}`");
             let found = Diagnostic::warning(codes::UNUSED, span, message).here("not compared");
-            found.help("correct the name, or write `_`")
+            found.help("correct the name of the member, or write `_` to accept any value")
         };
         missing.into_iter().map(warning).collect()
     }
@@ -98,7 +101,7 @@ impl Usage {
 #[derive(Clone, Copy)]
 pub enum Source<'a> {
     Line(&'a Object),
-    /// A value that is read completely.
+    /// A JSON value, which has no unparsed parts.
     Value(&'a Json),
 }
 
@@ -109,7 +112,7 @@ pub struct Filler<'a> {
     /// The line, if there is one.
     pub line: Option<Source<'a>>,
     pub usage: &'a mut Usage,
-    /// The items whose elements are being filled, outer ones first.
+    /// The array items from which collection elements are currently being filled, outermost first.
     items: Vec<Item>,
 }
 
@@ -123,16 +126,17 @@ impl<'a> Filler<'a> {
         Self { model, substitutions, line, usage, items: Vec::new() }
     }
 
-    /// The pattern of a template for values of a type.
-    pub fn pattern(&mut self, template: &Template, ty: &Ty) -> Filled {
+    /// Fills `template` from the current line and returns a pattern for values of type `ty`. Fails
+    /// if the template or a field does not have that type.
+    pub fn fill_pattern(&mut self, template: &Template, ty: &Ty) -> Filled {
         let model = self.model;
-        let ty = model.resolved(ty);
+        let ty = model.resolve_type(ty);
         let span = template.span;
         Ok(match (&template.form, ty) {
             (Form::Wild, _) => Pattern::any(ty),
-            (Form::Placeholder { prefix, path }, _) => match self.member(path, span)? {
-                Some(json) => self.placeholder(prefix, path, json, span, ty)?,
-                None => self.absent(path, ty)?,
+            (Form::Placeholder { prefix, path }, _) => match self.look_up_field(path, span)? {
+                Some(json) => self.fill_placeholder(prefix, path, json, span, ty)?,
+                None => self.fill_missing_field(path, ty)?,
             },
             (Form::Int(integer), Ty::Int) => Pattern::Is(Value::Int(*integer)),
             (Form::Tok(text), Ty::Tok) => Pattern::Is(Value::Tok(Tok::new(text))),
@@ -141,27 +145,27 @@ impl<'a> Filler<'a> {
                 Pattern::Is(Value::Bool(truth))
             }
             (Form::Name(name), Ty::Loc) => {
-                Pattern::Is(Value::Loc(model.location(name).map_err(|hint| {
-                    unknown(codes::UNKNOWN_LOCATION, span, "location", name, hint)
+                Pattern::Is(Value::Loc(model.find_location(name).map_err(|hint| {
+                    unknown_name_error(codes::UNKNOWN_LOCATION, span, "location", name, hint)
                 })?))
             }
             (Form::Name(name), Ty::Sum(_, none)) if name == "none" && **none == Ty::Unit => {
                 Pattern::Tagged(Tag::Inr, Pattern::Is(Value::Unit).into())
             }
             (Form::Name(name), Ty::Named(data))
-                if let TypeDefinition::Data(constructors) = model.named(data)
+                if let TypeDefinition::Data(constructors) = model.type_definition(data)
                     && constructors.contains(&(name.clone(), Ty::Unit)) =>
             {
                 Pattern::Tagged(Tag::Data(Tok::new(name)), Pattern::Is(Value::Unit).into())
             }
-            (Form::Not(inner), Ty::Bool) => match self.pattern(inner, ty)? {
+            (Form::Not(inner), Ty::Bool) => match self.fill_pattern(inner, ty)? {
                 Pattern::Is(Value::Bool(truth)) => Pattern::Is(Value::Bool(!truth)),
                 other => other,
             },
             (Form::Applied(name, size), Ty::List(_) | Ty::Bag(_) | Ty::Map(..))
                 if name == "size" =>
             {
-                match self.pattern(size, &Ty::Int)? {
+                match self.fill_pattern(size, &Ty::Int)? {
                     // No collection has a negative size, and none is that large.
                     Pattern::Is(Value::Int(size)) => {
                         Pattern::Size(size.try_into().unwrap_or(usize::MAX))
@@ -170,33 +174,46 @@ impl<'a> Filler<'a> {
                 }
             }
             (Form::Applied(name, inner), Ty::Sum(ty, _)) if name == "inl" || name == "some" => {
-                Pattern::Tagged(Tag::Inl, self.pattern(inner, ty)?.into())
+                Pattern::Tagged(Tag::Inl, self.fill_pattern(inner, ty)?.into())
             }
             (Form::Applied(name, inner), Ty::Sum(_, ty)) if name == "inr" => {
-                Pattern::Tagged(Tag::Inr, self.pattern(inner, ty)?.into())
+                Pattern::Tagged(Tag::Inr, self.fill_pattern(inner, ty)?.into())
             }
             (Form::Applied(name, inner), Ty::Named(data))
-                if let TypeDefinition::Data(constructors) = model.named(data) =>
+                if let TypeDefinition::Data(constructors) = model.type_definition(data) =>
             {
                 let Some((_, ty)) = constructors.iter().find(|(known, _)| known == name) else {
                     let names: Vec<_> = constructors.iter().map(|(name, _)| name).collect();
-                    let hint = alternatives(name, "constructor", "constructors", &names);
-                    return Err(unknown(codes::UNKNOWN_NAME, span, "constructor", name, hint));
+                    let hint = unknown_name_hint(name, "constructor", "constructors", &names);
+                    return Err(unknown_name_error(
+                        codes::UNKNOWN_NAME,
+                        span,
+                        "constructor",
+                        name,
+                        hint,
+                    ));
                 };
-                Pattern::Tagged(Tag::Data(Tok::new(name)), self.pattern(inner, ty)?.into())
+                Pattern::Tagged(Tag::Data(Tok::new(name)), self.fill_pattern(inner, ty)?.into())
             }
             (Form::Tuple(parts), Ty::Unit) if parts.is_empty() => Pattern::Is(Value::Unit),
             (Form::Tuple(parts), Ty::Tuple(types))
-                if let Some(parts) = spread(parts, types.len()) =>
+                if let Some(parts) = expand_tuple_templates(parts, types.len()) =>
             {
-                let parts = parts.iter().zip(types.iter()).map(|(part, ty)| self.pattern(part, ty));
+                let parts =
+                    parts.iter().zip(types.iter()).map(|(part, ty)| self.fill_pattern(part, ty));
                 Pattern::product(ty, parts.collect::<Filled<_>>()?)
             }
             (Form::Record(given), Ty::Record(fields, types)) => {
                 for (at, (name, span, _)) in given.iter().enumerate() {
                     if !fields.iter().any(|field| field == name) {
-                        let hint = alternatives(name, "field", "fields", fields);
-                        return Err(unknown(codes::UNKNOWN_FIELD, *span, "field", name, hint));
+                        let hint = unknown_name_hint(name, "field", "fields", fields);
+                        return Err(unknown_name_error(
+                            codes::UNKNOWN_FIELD,
+                            *span,
+                            "field",
+                            name,
+                            hint,
+                        ));
                     }
                     if given.iter().take(at).any(|(earlier, ..)| earlier == name) {
                         let message = format!("the field `{name}` is given twice");
@@ -206,28 +223,31 @@ impl<'a> Filler<'a> {
                 }
                 let parts = fields.iter().zip(types.iter()).map(|(field, ty)| {
                     let part = given.iter().find(|(name, ..)| name == field);
-                    part.map_or(Ok(Pattern::any(ty)), |(.., part)| self.pattern(part, ty))
+                    part.map_or(Ok(Pattern::any(ty)), |(.., part)| self.fill_pattern(part, ty))
                 });
                 Pattern::product(ty, parts.collect::<Filled<_>>()?)
             }
             (Form::Elements(elements), Ty::List(_) | Ty::Bag(_) | Ty::Map(..)) => {
-                self.collection(elements, span, ty)?
+                self.fill_collection(elements, span, ty)?
             }
-            _ => return Err(wrong_type(span, ty)),
+            _ => return Err(wrong_type_error(span, ty)),
         })
     }
 
-    /// The text of a template that is a name or a placeholder; `None` if the line lacks the member.
-    pub fn text(&mut self, template: &Template) -> Filled<Option<String>> {
+    /// Returns the text of `template`, which must be a name or a placeholder. Returns `None` if the
+    /// line lacks the placeholder's field.
+    pub fn fill_text(&mut self, template: &Template) -> Filled<Option<String>> {
         match &template.form {
             Form::Name(name) => Ok(Some(name.clone())),
             Form::Placeholder { prefix, path } => {
-                let Some(json) = self.member(path, template.span)? else { return Ok(None) };
-                if let Some(substitution) = self.substitution(path, json, template.span)? {
-                    return self.within(Some(json), |inner| inner.text(substitution));
+                let Some(json) = self.look_up_field(path, template.span)? else { return Ok(None) };
+                if let Some(substitution) = self.find_substitution(path, json, template.span)? {
+                    return self
+                        .with_value_as_source(Some(json), |inner| inner.fill_text(substitution));
                 }
-                let text = scalar(json)
-                    .ok_or_else(|| member_error(path, template.span, mismatch("a name", json)));
+                let text = scalar_text(json).ok_or_else(|| {
+                    field_error(path, template.span, mismatch_message("a name", json))
+                });
                 Ok(Some(format!("{prefix}{}", text?)))
             }
             _ => {
@@ -238,13 +258,18 @@ impl<'a> Filler<'a> {
         }
     }
 
-    /// The time that a placeholder gives; `None` if the line lacks the member.
-    pub fn time(&mut self, template: &Template, form: Option<ClockForm>) -> Filled<Option<Time>> {
+    /// Parses the field that the placeholder `template` refers to as a time. Returns `None` if the
+    /// line lacks the field.
+    pub fn fill_time(
+        &mut self,
+        template: &Template,
+        form: Option<ClockForm>,
+    ) -> Filled<Option<Time>> {
         let span = template.span;
         match &template.form {
             Form::Placeholder { prefix, path } if prefix.is_empty() => {
-                let time = self.member(path, span)?.map(|json| Time::of(json, form));
-                time.transpose().map_err(|error| member_error(path, span, error))
+                let time = self.look_up_field(path, span)?.map(|json| Time::from_json(json, form));
+                time.transpose().map_err(|error| field_error(path, span, error))
             }
             _ => {
                 let found =
@@ -254,20 +279,22 @@ impl<'a> Filler<'a> {
         }
     }
 
-    fn member(&mut self, path: &str, span: Span) -> Filled<Option<&'a Json>> {
-        let indexed = self.indexed(path);
-        if arrays(&indexed).next().is_some() {
-            let message = "expected a collection with one element around each `*`";
+    /// Looks up `path` in the current line for the placeholder at `span`, and records the lookup in
+    /// `usage`.
+    fn look_up_field(&mut self, path: &str, span: Span) -> Filled<Option<&'a Json>> {
+        let indexed = self.with_current_indices(path);
+        if wildcard_arrays(&indexed).next().is_some() {
+            let message = "a path with `*` must be inside a collection with one element";
             let help = "write it as in `[$changes.*.id]`, or read one item with an index";
             return Err(Diagnostic::error(codes::SYNTAX, span, message).help(help).into());
         }
         let found = match self.line {
             Some(Source::Line(line)) => {
-                let found = line.get(&indexed).map_err(|error| member_error("", span, error))?;
+                let found = line.get(&indexed).map_err(|error| field_error("", span, error))?;
                 self.usage.latest.push((span, found.is_none().then(|| indexed.into_owned())));
                 found
             }
-            Some(Source::Value(value)) => member(value, &indexed),
+            Some(Source::Value(value)) => value_at_path(value, &indexed),
             None => return Ok(None),
         };
         let (_, is_found) =
@@ -276,35 +303,41 @@ impl<'a> Filler<'a> {
         Ok(found)
     }
 
-    /// A path with the indices of the items whose elements are being filled.
-    fn indexed<'p>(&self, path: &'p str) -> Cow<'p, str> {
-        self.items.iter().fold(path.into(), |path, item| item.select(&path).into())
+    /// Returns `path` with each `*` replaced by the index of the array item that is currently being
+    /// filled, if there is one.
+    fn with_current_indices<'p>(&self, path: &'p str) -> Cow<'p, str> {
+        self.items.iter().fold(path.into(), |path, item| item.substitute_index(&path).into())
     }
 
-    /// The first array of some paths whose `*` has no index yet.
-    fn open_array<'p>(&self, paths: impl Iterator<Item = &'p str>) -> Option<&'p str> {
-        paths.flat_map(arrays).find(|array| self.indexed(&format!("{array}.*")).ends_with('*'))
+    /// Returns the path of the first array in `paths` whose `*` is not yet bound to an index.
+    fn first_unindexed_array<'p>(&self, paths: impl Iterator<Item = &'p str>) -> Option<&'p str> {
+        paths
+            .flat_map(wildcard_arrays)
+            .find(|array| self.with_current_indices(&format!("{array}.*")).ends_with('*'))
     }
 
-    /// The results of `fill` for each item of an array; `None` if the line lacks the array.
-    fn each_item(
+    /// Calls `fill` for each item of the array at the path `array`, and returns the results.
+    /// Returns `None` if the line lacks the array.
+    fn fill_each_item(
         &mut self,
         array: &str,
         span: Span,
         fill: impl Fn(&mut Self) -> Filled,
     ) -> Filled<Option<Vec<Pattern>>> {
-        let length = match self.member(array, span)? {
-            // Without a line, one item stands for all.
+        let length = match self.look_up_field(array, span)? {
+            // Without a line, only the types are checked, so one item is enough.
             None if self.line.is_none() => 1,
             None => return Ok(None),
             Some(Json::Array(items)) => items.len(),
             Some(Json::Null) => 0,
-            // The value of a pair stays a text if it has no object.
+            // The value of a `key=value` pair stays a string if it contains no object.
             Some(Json::String(text)) if text == "[]" => 0,
-            Some(other) => return Err(member_error(array, span, mismatch("an array", other))),
+            Some(other) => {
+                return Err(field_error(array, span, mismatch_message("an array", other)));
+            }
         };
         let elements = (0..length).map(|index| {
-            self.items.push(Item { array: self.indexed(array).into_owned(), index });
+            self.items.push(Item { array: self.with_current_indices(array).into_owned(), index });
             let element = fill(self);
             self.items.pop();
             element
@@ -313,37 +346,52 @@ impl<'a> Filler<'a> {
     }
 
     /// Runs `fill` for a substitution, in which `$` refers to `value` instead of the line.
-    fn within<T>(&mut self, value: Option<&Json>, fill: impl FnOnce(&mut Filler<'_>) -> T) -> T {
+    fn with_value_as_source<T>(
+        &mut self,
+        value: Option<&Json>,
+        fill: impl FnOnce(&mut Filler<'_>) -> T,
+    ) -> T {
         let line = value.map(Source::Value);
         fill(&mut Filler::new(self.model, &Substitutions::new(), line, self.usage))
     }
 
-    /// The substitution for the value of a member, if `[words]` has an entry for that member.
-    fn substitution(&self, path: &str, json: &Json, span: Span) -> Filled<Option<&'a Template>> {
+    /// Returns the template that `[words]` substitutes for the value `json` of the field `path`, or
+    /// `None` if `[words]` has no entry for the field. Fails if the entry does not cover the value.
+    fn find_substitution(
+        &self,
+        path: &str,
+        json: &Json,
+        span: Span,
+    ) -> Filled<Option<&'a Template>> {
         let Some(substitutions) = self.substitutions.get(path) else { return Ok(None) };
         let substitution =
-            scalar(json).and_then(|text| substitutions.get(&text)).or(substitutions.get("*"));
+            scalar_text(json).and_then(|text| substitutions.get(&text)).or(substitutions.get("*"));
         substitution.map(Some).ok_or_else(|| {
-            let known = evc_base::listed(&substitutions.keys().collect::<Vec<_>>());
-            member_error(
+            let known = evc_base::quoted_list(&substitutions.keys().collect::<Vec<_>>());
+            field_error(
                 path,
                 span,
-                mismatch(&format!("one of the values in `[words]`: {known}"), json),
+                mismatch_message(&format!("one of the values in `[words]`: {known}"), json),
             )
         })
     }
 
-    /// The pattern of a placeholder whose member is missing. While the mapping is being checked,
-    /// this also checks the types of the member's substitutions.
-    fn absent(&mut self, path: &str, ty: &Ty) -> Filled {
-        let substitutions = self.substitutions.get(path).filter(|_| self.line.is_none());
-        for substitution in substitutions.into_iter().flat_map(BTreeMap::values) {
-            self.within(None, |inner| inner.pattern(substitution, ty))?;
+    /// Returns the wildcard pattern for a placeholder whose field `path` is missing. While the
+    /// mapping is being checked, this also checks the types of the field's substitutions.
+    fn fill_missing_field(&mut self, path: &str, ty: &Ty) -> Filled {
+        if self.line.is_none()
+            && let Some(substitutions) = self.substitutions.get(path)
+        {
+            for substitution in substitutions.values() {
+                self.with_value_as_source(None, |inner| inner.fill_pattern(substitution, ty))?;
+            }
         }
         Ok(Pattern::any(ty))
     }
 
-    fn placeholder(
+    /// Converts `json`, the value of the field `path`, to a pattern of type `ty`. Applies the
+    /// substitution from `[words]` if there is one, or else prepends `prefix`.
+    fn fill_placeholder(
         &mut self,
         prefix: &str,
         path: &str,
@@ -351,21 +399,28 @@ impl<'a> Filler<'a> {
         span: Span,
         ty: &Ty,
     ) -> Filled {
-        if let Some(substitution) = self.substitution(path, json, span)? {
-            return self.within(Some(json), |inner| inner.pattern(substitution, ty));
+        if let Some(substitution) = self.find_substitution(path, json, span)? {
+            return self
+                .with_value_as_source(Some(json), |inner| inner.fill_pattern(substitution, ty));
         }
-        let prefixed = match scalar(json) {
+        let prefixed = match scalar_text(json) {
             _ if prefix.is_empty() || json.is_null() => None,
             Some(text) => Some(Json::String(format!("{prefix}{text}"))),
-            None => return Err(member_error(path, span, mismatch("a number or a string", json))),
+            None => {
+                return Err(field_error(
+                    path,
+                    span,
+                    mismatch_message("a number or a string", json),
+                ));
+            }
         };
-        let pattern = json::pattern(self.model, prefixed.as_ref().unwrap_or(json), ty);
-        pattern.map_err(|error| member_error(path, span, error))
+        let pattern = json::pattern_from_json(self.model, prefixed.as_ref().unwrap_or(json), ty);
+        pattern.map_err(|error| field_error(path, span, error))
     }
 
-    /// A collection. Its only element stands for all items of an array, if that element has a `*`
-    /// or is a placeholder.
-    fn collection(
+    /// Fills the template of a list, bag or map. If it has a single element that contains a `*` or
+    /// is a placeholder, that element is repeated for each item of the array in the line.
+    fn fill_collection(
         &mut self,
         elements: &[(Template, Option<Template>)],
         span: Span,
@@ -385,26 +440,27 @@ impl<'a> Filler<'a> {
         let fill = |this: &mut Self, (key, template): &(Template, Option<Template>)| {
             let filled = match (template, value) {
                 (None, _) => any_value(),
-                (Some(template), Some(value)) => this.pattern(template, value)?,
-                (Some(_), None) => return Err(wrong_type(span, ty)),
+                (Some(template), Some(value)) => this.fill_pattern(template, value)?,
+                (Some(_), None) => return Err(wrong_type_error(span, ty)),
             };
-            Ok(entry(this.pattern(key, element)?, filled))
+            Ok(entry(this.fill_pattern(key, element)?, filled))
         };
         if let [only @ (key, template)] = elements
             && let templates = [key].into_iter().chain(template)
-            && let Some(array) = self.open_array(templates.flat_map(Template::paths))
+            && let Some(array) = self.first_unindexed_array(templates.flat_map(Template::paths))
         {
-            let all = self.each_item(array, span, |this| fill(this, only))?;
+            let all = self.fill_each_item(array, span, |this| fill(this, only))?;
             return Ok(all.map_or(Pattern::Any, |all| Pattern::collection(kind, all)));
         }
         if let [(Template { form: Form::Placeholder { prefix, path }, span }, None)] = elements {
-            let all = match self.member(path, *span)? {
-                None => return self.absent(path, element).map(|_| Pattern::Any),
+            let all = match self.look_up_field(path, *span)? {
+                None => return self.fill_missing_field(path, element).map(|_| Pattern::Any),
                 Some(Json::Array(all)) => &all[..],
                 Some(Json::Null) => &[],
                 Some(only) => std::slice::from_ref(only),
             };
-            let all = all.iter().map(|json| self.placeholder(prefix, path, json, *span, element));
+            let all =
+                all.iter().map(|json| self.fill_placeholder(prefix, path, json, *span, element));
             let all = all.map(|key| Ok(entry(key?, any_value())));
             return Ok(Pattern::collection(kind, all.collect::<Filled<_>>()?));
         }
@@ -413,20 +469,24 @@ impl<'a> Filler<'a> {
     }
 }
 
-/// The templates for the components of a flat tuple. The last one may stand for several.
-fn spread(parts: &[Template], count: usize) -> Option<Vec<&Template>> {
+/// Returns one template for each of the `count` components of a flat tuple, or `None` if `parts` do
+/// not fit. The last part may cover several components: for three components, `(a, _)` becomes
+/// `a, _, _`.
+fn expand_tuple_templates(parts: &[Template], count: usize) -> Option<Vec<&Template>> {
     let (last, first) = parts.split_last()?;
     let rest = count.checked_sub(first.len()).filter(|rest| *rest > 0)?;
     let last = match &last.form {
         _ if rest == 1 => vec![last],
         Form::Wild => vec![last; rest],
-        Form::Tuple(inner) => spread(inner, rest)?,
+        Form::Tuple(inner) => expand_tuple_templates(inner, rest)?,
         _ => return None,
     };
     Some(first.iter().chain(last).collect())
 }
 
-fn wrong_type(span: Span, ty: &Ty) -> Box<Diagnostic> {
+/// Returns the error for a template at `span` that does not have the type `ty`, with an example of
+/// the right form.
+fn wrong_type_error(span: Span, ty: &Ty) -> Box<Diagnostic> {
     let form = match ty {
         Ty::Record(fields, _) if let Some(first) = fields.first() => format!("{{{first} := $…}}"),
         Ty::Tuple(types) => format!("({})", vec!["_"; types.len()].join(", ")),
@@ -438,12 +498,19 @@ fn wrong_type(span: Span, ty: &Ty) -> Box<Diagnostic> {
     found.here(format!("expected `{ty}`")).help(format!("write a pattern such as `{form}`")).into()
 }
 
-pub fn unknown(code: Code, span: Span, noun: &str, name: &str, hint: String) -> Box<Diagnostic> {
+/// Returns the error "there is no `noun` `name`", with `hint` as its help.
+pub fn unknown_name_error(
+    code: Code,
+    span: Span,
+    noun: &str,
+    name: &str,
+    hint: String,
+) -> Box<Diagnostic> {
     Diagnostic::error(code, span, format!("there is no {noun} `{name}`")).help(hint).into()
 }
 
-/// The error for a member of a line.
-fn member_error(path: &str, span: Span, error: String) -> Box<Diagnostic> {
+/// Returns the diagnostic for `error` in the field `path` of a log line.
+fn field_error(path: &str, span: Span, error: String) -> Box<Diagnostic> {
     let message = if path.is_empty() { error } else { format!("the member `{path}`: {error}") };
     Diagnostic::error(codes::TYPE_MISMATCH, span, message).into()
 }

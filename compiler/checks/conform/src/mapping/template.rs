@@ -1,5 +1,4 @@
-//! The syntax of the texts in a mapping: evml patterns, with placeholders for the members of a
-//! line.
+//! Parses the templates in a mapping: evml patterns with placeholders for the fields of a log line.
 
 use std::iter::Peekable;
 use std::vec::IntoIter;
@@ -10,7 +9,7 @@ use logos::Logos;
 
 use super::items;
 
-/// The greatest depth of a template.
+/// The maximum nesting depth of a template.
 const DEPTH_MAX: usize = 100;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Logos)]
@@ -31,7 +30,7 @@ enum Token {
     Symbol,
 }
 
-/// A pattern with placeholders, and its place in the mapping.
+/// A pattern with placeholders, and its source location in the mapping file.
 #[derive(Clone, Debug)]
 pub struct Template {
     pub form: Form,
@@ -46,7 +45,7 @@ pub enum Form {
     Tok(String),
     Str(String),
     Name(String),
-    /// The member of the line at a path, after a prefix.
+    /// `prefix$path`: the value of the line's field `path`, with `prefix` prepended.
     Placeholder {
         prefix: String,
         path: String,
@@ -54,20 +53,23 @@ pub enum Form {
     Not(Box<Template>),
     /// A constructor or `size`, with its argument.
     Applied(String, Box<Template>),
-    /// `()` if there are no components.
+    /// A tuple, or `()` if there are no components.
     Tuple(Vec<Template>),
-    /// Some fields, each with its place.
+    /// A record with some of its fields, each with the source location of its name.
     Record(Vec<(String, Span, Template)>),
     /// The elements of a list, bag or set, or the keys of a map with their values.
     Elements(Vec<(Template, Option<Template>)>),
 }
 
 impl Template {
-    /// The paths of its placeholders, each after those of the arrays whose items it reads.
+    /// Returns the paths of all placeholders. A path with `*` is preceded by the paths of the
+    /// arrays that it indexes.
     pub fn paths(&self) -> Vec<&str> {
         match &self.form {
             Form::Wild | Form::Int(_) | Form::Tok(_) | Form::Str(_) | Form::Name(_) => Vec::new(),
-            Form::Placeholder { path, .. } => items::arrays(path).chain([&**path]).collect(),
+            Form::Placeholder { path, .. } => {
+                items::wildcard_arrays(path).chain([&**path]).collect()
+            }
             Form::Not(inner) | Form::Applied(_, inner) => inner.paths(),
             Form::Tuple(parts) => parts.iter().flat_map(Self::paths).collect(),
             Form::Record(fields) => fields.iter().flat_map(|(.., part)| part.paths()).collect(),
@@ -78,13 +80,16 @@ impl Template {
         }
     }
 
-    /// Replaces the part at a path of fields by `_`, if the template spells that part out.
+    /// Replaces the part at the field path `path` with `_`, if the template contains that part
+    /// explicitly.
     pub fn ignore_at(&mut self, path: &[String]) {
         match (&mut self.form, path) {
             (whole, []) => *whole = Form::Wild,
             (Form::Record(fields), [first, rest @ ..]) => {
                 let parts = fields.iter_mut().filter(|(name, ..)| name == first);
-                parts.for_each(|(.., part)| part.ignore_at(rest));
+                for (.., part) in parts {
+                    part.ignore_at(rest);
+                }
             }
             _ => {}
         }
@@ -99,7 +104,7 @@ pub struct ParsedStatement {
     pub is_optional: bool,
     /// `receives`, `does`, `sends` or `restarts`.
     pub verb: &'static str,
-    /// The name after the verb, and its place.
+    /// The name after the verb, and its source location.
     pub name: (String, Span),
     pub body: Option<Template>,
     /// The location after `from` or `to`.
@@ -108,7 +113,7 @@ pub struct ParsedStatement {
 
 type Parsed<T> = Result<T, Box<Diagnostic>>;
 
-/// A token with its text and its place.
+/// A token with its text and its source location.
 type Lexeme<'t> = (Token, &'t str, Span);
 
 /// A recursive-descent parser.
@@ -119,12 +124,12 @@ pub struct Parser<'t> {
 }
 
 impl<'t> Parser<'t> {
-    /// Parses a whole text with `rule`.
-    pub fn whole<T>(text: &'t Text, rule: fn(&mut Self) -> Parsed<T>) -> Parsed<T> {
+    /// Tokenises `text` and parses it with `rule`. Fails if any input is left over.
+    pub fn parse_complete<T>(text: &'t Text, rule: fn(&mut Self) -> Parsed<T>) -> Parsed<T> {
         let mut lexemes = Vec::new();
         let mut lexer = Token::lexer(text.as_str());
         while let Some(token) = lexer.next() {
-            let span = text.place(lexer.span().start, lexer.span().end);
+            let span = text.span_of_bytes(lexer.span().start, lexer.span().end);
             let token = token.map_err(|()| {
                 let message = format!("a pattern cannot contain `{}`", lexer.slice());
                 let help =
@@ -136,19 +141,24 @@ impl<'t> Parser<'t> {
         let end = text.span().after();
         let mut parser = Self { lexemes: lexemes.into_iter().peekable(), end, depth: 0 };
         let parsed = rule(&mut parser)?;
-        if parser.lexemes.peek().is_some() { Err(parser.unexpected("the end")) } else { Ok(parsed) }
+        if parser.lexemes.peek().is_some() {
+            Err(parser.unexpected_token_error("the end"))
+        } else {
+            Ok(parsed)
+        }
     }
 
-    /// Any number of templates.
-    pub fn atoms(&mut self) -> Parsed<Vec<Template>> {
+    /// Parses atomic templates until the end of the input.
+    pub fn parse_atoms(&mut self) -> Parsed<Vec<Template>> {
         let mut all = Vec::new();
         while self.lexemes.peek().is_some() {
-            all.push(self.atom()?);
+            all.push(self.parse_atom()?);
         }
         Ok(all)
     }
 
-    pub fn statement(&mut self) -> Parsed<ParsedStatement> {
+    /// Parses a statement, such as `sends vote $term to n$peer` or `$id may receive ack`.
+    pub fn parse_statement(&mut self) -> Parsed<ParsedStatement> {
         let verbs =
             [("receives", "receive"), ("does", "do"), ("sends", "send"), ("restarts", "restart")];
         let is_verb = |(_, word, _): Lexeme<'_>| {
@@ -156,33 +166,35 @@ impl<'t> Parser<'t> {
         };
         let mut ahead = self.lexemes.clone().map(is_verb);
         let has_node = ahead.next() == Some(false) && ahead.next() == Some(true);
-        let node = if has_node { Some(self.atom()?) } else { None };
-        let is_optional = self.takes("may");
-        let verb = verbs.into_iter().find(|(verb, plain)| self.takes(verb) || self.takes(plain));
+        let node = if has_node { Some(self.parse_atom()?) } else { None };
+        let is_optional = self.consume_if("may");
+        let verb =
+            verbs.into_iter().find(|(verb, plain)| self.consume_if(verb) || self.consume_if(plain));
         let Some((verb, _)) = verb else {
-            return Err(self.unexpected("`receives`, `does`, `sends` or `restarts`"));
+            return Err(self.unexpected_token_error("`receives`, `does`, `sends` or `restarts`"));
         };
         let Some((_, name, span)) = self.lexemes.next_if(|(token, ..)| *token == Token::Name)
         else {
             let is_restart = verb == "restarts";
-            return Err(self.unexpected(if is_restart {
+            return Err(self.unexpected_token_error(if is_restart {
                 "`fresh` or `kept`"
             } else {
                 "a message"
             }));
         };
-        let body = if self.is_at_atom() { Some(self.template()?) } else { None };
-        let has_peer =
-            verb == "receives" && self.takes("from") || verb == "sends" && self.takes("to");
-        let peer = if has_peer { Some(self.atom()?) } else { None };
+        let body = if self.is_at_atom() { Some(self.parse_template()?) } else { None };
+        let has_peer = verb == "receives" && self.consume_if("from")
+            || verb == "sends" && self.consume_if("to");
+        let peer = if has_peer { Some(self.parse_atom()?) } else { None };
         Ok(ParsedStatement { node, is_optional, verb, name: (name.to_owned(), span), body, peer })
     }
 
-    pub fn template(&mut self) -> Parsed<Template> {
-        let first = self.atom()?;
+    /// Parses an atomic template, or a name applied to one, such as `size $count`.
+    pub fn parse_template(&mut self) -> Parsed<Template> {
+        let first = self.parse_atom()?;
         match first.form {
             Form::Name(name) if self.is_at_atom() => {
-                let argument = self.atom()?;
+                let argument = self.parse_atom()?;
                 let span = first.span.to(argument.span);
                 Ok(Template { form: Form::Applied(name, argument.into()), span })
             }
@@ -197,9 +209,11 @@ impl<'t> Parser<'t> {
         })
     }
 
-    fn atom(&mut self) -> Parsed<Template> {
+    /// Parses an atomic template: a placeholder, a name, a literal, `_`, a negation, or a form in
+    /// brackets.
+    fn parse_atom(&mut self) -> Parsed<Template> {
         if !self.is_at_atom() {
-            return Err(self.unexpected("a pattern"));
+            return Err(self.unexpected_token_error("a pattern"));
         }
         let (token, text, start) = self.lexemes.next().expect("it is at an atom");
         self.depth += 1;
@@ -225,28 +239,33 @@ impl<'t> Parser<'t> {
             (Token::Tok, _) => Form::Tok(quoted()),
             (Token::Str, _) => Form::Str(quoted()),
             (Token::Symbol, "_") => Form::Wild,
-            (Token::Symbol, "!") => Form::Not(self.atom()?.into()),
+            (Token::Symbol, "!") => Form::Not(self.parse_atom()?.into()),
             (Token::Symbol, "(") => {
-                match <[Template; 1]>::try_from(self.list(",", ")", &mut span, Self::template)?) {
+                match <[Template; 1]>::try_from(self.parse_list(
+                    ",",
+                    ")",
+                    &mut span,
+                    Self::parse_template,
+                )?) {
                     Ok([only]) => only.form,
                     Err(parts) => Form::Tuple(parts),
                 }
             }
             (Token::Symbol, "[") => {
-                Form::Elements(self.list(";", "]", &mut span, Self::element)?)
+                Form::Elements(self.parse_list(";", "]", &mut span, Self::parse_element)?)
             }
             (Token::Symbol, "{|") => {
-                Form::Elements(self.list(";", "|}", &mut span, Self::element)?)
+                Form::Elements(self.parse_list(";", "|}", &mut span, Self::parse_element)?)
             }
             (Token::Symbol, _)
                 if self.lexemes.clone().nth(1).is_some_and(|(_, it, _)| it == ":=") =>
             {
-                Form::Record(self.list(";", "}", &mut span, Self::field)?)
+                Form::Record(self.parse_list(";", "}", &mut span, Self::parse_field)?)
             }
             (Token::Symbol, _) => {
                 // The empty map is `{->}`.
-                self.takes("->");
-                Form::Elements(self.list(";", "}", &mut span, Self::element)?)
+                self.consume_if("->");
+                Form::Elements(self.parse_list(";", "}", &mut span, Self::parse_element)?)
             }
         };
         self.depth -= 1;
@@ -254,7 +273,7 @@ impl<'t> Parser<'t> {
     }
 
     /// Parses items up to a closing bracket, and extends `span` to that bracket.
-    fn list<T>(
+    fn parse_list<T>(
         &mut self,
         separator: &str,
         close: &str,
@@ -267,35 +286,39 @@ impl<'t> Parser<'t> {
                 *span = span.to(end);
                 return Ok(items);
             }
-            if !items.is_empty() && !self.takes(separator) {
-                return Err(self.unexpected(&format!("`{separator}` or `{close}`")));
+            if !items.is_empty() && !self.consume_if(separator) {
+                return Err(self.unexpected_token_error(&format!("`{separator}` or `{close}`")));
             }
             items.push(item(self)?);
         }
     }
 
-    fn element(&mut self) -> Parsed<(Template, Option<Template>)> {
-        let key = self.template()?;
-        let value = if self.takes("->") { Some(self.template()?) } else { None };
+    /// Parses an element of a collection, or a map entry `key -> value`.
+    fn parse_element(&mut self) -> Parsed<(Template, Option<Template>)> {
+        let key = self.parse_template()?;
+        let value = if self.consume_if("->") { Some(self.parse_template()?) } else { None };
         Ok((key, value))
     }
 
-    fn field(&mut self) -> Parsed<(String, Span, Template)> {
+    /// Parses a record field `name := template`.
+    fn parse_field(&mut self) -> Parsed<(String, Span, Template)> {
         let Some((_, name, span)) = self.lexemes.next_if(|(token, ..)| *token == Token::Name)
         else {
-            return Err(self.unexpected("a field"));
+            return Err(self.unexpected_token_error("a field"));
         };
-        if !self.takes(":=") {
-            return Err(self.unexpected("`:=`"));
+        if !self.consume_if(":=") {
+            return Err(self.unexpected_token_error("`:=`"));
         }
-        Ok((name.to_owned(), span, self.template()?))
+        Ok((name.to_owned(), span, self.parse_template()?))
     }
 
-    fn takes(&mut self, word: &str) -> bool {
+    /// Consumes the next token if its text is `word`, and returns whether it did.
+    fn consume_if(&mut self, word: &str) -> bool {
         self.lexemes.next_if(|(_, text, _)| *text == word).is_some()
     }
 
-    fn unexpected(&mut self, expected: &str) -> Box<Diagnostic> {
+    /// Returns the syntax error "expected …, found …" for the next token.
+    fn unexpected_token_error(&mut self, expected: &str) -> Box<Diagnostic> {
         let (found, span) = match self.lexemes.peek() {
             Some((_, text, span)) => (format!("`{text}`"), *span),
             None => ("the end".to_owned(), self.end),

@@ -40,11 +40,12 @@ impl Trigger {
 pub struct Event {
     pub trigger: Trigger,
     pub sent: Vec<Rc<Envelope>>,
-    /// Its fault, if it has one. It has no effect then.
+    /// The run-time error of the event, if any. An event that fails has no effect.
     pub fault: Option<Rc<Fault>>,
 }
 
-/// A process in one state. Entries share it as long as their events stutter.
+/// A snapshot of a process. Consecutive entries share it while their events leave the state
+/// unchanged.
 pub struct Snapshot {
     /// The process; `None` at a node without one.
     pub machine: Option<Machine>,
@@ -61,22 +62,23 @@ impl Snapshot {
     }
 }
 
-/// The state of a node, with all that is needed to explain its next line.
+/// The state of a node, with everything that is needed to explain its next log line.
 #[derive(Clone)]
 pub struct NodeState {
     /// The process before its latest event.
     pub before: Rc<Snapshot>,
     pub after: Rc<Snapshot>,
-    /// The parts of its state whose new values a line has shown since its latest event: the index
-    /// of a variable, and a path of components. Their old values no longer fit.
+    /// The parts of the state whose new values a line has logged since the latest event, each as a
+    /// variable index and a path of components. Later lines may not match their old values.
     pub shown: BTreeSet<(usize, Vec<usize>)>,
     /// The sends of its latest event that no line has matched yet.
     pub unlogged: Vec<Rc<Envelope>>,
     /// The sends of earlier events that lines may still match.
     pub late: LateSends,
-    /// Its incarnation: the number of restarts in which it has lost its state.
+    /// The number of restarts in which the node has lost its state.
     pub incarnation: u32,
-    /// The actions that have faulted in this state. The node no longer offers them in this state.
+    /// The actions that have failed at run time in this state. The node no longer offers them in
+    /// this state.
     pub faulted: Vec<Message>,
 }
 
@@ -100,12 +102,13 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// The messages that its event has sent.
+    /// Returns the messages that the entry's event has sent.
     pub fn sent(&self) -> &[Rc<Envelope>] {
         self.event.as_ref().map_or(&[], |event| &event.sent)
     }
 
-    /// The message that it receives, if that comes from another event or from the configuration.
+    /// Returns the message that the entry's event receives, if another event sent it or the
+    /// configuration lists it as initially in flight.
     pub fn received(&self) -> Option<&Rc<Envelope>> {
         match &self.event.as_ref()?.trigger {
             Trigger::Receipt(envelope) => Some(envelope),
@@ -113,14 +116,19 @@ impl Entry {
         }
     }
 
-    /// The fault of its event, if that handles a message or an action.
+    /// Returns the run-time error of the entry's event, if the event handles a message or an action
+    /// and fails.
     pub fn fault(&self) -> Option<&Fault> {
         self.event.as_ref().filter(|event| event.trigger.message().is_some())?.fault.as_deref()
     }
 
-    /// The cause of its event, if that is inferred.
-    pub fn inferred(&self) -> Option<&Trigger> {
-        let trigger = &self.event.as_ref().filter(|_| self.line.is_none())?.trigger;
+    /// Returns the trigger of the entry's event, if the event handles a message or an action and
+    /// has no log line.
+    pub fn inferred_trigger(&self) -> Option<&Trigger> {
+        if self.line.is_some() {
+            return None;
+        }
+        let trigger = &self.event.as_ref()?.trigger;
         trigger.message().map(|_| trigger)
     }
 }

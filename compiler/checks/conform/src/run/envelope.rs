@@ -9,7 +9,7 @@ use evc_runtime::Loc;
 
 /// A message that was sent.
 pub struct Envelope {
-    /// Its number; later messages have greater ones.
+    /// The ID of the message; later messages have greater IDs.
     pub id: u64,
     /// The sender; `None` for an initial message.
     pub from: Option<Loc>,
@@ -42,23 +42,23 @@ impl Envelope {
         })
     }
 
-    /// A hash of its sender, its destination and its content.
+    /// Returns a hash of the sender, the destination and the content.
     pub fn fingerprint(&self) -> u64 {
         *self.fingerprint.get_or_init(|| fingerprint(&(self.from, self.to, &self.message)))
     }
 
-    /// Whether its sender is its destination.
+    /// Returns whether a node has sent this message to itself.
     pub fn is_local(&self) -> bool {
         self.from == Some(self.to)
     }
 
-    /// Whether both have the same content and the same destination.
-    pub fn is_like(&self, other: &Self) -> bool {
+    /// Returns whether `self` and `other` have the same content and the same destination.
+    pub fn has_same_content_and_target(&self, other: &Self) -> bool {
         self.to == other.to && self.message == other.message
     }
 }
 
-/// A hash that is the same in every execution of evc.
+/// Returns a hash of `value` that is the same in every execution of evc.
 pub fn fingerprint(value: &impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);

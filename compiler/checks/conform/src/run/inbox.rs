@@ -25,7 +25,7 @@ impl Inbox {
         let equal = self.by_content.entry(envelope.message.clone()).or_default();
         equal.insert(envelope.id, Rc::clone(envelope));
         if self.by_age.insert(envelope.id, Rc::clone(envelope)).is_none() {
-            self.fingerprint = self.fingerprint.wrapping_add(summand(envelope));
+            self.fingerprint = self.fingerprint.wrapping_add(fingerprint_contribution(envelope));
         }
         self.additions += 1;
     }
@@ -34,7 +34,7 @@ impl Inbox {
         if self.by_age.remove(&envelope.id).is_none() {
             return;
         }
-        self.fingerprint = self.fingerprint.wrapping_sub(summand(envelope));
+        self.fingerprint = self.fingerprint.wrapping_sub(fingerprint_contribution(envelope));
         let equal = self.by_content.get_mut(&envelope.message).expect("both indices have it");
         equal.remove(&envelope.id);
         if equal.is_empty() {
@@ -52,19 +52,19 @@ impl Inbox {
         excess
     }
 
-    /// All messages, the oldest first.
+    /// Returns all messages in flight, the oldest first.
     pub fn all(&self) -> impl DoubleEndedIterator<Item = &Rc<Envelope>> {
         self.by_age.values()
     }
 
-    /// The messages that match a pattern and a condition, the oldest first, and duplicates last.
-    /// If a sender has sent equal messages, only the oldest is included.
+    /// Returns the messages that match `wanted` and satisfy `allows`, the oldest first, but those
+    /// already received last. Of equal messages from one sender, only the oldest is included.
     pub fn matching(
         &self,
         wanted: &MessagePattern,
         allows: impl Fn(&Envelope) -> bool,
     ) -> Vec<Rc<Envelope>> {
-        let body = wanted.body.key();
+        let body = wanted.body.as_map_key();
         let index = Some(wanted.kind.0);
         let least = Message { index, body: body.clone().unwrap_or(Value::Unit), authentic: false };
         let contents = self.by_content.range(least..).take_while(|(message, _)| {
@@ -91,7 +91,7 @@ impl Inbox {
     }
 }
 
-/// The summand of a message in the fingerprint of its inbox.
-fn summand(envelope: &Envelope) -> u64 {
+/// Returns the amount that `envelope` adds to the fingerprint of its inbox.
+fn fingerprint_contribution(envelope: &Envelope) -> u64 {
     fingerprint(&(envelope.fingerprint(), envelope.is_local().then_some(envelope.incarnation)))
 }

@@ -1,4 +1,5 @@
-//! The sends that a program may log after later events: those of the kinds in a mapping's `late`.
+//! Tracks the sends that a program may log after later events. The mapping's key `late` lists their
+//! kinds.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -6,26 +7,28 @@ use std::rc::Rc;
 use super::envelope::Envelope;
 use crate::model::Kind;
 
-/// The greatest number of sends of one node that wait for their lines. Each entry of a history has
-/// a copy of them, so a kind that is never logged would otherwise take quadratic memory.
+/// The maximum number of a node's sends that may be waiting to be logged. Each history entry has a
+/// copy of them, so a kind that is never logged would otherwise take quadratic memory.
 pub const WAITING_MAX: usize = 256;
 
-/// The late sends of one node.
+/// The sends of one node that may be logged after later events.
 #[derive(Clone, Default)]
 pub struct LateSends {
     /// The sends of events before the latest one that no line has matched yet, the oldest first.
     pub waiting: Vec<Rc<Envelope>>,
     /// The kinds of the sends that a line has logged late.
     pub logged: BTreeSet<Kind>,
-    /// The kinds of the sends that have stopped waiting without a line.
+    /// The kinds of the sends that were dropped from `waiting` without being logged.
     pub abandoned: BTreeSet<Kind>,
-    /// Whether a send has stopped waiting because there were too many. A refusal is uncertain then.
+    /// Whether a send was dropped because too many were waiting. A rejection of the log is then
+    /// inconclusive.
     pub has_overflowed: bool,
 }
 
 impl LateSends {
-    /// Returns the late sends after a further event. `unlogged` are the sends of the previous event
-    /// that have no line. A restart ends all waiting, because it empties the program's queues.
+    /// Returns the late sends after one more event. `unlogged` holds the previous event's sends
+    /// that no line has matched. A restart drops all waiting sends, because it empties the
+    /// program's queues.
     pub fn after_event(
         &self,
         unlogged: &[Rc<Envelope>],
@@ -42,15 +45,15 @@ impl LateSends {
         next
     }
 
-    /// Notes that a line has logged the waiting send at a position.
-    pub fn log(&mut self, position: usize) {
+    /// Records that a line has logged the waiting send at `position`.
+    pub fn mark_logged(&mut self, position: usize) {
         let sent = self.waiting.remove(position);
         self.logged.insert(kind_of(&sent));
     }
 
-    /// Whether some send of a kind has no line, if the log ends here. `unlogged` are such sends of
-    /// the latest event.
-    pub fn lacks_line(&self, kind: Kind, unlogged: &[Rc<Envelope>]) -> bool {
+    /// Returns whether some send of `kind` would remain unlogged if the log ended here. `unlogged`
+    /// holds the unlogged sends of the latest event.
+    pub fn has_unlogged_send(&self, kind: Kind, unlogged: &[Rc<Envelope>]) -> bool {
         self.abandoned.contains(&kind)
             || self.waiting.iter().chain(unlogged).any(|sent| kind_of(sent) == kind)
     }

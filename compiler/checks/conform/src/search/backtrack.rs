@@ -1,12 +1,12 @@
 //! Chronological backtracking, for logs that have all events.
 //!
-//! A line that gives only a part of a message may refer to a message that is sent later. As in
+//! A line that logs only a part of a message may refer to a message that is sent later. As in
 //! dynamic partial-order reduction (C. Flanagan, P. Godefroid, 2005), such a line waits only if
 //! some continuation has sent another message that matches it.
 //!
 //! The first pass backtracks as soon as a line has no candidate, and so can miss such a message.
-//! The second pass therefore lets the other nodes go on first. A refusal is certain when the search
-//! has no choice left.
+//! The second pass therefore lets the other nodes continue first. A log is certainly rejected when
+//! the search has no choice left.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -20,7 +20,7 @@ use crate::refusal::{Certainty, Refusal};
 use crate::run::entry::Entry;
 use crate::run::envelope::{Envelope, fingerprint};
 
-/// A decision about the first line of a node.
+/// A choice point: how the first unexplained line of a node was handled.
 struct Choice {
     line: Rc<Line>,
     /// The untried candidates, the next one last; `None` if the decision was that the line waits.
@@ -35,7 +35,8 @@ struct Choice {
 #[derive(Default)]
 pub struct Trail {
     choices: VecDeque<Choice>,
-    /// The fingerprints of states without a continuation, by their numbers of explained lines.
+    /// The states from which the search has failed, each as its number of explained lines and its
+    /// fingerprint.
     failed: BTreeSet<(usize, u64)>,
     undone: UndoneSends,
     /// The farthest dead end, with the order of its earliest unexplained line, and the number of
@@ -45,15 +46,16 @@ pub struct Trail {
     step_limit: u64,
     /// Whether this is the second pass.
     pub is_second_pass: bool,
-    /// Whether a line that might wait was undone.
+    /// Whether backtracking has undone a line that could instead wait for a later message.
     has_races: bool,
     /// Whether `forget` has dropped choices with alternatives, or messages in flight.
     pub is_truncated: bool,
 }
 
 impl Trail {
-    /// Clears the cache of failures, because newly added lines may send further messages.
-    pub fn begin(&mut self) {
+    /// Clears the cache of failed states and the results of earlier backtracking, because newly
+    /// added lines may send further messages.
+    pub fn reset_for_new_lines(&mut self) {
         self.failed.clear();
         self.undone = UndoneSends::default();
         self.farthest = None;
@@ -67,22 +69,28 @@ impl Trail {
     }
 }
 
-/// Whether a line might be explained differently after more messages were sent.
+/// Returns whether `line` is a receipt that might be explained differently once more messages have
+/// been sent.
 fn may_wait(line: &Line) -> bool {
     let Statement::Receives(wanted) = &line.statement else { return false };
-    line.is_optional || wanted.peer.is_none() || wanted.body.value().is_none()
+    line.is_optional || wanted.peer.is_none() || wanted.body.exact_value().is_none()
 }
 
 impl Search<'_> {
-    /// Takes the first candidate of a line, and remembers the others.
-    pub(super) fn choose(&mut self, line: &Rc<Line>, mut candidates: Vec<Entry>) -> Progress {
+    /// Explains `line` with the first of `candidates`, and keeps the others for backtracking.
+    /// Reports a dead end if the search has already failed from this state.
+    pub(super) fn choose_first_candidate(
+        &mut self,
+        line: &Rc<Line>,
+        mut candidates: Vec<Entry>,
+    ) -> Progress {
         let has_alternatives = candidates.len() > 1 || may_wait(line);
-        if has_alternatives && self.has_failed() {
+        if has_alternatives && self.is_known_dead_end() {
             return Progress::DeadEnd;
         }
         candidates.reverse();
-        let min_message_id = self.queue(line.node).min_message_id;
-        self.take(Choice {
+        let min_message_id = self.queue_mut(line.node).min_message_id;
+        self.take_next_candidate(Choice {
             line: Rc::clone(line),
             others: Some(candidates),
             has_alternatives,
@@ -91,13 +99,13 @@ impl Search<'_> {
         Progress::Advanced
     }
 
-    /// Takes the next candidate of a choice.
-    fn take(&mut self, mut choice: Choice) {
+    /// Appends the next untried candidate of `choice` to the run.
+    fn take_next_candidate(&mut self, mut choice: Choice) {
         let node = choice.line.node;
         let candidate = choice.others.as_mut().and_then(Vec::pop).expect("there is a candidate");
         choice.others.iter_mut().for_each(Vec::shrink_to_fit);
         self.run.push(node, candidate);
-        self.dequeue(node);
+        self.dequeue_line(node);
         if self.options.omits.is_empty() {
             self.trail.choices.push_back(choice);
         }
@@ -105,29 +113,30 @@ impl Search<'_> {
 
     /// Undoes choices back to the latest one that has an alternative, and takes the alternative.
     pub(super) fn backtrack(&mut self) -> Result<(), Box<Refusal>> {
-        let earliest = self.heads().first().expect("a dead end has a line").origin.order;
-        let progress = (earliest, self.explained());
+        let earliest =
+            self.first_pending_lines().first().expect("a dead end has a line").origin.order;
+        let progress = (earliest, self.explained_line_count());
         let is_farther = self.trail.farthest.as_ref().is_none_or(|(known, _)| progress > *known);
         if is_farther && !self.trail.is_second_pass {
-            self.trail.farthest = Some((progress, Refusal::new(&self.run, &self.culprit())));
+            self.trail.farthest = Some((progress, Refusal::new(&self.run, &self.line_to_blame())));
             self.trail.step_limit = self.run.steps().saturating_add(self.options.steps_max);
         }
         if self.run.steps() >= self.trail.step_limit {
-            return Err(self.refusal(Certainty::Limited));
+            return Err(self.take_farthest_refusal(Certainty::Limited));
         }
-        self.unblock();
+        self.unblock_all_queues();
         while let Some(choice) = self.trail.choices.pop_back() {
             let has_alternatives = choice.has_alternatives;
-            self.undo(&choice);
+            self.undo_choice(&choice);
             match &choice.others {
-                Some(others) if !others.is_empty() => self.take(choice),
+                Some(others) if !others.is_empty() => self.take_next_candidate(choice),
                 Some(_) if self.has_race(&choice.line) => {
-                    self.queue(choice.line.node).min_message_id = self.run.next_id();
+                    self.queue_mut(choice.line.node).min_message_id = self.run.next_id();
                     self.trail.choices.push_back(Choice { others: None, ..choice });
                 }
                 _ => {
                     if has_alternatives {
-                        self.trail.failed.insert((self.explained(), self.fingerprint()));
+                        self.trail.failed.insert((self.explained_line_count(), self.fingerprint()));
                     }
                     continue;
                 }
@@ -139,25 +148,28 @@ impl Search<'_> {
             self.trail.failed.clear();
             return Ok(());
         }
-        Err(self.refusal(if self.trail.is_truncated {
+        Err(self.take_farthest_refusal(if self.trail.is_truncated {
             Certainty::Recent
         } else {
             Certainty::Certain
         }))
     }
 
-    fn undo(&mut self, choice: &Choice) {
+    /// Reverts `choice`: undoes its entry, if it added one, and puts its line back in the queue.
+    fn undo_choice(&mut self, choice: &Choice) {
         let node = choice.line.node;
-        self.queue(node).min_message_id = choice.min_message_id;
+        self.queue_mut(node).min_message_id = choice.min_message_id;
         if choice.others.is_some() {
             let entry = self.run.pop(node);
-            entry.sent().iter().for_each(|sent| self.trail.undone.add(sent));
-            self.queue(node).lines.push_front(Rc::clone(&choice.line));
+            for sent in entry.sent() {
+                self.trail.undone.add(sent);
+            }
+            self.queue_mut(node).lines.push_front(Rc::clone(&choice.line));
         }
     }
 
-    /// Whether an undone continuation has sent a message that matches a line and is not in flight
-    /// now.
+    /// Returns whether a branch that backtracking has undone sent a message that matches `line` and
+    /// is not in flight now.
     fn has_race(&mut self, line: &Line) -> bool {
         let Statement::Receives(wanted) = &line.statement else { return false };
         if !may_wait(line) {
@@ -169,22 +181,25 @@ impl Search<'_> {
             .inbox(line.node)
             .matching(wanted, |envelope| self.run.is_deliverable(envelope));
         let mut later = self.trail.undone.matching(line.node, wanted);
-        later
-            .any(|sent| present.iter().all(|other| !other.is_like(sent) || other.from != sent.from))
+        later.any(|sent| {
+            present
+                .iter()
+                .all(|other| !other.has_same_content_and_target(sent) || other.from != sent.from)
+        })
     }
 
-    /// Whether the current state was found to have no continuation.
-    fn has_failed(&self) -> bool {
+    /// Returns whether the search has already failed from the current state.
+    fn is_known_dead_end(&self) -> bool {
         if self.trail.failed.is_empty() {
             return false;
         }
-        let explained = self.explained();
+        let explained = self.explained_line_count();
         let is_known =
             self.trail.failed.range((explained, 0)..=(explained, u64::MAX)).next().is_some();
         is_known && self.trail.failed.contains(&(explained, self.fingerprint()))
     }
 
-    /// A hash of everything that the rest of the search depends on.
+    /// Returns a hash of everything that the rest of the search depends on.
     fn fingerprint(&self) -> u64 {
         self.run.count_step();
         let node = |(node, queue): (&Loc, &Queue)| {
@@ -198,7 +213,8 @@ impl Search<'_> {
         fingerprint(&self.queues.iter().map(node).collect::<Vec<_>>())
     }
 
-    fn refusal(&mut self, certainty: Certainty) -> Box<Refusal> {
+    /// Takes the refusal that was recorded at the farthest dead end, and gives it `certainty`.
+    fn take_farthest_refusal(&mut self, certainty: Certainty) -> Box<Refusal> {
         let (_, refusal) = self.trail.farthest.take().expect("the first dead end was recorded");
         Refusal { certainty, ..refusal }.into()
     }

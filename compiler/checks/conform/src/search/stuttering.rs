@@ -1,4 +1,5 @@
-//! Stuttering actions in the history of a node, as a source of messages that no line sends.
+//! Finds stuttering actions, which leave a node's state unchanged, that can supply messages whose
+//! sends are not logged.
 //!
 //! Such an action can be inserted into a history without changing any later entry.
 
@@ -8,7 +9,7 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_runtime::Loc;
 
-use crate::candidates::senders;
+use crate::candidates::actions_that_may_send;
 use crate::line::MessagePattern;
 use crate::model::Kind;
 use crate::pattern::Pattern;
@@ -27,24 +28,25 @@ pub struct StutteringSend {
 }
 
 impl StutteringSend {
-    /// The latest action that sends a wanted message. Searches the last `depth` states of `node`.
-    pub fn of(
+    /// Returns the latest stuttering action of `node` that sends a message matching `wanted`.
+    /// Searches the last `depth` states of `node`.
+    pub fn find_latest(
         run: &Run<'_>,
         omits: &BTreeSet<Kind>,
         node: Loc,
         wanted: &MessagePattern,
         depth: usize,
     ) -> Option<Self> {
-        states(run, node).take(depth).find_map(|anchor| {
-            let actions = senders(run, node, &anchor.state, wanted);
+        last_entry_per_state(run, node).take(depth).find_map(|anchor| {
+            let actions = actions_that_may_send(run, node, &anchor.state, wanted);
             let matches = |sent: &Envelope| wanted.matches(&sent.message, Some(sent.to));
-            Self::among(run, omits, node, anchor, actions.iter(), &matches).into_iter().next()
+            Self::find_among(run, omits, node, anchor, actions.iter(), &matches).into_iter().next()
         })
     }
 
-    /// The actions that send to `to`, one for each distinct message. Searches the last `depth`
-    /// states of `node`.
-    pub fn all(
+    /// Returns the stuttering actions of `node` that send to `to`, one for each distinct message.
+    /// Searches the last `depth` states of `node`.
+    pub fn find_all_to(
         run: &Run<'_>,
         omits: &BTreeSet<Kind>,
         node: Loc,
@@ -58,10 +60,10 @@ impl StutteringSend {
         };
         let mut seen = BTreeSet::new();
         let mut all = Vec::new();
-        for anchor in states(run, node).take(depth) {
-            let offers = run.offers(node, &anchor.state);
+        for anchor in last_entry_per_state(run, node).take(depth) {
+            let offers = run.offered_actions(node, &anchor.state);
             let found =
-                Self::among(run, omits, node, anchor, offers.iter().filter(may_send), &|it| {
+                Self::find_among(run, omits, node, anchor, offers.iter().filter(may_send), &|it| {
                     it.to == to
                 });
             all.extend(
@@ -74,7 +76,9 @@ impl StutteringSend {
         all
     }
 
-    fn among<'a>(
+    /// Returns those of `actions` that the log may omit, that leave the state after `anchor`
+    /// unchanged, and that send a message that `matches` accepts.
+    fn find_among<'a>(
         run: &Run<'_>,
         omits: &BTreeSet<Kind>,
         node: Loc,
@@ -83,9 +87,10 @@ impl StutteringSend {
         matches: &dyn Fn(&Envelope) -> bool,
     ) -> Vec<Self> {
         let stuttering = |action: &Message| {
-            let entry = run.inferred(node, &anchor.state, Trigger::Action(action.clone()));
+            let entry =
+                run.evaluate_inferred_event(node, &anchor.state, Trigger::Action(action.clone()));
             let envelope = Rc::clone(entry.sent().iter().find(|sent| matches(sent))?);
-            let stutters = is_same(&entry.state, &anchor.state);
+            let stutters = is_same_state(&entry.state, &anchor.state);
             stutters.then(|| Self {
                 node,
                 anchor: Rc::clone(anchor),
@@ -98,40 +103,40 @@ impl StutteringSend {
         actions.filter(is_omitted).filter_map(stuttering).collect()
     }
 
-    /// The position of the entry after which it happens.
-    pub fn position(&self, run: &Run<'_>) -> usize {
-        position(run, self.node, &self.anchor)
+    /// Returns the position in the node's history of the entry after which the action happens.
+    pub fn anchor_position(&self, run: &Run<'_>) -> usize {
+        position_in_history(run, self.node, &self.anchor)
     }
 
-    /// Whether its message is the only one that the action sends to that destination.
-    pub fn is_alone(&self) -> bool {
+    /// Returns whether the action sends no other message to the same destination.
+    pub fn is_only_send_to_target(&self) -> bool {
         self.entry.sent().iter().filter(|sent| sent.to == self.envelope.to).count() == 1
     }
 
     pub fn insert(&self, run: &mut Run<'_>) {
-        run.insert(self.node, self.position(run) + 1, Rc::clone(&self.entry));
+        run.insert(self.node, self.anchor_position(run) + 1, Rc::clone(&self.entry));
     }
 
     pub fn remove(&self, run: &mut Run<'_>) {
-        run.remove(self.node, position(run, self.node, &self.entry));
+        run.remove(self.node, position_in_history(run, self.node, &self.entry));
     }
 }
 
-fn position(run: &Run<'_>, node: Loc, entry: &Rc<Entry>) -> usize {
+fn position_in_history(run: &Run<'_>, node: Loc, entry: &Rc<Entry>) -> usize {
     run.history(node)
         .iter()
         .rposition(|other| Rc::ptr_eq(other, entry))
         .expect("its history has it")
 }
 
-fn is_same(one: &NodeState, other: &NodeState) -> bool {
+fn is_same_state(one: &NodeState, other: &NodeState) -> bool {
     Rc::ptr_eq(&one.after, &other.after) && one.incarnation == other.incarnation
 }
 
-/// The last entry of each state of a node, the latest first.
-fn states<'r>(run: &'r Run<'_>, node: Loc) -> impl Iterator<Item = &'r Rc<Entry>> {
+/// Returns the last entry of each state in the history of `node`, the latest first.
+fn last_entry_per_state<'r>(run: &'r Run<'_>, node: Loc) -> impl Iterator<Item = &'r Rc<Entry>> {
     let mut later: Option<&NodeState> = None;
     run.history(node).iter().rev().filter(move |entry| {
-        later.replace(&entry.state).is_none_or(|later| !is_same(later, &entry.state))
+        later.replace(&entry.state).is_none_or(|later| !is_same_state(later, &entry.state))
     })
 }

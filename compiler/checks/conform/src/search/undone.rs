@@ -1,7 +1,7 @@
 //! The sends that backtracking has undone.
 //!
 //! Backtracking over a long log looks up these messages for each receipt in the log, so they are
-//! indexed. Lines may give different components of a message, and each such set of components has
+//! indexed. Lines may log different components of a message, and each such set of components has
 //! its own index.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,15 +38,15 @@ impl UndoneSends {
         }
     }
 
-    /// The messages to a node that match a pattern.
+    /// Returns the undone messages to the node `to` that match `wanted`.
     pub fn matching(
         &mut self,
         to: Loc,
         wanted: &MessagePattern,
     ) -> impl Iterator<Item = &Rc<Envelope>> {
-        let parts: Vec<Option<Value>> = match (&wanted.body, wanted.body.key()) {
-            (Pattern::Product(_, parts), _) => parts.iter().map(Pattern::key).collect(),
-            (_, Some(body)) => components(&body).iter().cloned().map(Some).collect(),
+        let parts: Vec<Option<Value>> = match (&wanted.body, wanted.body.as_map_key()) {
+            (Pattern::Product(_, parts), _) => parts.iter().map(Pattern::as_map_key).collect(),
+            (_, Some(body)) => components_or_self(&body).iter().cloned().map(Some).collect(),
             (_, None) => Vec::new(),
         };
         let selected: Vec<usize> =
@@ -54,7 +54,7 @@ impl UndoneSends {
         let index = self.indices.entry((wanted.kind, selected.clone())).or_default();
         let new = self.all.iter().skip(index.count);
         for envelope in new.filter(|envelope| Kind::of(&envelope.message) == Some(wanted.kind)) {
-            let values = components(&envelope.message.body);
+            let values = components_or_self(&envelope.message.body);
             let key: Vec<&Value> = selected.iter().filter_map(|at| values.get(*at)).collect();
             index
                 .messages
@@ -71,7 +71,7 @@ impl UndoneSends {
     }
 }
 
-/// The components of a product, or else the value itself.
-fn components(value: &Value) -> &[Value] {
+/// Returns the components of a tuple or record, or else `value` itself as the only component.
+fn components_or_self(value: &Value) -> &[Value] {
     value.components().unwrap_or(std::slice::from_ref(value))
 }

@@ -14,11 +14,12 @@ use crate::summary::Summary;
 fn compare(probes: &Probes, machine: &Machine, others: &[Message], text: &str) -> Vec<Message> {
     let mut fx = Effects::new();
     let fault = machine.offer(&mut fx).is_err();
-    let offers: Vec<Message> = fx.drain().map(|send| send.msg).filter(|_| !fault).collect();
-    assert_eq!(probes.offer(machine, None, &mut Effects::new()).is_err(), fault, "{text}");
+    let offers: Vec<Message> =
+        if fault { Vec::new() } else { fx.drain().map(|send| send.msg).collect() };
+    assert_eq!(probes.probe_offers(machine, None, &mut Effects::new()).is_err(), fault, "{text}");
     for action in offers.iter().chain(others) {
         let mut fx = Effects::new();
-        assert_eq!(probes.offer(machine, Some(action), &mut fx).is_err(), fault, "{text}");
+        assert_eq!(probes.probe_offers(machine, Some(action), &mut fx).is_err(), fault, "{text}");
         let is_found = !fault && fx.drain().any(|send| send.msg == *action);
         assert_eq!(is_found, offers.contains(action), "{action:?}\n{text}");
     }
@@ -93,7 +94,7 @@ enable begin from (\slf. \s. {()}) o P'memory ;;
 main P
 ";
     let (system, ..) = compile(text, |_| Vec::new());
-    let summary = Summary::of(system[system.root].on(MessageId(1)));
-    assert!(summary.mentions(7), "the handler is opaque");
-    assert_eq!(summary.action_for(&Ty::Unit, 0, None, &Pattern::Any), Some(Value::Unit));
+    let summary = Summary::from_handler(system[system.root].action_for_message(MessageId(1)));
+    assert!(summary.may_send_kind(7), "the handler is opaque");
+    assert_eq!(summary.infer_action_body(&Ty::Unit, 0, None, &Pattern::Any), Some(Value::Unit));
 }

@@ -2,7 +2,7 @@
 //!
 //! `EVC_RANDOM_SEEDS=0..1000 cargo test -p evc-conform` tries more of them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_interp::{Machine, Message, Messages};
 use evc_runtime::rng::{Probability, Rng};
@@ -79,7 +79,7 @@ impl Case {
     /// events of the log, and can be replayed from its text.
     fn explain(&self, files: &[Vec<Json>], omits: bool) -> Result<Trace, Certainty> {
         let model = &self.model;
-        let omits = model.kinds().filter(|_| omits).collect();
+        let omits = if omits { model.kinds().collect() } else { BTreeSet::new() };
         let options =
             crate::Options { omits, has_duplicates: self.has_duplicates, steps_max: 20_000 };
         let mut search = Search::new(model, options);
@@ -88,10 +88,9 @@ impl Case {
         for (file, lines) in files.iter().enumerate() {
             for (line, number) in lines.iter().zip(1..) {
                 let statements = reader.line(file, "", number, &line.to_string());
-                statements
-                    .unwrap_or_else(|error| panic!("{error:?}: {line}"))
-                    .into_iter()
-                    .for_each(|it| search.add(it));
+                for it in statements.unwrap_or_else(|error| panic!("{error:?}: {line}")) {
+                    search.add(it);
+                }
             }
         }
         if let Err(refusal) = search.explain(u64::MAX) {
@@ -121,7 +120,9 @@ impl Case {
 fn start(model: &Model, options: Options) -> World<Machine, Messages> {
     let Setting { nodes, external, initial, .. } = &model.setting;
     let mut world = World::new(model.schema.clone(), nodes.clone(), external.clone(), options);
-    initial.iter().for_each(|(to, message)| assert!(world.post(*to, message.clone())));
+    for (to, message) in initial {
+        assert!(world.post(*to, message.clone()));
+    }
     world
 }
 
@@ -160,8 +161,9 @@ fn event(record: &Record) -> Json {
 /// The lines of each node.
 fn by_node(log: &[Json]) -> Vec<Vec<Json>> {
     let mut files: BTreeMap<String, Vec<Json>> = BTreeMap::new();
-    log.iter()
-        .for_each(|line| files.entry(line["node"].to_string()).or_default().push(line.clone()));
+    for line in log {
+        files.entry(line["node"].to_string()).or_default().push(line.clone());
+    }
     files.into_values().collect()
 }
 
@@ -182,15 +184,25 @@ fn without_values(log: &[Json]) -> Vec<Json> {
         let members = line.as_object_mut().unwrap();
         members.remove("value");
         let sends = members.get_mut("sends").and_then(Json::as_array_mut).into_iter().flatten();
-        sends.for_each(|send| drop(send.as_object_mut().unwrap().remove("value")));
+        for send in sends {
+            drop(send.as_object_mut().unwrap().remove("value"));
+        }
     }
     log
 }
 
 fn integers<'j>(json: &'j mut Json, found: &mut Vec<&'j mut Json>) {
     match json {
-        Json::Array(all) => all.iter_mut().for_each(|part| integers(part, found)),
-        Json::Object(all) => all.values_mut().for_each(|part| integers(part, found)),
+        Json::Array(all) => {
+            for part in all.iter_mut() {
+                integers(part, found);
+            }
+        }
+        Json::Object(all) => {
+            for part in all.values_mut() {
+                integers(part, found);
+            }
+        }
         Json::Number(_) => found.push(json),
         _ => {}
     }

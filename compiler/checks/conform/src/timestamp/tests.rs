@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::{Clock, ClockForm, Time, of_date};
+use super::{Clock, ClockForm, Time, ticks_from_date};
 
 #[test]
 fn all_spellings_of_a_date_give_one_time() {
@@ -32,13 +32,17 @@ fn all_spellings_of_a_date_give_one_time() {
         "01-Mar-2000 12:00:05.000",
     ];
     for text in spellings {
-        assert_eq!(of_date(text).map(|ns| ns / 10), Some(951_912_005 * 100_000_000), "{text}");
+        assert_eq!(
+            ticks_from_date(text).map(|ns| ns / 10),
+            Some(951_912_005 * 100_000_000),
+            "{text}"
+        );
     }
     for text in ["2000-03-01T00:01", "2000-03-01T01:01+01:00", "Mar 1, 2000 12:01:00 AM"] {
-        assert_eq!(of_date(text), of_date("2000-03-01T00:01:00Z"), "{text}");
+        assert_eq!(ticks_from_date(text), ticks_from_date("2000-03-01T00:01:00Z"), "{text}");
     }
     for text in ["12:00:05", "2000-03-01", "2000-03-01 12:00:05 CET", "Feb 30 12:00:05"] {
-        assert_eq!(of_date(text), None, "{text}");
+        assert_eq!(ticks_from_date(text), None, "{text}");
     }
 }
 
@@ -53,10 +57,10 @@ fn seconds_with_their_fraction_are_no_vector_clock() {
         json!("[1740830400, 250000000]"),
     ];
     for json in times {
-        let time = Time::of(&json, None).unwrap().timestamp;
+        let time = Time::from_json(&json, None).unwrap().timestamp;
         assert_eq!((time.clock, time.time), (Clock::Shared, 1_740_830_400_250_000_000), "{json}");
     }
-    let clock = |json, form| Time::of(&json, form).unwrap().timestamp.clock;
+    let clock = |json, form| Time::from_json(&json, form).unwrap().timestamp.clock;
     assert_eq!(clock(json!([3, 7]), None), Clock::Vector);
     assert_eq!(clock(json!([3, 7]), Some(ClockForm::Seconds)), Clock::Shared);
     assert_eq!(clock(json!({"sec": 3}), Some(ClockForm::Vector)), Clock::Vector);

@@ -1,4 +1,4 @@
-//! Lists and bags as clauses, and their way to terms and back.
+//! Represents lists and bags as comprehension clauses, and converts between clauses and terms.
 
 use evc_hir::{Expr, Source};
 
@@ -8,33 +8,41 @@ use crate::term::{Clause, Generator, Op, Substitution, Term};
 use crate::value::{Elements, Env, Send, Value};
 
 impl<'h> Evaluator<'h> {
-    /// The term for a value.
-    pub(super) fn packed(&mut self, value: &Value<'h>) -> Evaluated<'h, Term> {
+    /// Converts `value` to a solver term. Rejects a value that contains functions or send
+    /// instructions.
+    pub(super) fn value_to_term(&mut self, value: &Value<'h>) -> Evaluated<'h, Term> {
         match value {
             Value::Term(term) => Ok(term.clone()),
-            Value::Elements(elements) if elements.sort.is_data() => self.list(elements),
-            _ => self.refuse("such proofs cannot store or compare functions and instructions"),
+            Value::Elements(elements) if elements.sort.is_data() => self.elements_to_term(elements),
+            _ => self
+                .reject("path-by-path proofs cannot store or compare functions and instructions"),
         }
     }
 
-    pub(super) fn all_packed(&mut self, values: &[Value<'h>]) -> Evaluated<'h, Vec<Term>> {
-        values.iter().map(|value| self.packed(value)).collect()
+    pub(super) fn values_to_terms(&mut self, values: &[Value<'h>]) -> Evaluated<'h, Vec<Term>> {
+        values.iter().map(|value| self.value_to_term(value)).collect()
     }
 
-    /// A clause whose element is a term. That may be a function of the generators.
-    pub(super) fn packed_clause(&mut self, clause: &Clause<Value<'h>>) -> Evaluated<'h, Clause> {
-        let element =
-            self.within(&clause.variables(), &clause.guard, |this| this.packed(&clause.element))?;
+    /// Converts the element of `clause` to a term, which may depend on the variables of the
+    /// generators.
+    pub(super) fn clause_with_term(&mut self, clause: &Clause<Value<'h>>) -> Evaluated<'h, Clause> {
+        let element = self.under_binder(&clause.variables(), &clause.guard, |this| {
+            this.value_to_term(&clause.element)
+        })?;
         Ok(clause.with_element(element))
     }
 
-    fn list(&mut self, elements: &Elements<'h>) -> Evaluated<'h, Term> {
-        let clauses = elements.clauses.iter().map(|clause| self.packed_clause(clause));
+    /// Converts `elements` to a term: a chain of `Cons` for a literal list, and otherwise a
+    /// comprehension.
+    fn elements_to_term(&mut self, elements: &Elements<'h>) -> Evaluated<'h, Term> {
+        let clauses = elements.clauses.iter().map(|clause| self.clause_with_term(clause));
         let clauses: Vec<Clause> = clauses.collect::<Result<_, _>>()?;
         if elements.is_literal() {
-            let prepend = |rest: Term, it: &Clause| it.guard.choose(&rest.cons(&it.element), &rest);
+            let prepend =
+                |rest: Term, it: &Clause| it.guard.if_then_else(&rest.cons(&it.element), &rest);
             return Ok(clauses.iter().rev().fold(Term::nil(&elements.sort), prepend));
         }
+        // A comprehension that only copies a list is that list.
         if let [Clause { generators, guard, element }] = &clauses[..]
             && let [Generator { variable, source }] = &generators[..]
             && elements.is_ordered
@@ -44,19 +52,21 @@ impl<'h> Evaluator<'h> {
         {
             return Ok(source.clone());
         }
-        let order = self.order(elements.is_ordered);
+        let order = self.order_term(elements.is_ordered);
         Ok(Term::comprehension(&elements.sort, &clauses, &order))
     }
 
-    /// The term that determines the order of a comprehension if its clauses do not.
-    pub(super) fn order(&mut self, is_known: bool) -> Term {
-        if is_known { Term::unit() } else { self.unknown("order", &Sort::int()) }
+    /// Returns the term that fixes the order of a comprehension: `()` if `is_known` says that its
+    /// clauses determine the order, and otherwise a fresh unknown.
+    pub(super) fn order_term(&mut self, is_known: bool) -> Term {
+        if is_known { Term::unit() } else { self.fresh_unknown("order", &Sort::int()) }
     }
 
-    /// The elements of a list or a bag, with new variables for the generators.
-    pub(super) fn elements(&mut self, list: &Value<'h>) -> Evaluated<'h, Elements<'h>> {
+    /// Returns the elements of the list or bag `list` as clauses, with fresh variables for the
+    /// generators.
+    pub(super) fn list_elements(&mut self, list: &Value<'h>) -> Evaluated<'h, Elements<'h>> {
         match list {
-            Value::Term(term) => Ok(elements_of(term)),
+            Value::Term(term) => Ok(term_to_elements(term)),
             Value::Elements(elements) => {
                 self.substituted_elements(elements, &Substitution::default())
             }
@@ -64,6 +74,7 @@ impl<'h> Evaluator<'h> {
         }
     }
 
+    /// Applies `substitution` to `elements`, and renames the variables of their generators.
     fn substituted_elements(
         &self,
         elements: &Elements<'h>,
@@ -77,8 +88,9 @@ impl<'h> Evaluator<'h> {
                 continue;
             }
             let mut inner = substitution.clone();
-            inner.extend(&variables, &variables.iter().map(Term::renamed).collect::<Vec<_>>());
-            clauses.push(clause.substituted(&inner, self.substituted(&clause.element, &inner)?));
+            inner.extend(&variables, &variables.iter().map(Term::fresh_copy).collect::<Vec<_>>());
+            clauses
+                .push(clause.substituted(&inner, self.substituted_value(&clause.element, &inner)?));
         }
         let length = elements.length.as_ref().map(|length| substitution.apply(length));
         Ok(Elements {
@@ -89,8 +101,8 @@ impl<'h> Evaluator<'h> {
         })
     }
 
-    /// A value with terms for some variables.
-    pub(super) fn substituted(
+    /// Applies `substitution` to all terms in `value`. Rejects functions and classes.
+    pub(super) fn substituted_value(
         &self,
         value: &Value<'h>,
         substitution: &Substitution,
@@ -98,7 +110,7 @@ impl<'h> Evaluator<'h> {
         Ok(match value {
             Value::Term(term) => substitution.apply(term).into(),
             Value::Parts(sort, parts) => {
-                let parts = parts.iter().map(|part| self.substituted(part, substitution));
+                let parts = parts.iter().map(|part| self.substituted_value(part, substitution));
                 Value::Parts(sort.clone(), parts.collect::<Result<_, _>>()?)
             }
             Value::Elements(elements) => self.substituted_elements(elements, substitution)?.into(),
@@ -107,19 +119,20 @@ impl<'h> Evaluator<'h> {
                 Send { message: send.message, to, body: substitution.apply(&send.body) }.into()
             })),
             Value::Choice(condition, values) => {
-                let yes = self.substituted(&values[0], substitution)?;
-                let no = self.substituted(&values[1], substitution)?;
+                let yes = self.substituted_value(&values[0], substitution)?;
+                let no = self.substituted_value(&values[1], substitution)?;
                 Value::Choice(substitution.apply(condition), [yes, no].into())
             }
             Value::Function(_) | Value::Class(..) => {
-                return self.refuse("such proofs do not support comprehensions of functions");
+                return self
+                    .reject("path-by-path proofs do not support comprehensions of functions");
             }
         })
     }
 
-    /// A list as a bag, or a bag as a list.
-    pub(super) fn converted(&mut self, list: &Value<'h>, sort: Sort) -> Evaluated<'h> {
-        let mut elements = Elements { sort, ..self.elements(list)? };
+    /// Converts a list to a bag, or a bag to a list. `sort` is the sort of the result.
+    pub(super) fn convert_collection(&mut self, list: &Value<'h>, sort: Sort) -> Evaluated<'h> {
+        let mut elements = Elements { sort, ..self.list_elements(list)? };
         if let Value::Term(term) = list
             && !matches!(term.op(), Op::Group(_) | Op::Comprehension(_))
         {
@@ -128,32 +141,33 @@ impl<'h> Evaluator<'h> {
         Ok(elements.into())
     }
 
-    /// The list of the values that a generator takes from a collection.
-    pub(super) fn generated(
+    /// Evaluates `collection` to the list of the values that a generator takes from it. For
+    /// example, a map yields its key-value pairs, and an option yields at most one value.
+    pub(super) fn evaluate_generator_source(
         &mut self,
         list: &'h Expr,
         collection: &'h Expr,
         env: &Env<'h>,
     ) -> Evaluated<'h> {
-        let value = self.value(collection, env)?;
-        let sort = self.sort(list.ty, env)?;
-        let clause = match self.hir.source(list, collection) {
+        let value = self.evaluate(collection, env)?;
+        let sort = self.sort_of_type(list.ty, env)?;
+        let clause = match self.hir.generator_source(list, collection) {
             Source::List => return Ok(value),
-            Source::Bag => return self.converted(&value, sort),
-            Source::Map => Clause::entries(&self.packed(&value)?),
+            Source::Bag => return self.convert_collection(&value, sort),
+            Source::Map => Clause::map_entries(&self.value_to_term(&value)?),
             Source::Set => {
-                let entries = Clause::entries(&self.packed(&value)?);
+                let entries = Clause::map_entries(&self.value_to_term(&value)?);
                 entries.with_element(entries.element.field(0))
             }
             Source::Option => {
-                let option = self.packed(&value)?;
-                Clause::single(option.select(0, 0)).guarded(&option.test(0))
+                let option = self.value_to_term(&value)?;
+                Clause::single(option.select_field(0, 0)).with_guard(&option.is_variant(0))
             }
         };
-        Ok(Elements::new(sort, vec![unpacked(&clause)]).into())
+        Ok(Elements::new(sort, vec![clause_with_value(&clause)]).into())
     }
 
-    /// The concatenation of the lists that a function gives for some elements.
+    /// Applies `function` to each element of `outer`, and concatenates the resulting lists.
     pub(super) fn flat_map(
         &mut self,
         outer: &Elements<'h>,
@@ -165,51 +179,59 @@ impl<'h> Evaluator<'h> {
         for clause in &outer.clauses {
             let list = |this: &mut Self| {
                 let list = function(this, &clause.element)?;
-                this.elements(&list).map(Value::from)
+                this.list_elements(&list).map(Value::from)
             };
             if clause.generators.is_empty() {
                 let nothing = |_: &mut Self| Ok(Elements::new(sort.clone(), Vec::new()).into());
-                let list = self.branch(self.span, &clause.guard, false, &list, &nothing)?;
-                let inner = self.elements(&list)?;
+                let list =
+                    self.evaluate_conditional(self.span, &clause.guard, false, &list, &nothing)?;
+                let inner = self.list_elements(&list)?;
                 result.is_ordered &= inner.is_ordered;
                 result.clauses.extend(inner.clauses);
             } else {
-                let list = self.within(&clause.variables(), &clause.guard, list)?;
-                let inner = self.elements(&list)?;
-                // The elements of two inner clauses would alternate.
+                let list = self.under_binder(&clause.variables(), &clause.guard, list)?;
+                let inner = self.list_elements(&list)?;
+                // With two inner clauses, their elements would interleave, so the clauses no longer
+                // give the order.
                 result.is_ordered &= inner.is_ordered && inner.clauses.len() <= 1;
-                result.clauses.extend(inner.clauses.into_iter().map(|it| clause.around(it)));
+                result.clauses.extend(inner.clauses.into_iter().map(|it| clause.nest_inner(it)));
             }
         }
         Ok(result)
     }
 
-    pub(super) fn appended(&mut self, first: &Value<'h>, second: &Value<'h>) -> Evaluated<'h> {
-        let first = self.elements(first)?;
-        let second = self.elements(second)?;
+    pub(super) fn concatenate_lists(
+        &mut self,
+        first: &Value<'h>,
+        second: &Value<'h>,
+    ) -> Evaluated<'h> {
+        let first = self.list_elements(first)?;
+        let second = self.list_elements(second)?;
         let all = Elements::new(first.sort, [first.clauses, second.clauses].concat());
         Ok(Elements { is_ordered: first.is_ordered && second.is_ordered, ..all }.into())
     }
 
-    pub(super) fn length(&mut self, list: &Value<'h>) -> Evaluated<'h, Term> {
+    /// Returns the term for the number of elements in the list or bag `list`.
+    pub(super) fn list_length(&mut self, list: &Value<'h>) -> Evaluated<'h, Term> {
         if let Value::Term(term) = list
             && !matches!(term.op(), Op::Group(_) | Op::Comprehension(_))
         {
             return Ok(term.length());
         }
-        let elements = self.elements(list)?;
+        let elements = self.list_elements(list)?;
         if let Some(length) = elements.length {
             return Ok(length);
         }
-        let counts: Option<Vec<Term>> = elements.clauses.iter().map(|it| self.count(it)).collect();
+        let counts: Option<Vec<Term>> =
+            elements.clauses.iter().map(|it| self.count_elements(it)).collect();
         match counts {
             Some(counts) => Ok(counts.iter().fold(Term::int(0), |sum, count| sum.plus(count))),
-            None => Ok(self.packed(list)?.length()),
+            None => Ok(self.value_to_term(list)?.length()),
         }
     }
 
-    /// The number of the elements of a clause, unless a generator may take a value twice.
-    pub(super) fn count<T>(&mut self, clause: &Clause<T>) -> Option<Term> {
+    /// Returns the number of elements of `clause`, or `None` if a generator may take a value twice.
+    pub(super) fn count_elements<T>(&mut self, clause: &Clause<T>) -> Option<Term> {
         if let [Generator { variable, source }] = &clause.generators[..]
             && *source.op() == Op::Range
             && clause.guard == source.contains(variable)
@@ -221,33 +243,36 @@ impl<'h> Evaluator<'h> {
         }
         self.has_counted |=
             clause.generators.iter().any(|it| matches!(it.source.op(), Op::Group(_)));
-        Some(clause.with_element(Term::unit()).count())
+        Some(clause.with_element(Term::unit()).count_solutions())
     }
 }
 
-pub(super) fn unpacked<'h>(clause: &Clause) -> Clause<Value<'h>> {
+/// Converts the element of `clause` from a term to a symbolic value.
+pub(super) fn clause_with_value<'h>(clause: &Clause) -> Clause<Value<'h>> {
     clause.with_element(clause.element.clone().into())
 }
 
-fn elements_of<'h>(list: &Term) -> Elements<'h> {
+/// Converts the list or bag term `list` to clauses. For example, `x :: xs` becomes one clause for
+/// `x` and one that ranges over `xs`.
+fn term_to_elements<'h>(list: &Term) -> Elements<'h> {
     let mut elements = Elements::new(list.sort().clone(), Vec::new());
     match (list.op(), list.args()) {
         (Op::Nil, _) => {}
         (Op::Cons, [rest, first]) => {
-            elements = elements_of(rest);
+            elements = term_to_elements(rest);
             elements.clauses.insert(0, Clause::single(first.clone().into()));
         }
         (Op::Ite, [condition, yes, no]) => {
             for (guard, branch) in [(condition.clone(), yes), (condition.not(), no)] {
-                let own = elements_of(branch);
+                let own = term_to_elements(branch);
                 elements.is_ordered &= own.is_ordered;
-                elements.clauses.extend(own.clauses.into_iter().map(|it| it.guarded(&guard)));
+                elements.clauses.extend(own.clauses.into_iter().map(|it| it.with_guard(&guard)));
             }
         }
         (Op::Comprehension(_), _) => {
-            let (clauses, is_ordered) = list.clauses();
+            let (clauses, is_ordered) = list.comprehension_clauses();
             elements.is_ordered = is_ordered;
-            elements.clauses = clauses.iter().map(unpacked).collect();
+            elements.clauses = clauses.iter().map(clause_with_value).collect();
         }
         _ => {
             let variable = Term::variable("member", list.element_sort());

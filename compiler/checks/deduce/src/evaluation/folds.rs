@@ -1,15 +1,16 @@
-//! Folds that need no invariant. The evaluator applies the step to a variable for the state, and
-//! recognises the result: a quantifier, a count, an extremum, or entries for a map or a list.
+//! Evaluates folds that need no invariant. The evaluator applies the step function to a variable
+//! for the accumulator, and matches the result against known patterns: a quantifier, a count, an
+//! extremum, or additions to a map or a list.
 
 use std::slice::from_ref;
 
-use super::collections::unpacked;
+use super::collections::clause_with_value;
 use super::{Evaluated, Evaluator};
 use crate::sort::{Kind, Sort};
 use crate::term::{Clause, Op, Term};
 use crate::value::{Elements, Env, Value};
 
-/// The step of a fold for each element, as a term about the variable `state`.
+/// The next accumulator of a fold for each element, as a term over the current accumulator `state`.
 struct Steps {
     state: Term,
     clauses: Vec<Clause>,
@@ -17,64 +18,72 @@ struct Steps {
 }
 
 impl<'h> Evaluator<'h> {
-    /// The value of `list_accum step start list`.
-    pub(super) fn fold(
+    /// Evaluates `list_accum step start list`. A literal list is unrolled. Otherwise it tries a
+    /// loop invariant and the known patterns, and falls back to an uninterpreted term.
+    pub(super) fn evaluate_fold(
         &mut self,
         step: &Value<'h>,
         start: &Value<'h>,
         list: &Value<'h>,
         env: &Env<'h>,
     ) -> Evaluated<'h> {
-        let elements = self.elements(list)?;
+        let elements = self.list_elements(list)?;
         if elements.is_literal() {
             return elements.clauses.iter().try_fold(start.clone(), |state, clause| {
                 let next = |this: &mut Self| {
                     this.apply_all(step, &[state.clone(), clause.element.clone()])
                 };
-                self.branch(self.span, &clause.guard, false, &next, &|_| Ok(state.clone()))
+                self.evaluate_conditional(self.span, &clause.guard, false, &next, &|_| {
+                    Ok(state.clone())
+                })
             });
         }
         let sort = start.sort();
-        if let Some(result) = self.only_sending(step, start, &elements) {
+        if let Some(result) = self.fold_that_only_sends(step, start, &elements) {
             return Ok(result);
         }
-        if let Some(result) = self.by_invariant(step, start, list, env)? {
+        if let Some(result) = self.fold_by_invariant(step, start, list, env)? {
             return Ok(result);
         }
-        let start = self.send(start)?;
+        let start = self.record_sends(start)?;
         let mut variables = Vec::new();
-        let state = self.any_value(&sort, &mut variables)?;
+        let state = self.value_of_fresh_variables(&sort, &mut variables)?;
         let mut clauses = Vec::new();
         for clause in &elements.clauses {
             let around = [clause.variables(), variables.clone()].concat();
-            let next = self.within(&around, &clause.guard, |this| {
+            let next = self.under_binder(&around, &clause.guard, |this| {
                 let next = this.apply_all(step, &[state.clone(), clause.element.clone()])?;
-                let next = this.send(&next)?;
-                sort.is_data().then(|| this.packed(&next)).transpose()
+                let next = this.record_sends(&next)?;
+                sort.is_data().then(|| this.value_to_term(&next)).transpose()
             })?;
             clauses.extend(next.map(|next| clause.with_element(next)));
         }
         if let Value::Term(state) = state {
             let steps = Steps { state, clauses, is_ordered: elements.is_ordered };
-            if let Some(result) = self.recognised(&steps, &start)? {
+            if let Some(result) = self.fold_in_closed_form(&steps, &start)? {
                 return Ok(result);
             }
         }
         self.path.effects.may_hide_signed = true;
-        self.uninterpreted(step, &start, list)
+        self.uninterpreted_fold(step, &start, list)
     }
 
-    /// A value of a sort that consists of new variables, which are added to `variables`.
-    fn any_value(&mut self, sort: &Sort, variables: &mut Vec<Term>) -> Evaluated<'h> {
-        self.arbitrary(sort, &mut |_, sort| {
+    /// Returns a value of `sort` that consists of fresh variables, and appends these to
+    /// `variables`.
+    fn value_of_fresh_variables(
+        &mut self,
+        sort: &Sort,
+        variables: &mut Vec<Term>,
+    ) -> Evaluated<'h> {
+        self.arbitrary_value(sort, &mut |_, sort| {
             variables.push(Term::variable("state", sort));
             variables[variables.len() - 1].clone()
         })
     }
 
-    /// The result of a fold as a function of its step, its start and its list. So two folds that do
-    /// the same have the same result, whatever they send.
-    fn uninterpreted(
+    /// Returns the result of a fold as an uninterpreted function of `step`, `start` and `list`. So
+    /// two folds that compute the same have the same result, whatever messages they send.
+    fn uninterpreted_fold(
         &mut self,
         step: &Value<'h>,
         start: &Value<'h>,
@@ -91,8 +100,8 @@ impl<'h> Evaluator<'h> {
             _ if sort.is_data() => (start, None),
             _ => return self.unknown_value("fold", &sort),
         };
-        let first = self.packed(first)?;
-        let list = self.packed(list)?;
+        let first = self.value_to_term(first)?;
+        let list = self.value_to_term(list)?;
         let variables =
             [Term::variable("state", first.sort()), Term::variable("element", list.element_sort())];
         let with_sent = |this: &mut Self, state: Term| match sent {
@@ -102,14 +111,15 @@ impl<'h> Evaluator<'h> {
             )),
             None => Ok(state.into()),
         };
-        let next = self.stating(|this| {
-            this.within(&variables, &Term::bool(true), |this| {
+        let next = self.in_stating_mode(|this| {
+            this.under_binder(&variables, &Term::bool(true), |this| {
                 let state = with_sent(this, variables[0].clone())?;
                 let next = this.apply_all(step, &[state, variables[1].clone().into()])?;
-                this.packed(&if sent.is_some() { this.part(&next, 0)? } else { next })
+                this.value_to_term(&if sent.is_some() { this.field_at(&next, 0)? } else { next })
             })
         })?;
-        // A step that reads its messages is no function of these two variables.
+        // A step that reads the messages sent so far is not a function of only the state and the
+        // element.
         let unknowns =
             |it: &Term| matches!(it.op(), Op::Function(name) if name.starts_with("sent "));
         if next.has_part(&unknowns) {
@@ -118,8 +128,9 @@ impl<'h> Evaluator<'h> {
         with_sent(self, Term::fold(&variables[0], &variables[1], &next, &first, &list))
     }
 
-    /// The result of a fold whose state is a value and messages, if no step changes that value.
-    fn only_sending(
+    /// Evaluates a fold that only sends: its accumulator is a pair of a value and messages, and no
+    /// step changes the value. Returns `None`, without effects, for any other fold.
+    fn fold_that_only_sends(
         &mut self,
         step: &Value<'h>,
         start: &Value<'h>,
@@ -132,24 +143,24 @@ impl<'h> Evaluator<'h> {
         }
         let effects = self.path.effects.clone();
         let mut attempt = || -> Evaluated<'h, Option<Value<'h>>> {
-            self.send(sent)?;
+            self.record_sends(sent)?;
             let with_sent = |sent| Value::Parts(sort.clone(), [kept.clone().into(), sent].into());
-            // Each step has other messages so far, and may read them.
+            // The messages sent so far differ from step to step, and a step may read them.
             let mut variables = Vec::new();
-            let state = with_sent(self.any_value(&sent.sort(), &mut variables)?);
+            let state = with_sent(self.value_of_fresh_variables(&sent.sort(), &mut variables)?);
             for clause in &elements.clauses {
                 let around = [clause.variables(), variables.clone()].concat();
-                let next = self.within(&around, &clause.guard, |this| {
+                let next = self.under_binder(&around, &clause.guard, |this| {
                     let next = this.apply_all(step, &[state.clone(), clause.element.clone()])?;
-                    this.send(&next)
+                    this.record_sends(&next)
                 })?;
-                if !matches!(next.part(0), Some(Value::Term(next)) if next == *kept) {
+                if !matches!(next.field_at(0), Some(Value::Term(next)) if next == *kept) {
                     return Ok(None);
                 }
             }
             Ok(Some(with_sent(self.unknown_value("sent", &sent.sort())?)))
         };
-        // The other rules for folds meet the same refusal, if it is one of the step.
+        // An error can be ignored here: if the step causes it, the other rules for folds report it.
         let result = attempt().unwrap_or(None);
         if result.is_none() {
             self.path.effects = effects;
@@ -157,26 +168,35 @@ impl<'h> Evaluator<'h> {
         result
     }
 
-    fn recognised(&mut self, steps: &Steps, start: &Value<'h>) -> Evaluated<'h, Option<Value<'h>>> {
+    /// Returns a closed form for a fold whose `steps` match a known pattern: a quantifier, an
+    /// extremum, a count, or additions to a list or a map.
+    fn fold_in_closed_form(
+        &mut self,
+        steps: &Steps,
+        start: &Value<'h>,
+    ) -> Evaluated<'h, Option<Value<'h>>> {
         let sort = steps.state.sort();
         if steps.clauses.iter().all(|clause| clause.element == steps.state) {
             return Ok(Some(start.clone()));
         }
         if sort.element().is_some() {
-            let Some(added) = steps.additions() else { return Ok(None) };
-            let added = Elements::new(sort.clone(), added.iter().map(unpacked).collect());
-            return self.appended(&Elements { is_ordered: false, ..added }.into(), start).map(Some);
+            let Some(added) = steps.added_elements() else { return Ok(None) };
+            let added = Elements::new(sort.clone(), added.iter().map(clause_with_value).collect());
+            return self
+                .concatenate_lists(&Elements { is_ordered: false, ..added }.into(), start)
+                .map(Some);
         }
-        let start = self.packed(start)?;
+        let start = self.value_to_term(start)?;
         let result = match sort.kind() {
-            Kind::Bool => steps.quantifier(&start),
-            Kind::Int => steps.extremum(&start).or_else(|| {
-                let counts = steps.additions()?.into_iter().map(|clause| self.count(&clause));
+            Kind::Bool => steps.as_quantifier(&start),
+            Kind::Int => steps.as_extremum(&start).or_else(|| {
+                let counts =
+                    steps.added_elements()?.into_iter().map(|clause| self.count_elements(&clause));
                 counts.into_iter().try_fold(start.clone(), |sum, count| Some(sum.plus(&count?)))
             }),
-            Kind::Map(..) => steps.additions().map(|entries| {
+            Kind::Map(..) => steps.added_elements().map(|entries| {
                 let more = Term::map_of(sort, &entries).unwrap_or_else(|| {
-                    let order = self.order(steps.is_ordered && entries.len() == 1);
+                    let order = self.order_term(steps.is_ordered && entries.len() == 1);
                     Term::comprehension(sort, &entries, &order)
                 });
                 start.union(&more)
@@ -188,19 +208,22 @@ impl<'h> Evaluator<'h> {
 }
 
 impl Steps {
-    /// The result of steps that can only make a boolean false, or only true.
-    fn quantifier(&self, start: &Term) -> Option<Term> {
-        let after = |clause: &Clause, value| clause.element.with(&self.state, &Term::bool(value));
+    /// Returns the fold as a quantified formula, if its steps can only make a boolean false, or
+    /// only make it true. For example, the step `state & p x` gives `start & forall x. p x`.
+    fn as_quantifier(&self, start: &Term) -> Option<Term> {
+        let after =
+            |clause: &Clause, value| clause.element.substitute(&self.state, &Term::bool(value));
         let clauses = self.clauses.iter();
-        if clauses.clone().all(|clause| after(clause, false).is(false)) {
+        if clauses.clone().all(|clause| after(clause, false).is_literal(false)) {
             return Some(start.and(&Term::all(clauses.map(|it| it.forall(&after(it, true))))));
         }
-        let is_any = clauses.clone().all(|clause| after(clause, true).is(true));
+        let is_any = clauses.clone().all(|clause| after(clause, true).is_literal(true));
         is_any.then(|| start.or(&Term::any(clauses.map(|it| it.exists(&after(it, false))))))
     }
 
-    /// The result of steps that keep the greater of two integers, or the lesser.
-    fn extremum(&self, start: &Term) -> Option<Term> {
+    /// Returns the fold as a `Greatest` or `Least` term, if each step keeps the larger (or each the
+    /// smaller) of two integers, as in `if state < x then x else state`.
+    fn as_extremum(&self, start: &Term) -> Option<Term> {
         let mut kinds = Vec::new();
         let mut values = Vec::new();
         for clause in &self.clauses {
@@ -232,25 +255,35 @@ impl Steps {
         Some(Term::raw(kind, vec![start.clone(), Term::set_of(&values)], Sort::int()))
     }
 
-    /// The elements that the steps add to a list, the entries that they put into a map, or `()` for
-    /// each 1 that they add to a number. `None` if they do anything else.
-    fn additions(&self) -> Option<Vec<Clause>> {
+    /// Returns what the steps add to the accumulator: the elements for a list, the entries for a
+    /// map, or `()` for each increment of a number by 1. Returns `None` if they do anything else.
+    fn added_elements(&self) -> Option<Vec<Clause>> {
         let mut all = Vec::new();
         for clause in &self.clauses {
-            all.extend(self.added(&clause.element)?.into_iter().map(|added| clause.around(added)));
+            all.extend(
+                self.added_by_step(&clause.element)?
+                    .into_iter()
+                    .map(|added| clause.nest_inner(added)),
+            );
         }
-        all.retain(|clause| !clause.guard.is(false));
+        all.retain(|clause| !clause.guard.is_literal(false));
         Some(all)
     }
 
-    fn added(&self, next: &Term) -> Option<Vec<Clause>> {
+    /// Returns what the term `next` adds to the accumulator, or `None` if it does more than add.
+    /// For example, `if c then x :: state else state` adds `x` under the guard `c`.
+    fn added_by_step(&self, next: &Term) -> Option<Vec<Clause>> {
         let is_fixed = |terms: &[Term]| !terms.iter().any(|term| term.mentions(&self.state));
-        let more = |old: &Term, new: Vec<Clause>| Some([self.added(old)?, new].concat());
+        let more = |old: &Term, new: Vec<Clause>| Some([self.added_by_step(old)?, new].concat());
         match (next.op(), next.args()) {
             _ if *next == self.state => Some(Vec::new()),
             (Op::Ite, [test, yes, no]) if is_fixed(from_ref(test)) => {
-                let first = self.added(yes)?.into_iter().map(|clause| clause.guarded(test));
-                let second = self.added(no)?.into_iter().map(|clause| clause.guarded(&test.not()));
+                let first =
+                    self.added_by_step(yes)?.into_iter().map(|clause| clause.with_guard(test));
+                let second = self
+                    .added_by_step(no)?
+                    .into_iter()
+                    .map(|clause| clause.with_guard(&test.not()));
                 Some(first.chain(second).collect())
             }
             (Op::Add, [old, one]) if *one.op() == Op::Int(1) => {
@@ -263,8 +296,10 @@ impl Steps {
                 more(old, vec![Clause::single(Term::pair(&entry[0], &entry[1]))])
             }
             (Op::Union, [old, map]) if is_fixed(from_ref(map)) => match map.op() {
-                Op::Comprehension(_) if map.value_sort().is_unit() => more(old, map.clauses().0),
-                _ => more(old, vec![Clause::entries(map)]),
+                Op::Comprehension(_) if map.value_sort().is_unit() => {
+                    more(old, map.comprehension_clauses().0)
+                }
+                _ => more(old, vec![Clause::map_entries(map)]),
             },
             _ => None,
         }

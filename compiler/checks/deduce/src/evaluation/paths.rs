@@ -1,7 +1,7 @@
 //! Paths through a handler.
 //!
-//! The two branches of a condition become one value if they can. Otherwise the path decides the
-//! condition, and a later path begins again and decides it the other way.
+//! The two branches of a conditional are merged into one value if possible. Otherwise the current
+//! path takes one branch, and a later path starts from the beginning and takes the other.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -32,15 +32,16 @@ pub(super) struct Scope {
     pub(super) guards: Vec<Term>,
 }
 
-/// The effects on a path so far. A branch that cannot be merged takes its own back.
+/// The effects of a path so far. They are rolled back if the merging of two branches fails.
 #[derive(Clone, Default)]
 pub(super) struct Effects {
     pub(super) facts: Vec<Term>,
-    /// The current version of each ghost; none while lemmas are stated for all histories.
+    /// The current version of each ghost variable. It is empty while lemmas are translated, since
+    /// these are about all versions.
     pub(super) history: Vec<Term>,
-    /// The signed values that the history lacks so far.
+    /// The values that the path has signed but not yet recorded in the ghost state.
     pub(super) signed: Vec<Clause>,
-    /// Whether an unknown value may contain one of them.
+    /// Whether an unknown value may contain one of the values in `signed`.
     pub(super) may_hide_signed: bool,
     /// The bodies of the messages that were sent.
     pub(super) bodies: Vec<Clause>,
@@ -53,26 +54,27 @@ pub(super) struct Effects {
 
 /// The state of one path.
 pub(super) struct Path<'h> {
-    /// The part of the proof, in words.
+    /// The description of the proof unit, for reports.
     pub(super) unit: String,
     /// The indices of the lemmas that hold in `base`.
     pub(super) premises: Rc<[usize]>,
-    /// The index of the contract that is being proved, if it is no cut.
+    /// The index of the contract that is being proved, unless that contract is a cut point.
     pub(super) contract: Option<usize>,
-    /// The decisions that this path shares with an earlier one, and the first that differs.
+    /// The decisions to replay: those shared with an earlier path, and then the first that differs.
     plan: Vec<bool>,
-    /// The decisions so far, each with its condition if the text has one.
+    /// The decisions so far, each with the source location of its condition if it has one.
     decisions: Vec<(Option<Span>, bool)>,
-    /// The plans of the paths that branch off.
+    /// The decisions to replay for each path that branches off this one and is still to be
+    /// explored.
     branches: Vec<Vec<bool>>,
     known: BTreeMap<Term, bool>,
     pub(super) effects: Effects,
-    /// The last world in which all invariants were known.
+    /// The ghost state and nodes at the last point where all invariants were known to hold.
     pub(super) base: World,
     /// The node that takes the step, with its latest states.
     pub(super) node: Node,
     pub(super) event: Event,
-    /// The results of handlers, with their arguments. A handler belongs to two classes.
+    /// A cache of handler results, with their arguments. Two classes evaluate each handler.
     pub(super) handled: Vec<(&'h Expr, Vec<Term>, Value<'h>)>,
     /// The results of calls, by their functions, types and arguments.
     pub(super) calls: BTreeMap<(DefId, Generics, Vec<Term>), Value<'h>>,
@@ -83,9 +85,9 @@ pub(super) struct Path<'h> {
 pub(super) struct Event {
     /// The message and its body; `None` for the boot message.
     pub(super) message: Option<(MessageId, Term)>,
-    /// The state of each machine before it.
+    /// The state of each state machine before the event.
     pub(super) before: Vec<Term>,
-    /// The state after it, as far as it is computed.
+    /// The state of each state machine after the event; `None` until it is computed.
     pub(super) after: Vec<Option<Term>>,
 }
 
@@ -112,8 +114,9 @@ impl Path<'_> {
 }
 
 impl<'h> Evaluator<'h> {
-    /// Follows all paths through a part of the proof, and returns their obligations.
-    pub(super) fn explore(
+    /// Calls `run` once for each path through a proof unit, and returns the obligations of all
+    /// paths.
+    pub(super) fn explore_paths(
         &mut self,
         unit: &str,
         premises: &[usize],
@@ -129,7 +132,7 @@ impl<'h> Evaluator<'h> {
             self.path = Path { unit: unit.to_owned(), premises: premises.clone(), plan, ..start };
             self.unknowns = unknowns;
             outcome = match run(self) {
-                _ if count == PATHS_MAX => self.refuse(format!(
+                _ if count == PATHS_MAX => self.reject(format!(
                     "there are more than {PATHS_MAX} paths {unit}: give its functions contracts"
                 )),
                 Err(Stop::End) => Ok(()),
@@ -146,8 +149,9 @@ impl<'h> Evaluator<'h> {
         outcome.map(|()| obligations)
     }
 
-    /// Takes the next decision of the path.
-    pub(super) fn decide(&mut self, condition: Option<Span>) -> bool {
+    /// Chooses a branch: by the plan of the path if it has an entry, and otherwise `true`, queueing
+    /// another path for `false`.
+    pub(super) fn decide_branch(&mut self, condition: Option<Span>) -> bool {
         let Path { plan, decisions, branches, .. } = &mut self.path;
         let value = plan.get(decisions.len()).copied().unwrap_or_else(|| {
             branches.push(decisions.iter().map(|(_, value)| *value).chain([false]).collect());
@@ -158,14 +162,20 @@ impl<'h> Evaluator<'h> {
     }
 
     pub(super) fn assume(&mut self, fact: Term) {
-        if !fact.is(true) {
+        if !fact.is_literal(true) {
             self.path.effects.facts.push(fact);
         }
     }
 
-    /// Adds an obligation, unless an earlier path has it. `more` has further nodes of the base, and
-    /// `facts` are about them.
-    pub(super) fn require(&mut self, place: &str, goals: Vec<Goal>, more: &[Node], facts: &[Term]) {
+    /// Adds an obligation to prove `goals`, unless an earlier path has added it. `more` lists
+    /// further nodes that satisfy the premises, and `facts` are about these nodes.
+    pub(super) fn require_goals(
+        &mut self,
+        place: &str,
+        goals: Vec<Goal>,
+        more: &[Node],
+        facts: &[Term],
+    ) {
         let Path { unit, premises, plan, decisions, effects, base, .. } = &self.path;
         if goals.is_empty() || decisions.len() < plan.len() {
             return;
@@ -184,50 +194,59 @@ impl<'h> Evaluator<'h> {
         });
     }
 
-    /// Requires a side condition of the current expression. `words` state it, and name a fix.
+    /// Adds an obligation to prove the side `condition` of the current expression. If that fails,
+    /// `words` describe the condition to the user and suggest a fix.
     pub(super) fn require_condition(&mut self, condition: &Term, words: &str) {
-        let goals = Goal::each(self.outline.lemmas.len(), &self.whenever(()).forall(condition));
+        let goals = Goal::per_conjunct(
+            self.outline.lemmas.len(),
+            &self.clause_in_scope(()).forall(condition),
+        );
         let count = self.obligations.len();
-        self.require("", goals, &[], &[]);
+        self.require_goals("", goals, &[], &[]);
         if let Some(obligation) = self.obligations.get_mut(count) {
             let reason = format!("{}, the solver cannot show that {words}", obligation.place);
             obligation.refusal = Some(refusal(self.span, reason));
         }
     }
 
-    /// Whether a condition with a result of this type splits the path. One that chooses between two
-    /// states of a process does, because each query is then smaller.
-    pub(super) fn splits(&mut self, ty: TyId, env: &Env<'h>) -> Evaluated<'h, bool> {
+    /// Returns whether a conditional with the result type `ty` should split the path. A choice
+    /// between two states of a process does, because each query is then smaller.
+    pub(super) fn should_split_path(&mut self, ty: TyId, env: &Env<'h>) -> Evaluated<'h, bool> {
         if self.scope.is_merging || self.scope.is_stating {
             return Ok(false);
         }
-        let sort = self.sort(ty, env)?;
-        let is_state = |sort: &Sort| sort.fields().is_some() && self.machine_with(sort).is_some();
+        let sort = self.sort_of_type(ty, env)?;
+        let is_state =
+            |sort: &Sort| sort.fields().is_some() && self.machine_with_sort(sort).is_some();
         Ok(is_state(&sort) || sort.fields().into_iter().flatten().any(|(_, field)| is_state(field)))
     }
 
-    /// The index of the only machine that lemmas are about, and whose states have a sort.
-    pub(super) fn machine_with(&self, sort: &Sort) -> Option<usize> {
+    /// Returns the index of the tracked state machine whose states have `sort`, if there is exactly
+    /// one.
+    pub(super) fn machine_with_sort(&self, sort: &Sort) -> Option<usize> {
         let states = self.theory.node.states.iter().zip(&self.theory.is_tracked).enumerate();
         let mut found =
             states.filter(|(_, (state, is_tracked))| **is_tracked && state.sort() == sort);
-        found.next().map(|(at, _)| at).filter(|_| found.next().is_none())
+        let (at, _) = found.next()?;
+        found.next().is_none().then_some(at)
     }
 
-    /// A condition without the parts that the path has decided.
-    fn simplified(&self, condition: &Term) -> Term {
-        let parts = condition.args().iter().map(|part| self.simplified(part));
+    /// Simplifies `condition` by replacing the subformulas that the path has decided with their
+    /// values.
+    fn simplify_by_decisions(&self, condition: &Term) -> Term {
+        let parts = condition.args().iter().map(|part| self.simplify_by_decisions(part));
         match (self.path.known.get(condition), condition.op()) {
             (Some(value), _) => Term::bool(*value),
-            (None, Op::Not) => self.simplified(&condition.args()[0]).not(),
+            (None, Op::Not) => self.simplify_by_decisions(&condition.args()[0]).not(),
             (None, Op::And) => Term::all(parts),
             (None, Op::Or) => Term::any(parts),
             (None, _) => condition.clone(),
         }
     }
 
-    /// The value of a conditional whose condition is at `span`.
-    pub(super) fn branch(
+    /// Evaluates a conditional whose `condition` is at `span`. It merges the values of `yes` and
+    /// `no` if it can and `splits` is false, and otherwise splits the path.
+    pub(super) fn evaluate_conditional(
         &mut self,
         span: Span,
         condition: &Term,
@@ -235,15 +254,18 @@ impl<'h> Evaluator<'h> {
         yes: Branch<'_, 'h>,
         no: Branch<'_, 'h>,
     ) -> Evaluated<'h> {
-        let condition =
-            if self.scope.is_stating { condition.clone() } else { self.simplified(condition) };
+        let condition = if self.scope.is_stating {
+            condition.clone()
+        } else {
+            self.simplify_by_decisions(condition)
+        };
         if let Op::Bool(value) = condition.op() {
             return if *value { yes(self) } else { no(self) };
         }
         let merge = |this: &mut Self| {
-            let first = this.provided(&condition, yes)?;
-            let second = this.provided(&condition.not(), no)?;
-            this.merged(&condition, &first, &second)
+            let first = this.under_condition(&condition, yes)?;
+            let second = this.under_condition(&condition.not(), no)?;
+            this.merge_values(&condition, &first, &second)
         };
         if self.scope.is_merging || self.scope.is_stating {
             return merge(self);
@@ -255,7 +277,7 @@ impl<'h> Evaluator<'h> {
                 merged => return merged,
             }
         }
-        let value = self.decide(Some(span));
+        let value = self.decide_branch(Some(span));
         let fact = if value { condition } else { condition.not() };
         for conjunct in fact.conjuncts().into_iter().chain([fact.clone()]) {
             match conjunct.op() {
@@ -267,17 +289,18 @@ impl<'h> Evaluator<'h> {
         if value { yes(self) } else { no(self) }
     }
 
-    /// Evaluates something that happens only if a condition holds.
-    pub(super) fn provided<T>(
+    /// Runs `body` with `condition` as a guard on all its effects.
+    pub(super) fn under_condition<T>(
         &mut self,
         condition: &Term,
         body: impl FnOnce(&mut Self) -> Evaluated<'h, T>,
     ) -> Evaluated<'h, T> {
-        self.within(&[], condition, body)
+        self.under_binder(&[], condition, body)
     }
 
-    /// Evaluates something that happens for all values of some variables that meet a guard.
-    pub(super) fn within<T>(
+    /// Runs `body` with `variables` bound, so that its effects apply to all their values that
+    /// satisfy `guard`.
+    pub(super) fn under_binder<T>(
         &mut self,
         variables: &[Term],
         guard: &Term,
@@ -290,7 +313,7 @@ impl<'h> Evaluator<'h> {
         let result = body(self);
         self.scope = outer;
         match result {
-            Err(Stop::Split) if !variables.is_empty() => self.refuse(
+            Err(Stop::Split) if !variables.is_empty() => self.reject(
                 "this loop calls a function that has a loop or uses `invariants`: \
                  give this loop an invariant, or that function a contract",
             ),
@@ -298,8 +321,9 @@ impl<'h> Evaluator<'h> {
         }
     }
 
-    /// Evaluates a part of the proof file.
-    pub(super) fn stating<T>(
+    /// Runs `body` in the mode for formulas of the proof file, in which nothing is sent, signed or
+    /// written, and the path never splits.
+    pub(super) fn in_stating_mode<T>(
         &mut self,
         body: impl FnOnce(&mut Self) -> Evaluated<'h, T>,
     ) -> Evaluated<'h, T> {
@@ -309,32 +333,33 @@ impl<'h> Evaluator<'h> {
         result
     }
 
-    /// An element for each case in which the current expression is evaluated.
-    pub(super) fn whenever<T>(&self, element: T) -> Clause<T> {
+    /// Returns a clause that yields `element` whenever the current expression is evaluated: its
+    /// generators and its guard are the enclosing binders and conditions.
+    pub(super) fn clause_in_scope<T>(&self, element: T) -> Clause<T> {
         let generators = self.scope.variables.iter().cloned().map(Generator::unordered).collect();
         Clause { generators, guard: Term::all(self.scope.guards.iter().cloned()), element }
     }
 
-    /// One of two values, chosen by a condition.
-    fn merged(&mut self, condition: &Term, yes: &Value<'h>, no: &Value<'h>) -> Evaluated<'h> {
+    /// Merges the values of two branches into one value for `if condition then yes else no`.
+    fn merge_values(&mut self, condition: &Term, yes: &Value<'h>, no: &Value<'h>) -> Evaluated<'h> {
         Ok(match (yes, no) {
-            (Value::Term(a), Value::Term(b)) => condition.choose(a, b).into(),
+            (Value::Term(a), Value::Term(b)) => condition.if_then_else(a, b).into(),
             (Value::Parts(sort, these), Value::Parts(_, those)) => {
                 let parts =
-                    these.iter().zip(those.iter()).map(|(a, b)| self.merged(condition, a, b));
+                    these.iter().zip(those.iter()).map(|(a, b)| self.merge_values(condition, a, b));
                 Value::Parts(sort.clone(), parts.collect::<Result<_, _>>()?)
             }
             (Value::Elements(_), Value::Elements(_)) => {
-                let these = self.elements(yes)?;
-                let those = self.elements(no)?;
+                let these = self.list_elements(yes)?;
+                let those = self.list_elements(no)?;
                 let otherwise = condition.not();
-                let first = these.clauses.into_iter().map(|clause| clause.guarded(condition));
-                let second = those.clauses.into_iter().map(|clause| clause.guarded(&otherwise));
+                let first = these.clauses.into_iter().map(|clause| clause.with_guard(condition));
+                let second = those.clauses.into_iter().map(|clause| clause.with_guard(&otherwise));
                 let all = Elements::new(these.sort, first.chain(second).collect());
                 Elements { is_ordered: these.is_ordered && those.is_ordered, ..all }.into()
             }
             (Value::Elements(_), _) | (_, Value::Elements(_)) => {
-                condition.choose(&self.packed(yes)?, &self.packed(no)?).into()
+                condition.if_then_else(&self.value_to_term(yes)?, &self.value_to_term(no)?).into()
             }
             _ => Value::Choice(condition.clone(), [yes.clone(), no.clone()].into()),
         })

@@ -1,4 +1,4 @@
-//! The results of evaluation, for the tests that compare them with the engines.
+//! Exposes the results of symbolic evaluation to the tests that compare them with the engines.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -14,11 +14,11 @@ use crate::value::{Env, Value};
 
 /// The end of one path through a step or a function.
 pub(crate) struct Ending {
-    /// The facts that are not about new versions of ghosts.
+    /// The facts of the path that are not about new versions of ghost variables.
     pub(crate) conditions: Vec<Term>,
-    /// The other facts.
+    /// The facts of the path that are about new versions of ghost variables.
     pub(crate) extensions: Vec<Term>,
-    /// The versions of the ghosts at its beginning.
+    /// The versions of the ghost variables at the beginning of the path.
     pub(crate) base: Vec<Term>,
     pub(crate) history: Vec<Term>,
     /// The state of each machine, or the result of the function without its messages.
@@ -27,7 +27,7 @@ pub(crate) struct Ending {
     pub(crate) calls: Vec<Clause>,
 }
 
-/// A recursive function, whose own calls are atoms.
+/// The paths through a recursive function, in which recursive calls are uninterpreted terms.
 pub(crate) struct Recursion {
     pub(crate) params: Vec<Term>,
     pub(crate) endings: Vec<Ending>,
@@ -42,50 +42,59 @@ pub(super) struct Callee {
 }
 
 impl<'h> Evaluator<'h> {
-    /// The result of a function for some arguments.
-    pub(crate) fn result(&mut self, function: &'h Expr, args: &[Term]) -> Result<Term, Refusal> {
+    /// Evaluates `function` applied to `args`, and returns the result as a term.
+    pub(crate) fn function_result(
+        &mut self,
+        function: &'h Expr,
+        args: &[Term],
+    ) -> Result<Term, Refusal> {
         let args: Vec<Value<'h>> = args.iter().cloned().map(Value::from).collect();
-        let function = self.value(function, &Env::default());
+        let function = self.evaluate(function, &Env::default());
         let result = function.and_then(|function| self.apply_all(&function, &args));
-        result.and_then(|result| self.packed(&result)).map_err(Stop::refusal)
+        result.and_then(|result| self.value_to_term(&result)).map_err(Stop::into_refusal)
     }
 
-    /// The paths through the step for a message.
+    /// Returns the end of each path through the step for the message `id`; `None` is the boot
+    /// message.
     pub(crate) fn step_endings(&mut self, id: Option<MessageId>) -> Result<Vec<Ending>, Refusal> {
         self.callees.get_or_insert_default();
-        self.endings(&|this| {
-            this.step(id)?;
+        self.collect_endings(&|this| {
+            this.check_step(id)?;
             Ok(this.path.node.states.clone())
         })
     }
 
-    /// The recursive functions that those steps have reached, by the function of their atoms.
-    pub(crate) fn recursions(&mut self) -> Result<BTreeMap<Op, Recursion>, Refusal> {
+    /// Explores the recursive functions that `step_endings` has reached. Returns their paths, keyed
+    /// by the uninterpreted function that represents their calls.
+    pub(crate) fn explore_recursions(&mut self) -> Result<BTreeMap<Op, Recursion>, Refusal> {
         let mut found = BTreeMap::new();
         while let Some(callee) = self.callees.iter().flatten().nth(found.len()).cloned() {
             let Callee { id, generics, atom } = callee;
             let params: Vec<Term> =
                 atom.args().iter().map(|arg| Term::variable("argument", arg.sort())).collect();
-            let endings = self.endings(&|this| {
-                this.begin();
+            let endings = self.collect_endings(&|this| {
+                this.begin_path();
                 let args = params.iter().cloned().map(Value::from).collect();
-                let result = this.body(id, generics.clone(), None, args)?;
-                let result = this.send(&result)?;
+                let result = this.evaluate_body(id, generics.clone(), None, args)?;
+                let result = this.record_sends(&result)?;
                 this.record_signed();
-                let kept = if result.sort().is_data() { result } else { this.part(&result, 0)? };
-                Ok(vec![this.packed(&kept)?])
+                let kept =
+                    if result.sort().is_data() { result } else { this.field_at(&result, 0)? };
+                Ok(vec![this.value_to_term(&kept)?])
             })?;
             found.insert(atom.op().clone(), Recursion { params, endings });
         }
         Ok(found)
     }
 
-    fn endings(
+    /// Explores all paths through `run`, and returns the facts, ghost state and results at the end
+    /// of each.
+    fn collect_endings(
         &mut self,
         run: &dyn Fn(&mut Self) -> Evaluated<'h, Vec<Term>>,
     ) -> Result<Vec<Ending>, Refusal> {
         let endings = RefCell::new(Vec::new());
-        let explored = self.explore("in a test", &[], &|this| {
+        let explored = self.explore_paths("in a test", &[], &|this| {
             let results = run(this)?;
             let effects = std::mem::take(&mut this.path.effects);
             let base = this.path.base.history.clone();
@@ -93,7 +102,7 @@ impl<'h> Evaluator<'h> {
             let (extensions, conditions): (_, Vec<Term>) =
                 effects.facts.into_iter().partition(|fact| fact.has_part(&is_new));
             let mut endings = endings.borrow_mut();
-            // A model evaluates a condition once if the paths share its term.
+            // Paths share the term of an equal condition, so that a model evaluates it only once.
             let shared = |(at, own): (usize, Term)| {
                 let earlier = endings.last().and_then(|last: &Ending| last.conditions.get(at));
                 earlier.filter(|earlier| **earlier == own).cloned().unwrap_or(own)
@@ -109,11 +118,11 @@ impl<'h> Evaluator<'h> {
             });
             Ok(())
         });
-        explored.map(|_| endings.into_inner()).map_err(Stop::refusal)
+        explored.map(|_| endings.into_inner()).map_err(Stop::into_refusal)
     }
 
-    /// The result of a recursive function without a contract: an atom, which may be paired with
-    /// unknown messages.
+    /// Evaluates a call of a recursive function without a contract to an uninterpreted term. If the
+    /// function also returns messages, the term is paired with unknown messages.
     pub(super) fn recursive_call(
         &mut self,
         id: DefId,
@@ -127,14 +136,15 @@ impl<'h> Evaluator<'h> {
             _ => None,
         };
         let kept = halves.as_ref().map_or(&sort, |[kept, _]| kept);
-        let atom = Term::function(&format!("recursion {}", id.0), self.all_packed(args)?, kept);
-        let generics = self.generics(head, env)?;
+        let atom =
+            Term::function(&format!("recursion {}", id.0), self.values_to_terms(args)?, kept);
+        let generics = self.type_argument_sorts(head, env)?;
         let callees = self.callees.as_mut().expect("a test follows the calls");
         if callees.iter().all(|known| known.id != id) {
             callees.push(Callee { id, generics, atom: atom.clone() });
         }
-        if !self.scope.is_stating && !self.footprint(id).is_empty() {
-            let call = self.whenever(atom.clone());
+        if !self.scope.is_stating && !self.definition_footprint(id).is_empty() {
+            let call = self.clause_in_scope(atom.clone());
             self.path.effects.calls.push(call);
         }
         let Some([_, sent]) = halves else { return Ok(atom.into()) };

@@ -1,5 +1,5 @@
-//! Follows one run, and writes its history as the theory does. It checks contracts, loops and hints
-//! at their calls.
+//! Replays one run, and updates its ghost state as the theory does. It checks contracts, loop
+//! invariants and hints at their calls.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -11,30 +11,30 @@ use evc_reference::probing::{Note, Noted, Probing};
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Map, Value};
 
-use super::falsity::{Instance, false_instance};
+use super::falsity::{Instance, find_false_instance};
 use super::rules::Rules;
 use super::world::{Bindings, Region, Universe, Version, World};
 use crate::evaluation::Update;
 use crate::evaluation::templates::{Effect, Promise};
 use crate::model::Model;
-use crate::model::values::{each_part, elements, fits, select};
+use crate::model::values::{each_part, expect_elements, fits_sort, select_field};
 use crate::outline::Cause;
 use crate::sort::{Shape, Sort};
 use crate::term::Term;
 use crate::theory::{Observed, Origin};
 
-/// The work for one event, in evaluated expressions.
+/// The work limit for one event, in evaluated expressions.
 const EVENT_FUEL: u64 = 2_000_000;
 
-/// The work for one update or one condition, in evaluated terms.
+/// The work limit for one update or one condition, in evaluated terms.
 const CONDITION_FUEL: u64 = 20_000;
 
-/// The number of the values of one sort that a run keeps for guesses.
+/// The maximum number of values of one sort that are collected from a run as guesses for variables.
 const SEEN_MAX: usize = 64;
 
-/// Why a run is not followed any further.
+/// The reason why the replay of a run stops.
 pub(super) enum Halt {
-    /// The theory does not cover the event, or the run does not determine its history.
+    /// The theory does not cover the event, or the run does not determine the ghost state.
     Unknown,
     /// A condition inside the event is false.
     False(Box<FalseCondition>),
@@ -45,12 +45,12 @@ pub(super) struct FalseCondition {
     pub(super) lemma: usize,
     /// The index of the conjunct, if the condition has several.
     pub(super) conjunct: Option<usize>,
-    /// The place in the event, in words.
+    /// A description of the point inside the event, for reports.
     pub(super) place: String,
     pub(super) instance: Instance,
 }
 
-/// A run, as far as it has been followed.
+/// The state of the replay of one run.
 pub(super) struct Replay<'r> {
     rules: &'r Rules,
     pub(super) universe: Universe<'r>,
@@ -58,19 +58,21 @@ pub(super) struct Replay<'r> {
     locations: BTreeMap<Loc, Probing>,
     /// The location of the current event.
     here: Value,
-    /// The signed values that the event has made, and the history lacks so far.
+    /// The values that the current event has signed but not yet recorded in the ghost state.
     signed: Vec<Value>,
-    /// The signed values in the messages and the new states of the event, each with its ghost.
+    /// The signed values in the messages and the new states of the event, each with the index of
+    /// the ghost relation that records it.
     kept: BTreeSet<(usize, Value)>,
     /// The indices of the hooks that have run in the event, with their arguments.
     fired: BTreeSet<(usize, Vec<Value>)>,
-    /// The calls of the event that have returned. The theory may not repeat one, so the history at
-    /// a repetition says nothing.
+    /// The calls that have returned in the current event. The theory may evaluate a repeated call
+    /// only once, so the ghost state at a repetition proves nothing.
     returned: BTreeSet<(DefId, Vec<Value>)>,
 }
 
 impl<'r> Replay<'r> {
-    /// A run before any event at some locations; `None` if a first value is not determined.
+    /// Creates a replay in the initial state of `locations`. Returns `None` if an initial value is
+    /// not determined.
     pub(super) fn new(rules: &'r Rules, universe: Universe<'r>, locations: &[Loc]) -> Option<Self> {
         let world = World { history: Vec::new(), states: Map::default() };
         let mut replay = Self {
@@ -85,49 +87,52 @@ impl<'r> Replay<'r> {
             returned: BTreeSet::new(),
         };
         for loc in locations {
-            let probing = Probing::at(&rules.reference, *loc);
-            replay.set_states(*loc, probing.first_states(&rules.machines).ok()?).ok()?;
+            let probing = Probing::new(&rules.reference, *loc);
+            replay.set_states(*loc, probing.initial_states(&rules.machines).ok()?).ok()?;
             replay.locations.insert(*loc, probing);
         }
         for (at, (ghost, first)) in rules.ghosts.iter().zip(&rules.first_states).enumerate() {
             let mut version = Version::default();
             if ghost.is_relation() {
-                let update = Update::wherever(at, &first.0, &first.1);
-                replay.apply(&update, &Bindings::default(), &mut version).ok()?;
+                let update = Update::adding_where(at, &first.0, &first.1);
+                replay.apply_update(&update, &Bindings::default(), &mut version).ok()?;
             } else {
                 version.first = Some(first.clone());
             }
-            let index = replay.universe.add(version);
+            let index = replay.universe.add_version(version);
             replay.world.history.push(index);
         }
         Some(replay)
     }
 
-    /// The values of the ghosts in a history.
-    pub(super) fn bindings(&self, history: &[Value]) -> Bindings {
+    /// Binds each ghost variable to its version in `history`.
+    pub(super) fn ghost_bindings(&self, history: &[Value]) -> Bindings {
         let variables = self.rules.ghosts.iter().map(|ghost| ghost.variable.clone()).collect();
         Bindings { variables, values: history.to_vec() }
     }
 
-    /// The values of the ghosts and the location, now.
-    fn current(&self) -> Bindings {
-        self.bindings(&self.world.history)
-            .and(from_ref(&self.rules.node.location), from_ref(&self.here))
+    /// Binds the ghost variables to their current versions, and the location variable to the
+    /// current location.
+    fn current_bindings(&self) -> Bindings {
+        self.ghost_bindings(&self.world.history)
+            .extended_with(from_ref(&self.rules.node.location), from_ref(&self.here))
     }
 
+    /// Stores the state of each state machine at `loc`. Fails unless each machine has exactly one
+    /// state.
     fn set_states(&mut self, loc: Loc, states: Vec<Vec<Value>>) -> Result<(), Halt> {
         let single = |states| <[Value; 1]>::try_from(states).map(|[state]| state);
         let states: Result<Vec<Value>, _> = states.into_iter().map(single).collect();
         let states = states.map_err(|_| Halt::Unknown)?;
         for (variable, state) in self.rules.node.states.iter().zip(&states) {
-            self.see(variable.sort(), state);
+            self.collect_guesses(variable.sort(), state);
         }
         self.world.states.insert(loc, states);
         Ok(())
     }
 
-    /// Keeps the parts of a value for guesses.
-    fn see(&mut self, sort: &Sort, value: &Value) {
+    /// Collects `value` and its parts as guesses for quantified variables.
+    fn collect_guesses(&mut self, sort: &Sort, value: &Value) {
         each_part(sort, value, &mut |sort, part| {
             if let Some(seen) = self.universe.seen.get_mut(sort)
                 && seen.len() < SEEN_MAX
@@ -138,8 +143,8 @@ impl<'r> Replay<'r> {
         });
     }
 
-    /// Whether the theory lets a message arrive at a location. `has_sender` says whether a process
-    /// has sent it, or it is an action.
+    /// Returns whether the theory lets the message `id` arrive with `body`. `has_sender` is true if
+    /// a process has sent the message, or if it is an action.
     pub(super) fn may_arrive(&self, id: MessageId, body: &Value, has_sender: bool) -> bool {
         let message = &self.rules.reference.hir()[id];
         let is_input = message.direction == Direction::Input || message.input_of.contains(&None);
@@ -151,8 +156,8 @@ impl<'r> Replay<'r> {
         is_authentic && (has_sender || is_input || self.universe.honest.is_some())
     }
 
-    /// Visits the parts of a value that have the signature of a node that does not lie, and a
-    /// ghost.
+    /// Calls `visit` for each part of `value` that an honest node has signed and whose sort a ghost
+    /// relation records. It passes the index of that relation.
     fn each_signed(
         &self,
         sort: &Option<Sort>,
@@ -162,16 +167,17 @@ impl<'r> Replay<'r> {
         let (Some(sort), Some(honest)) = (sort, &self.universe.honest) else { return };
         each_part(sort, value, &mut |sort, part| {
             if sort.shape() == Some(Shape::Signed)
-                && let Some(ghost) = self.rules.ghost(&Origin::Signed(sort.clone()))
-                && matches!(select(sort, part, 0, 0), Value::Loc(signer) if honest.contains(&signer))
+                && let Some(ghost) = self.rules.ghost_index(&Origin::Signed(sort.clone()))
+                && matches!(select_field(sort, part, 0, 0), Value::Loc(signer)
+                    if honest.contains(&signer))
             {
                 visit(ghost, part);
             }
         });
     }
 
-    /// Takes an event. A location that the run does not follow ignores it.
-    pub(super) fn receive(
+    /// Replays the receipt of `msg` at `loc`. Does nothing if the replay does not track `loc`.
+    pub(super) fn replay_receipt(
         &mut self,
         loc: Loc,
         id: Option<MessageId>,
@@ -182,21 +188,24 @@ impl<'r> Replay<'r> {
         let body = msg.body.clone();
         let noted =
             probing.receive(msg, &rules.machines, &rules.observed_classes, &mut Fuel(EVENT_FUEL));
-        // The real event has not faulted, so the fault is one of a class that only the proof has.
+        // The real event did not fail, so an error comes from a class that only the proof has.
         let Noted { notes, states, values } = noted.map_err(|_| Halt::Unknown)?;
         self.here = Value::Loc(loc);
         self.fired.clear();
         self.returned.clear();
         self.set_states(loc, states)?;
-        self.find_kept(loc, &notes);
+        self.find_kept_signed(loc, &notes);
         if let Some(id) = id {
-            rules.bodies[id.0 as usize].iter().for_each(|sort| self.see(sort, &body));
-            if let Some(ghost) = rules.ghost(&Origin::Observed(Observed::Base(id))) {
-                self.extend(ghost, [self.here.clone(), body]);
+            if let Some(sort) = &rules.bodies[id.0 as usize] {
+                self.collect_guesses(sort, &body);
+            }
+            if let Some(ghost) = rules.ghost_index(&Origin::Observed(Observed::Base(id))) {
+                self.extend_relation(ghost, [self.here.clone(), body]);
             }
         }
-        self.observe(&values, false);
-        // A handler belongs to two classes, and its probe to a third. These begin at one place.
+        self.record_observations(&values, false);
+        // A handler is evaluated for two classes, and for a third as its probe. All three begin at
+        // the same source location, so duplicates are skipped.
         let mut handlers = Vec::new();
         for notes in notes.chunk_by(|_, next| !matches!(next, Note::Handler(_))) {
             let (start, notes) = match notes {
@@ -205,15 +214,16 @@ impl<'r> Replay<'r> {
             };
             if !handlers.contains(&(start, notes)) {
                 handlers.push((start, notes));
-                self.follow(notes)?;
+                self.replay_handler(notes)?;
             }
         }
         self.record_signed();
-        self.observe(&values, true);
+        self.record_observations(&values, true);
         Ok(())
     }
 
-    fn find_kept(&mut self, loc: Loc, notes: &[Note]) {
+    /// Sets `kept` to the signed values in the new states of `loc` and in the messages of `notes`.
+    fn find_kept_signed(&mut self, loc: Loc, notes: &[Note]) {
         let mut kept = BTreeSet::new();
         let mut keep = |ghost, signed: &Value| _ = kept.insert((ghost, signed.clone()));
         let states = self.world.states.get(&loc).expect("the location has taken a step");
@@ -228,48 +238,58 @@ impl<'r> Replay<'r> {
         self.kept = kept;
     }
 
-    /// Records the values of the observed classes that read a new state, or of the others.
-    fn observe(&mut self, values: &[Vec<Value>], reads_new_state: bool) {
+    /// Records `values` in the ghost relations of the observed classes: of those that read a new
+    /// state if `reads_new_state` is set, and otherwise of the rest.
+    fn record_observations(&mut self, values: &[Vec<Value>], reads_new_state: bool) {
         for (observed, values) in self.rules.observed.iter().zip(values) {
-            for value in values.iter().filter(|_| observed.reads_new_state == reads_new_state) {
-                self.extend(observed.ghost, [self.here.clone(), value.clone()]);
+            if observed.reads_new_state == reads_new_state {
+                for value in values {
+                    self.extend_relation(observed.ghost, [self.here.clone(), value.clone()]);
+                }
             }
         }
     }
 
-    fn extend<const N: usize>(&mut self, ghost: usize, keys: [Value; N]) {
-        self.change(ghost, |version| {
+    /// Adds the tuple `keys` to the ghost relation `ghost`.
+    fn extend_relation<const N: usize>(&mut self, ghost: usize, keys: [Value; N]) {
+        self.update_ghost(ghost, |version| {
             _ = version.entries.insert(Value::list(keys), Some(Value::Bool(true)))
         });
     }
 
-    fn change(&mut self, ghost: usize, change: impl FnOnce(&mut Version)) {
+    /// Gives the ghost variable `ghost` a new version: a copy of its current version, modified by
+    /// `change`.
+    fn update_ghost(&mut self, ghost: usize, change: impl FnOnce(&mut Version)) {
         let mut version = self.universe.version(&self.world.history[ghost]).clone();
         change(&mut version);
-        self.world.history[ghost] = self.universe.add(version);
+        self.world.history[ghost] = self.universe.add_version(version);
     }
 
-    /// Records a message. If `main` does not send it here, the prover may count it or not.
+    /// Records a sent message in the relation `ghost`. If `main` does not send the message at this
+    /// location, it is marked as undecided, since the prover may or may not count it.
     fn record_sent(&mut self, ghost: usize, keys: [Value; 2]) {
         let is_sender = self.rules.senders.get(&ghost).is_none_or(|is_sender| {
             let fuel = &mut { CONDITION_FUEL };
-            false_instance(&self.universe, &self.current(), &is_sender.not(), fuel).is_some()
+            find_false_instance(&self.universe, &self.current_bindings(), &is_sender.not(), fuel)
+                .is_some()
         });
         if is_sender {
-            self.extend(ghost, keys);
+            self.extend_relation(ghost, keys);
         } else {
-            self.change(ghost, |version| _ = version.undecided.insert(Value::list(keys), ()));
+            self.update_ghost(ghost, |version| _ = version.undecided.insert(Value::list(keys), ()));
         }
     }
 
+    /// Adds the values signed so far to the ghost state. A value that the event drops is marked as
+    /// undecided.
     fn record_signed(&mut self) {
         for signed in std::mem::take(&mut self.signed) {
             let is_kept = self.kept.iter().any(|(_, kept)| *kept == signed);
             for (at, ghost) in self.rules.ghosts.iter().enumerate() {
                 if self.kept.contains(&(at, signed.clone())) {
-                    self.extend(at, [signed.clone()]);
+                    self.extend_relation(at, [signed.clone()]);
                 } else if !is_kept && matches!(ghost.origin, Origin::Signed(_)) {
-                    self.change(at, |version| {
+                    self.update_ghost(at, |version| {
                         _ = version.undecided.insert(Value::list([signed.clone()]), ())
                     });
                 }
@@ -277,8 +297,9 @@ impl<'r> Replay<'r> {
         }
     }
 
-    /// Follows the notes of one handler.
-    fn follow(&mut self, notes: &[Note]) -> Result<(), Halt> {
+    /// Replays the calls, sends and folds that one handler has logged in `notes`, running hooks and
+    /// checking contracts.
+    fn replay_handler(&mut self, notes: &[Note]) -> Result<(), Halt> {
         let rules = self.rules;
         let mut calls: Vec<(DefId, Vec<Value>)> = Vec::new();
         for note in notes {
@@ -287,29 +308,35 @@ impl<'r> Replay<'r> {
                 Note::Sign(signed) => self.signed.push(signed.clone()),
                 Note::Send(id, to, body) => {
                     let args = [Value::Loc(*to), body.clone()];
-                    if let Some(ghost) = rules.ghost(&Origin::Sent(*id)) {
+                    if let Some(ghost) = rules.ghost_index(&Origin::Sent(*id)) {
                         self.record_sent(ghost, args.clone());
                     }
-                    self.fire(Cause::Send(*id), &args)?;
+                    self.run_hooks(Cause::Send(*id), &args)?;
                 }
                 Note::Call(id, args) => {
                     let args: Vec<Value> =
                         args.iter().cloned().collect::<Option<_>>().ok_or(Halt::Unknown)?;
-                    self.fire(Cause::Call(*id), &args)?;
-                    for promise in rules.contracts(*id).filter(|promise| promise.is_cut) {
-                        self.check(promise, "before the call of", &promise.requires, &args, &[])?;
+                    self.run_hooks(Cause::Call(*id), &args)?;
+                    for promise in rules.contracts_of(*id).filter(|promise| promise.is_cut) {
+                        self.check_contract(
+                            promise,
+                            "before the call of",
+                            &promise.requires,
+                            &args,
+                            &[],
+                        )?;
                     }
                     calls.push((*id, args));
                 }
                 Note::Return(result) => {
                     let (id, args) = calls.pop().expect("a call has begun");
-                    for promise in rules.contracts(id) {
+                    for promise in rules.contracts_of(id) {
                         let formula = if promise.is_cut {
                             promise.ensures.clone()
                         } else {
                             promise.requires.implies(&promise.ensures)
                         };
-                        self.check(
+                        self.check_contract(
                             promise,
                             "after the call of",
                             &formula,
@@ -324,10 +351,17 @@ impl<'r> Replay<'r> {
                         |it: &&Promise| it.folds.iter().any(|folds| folds.contains(place));
                     let promise =
                         rules.promises.iter().find(is_about).expect("the fold has a probe");
-                    // A function can return a closure with its fold, and is then no longer open.
+                    // A function can return a closure that contains its fold, so the call may have
+                    // returned already.
                     if let Some((_, args)) = calls.iter().rfind(|(id, _)| *id == promise.function) {
                         let results = [state.clone(), done.clone()];
-                        self.check(promise, "in the loop of", &promise.ensures, args, &results)?;
+                        self.check_contract(
+                            promise,
+                            "in the loop of",
+                            &promise.ensures,
+                            args,
+                            &results,
+                        )?;
                     }
                 }
             }
@@ -335,8 +369,9 @@ impl<'r> Replay<'r> {
         Ok(())
     }
 
-    /// Checks a formula of a contract or a loop for one call.
-    fn check(
+    /// Checks `formula`, a part of the contract or loop invariant `promise`, for one call with
+    /// `args` and `results`.
+    fn check_contract(
         &mut self,
         promise: &Promise,
         place: &str,
@@ -344,7 +379,7 @@ impl<'r> Replay<'r> {
         args: &[Value],
         results: &[Option<Value>],
     ) -> Result<(), Halt> {
-        if !all_fit(&promise.args, args)
+        if !all_fit_sorts(&promise.args, args)
             || self.returned.contains(&(promise.function, args.to_vec()))
         {
             return Ok(());
@@ -354,35 +389,37 @@ impl<'r> Replay<'r> {
         }
         let mut parts = Vec::new();
         for (sort, result) in promise.sorts.iter().zip(results) {
-            add_parts(sort, result.as_ref().ok_or(Halt::Unknown)?, &mut parts);
+            add_result_parts(sort, result.as_ref().ok_or(Halt::Unknown)?, &mut parts);
         }
-        let own =
-            Bindings::default().and(&promise.args, args).and(&promise.parts[..parts.len()], &parts);
+        let own = Bindings::default()
+            .extended_with(&promise.args, args)
+            .extended_with(&promise.parts[..parts.len()], &parts);
         let name = &self.rules.reference.hir()[promise.function].name;
-        self.require(promise.lemma, &format!("{place} `{name}`"), formula, &own)
+        self.check_condition(promise.lemma, &format!("{place} `{name}`"), formula, &own)
     }
 
-    /// Checks each conjunct of a condition, whose variables `own` binds.
-    fn require(
+    /// Checks each conjunct of `formula` in the current ghost state, with the further bindings
+    /// `own`. Fails at the first conjunct that is found to be false.
+    fn check_condition(
         &self,
         lemma: usize,
         place: &str,
         formula: &Term,
         own: &Bindings,
     ) -> Result<(), Halt> {
-        if !self.rules.tried.contains(&lemma) || formula.is(true) {
+        if !self.rules.tried.contains(&lemma) || formula.is_literal(true) {
             return Ok(());
         }
-        let bindings = self.current().and(&own.variables, &own.values);
+        let bindings = self.current_bindings().extended_with(&own.variables, &own.values);
         let conjuncts = formula.conjuncts();
         for (at, conjunct) in conjuncts.iter().enumerate() {
             if let Some(inner) =
-                false_instance(&self.universe, &bindings, conjunct, &mut { CONDITION_FUEL })
+                find_false_instance(&self.universe, &bindings, conjunct, &mut { CONDITION_FUEL })
             {
                 let all = own.variables.iter().zip(&own.values);
                 let used = all.filter(|(variable, _)| conjunct.mentions(variable));
-                let used =
-                    used.map(|(variable, value)| (variable.hint().to_owned(), value.clone()));
+                let used = used
+                    .map(|(variable, value)| (variable.variable_name().to_owned(), value.clone()));
                 return Err(Halt::False(Box::new(FalseCondition {
                     lemma,
                     conjunct: (conjuncts.len() > 1).then_some(at),
@@ -394,21 +431,25 @@ impl<'r> Replay<'r> {
         Ok(())
     }
 
-    /// Runs the hooks for a call or a message.
-    fn fire(&mut self, cause: Cause, args: &[Value]) -> Result<(), Halt> {
+    /// Runs the `writes` hooks for `cause`, which is a call or a sent message with the arguments
+    /// `args`.
+    fn run_hooks(&mut self, cause: Cause, args: &[Value]) -> Result<(), Halt> {
         let rules = self.rules;
-        let is_caused = |(_, it): &(usize, &Effect)| it.cause == cause && all_fit(&it.args, args);
+        let is_caused =
+            |(_, it): &(usize, &Effect)| it.cause == cause && all_fit_sorts(&it.args, args);
         for (at, effect) in rules.effects.iter().enumerate().filter(is_caused) {
-            let own = Bindings::default().and(&effect.args, args);
+            let own = Bindings::default().extended_with(&effect.args, args);
             let is_first = self.fired.insert((at, args.to_vec()));
-            for hint in effect.hints.iter().filter(|_| is_first) {
-                self.require(effect.lemma, "in its hint", hint, &own)?;
+            if is_first {
+                for hint in &effect.hints {
+                    self.check_condition(effect.lemma, "in its hint", hint, &own)?;
+                }
             }
-            for (ghost, version) in self.updated(effect, &own)? {
-                // The theory runs a hook once for equal terms, but twice for other terms with
-                // equal values. The run cannot tell these apart.
+            for (ghost, version) in self.versions_after_hook(effect, &own)? {
+                // The theory runs a hook once for equal terms, but twice for different terms with
+                // equal values. A run cannot distinguish these cases.
                 if is_first {
-                    self.world.history[ghost] = self.universe.add(version);
+                    self.world.history[ghost] = self.universe.add_version(version);
                 } else if version.entries
                     != self.universe.version(&self.world.history[ghost]).entries
                 {
@@ -419,18 +460,24 @@ impl<'r> Replay<'r> {
         Ok(())
     }
 
-    /// The new versions after a hook. All its updates read the history as it is before them.
-    fn updated(&self, effect: &Effect, own: &Bindings) -> Result<BTreeMap<usize, Version>, Halt> {
-        let bindings = self.current().and(&own.variables, &own.values);
+    /// Returns the new versions of the ghost variables that `effect` writes. All its updates read
+    /// the ghost state as it was before the hook.
+    fn versions_after_hook(
+        &self,
+        effect: &Effect,
+        own: &Bindings,
+    ) -> Result<BTreeMap<usize, Version>, Halt> {
+        let bindings = self.current_bindings().extended_with(&own.variables, &own.values);
         let mut versions = BTreeMap::new();
         for update in &effect.updates {
             let old = || self.universe.version(&self.world.history[update.ghost]).clone();
-            self.apply(update, &bindings, versions.entry(update.ghost).or_insert_with(old))?;
+            self.apply_update(update, &bindings, versions.entry(update.ghost).or_insert_with(old))?;
         }
         Ok(versions)
     }
 
-    fn apply(
+    /// Applies `update` to `version`. Fails if the run does not determine which keys are written.
+    fn apply_update(
         &self,
         update: &Update,
         bindings: &Bindings,
@@ -445,9 +492,9 @@ impl<'r> Replay<'r> {
         let variables = clause.variables();
         let mut search = model();
         let mut tuples = Vec::new();
-        bindings.around(&mut search, |model| {
-            model.solve(&variables, &clause.guard, true, &mut |model| {
-                tuples.push(model.value(&clause.element));
+        bindings.run_in_model(&mut search, |model| {
+            model.visit_solutions(&variables, &clause.guard, true, &mut |model| {
+                tuples.push(model.evaluate(&clause.element));
                 false
             })
         });
@@ -457,8 +504,9 @@ impl<'r> Replay<'r> {
         }
         let written = value.as_ref().map_or(Some(Value::Bool(true)), |value| {
             let mut model = model();
-            let written = bindings.around(&mut model, |model| model.value(value));
-            let has_order = model.has_chosen() && value.sort().any(&|it| it.element().is_some());
+            let written = bindings.run_in_model(&mut model, |model| model.evaluate(value));
+            let has_order =
+                model.has_chosen() && value.sort().has_part(&|it| it.element().is_some());
             (!model.is_doubtful() && !has_order).then_some(written)
         });
         if !search.is_incomplete {
@@ -467,17 +515,17 @@ impl<'r> Replay<'r> {
         }
         // The relation gets infinitely many tuples. Those that were found serve as guesses.
         let keys = self.rules.ghosts[*ghost].key_variables();
-        let matching = clause.clone().matching(&clause.element, &Term::sequence(keys.clone()));
+        let matching = clause.clone().where_equal(&clause.element, &Term::sequence(keys.clone()));
         let formula = Term::exists(&matching.variables(), &matching.guard);
         let mut model = model();
         let mut shared = Vec::new();
-        bindings.around(&mut model, |model| {
+        bindings.run_in_model(&mut model, |model| {
             tuples.retain(|tuple| {
                 model.is_incomplete = false;
-                model.with(&keys, elements(tuple), |model| model.holds(&formula))
+                model.with_bindings(&keys, expect_elements(tuple), |model| model.holds(&formula))
                     && !model.is_incomplete
             });
-            let fixed = |key: &Term| (!key.mentions_any(&variables)).then(|| model.value(key));
+            let fixed = |key: &Term| (!key.mentions_any(&variables)).then(|| model.evaluate(key));
             shared = clause.element.args().iter().map(fixed).collect();
         });
         version.entries.extend(tuples.into_iter().map(|tuple| (tuple, written.clone())));
@@ -486,22 +534,24 @@ impl<'r> Replay<'r> {
     }
 }
 
-/// Whether the arguments of a call have the sorts of some variables. A lemma about a generic
-/// function is about one choice of types.
-fn all_fit(variables: &[Term], args: &[Value]) -> bool {
-    variables.iter().zip(args).all(|(variable, arg)| fits(variable.sort(), arg))
+/// Returns whether `args` have the sorts of `variables`. A lemma about a generic function applies
+/// to only one choice of types.
+fn all_fit_sorts(variables: &[Term], args: &[Value]) -> bool {
+    variables.iter().zip(args).all(|(variable, arg)| fits_sort(variable.sort(), arg))
 }
 
-/// Adds the values for the variables of a result: its data, and a set for each bag of messages.
-fn add_parts(sort: &Sort, value: &Value, parts: &mut Vec<Value>) {
+/// Splits the result `value` into values for the variables of a contract, and appends them to
+/// `parts`. Data stays as it is, and each bag of messages becomes the set of its positions.
+fn add_result_parts(sort: &Sort, value: &Value, parts: &mut Vec<Value>) {
     if sort.is_data() {
         parts.push(value.clone());
     } else if let Some(fields) = sort.fields() {
         for (at, (_, field)) in fields.iter().enumerate() {
-            add_parts(field, &select(sort, value, 0, at), parts);
+            add_result_parts(field, &select_field(sort, value, 0, at), parts);
         }
     } else {
-        let places = (0..elements(value).len() as i64).map(|at| (Value::Int(at), Value::Unit));
+        let places =
+            (0..expect_elements(value).len() as i64).map(|at| (Value::Int(at), Value::Unit));
         parts.push(Value::Map(places.collect()));
     }
 }

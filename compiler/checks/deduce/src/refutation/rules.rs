@@ -1,4 +1,4 @@
-//! All parts of a proof that a run needs, as terms.
+//! The parts of a proof that are checked on a simulated run, translated into terms.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -13,7 +13,8 @@ use evc_solver::Task;
 use crate::evaluation::Evaluator;
 use crate::evaluation::templates::{Effect, Promise};
 use crate::outline::{
-    self, Cause, Form, Outline, any_place, applies, constraints, is_in_proof, named,
+    self, Cause, Form, Outline, any_proof_span, applies, is_in_proof, named_definition,
+    parameter_constraints,
 };
 use crate::sort::Sort;
 use crate::support;
@@ -27,10 +28,10 @@ pub(super) struct Lemma {
     pub(super) parts: Vec<Part>,
 }
 
-/// A class whose values a ghost records.
+/// A class whose values a ghost relation records.
 pub(super) struct Observation {
     pub(super) ghost: usize,
-    /// Whether the history gets them after the step, and not before it.
+    /// Whether the values are recorded after the step rather than before it.
     pub(super) reads_new_state: bool,
 }
 
@@ -43,12 +44,12 @@ pub(super) struct Rules {
     pub(super) lemmas: Vec<Lemma>,
     /// The indices of the lemmas to check.
     pub(super) tried: BTreeSet<usize>,
-    /// The assumptions that have terms.
+    /// The assumptions that could be translated into terms.
     pub(super) assumptions: Vec<Term>,
-    /// The others, which only a plain proof has.
+    /// The assumptions that could not be translated. Only a proof for `evc-prove` has any.
     pub(super) unstated: Vec<Expr>,
     pub(super) ghosts: Vec<Ghost>,
-    /// The variables for the keys of each ghost, with its first value.
+    /// For each ghost variable, the variables for its keys and its initial value.
     pub(super) first_states: Vec<Rc<(Vec<Term>, Term)>>,
     pub(super) node: Node,
     /// See [`Theory::senders`].
@@ -65,24 +66,25 @@ pub(super) struct Rules {
 }
 
 impl Rules {
-    /// The rules for the selected lemmas of a task, or for all; `None` if a run cannot check them.
+    /// Translates the selected lemmas of `task`, or all lemmas if none is selected. Returns `None`
+    /// if a run cannot check them.
     pub(super) fn new(task: &Task<'_>, params: &[Value]) -> Option<Self> {
         let Task { hir, sources, .. } = *task;
         let is_plain = !applies(hir, sources);
-        // An error of the proof has its diagnostic from the prover.
+        // The prover reports the errors in the proof, so they are ignored here.
         let outline = &if is_plain {
-            Outline::of_plain(hir, sources)
+            Outline::for_plain_proof(hir, sources)
         } else {
             Outline::read(hir, sources).ok()?
         };
         if !is_plain {
-            support::check(outline, sources).ok()?;
+            support::check_supported_forms(outline, sources).ok()?;
         }
-        let mut evaluator = Evaluator::new(outline, any_place(hir, sources)?).ok()?;
+        let mut evaluator = Evaluator::new(outline, any_proof_span(hir, sources)?).ok()?;
         let lemmas = if is_plain {
             plain_lemmas(task, &mut evaluator)
         } else {
-            own_lemmas(outline, &evaluator.theory)
+            outline_lemmas(outline, &evaluator.theory)
         };
         let is_selected =
             |at: &usize| task.selected.is_empty() || task.selected.contains(&lemmas[*at].name);
@@ -92,12 +94,12 @@ impl Rules {
         }
 
         let assumed = hir.assumptions.iter().filter(|it| is_plain || is_in_proof(sources, it.span));
-        let all = constraints(hir).chain(assumed);
+        let all = parameter_constraints(hir).chain(assumed);
         let unstated =
             all.filter(|it| evaluator.add_assumption(it).is_err() && is_plain).cloned().collect();
 
-        let effects = evaluator.effects()?;
-        let promises = evaluator.promises()?;
+        let effects = evaluator.hook_effects()?;
+        let promises = evaluator.checkable_contracts()?;
         let hooked = effects.iter().filter_map(|effect| match effect.cause {
             Cause::Call(function) => Some(function),
             Cause::Send(_) => None,
@@ -119,11 +121,11 @@ impl Rules {
         let mut observed = Vec::new();
         let mut observed_classes = Vec::new();
         for ghost in 0..evaluator.theory.ghosts.len() {
-            first_states.push(evaluator.first_state(ghost).ok()?.into());
+            first_states.push(evaluator.initial_ghost_template(ghost).ok()?.into());
             if let Origin::Observed(Observed::Named(id)) = evaluator.theory.ghosts[ghost].origin {
                 observed.push(Observation {
                     ghost,
-                    reads_new_state: evaluator.inputs(ghost).new_state,
+                    reads_new_state: evaluator.observed_class_inputs(ghost).new_state,
                 });
                 observed_classes.push(reference.adopted_class(&hir[id].body).ok()?);
             }
@@ -132,7 +134,7 @@ impl Rules {
         let bodies = hir
             .messages
             .iter()
-            .map(|it| sorts.of(it.ty, &Generics::new()).ok().filter(Sort::is_data));
+            .map(|it| sorts.translate_type(it.ty, &Generics::new()).ok().filter(Sort::is_data));
         let Theory { ghosts, node, senders, assumptions, .. } = evaluator.theory;
         Some(Self {
             reference,
@@ -157,25 +159,28 @@ impl Rules {
         })
     }
 
-    pub(super) fn ghost(&self, origin: &Origin) -> Option<usize> {
+    pub(super) fn ghost_index(&self, origin: &Origin) -> Option<usize> {
         self.ghosts.iter().position(|ghost| ghost.origin == *origin)
     }
 
-    /// The contract of a function, if it has one.
-    pub(super) fn contracts(&self, function: DefId) -> impl Iterator<Item = &Promise> {
+    /// Returns the contract of `function`, if it has one, but not its loop invariants.
+    pub(super) fn contracts_of(&self, function: DefId) -> impl Iterator<Item = &Promise> {
         self.promises.iter().filter(move |it| it.function == function && it.folds.is_none())
     }
 
-    /// The sorts of all variables, whose values a run collects for guesses.
+    /// Returns the sorts of all quantified variables. A run collects values of these sorts as
+    /// guesses.
     pub(super) fn quantified_sorts(&self) -> BTreeSet<Sort> {
         let parts = self.lemmas.iter().flat_map(|lemma| &lemma.parts).map(|part| &part.statement);
         let promises = self.promises.iter().flat_map(|it| [&it.requires, &it.ensures]);
         let equations = self.equations.values().map(|(_, body)| body);
         let mut sorts = BTreeSet::from([Sort::int(), Sort::loc()]);
         for formula in parts.chain(promises).chain(equations).chain(&self.assumptions) {
-            formula.each(&mut |part| {
+            formula.each_subterm(&mut |part| {
                 if matches!(part.op(), Op::Forall | Op::Exists) {
-                    sorts.extend(part.bound().iter().map(|variable| variable.sort().clone()));
+                    sorts.extend(
+                        part.bound_variables().iter().map(|variable| variable.sort().clone()),
+                    );
                 }
             });
         }
@@ -183,8 +188,9 @@ impl Rules {
     }
 }
 
-/// The lemmas of a proof for this prover. The equation of a function holds by its definition.
-fn own_lemmas(outline: &Outline<'_>, theory: &Theory) -> Vec<Lemma> {
+/// Returns the lemmas of a proof for this prover. The equation of a hidden function gets no
+/// conjuncts to check, since it holds by definition.
+fn outline_lemmas(outline: &Outline<'_>, theory: &Theory) -> Vec<Lemma> {
     let lemma = |(lemma, parts): (&outline::Lemma<'_>, &Vec<Part>)| Lemma {
         name: lemma.name.clone(),
         parts: if matches!(lemma.form, Form::Definition(_)) { Vec::new() } else { parts.clone() },
@@ -192,14 +198,15 @@ fn own_lemmas(outline: &Outline<'_>, theory: &Theory) -> Vec<Lemma> {
     outline.lemmas.iter().zip(&theory.parts).map(lemma).collect()
 }
 
-/// The lemmas of a plain proof that have terms, without those of included proofs.
+/// Returns the lemmas of a proof for `evc-prove` that can be translated into terms, except those of
+/// included proofs.
 fn plain_lemmas<'h>(task: &Task<'h>, evaluator: &mut Evaluator<'h>) -> Vec<Lemma> {
     let propositions = task.hir.guarantees.iter().map(|guarantee| &guarantee.proposition);
     let own = propositions.filter(|it| Some(it.span.file) == task.proof);
     let lemma = |proposition: &'h Expr| {
-        let def = &task.hir[named(proposition)?];
-        let parts = evaluator.plain_lemma(proposition).ok().filter(|_| def.include.is_none())?;
-        Some(Lemma { name: def.name.to_string(), parts })
+        let def = &task.hir[named_definition(proposition)?];
+        let parts = evaluator.translate_plain_lemma(proposition).ok()?;
+        def.include.is_none().then(|| Lemma { name: def.name.to_string(), parts })
     };
     own.filter_map(lemma).collect()
 }

@@ -1,4 +1,4 @@
-//! Integers without bounds. A sum lists each of its terms once, so `a + (b - a)` is `b`.
+//! Arithmetic on unbounded integers. Sums collect like terms, so `a + (b - a)` simplifies to `b`.
 
 use super::{Op, Term};
 use crate::sort::Sort;
@@ -11,15 +11,17 @@ struct Sum {
 }
 
 impl Sum {
-    /// Adds a multiple of a term; `None` if a number overflows.
-    fn add(mut self, factor: i64, term: &Term) -> Option<Self> {
+    /// Adds `factor * term` to the sum. Returns `None` if a number overflows.
+    fn add_multiple(mut self, factor: i64, term: &Term) -> Option<Self> {
         match (term.op(), term.args()) {
             (Op::Int(value), _) => {
                 self.constant = self.constant.checked_add(factor.checked_mul(*value)?)?;
             }
-            (Op::Add, parts) => return parts.iter().try_fold(self, |sum, it| sum.add(factor, it)),
+            (Op::Add, parts) => {
+                return parts.iter().try_fold(self, |sum, it| sum.add_multiple(factor, it));
+            }
             (Op::Multiply, [first, second]) if let Op::Int(value) = first.op() => {
-                return self.add(factor.checked_mul(*value)?, second);
+                return self.add_multiple(factor.checked_mul(*value)?, second);
             }
             _ => match self.summands.iter_mut().find(|(_, known)| known == term) {
                 Some((known, _)) => *known = known.checked_add(factor)?,
@@ -29,11 +31,11 @@ impl Sum {
         Some(self)
     }
 
-    fn term(self) -> Term {
+    fn into_term(self) -> Term {
         let multiple = |(factor, term): (i64, Term)| match factor {
             0 => None,
             1 => Some(term),
-            _ => Some(Term::operation(Op::Multiply, &Term::int(factor), &term)),
+            _ => Some(Term::raw_arithmetic(Op::Multiply, &Term::int(factor), &term)),
         };
         let mut parts: Vec<Term> = self.summands.into_iter().filter_map(multiple).collect();
         if self.constant != 0 || parts.is_empty() {
@@ -48,13 +50,14 @@ impl Term {
         Self::raw(Op::Int(value), Vec::new(), Sort::int())
     }
 
-    fn operation(op: Op, a: &Self, b: &Self) -> Self {
+    /// Builds the integer term `op(a, b)` without simplification.
+    fn raw_arithmetic(op: Op, a: &Self, b: &Self) -> Self {
         Self::raw(op, vec![a.clone(), b.clone()], Sort::int())
     }
 
     pub(crate) fn plus(&self, other: &Self) -> Self {
-        let sum = Sum::default().add(1, self).and_then(|sum| sum.add(1, other));
-        sum.map_or_else(|| Self::operation(Op::Add, self, other), Sum::term)
+        let sum = Sum::default().add_multiple(1, self).and_then(|sum| sum.add_multiple(1, other));
+        sum.map_or_else(|| Self::raw_arithmetic(Op::Add, self, other), Sum::into_term)
     }
 
     pub(crate) fn minus(&self, other: &Self) -> Self {
@@ -67,18 +70,18 @@ impl Term {
 
     pub(crate) fn times(&self, other: &Self) -> Self {
         let sum = match (self.op(), other.op()) {
-            (Op::Int(factor), _) => Sum::default().add(*factor, other),
-            (_, Op::Int(factor)) => Sum::default().add(*factor, self),
+            (Op::Int(factor), _) => Sum::default().add_multiple(*factor, other),
+            (_, Op::Int(factor)) => Sum::default().add_multiple(*factor, self),
             _ => None,
         };
-        sum.map_or_else(|| Self::operation(Op::Multiply, self, other), Sum::term)
+        sum.map_or_else(|| Self::raw_arithmetic(Op::Multiply, self, other), Sum::into_term)
     }
 
-    /// The quotient of evml, which is rounded toward zero.
-    pub(crate) fn divided(&self, divisor: &Self) -> Self {
-        let positive = Self::operation(Op::Quotient, self, divisor);
-        let negative = Self::operation(Op::Quotient, &self.negated(), divisor).negated();
-        Self::int(0).at_most(self).choose(&positive, &negative)
+    /// Returns the term for evml's division by `divisor`, which rounds toward zero.
+    pub(crate) fn divided_by(&self, divisor: &Self) -> Self {
+        let positive = Self::raw_arithmetic(Op::Quotient, self, divisor);
+        let negative = Self::raw_arithmetic(Op::Quotient, &self.negated(), divisor).negated();
+        Self::int(0).at_most(self).if_then_else(&positive, &negative)
     }
 
     pub(crate) fn less(&self, other: &Self) -> Self {
@@ -95,7 +98,7 @@ impl Term {
         }
     }
 
-    /// Whether it is at least `first` and less than `end`.
+    /// Returns the formula `first <= self < end`.
     pub(crate) fn is_between(&self, first: &Self, end: &Self) -> Self {
         first.at_most(self).and(&self.less(end))
     }

@@ -13,7 +13,8 @@ impl Term {
         Self::construct(&sort, 0, vec![first.clone(), second.clone()])
     }
 
-    /// The value that a constructor makes. A record of all fields of another one is that record.
+    /// Applies the constructor `variant` of `sort` to `fields`. A record that is rebuilt from all
+    /// fields of a record `r` simplifies to `r`.
     pub(crate) fn construct(sort: &Sort, variant: usize, fields: Vec<Self>) -> Self {
         if let Some(first) = fields.first()
             && let (Op::Select { .. }, [whole]) = (first.op(), first.args())
@@ -26,40 +27,42 @@ impl Term {
         Self::raw(Op::Construct(variant), fields, sort.clone())
     }
 
-    /// `inl value` if a condition holds, and otherwise `inr ()`.
+    /// Returns the term `if condition then inl value else inr ()`.
     pub(crate) fn option(condition: &Self, value: &Self) -> Self {
         let sort = Sort::option(value.sort().clone());
         let some = Self::construct(&sort, 0, vec![value.clone()]);
-        condition.choose(&some, &Self::construct(&sort, 1, vec![Self::unit()]))
+        condition.if_then_else(&some, &Self::construct(&sort, 1, vec![Self::unit()]))
     }
 
-    /// A field of a pair, a record or a signed value.
+    /// Returns field `at` of a pair, a record or a signed value.
     pub(crate) fn field(&self, at: usize) -> Self {
-        self.select(0, at)
+        self.select_field(0, at)
     }
 
-    pub(crate) fn select(&self, variant: usize, field: usize) -> Self {
+    /// Returns field `field` of the constructor `variant`, which is undefined if the term has
+    /// another constructor.
+    pub(crate) fn select_field(&self, variant: usize, field: usize) -> Self {
         let (_, sort) = &self.sort().variants()[variant].fields[field];
         match (self.op(), self.args()) {
             (Op::Construct(own), fields) if *own == variant => fields[field].clone(),
             (Op::Construct(_), _) => Self::missing(sort),
             (Op::Missing, _) if self.sort().variants().len() == 1 => Self::missing(sort),
             (Op::Find, [map, key]) if variant == 0 => map.get(key),
-            _ => self.in_branches(|branch| branch.select(variant, field)).unwrap_or_else(|| {
-                Self::raw(Op::Select { variant, field }, vec![self.clone()], sort.clone())
-            }),
+            _ => self.map_branches(|branch| branch.select_field(variant, field)).unwrap_or_else(
+                || Self::raw(Op::Select { variant, field }, vec![self.clone()], sort.clone()),
+            ),
         }
     }
 
-    /// Whether a constructor has made it.
-    pub(crate) fn test(&self, variant: usize) -> Self {
+    /// Returns the formula that this term has the constructor `variant`.
+    pub(crate) fn is_variant(&self, variant: usize) -> Self {
         match (self.op(), self.args(), self.sort().variants().len()) {
             (.., 1) => Self::bool(true),
             (Op::Construct(own), ..) => Self::bool(*own == variant),
-            (.., 2) if variant == 1 => self.test(0).not(),
-            (Op::Find, [map, key], _) => map.has(key),
+            (.., 2) if variant == 1 => self.is_variant(0).not(),
+            (Op::Find, [map, key], _) => map.has_key(key),
             _ => self
-                .in_branches(|branch| branch.test(variant))
+                .map_branches(|branch| branch.is_variant(variant))
                 .unwrap_or_else(|| Self::predicate(Op::Test(variant), &[self])),
         }
     }

@@ -8,7 +8,7 @@ impl Term {
         Self::raw(Op::Nil, Vec::new(), sort.clone())
     }
 
-    /// The list with one more element in front.
+    /// Returns the list `first :: self`.
     pub(crate) fn cons(&self, first: &Self) -> Self {
         Self::raw(Op::Cons, vec![self.clone(), first.clone()], self.sort().clone())
     }
@@ -26,10 +26,10 @@ impl Term {
             (Op::Nil, _) => Self::int(0),
             (Op::Cons, [rest, _]) => rest.length().plus(&Self::int(1)),
             (Op::Range, [first, end]) => {
-                first.at_most(end).choose(&end.minus(first), &Self::int(0))
+                first.at_most(end).if_then_else(&end.minus(first), &Self::int(0))
             }
             _ => self
-                .in_branches(Self::length)
+                .map_branches(Self::length)
                 .unwrap_or_else(|| Self::raw(Op::Length, vec![self.clone()], Sort::int())),
         }
     }
@@ -38,24 +38,25 @@ impl Term {
         match self.op() {
             Op::Cons => Self::bool(false),
             _ => self
-                .in_branches(Self::is_empty)
+                .map_branches(Self::is_empty)
                 .unwrap_or_else(|| self.length().at_most(&Self::int(0))),
         }
     }
 
-    /// The element at an index from 0, which is missing outside the list.
-    pub(crate) fn at(&self, index: &Self) -> Self {
+    /// Returns the element at `index`, counted from 0. It is `Missing` if the index is outside the
+    /// list.
+    pub(crate) fn element_at(&self, index: &Self) -> Self {
         let missing = Self::missing(self.element_sort());
         match (self.op(), self.args()) {
             (Op::Nil, _) => missing,
-            (Op::Cons, [rest, first]) => {
-                index.equals(&Self::int(0)).choose(first, &rest.at(&index.minus(&Self::int(1))))
-            }
+            (Op::Cons, [rest, first]) => index
+                .equals(&Self::int(0))
+                .if_then_else(first, &rest.element_at(&index.minus(&Self::int(1)))),
             (Op::Range, [first, end]) => {
                 let element = first.plus(index);
-                element.is_between(first, end).choose(&element, &missing)
+                element.is_between(first, end).if_then_else(&element, &missing)
             }
-            _ => self.in_branches(|branch| branch.at(index)).unwrap_or_else(|| {
+            _ => self.map_branches(|branch| branch.element_at(index)).unwrap_or_else(|| {
                 Self::raw(Op::At, vec![self.clone(), index.clone()], self.element_sort().clone())
             }),
         }
@@ -77,12 +78,13 @@ impl Term {
                 Self::any(clauses.into_iter().map(|clause| clause.guard))
             }
             _ => self
-                .in_branches(|branch| branch.contains(value))
+                .map_branches(|branch| branch.contains(value))
                 .unwrap_or_else(|| Self::predicate(Op::Member, &[self, value])),
         }
     }
 
-    /// Whether the list has `earlier` at one place, and `later` at a later one.
+    /// Returns the formula that this list contains `earlier` at some position and `later` at a
+    /// later position.
     pub(crate) fn precedes(&self, earlier: &Self, later: &Self) -> Self {
         match (self.op(), self.args()) {
             (Op::Nil, _) => Self::bool(false),
@@ -92,13 +94,13 @@ impl Term {
             (Op::Range, _) => {
                 Self::all([self.contains(earlier), self.contains(later), earlier.less(later)])
             }
-            (Op::Comprehension(_), _) if let Some(source) = self.filtered() => Self::all([
+            (Op::Comprehension(_), _) if let Some(source) = self.filtered_source() => Self::all([
                 source.precedes(earlier, later),
                 self.contains(earlier),
                 self.contains(later),
             ]),
             _ => self
-                .in_branches(|branch| branch.precedes(earlier, later))
+                .map_branches(|branch| branch.precedes(earlier, later))
                 .unwrap_or_else(|| Self::predicate(Op::Precedes, &[self, earlier, later])),
         }
     }

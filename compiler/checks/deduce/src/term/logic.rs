@@ -10,11 +10,12 @@ impl Term {
         Self::raw(Op::Bool(value), Vec::new(), Sort::bool())
     }
 
-    /// Whether it is this boolean literal.
-    pub(crate) fn is(&self, value: bool) -> bool {
+    /// Returns whether the term is the boolean literal `value`.
+    pub(crate) fn is_literal(&self, value: bool) -> bool {
         matches!(self.op(), Op::Bool(own) if *own == value)
     }
 
+    /// Builds the formula `op(args)` without simplification.
     pub(crate) fn predicate(op: Op, args: &[&Self]) -> Self {
         Self::raw(op, args.iter().copied().cloned().collect(), Sort::bool())
     }
@@ -40,22 +41,25 @@ impl Term {
     }
 
     pub(crate) fn all(parts: impl IntoIterator<Item = Self>) -> Self {
-        Self::joined(&Op::And, true, parts)
+        Self::join_with_connective(&Op::And, true, parts)
     }
 
     pub(crate) fn any(parts: impl IntoIterator<Item = Self>) -> Self {
-        Self::joined(&Op::Or, false, parts)
+        Self::join_with_connective(&Op::Or, false, parts)
     }
 
-    fn joined(op: &Op, neutral: bool, parts: impl IntoIterator<Item = Self>) -> Self {
+    /// Joins `parts` with `op`, which is `And` or `Or` and has the neutral element `neutral`.
+    /// Flattens nested uses of `op`, drops duplicates, and detects opposite literals.
+    fn join_with_connective(op: &Op, neutral: bool, parts: impl IntoIterator<Item = Self>) -> Self {
         let mut flat: Vec<Self> = Vec::new();
         for part in parts {
             for one in part.operands(op) {
-                let is_opposite = |known: &Self| known.negates(one) || one.negates(known);
-                if one.is(!neutral) || flat.iter().any(is_opposite) {
+                let is_opposite =
+                    |known: &Self| known.is_negation_of(one) || one.is_negation_of(known);
+                if one.is_literal(!neutral) || flat.iter().any(is_opposite) {
                     return Self::bool(!neutral);
                 }
-                if !one.is(neutral) && !flat.contains(one) {
+                if !one.is_literal(neutral) && !flat.contains(one) {
                     flat.push(one.clone());
                 }
             }
@@ -67,16 +71,18 @@ impl Term {
         }
     }
 
-    fn negates(&self, other: &Self) -> bool {
+    fn is_negation_of(&self, other: &Self) -> bool {
         matches!(self.op(), Op::Not) && self.args()[0] == *other
     }
 
-    /// Its arguments if it has this connective, and otherwise itself.
+    /// Returns the arguments of the term if its root is `connective`, and otherwise the term
+    /// itself.
     pub(crate) fn operands(&self, connective: &Op) -> &[Self] {
         if self.op() == connective { self.args() } else { from_ref(self) }
     }
 
-    /// Formulas whose conjunction it is, also through negated disjunctions.
+    /// Splits the formula into its conjuncts, including those of negated disjunctions: `!(a \/ b)`
+    /// gives `!a` and `!b`.
     pub(crate) fn conjuncts(&self) -> Vec<Self> {
         match (self.op(), self.args()) {
             (Op::And, parts) => parts.iter().flat_map(Self::conjuncts).collect(),
@@ -87,8 +93,8 @@ impl Term {
         }
     }
 
-    /// One of two terms, chosen by this condition.
-    pub(crate) fn choose(&self, yes: &Self, no: &Self) -> Self {
+    /// Returns the simplified term `if self then yes else no`.
+    pub(crate) fn if_then_else(&self, yes: &Self, no: &Self) -> Self {
         let is_nested = |branch: &Self| *branch.op() == Op::Ite && branch.args()[0] == *self;
         match (self.op(), yes.op(), no.op()) {
             (Op::Bool(value), ..) => if *value { yes } else { no }.clone(),
@@ -97,18 +103,18 @@ impl Term {
             (_, Op::Bool(false), _) => self.not().and(no),
             (_, _, Op::Bool(true)) => self.implies(yes),
             (_, _, Op::Bool(false)) => self.and(yes),
-            _ if is_nested(yes) => self.choose(&yes.args()[1], no),
-            _ if is_nested(no) => self.choose(yes, &no.args()[2]),
+            _ if is_nested(yes) => self.if_then_else(&yes.args()[1], no),
+            _ if is_nested(no) => self.if_then_else(yes, &no.args()[2]),
             _ => {
                 Self::raw(Op::Ite, vec![self.clone(), yes.clone(), no.clone()], yes.sort().clone())
             }
         }
     }
 
-    /// Applies a function to both branches, if the term is a conditional.
-    pub(super) fn in_branches(&self, function: impl Fn(&Self) -> Self) -> Option<Self> {
+    /// If the term is `if c then a else b`, returns `if c then function(a) else function(b)`.
+    pub(super) fn map_branches(&self, function: impl Fn(&Self) -> Self) -> Option<Self> {
         let (Op::Ite, [condition, yes, no]) = (self.op(), self.args()) else { return None };
-        Some(condition.choose(&function(yes), &function(no)))
+        Some(condition.if_then_else(&function(yes), &function(no)))
     }
 
     pub(crate) fn equals(&self, other: &Self) -> Self {
@@ -142,16 +148,16 @@ impl Term {
         }
     }
 
-    /// The equality of this constructor term and another term, field by field.
+    /// Returns the formula that this constructor term equals `other`, field by field.
     fn equals_by_fields(&self, other: &Self) -> Self {
         let Op::Construct(variant) = *self.op() else { panic!("{self:?} is no constructor") };
         let fields = self.args().iter().enumerate();
-        let equal = fields.map(|(field, own)| other.select(variant, field).equals(own));
-        Self::all([other.test(variant)].into_iter().chain(equal))
+        let equal = fields.map(|(field, own)| other.select_field(variant, field).equals(own));
+        Self::all([other.is_variant(variant)].into_iter().chain(equal))
     }
 
-    /// Whether this constructor term is a variant of a sum, or has a map that the solver can
-    /// compare only by its entries.
+    /// Returns whether this constructor term has to be compared field by field: it is a variant of
+    /// a sum, or contains a map that the solver can compare only by its entries.
     fn is_compared_by_fields(&self) -> bool {
         self.sort().shape() == Some(Shape::Sum)
             || self.args().iter().any(|field| {
@@ -160,8 +166,10 @@ impl Term {
             })
     }
 
+    /// Returns whether the term is a map comprehension, a union or the empty map, possibly in a
+    /// branch of a conditional.
     fn is_built_map(&self) -> bool {
-        self.sort().entry().is_some()
+        self.sort().key_and_value().is_some()
             && match self.op() {
                 Op::Comprehension(_) | Op::Union | Op::Empty => true,
                 Op::Ite => self.args().iter().any(Self::is_built_map),

@@ -9,8 +9,8 @@ use expect_test::expect;
 
 use super::expressions::{Drawn, name, symbols};
 use super::symbols::Symbols;
-use crate::model::values::{below, elements, entries, sample};
-use crate::model::{Found, Model, search};
+use crate::model::values::{expect_elements, expect_map, random_index, random_value};
+use crate::model::{Found, Model, search_for_model};
 use crate::sort::Sort;
 use crate::term::{Clause, Generator, Op, Term};
 use crate::theory::{Ghost, Origin};
@@ -25,7 +25,7 @@ fn check(mut waiting: Vec<Term>, count: usize, rng: &mut Rng) -> String {
     let mut found = BTreeMap::from([(true, 0), (false, 0)]);
     while let Some(term) = waiting.pop() {
         let mut applications = Vec::new();
-        term.each(&mut |part| {
+        term.each_subterm(&mut |part| {
             let sorts: Vec<Sort> = part.args().iter().map(|arg| arg.sort().clone()).collect();
             if !part.op().is_binder()
                 && seen.insert((part.op().clone(), sorts.clone(), part.sort().clone()))
@@ -35,7 +35,7 @@ fn check(mut waiting: Vec<Term>, count: usize, rng: &mut Rng) -> String {
             }
         });
         for application in applications {
-            for axiom in axioms::of(&application) {
+            for axiom in axioms::function_axioms(&application) {
                 assert!(axiom.is_closed(), "{axiom:?} has a free variable");
                 names.insert(name(application.op()));
                 // Comprehensions are many, and few random values are two members of one list.
@@ -56,24 +56,26 @@ fn check(mut waiting: Vec<Term>, count: usize, rng: &mut Rng) -> String {
 /// Checks a random instance of an axiom, with random orders. Returns whether it is decided.
 fn holds(axiom: &Term, symbols: &Symbols, rng: &mut Rng) -> bool {
     let (variables, body) = match axiom.op() {
-        Op::Forall => (axiom.bound(), axiom.body()),
+        Op::Forall => (axiom.bound_variables(), axiom.body()),
         _ => (&[][..], axiom),
     };
     let mut value = |variable: &Term| match variable.sort().label() {
         "Version" => version(rng),
-        _ => sample(variable.sort(), rng),
+        _ => random_value(variable.sort(), rng),
     };
     let values: Vec<Value> = variables.iter().map(&mut value).collect();
-    let mut model = Model::new(symbols, (0..8).map(|_| below(rng, 12)).collect());
-    let is_true = model.with(variables, &values, |model| model.holds(body));
+    let mut model = Model::new(symbols, (0..8).map(|_| random_index(rng, 12)).collect());
+    let is_true = model.with_bindings(variables, &values, |model| model.holds(body));
     assert!(is_true || model.is_incomplete, "{axiom:?}\nis false for {values:?}");
     is_true
 }
 
 /// A version of a ghost function from an integer to an integer.
 fn version(rng: &mut Rng) -> Value {
-    let map = sample(&Sort::map(Sort::int(), Sort::int()), rng);
-    Value::Map(entries(&map).iter().map(|(k, v)| (Value::list([k.clone()]), v.clone())).collect())
+    let map = random_value(&Sort::map(Sort::int(), Sort::int()), rng);
+    Value::Map(
+        expect_map(&map).iter().map(|(k, v)| (Value::list([k.clone()]), v.clone())).collect(),
+    )
 }
 
 /// The terms of random expressions, and the functions that only proofs have.
@@ -148,22 +150,23 @@ fn the_facts_of_an_extension_hold_only_for_the_old_tuples_with_the_new_ones() {
             variable: Term::variable("relation", &sort),
         };
         let tuple = |it: &Clause| it.with_element(Term::sequence(vec![it.element.clone()]));
-        let clauses: Vec<Clause> = list.clauses().0.iter().map(tuple).collect();
-        let facts = ghost.extension(&old, &new, &clauses);
+        let clauses: Vec<Clause> = list.comprehension_clauses().0.iter().map(tuple).collect();
+        let facts = ghost.extension_facts(&old, &new, &clauses);
         let inputs: Vec<Value> =
-            drawn.inputs.iter().map(|it| sample(it.sort(), &mut rng)).collect();
-        let before = sample(list.sort(), &mut rng);
+            drawn.inputs.iter().map(|it| random_value(it.sort(), &mut rng)).collect();
+        let before = random_value(list.sort(), &mut rng);
         let mut model = Model::new(&symbols, Vec::new());
-        let added = model.with(&drawn.inputs, &inputs, |model| model.value(list));
+        let added = model.with_bindings(&drawn.inputs, &inputs, |model| model.evaluate(list));
         if model.has_chosen() {
             continue;
         }
-        let after = [elements(&before), elements(&added)].concat();
-        let keys: Vec<Value> = after.iter().cloned().chain([sample(element, &mut rng)]).collect();
+        let after = [expect_elements(&before), expect_elements(&added)].concat();
+        let keys: Vec<Value> =
+            after.iter().cloned().chain([random_value(element, &mut rng)]).collect();
         let relation = |all: &[Value]| -> Map<Value, Value> {
             all.iter().map(|it| (Value::list([it.clone()]), Value::Bool(true))).collect()
         };
-        symbols.constants.insert("old".to_owned(), Value::Map(relation(elements(&before))));
+        symbols.constants.insert("old".to_owned(), Value::Map(relation(expect_elements(&before))));
         for key in keys {
             // The relation is either right, or wrong at this key.
             for is_right in [true, false] {
@@ -172,11 +175,15 @@ fn the_facts_of_an_extension_hold_only_for_the_old_tuples_with_the_new_ones() {
                 tuples.insert(Value::list([key.clone()]), Value::Bool(truth));
                 symbols.constants.insert("new".to_owned(), Value::Map(tuples));
                 let (first, shown) = facts.split_first().unwrap();
-                let holds =
-                    Model::new(&symbols, Vec::new()).with(&drawn.inputs, &inputs, |model| {
-                        model.with(first.bound(), from_ref(&key), |model| model.holds(first.body()))
-                            && shown.iter().all(|fact| model.holds(fact))
-                    });
+                let holds = Model::new(&symbols, Vec::new()).with_bindings(
+                    &drawn.inputs,
+                    &inputs,
+                    |model| {
+                        model.with_bindings(first.bound_variables(), from_ref(&key), |model| {
+                            model.holds(first.body())
+                        }) && shown.iter().all(|fact| model.holds(fact))
+                    },
+                );
                 assert_eq!(holds, is_right, "{facts:?}\nat {key:?}, for {inputs:?}");
                 count += 1;
             }
@@ -191,12 +198,12 @@ fn the_regions_of_a_venn_diagram_have_their_sizes_and_members() {
     let sort = Sort::set(Sort::int());
     for count in [2, 3, 4, 5, 6].repeat(4) {
         let names: Vec<String> = (0..count).map(|at| format!("set{at}")).collect();
-        let sets: Vec<Value> = names.iter().map(|_| sample(&sort, &mut rng)).collect();
+        let sets: Vec<Value> = names.iter().map(|_| random_value(&sort, &mut rng)).collect();
         let mut symbols = Symbols::default();
         symbols.constants.extend(names.iter().cloned().zip(sets.iter().cloned()));
         for region in 1..1_usize << count {
             let is_there = |member: &Value| {
-                let has = |at: usize| entries(&sets[at]).contains_key(member);
+                let has = |at: usize| expect_map(&sets[at]).contains_key(member);
                 (0..count).all(|at| has(at) == (region >> at & 1 == 1))
             };
             let members: Vec<Value> = (-3..=3).map(Value::Int).filter(is_there).collect();
@@ -208,10 +215,10 @@ fn the_regions_of_a_venn_diagram_have_their_sizes_and_members() {
         }
         let size = |name: &String| Term::function(name, Vec::new(), &sort).size();
         let hint = Term::raw(Op::Using, names.iter().map(size).collect(), Sort::bool());
-        let facts = venn::regions(&[hint]);
+        let facts = venn::region_facts(&[hint]);
         assert_eq!(facts.len(), (1 << count) - 1 + count);
         for fact in facts {
-            let found = search(&symbols, 1, &mut |model| model.holds(&fact));
+            let found = search_for_model(&symbols, 1, &mut |model| model.holds(&fact));
             assert_eq!(found, Found::Model, "{fact:?} for {sets:?}");
         }
     }

@@ -69,7 +69,7 @@ impl Example {
         let analysis =
             evc_driver::analyse_with_proof(&files, "p.evml", "p.proof", &self.read("proof"))
                 .unwrap();
-        assert!(analysis.is_sound(), "{}: {:?}", self.path, analysis.diagnostics);
+        assert!(analysis.has_no_errors(), "{}: {:?}", self.path, analysis.diagnostics);
         let task = Task {
             hir: &analysis.hir,
             sources: &analysis.sources,
@@ -136,7 +136,9 @@ fn the_pbft_of_the_paper_and_four_fifths_are_proved() {
 #[test]
 #[ignore = "long"]
 fn no_proof_depends_on_the_seed_of_the_solver() {
-    [FOUR_FIFTHS, PBFT_PAPER, PBFT, RAFT].iter().for_each(|example| example.check_proof(1..3));
+    for example in &[FOUR_FIFTHS, PBFT_PAPER, PBFT, RAFT] {
+        example.check_proof(1..3);
+    }
 }
 
 #[test]

@@ -18,8 +18,8 @@ use grammar::{PREAMBLE, TYPES, filled};
 
 use super::symbols::Symbols;
 use crate::evaluation::Evaluator;
-use crate::model::values::{below, sample};
-use crate::model::{Found, search};
+use crate::model::values::{random_index, random_value};
+use crate::model::{Found, search_for_model};
 use crate::outline::Outline;
 use crate::term::{Op, Substitution, Term};
 use crate::types::{Generics, Sorts};
@@ -111,12 +111,13 @@ impl Drawn {
         let outline = Outline::read(hir, &analysis.sources).unwrap();
         let mut evaluator = Evaluator::new(&outline, functions[0].span).unwrap();
         let input = |id: &LocalId| {
-            let sort = Sorts::new(hir).of(hir[*id].scheme.ty, &Generics::new()).unwrap();
+            let sort =
+                Sorts::new(hir).translate_type(hir[*id].scheme.ty, &Generics::new()).unwrap();
             Term::variable(&hir[*id].name, &sort)
         };
         let inputs: Vec<Term> = opened(functions[0]).0.iter().map(input).collect();
         let mut result = |at: usize, args: &[Term]| {
-            let result = evaluator.result(functions[at], args);
+            let result = evaluator.function_result(functions[at], args);
             result.unwrap_or_else(|refusal| panic!("{}: {}", texts[at].1, refusal.reason))
         };
         let plain: Vec<Term> = (0..texts.len()).map(|at| result(at, &inputs)).collect();
@@ -125,10 +126,10 @@ impl Drawn {
             let mut replaced = BTreeMap::new();
             let mut args = inputs.clone();
             for (input, variable) in inputs.iter().enumerate() {
-                if term.mentions(variable) && below(rng, 3) > 0 {
+                if term.mentions(variable) && random_index(rng, 3) > 0 {
                     let fits = |other: &usize| plain[*other].sort() == variable.sort();
                     let others: Vec<usize> = (0..plain.len()).filter(fits).collect();
-                    let other = others[below(rng, others.len())];
+                    let other = others[random_index(rng, others.len())];
                     replaced.insert(input, other);
                     args[input] = plain[other].clone();
                 }
@@ -148,12 +149,12 @@ impl Drawn {
         let reference = Reference::definitions(hir, sources, &params).unwrap();
         let functions = functions(&self.analysis);
         for fact in &self.assumptions {
-            assert_eq!(search(&symbols, 1, &mut |model| model.holds(fact)), Found::Model);
+            assert_eq!(search_for_model(&symbols, 1, &mut |model| model.holds(fact)), Found::Model);
         }
         let mut trials = Vec::new();
         for (at, case) in self.cases.iter().enumerate() {
             for _ in 0..count {
-                let inputs = self.inputs.iter().map(|it| sample(it.sort(), rng)).collect();
+                let inputs = self.inputs.iter().map(|it| random_value(it.sort(), rng)).collect();
                 trials.push(Trial { at, replaced: case.replaced.clone(), inputs });
             }
         }
@@ -173,16 +174,21 @@ impl Drawn {
             for (form, term, real) in forms {
                 let Some(real) = real else { continue };
                 let mut values = BTreeSet::new();
-                let found = search(&symbols, TRIES, &mut |model| {
-                    let value = model.with(&self.inputs, inputs, |model| model.value(term));
+                let found = search_for_model(&symbols, TRIES, &mut |model| {
+                    let value =
+                        model.with_bindings(&self.inputs, inputs, |model| model.evaluate(term));
                     values.insert(value.clone());
                     value == *real || model.has_chosen() && sorted(&value) == sorted(real)
                 });
                 if found == Found::Nothing {
-                    let names = || self.inputs.iter().map(Term::hint);
+                    let names = || self.inputs.iter().map(Term::variable_name);
                     let given: Vec<_> = names().zip(inputs).collect();
                     let part = |(input, at): (&usize, &usize)| {
-                        format!("{} := {}\n", self.inputs[*input].hint(), self.texts[*at].1)
+                        format!(
+                            "{} := {}\n",
+                            self.inputs[*input].variable_name(),
+                            self.texts[*at].1
+                        )
                     };
                     let parts: String = replaced.iter().map(part).collect();
                     panic!(
@@ -247,11 +253,13 @@ fn real(reference: &Reference, function: &Expr, inputs: &[Value]) -> Option<Valu
 pub(super) fn symbols(rng: &mut Rng) -> Symbols {
     let mut group = || {
         let mut rest = vec!["a", "b", "c", "d"];
-        let count = 2 + below(rng, 3);
-        let drawn = (0..count).map(|_| Value::Loc(Loc::new(rest.remove(below(rng, rest.len())))));
+        let count = 2 + random_index(rng, 3);
+        let drawn =
+            (0..count).map(|_| Value::Loc(Loc::new(rest.remove(random_index(rng, rest.len())))));
         drawn.collect::<Vec<_>>()
     };
-    let params = vec![Value::bag(group()), Value::list(group()), Value::Int(below(rng, 3) as i64)];
+    let params =
+        vec![Value::bag(group()), Value::list(group()), Value::Int(random_index(rng, 3) as i64)];
     Symbols { params, ..Symbols::default() }
 }
 
@@ -270,7 +278,7 @@ fn sorted(value: &Value) -> Value {
 
 /// Visits the parts of a term, and those of its templates.
 fn each_part(term: &Term, visit: &mut dyn FnMut(&Term)) {
-    term.each(&mut |part| {
+    term.each_subterm(&mut |part| {
         visit(part);
         if let Op::Comprehension(template) | Op::Fold(template) = part.op() {
             each_part(template, visit);

@@ -112,7 +112,7 @@ fn invariants_hold_at_the_start_and_after_each_step() {
     right.with("e => n > 0", "e => n > 1").gives("positive fails from its premises");
     right
         .with("value-at P'state a >= 0", "forall b : Loc. value-at P'state a >= value-at P'state b")
-        .gives("at `natural`: a lemma is about the state of one node");
+        .gives("at `natural`: a lemma can read the state of only one node");
 }
 
 #[test]
@@ -269,7 +269,7 @@ fn a_hidden_function_is_known_by_its_definition() {
     right.with("<> 1", "<> 2").gives("even fails");
     right
         .with("let double (n : Int) = n + n", "letrec double (n : Int) = double n + 1")
-        .gives("at `double`: the equation of a recursive function may be false");
+        .gives("at `double`: `definition` does not support a recursive function");
 }
 
 #[test]
@@ -466,7 +466,7 @@ fn liars_forge_no_signature() {
     right
         .with("(sign slf n)", "(forged n)")
         .with("input go", "parameter forged : Int -> Int Signed\ninput go")
-        .gives("at `(forged n)`: a parameter with signed values could forge them");
+        .gives("at `(forged n)`: a parameter cannot contain signed values");
 }
 
 #[test]
@@ -615,7 +615,8 @@ fn a_run_may_have_no_event() {
             .with("forall e : Event. forall n : Int. note'base observes n @ e => n > 0", claim)
     };
     for claim in ["exists e : Event. e = e", "not (forall e : Event. e <> e)"] {
-        claiming(claim).gives("at `positive`: such proofs support only claims about all events");
+        claiming(claim)
+            .gives("at `positive`: path-by-path proofs support only claims about all events");
     }
 }
 
@@ -626,7 +627,7 @@ fn contradictory_assumptions_are_reported() {
         .gives("positive is Vacuous");
     proved_counter()
         .and("let quiet = forall n : Int. was-sent note'base hub n => n > 0 ;; assume quiet")
-        .gives("at `quiet`: such proofs assume only facts about parameters and liars");
+        .gives("at `quiet`: path-by-path proofs assume only facts about parameters and liars");
 }
 
 #[test]

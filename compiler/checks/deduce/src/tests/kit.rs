@@ -29,7 +29,9 @@ pub fn solver() -> Option<Solver> {
 /// The typed tree of `main.evml` with its proof. `files` has the name and the text of each file.
 pub fn analysed(files: &[(&str, &str)], proof: &str) -> Analysis {
     let mut memory = Memory::default();
-    files.iter().for_each(|(name, text)| memory.insert(*name, *text));
+    for (name, text) in files {
+        memory.insert(*name, *text);
+    }
     let analysis =
         evc_driver::analyse_with_proof(&memory, "main.evml", "main.proof", proof).unwrap();
     if let Some(error) = analysis.diagnostics.iter().find(|it| it.is_error()) {

@@ -26,8 +26,8 @@ use runs::{Liar, Run, Step};
 use super::symbols::{Symbols, ending as first_ending};
 use crate::evaluation::Evaluator;
 use crate::evaluation::probes::{Ending, Recursion};
-use crate::model::values::{each_part, select};
-use crate::model::{Found, Model, search};
+use crate::model::values::{each_part, select_field};
+use crate::model::{Found, Model, search_for_model};
 use crate::outline::{Machine, Outline};
 use crate::sort::{Shape, Sort};
 use crate::term::{Op, Term};
@@ -57,7 +57,7 @@ fn add_ghosts(hir: &Hir, theory: &mut Theory) {
     let mut ghosts = Vec::new();
     let mut sorts: Vec<Sort> = theory.node.states.iter().map(|it| it.sort().clone()).collect();
     for (id, message) in (0..).map(MessageId).zip(&hir.messages) {
-        let sort = Sorts::new(hir).of(message.ty, &Generics::new()).unwrap();
+        let sort = Sorts::new(hir).translate_type(message.ty, &Generics::new()).unwrap();
         ghosts.push((Origin::Sent(id), vec![Sort::loc(), sort.clone()]));
         sorts.push(sort);
     }
@@ -68,8 +68,9 @@ fn add_ghosts(hir: &Hir, theory: &mut Theory) {
         }
         sorts.extend(sort.variants().iter().flat_map(|it| &it.fields).map(|(_, it)| it.clone()));
         sorts.extend(sort.element().cloned());
-        sorts
-            .extend(sort.entry().into_iter().flat_map(|(key, value)| [key.clone(), value.clone()]));
+        sorts.extend(
+            sort.key_and_value().into_iter().flat_map(|(key, value)| [key.clone(), value.clone()]),
+        );
     }
     for (at, (origin, keys)) in ghosts.into_iter().enumerate() {
         let name = format!("ghost {at}");
@@ -98,14 +99,15 @@ fn remove_written(
         assert!(model.holds(fact) || model.is_incomplete, "{fact:?} is false");
     }
     let truth = Value::Bool(true);
-    tuples
-        .retain(|(ghost, keys)| model.read(&ending.history[*ghost], keys, &Sort::bool()) != truth);
+    tuples.retain(|(ghost, keys)| {
+        model.read_ghost(&ending.history[*ghost], keys, &Sort::bool()) != truth
+    });
     for call in &ending.calls {
         let Recursion { params, endings } = &symbols.recursions[call.element.op()];
         if !tuples.is_empty() {
-            model.solve(&call.variables(), &call.guard, true, &mut |model| {
-                let args = model.values(call.element.args());
-                model.with(params, &args, |model| {
+            model.visit_solutions(&call.variables(), &call.guard, true, &mut |model| {
+                let args = model.evaluate_all(call.element.args());
+                model.with_bindings(params, &args, |model| {
                     let at =
                         first_ending(model, endings).expect("a function has a path for each call");
                     remove_written(model, symbols, &endings[at], tuples);
@@ -179,8 +181,10 @@ impl Comparison<'_> {
         }
         for (sort, value) in kept {
             each_part(sort, value, &mut |sort, signed| {
-                let Some(ghost) = self.theory.ghost(&Origin::Signed(sort.clone())) else { return };
-                if !self.symbols.liars.contains(&select(sort, signed, 0, 0))
+                let Some(ghost) = self.theory.ghost_index(&Origin::Signed(sort.clone())) else {
+                    return;
+                };
+                if !self.symbols.liars.contains(&select_field(sort, signed, 0, 0))
                     && !self.history[ghost].contains_key(&Value::list([signed.clone()]))
                 {
                     tuples.insert((ghost, vec![signed.clone()]));
@@ -214,13 +218,13 @@ impl Comparison<'_> {
         let symbols = &self.symbols;
         let mut failure = String::new();
         let mut taken = 0;
-        let found = search(symbols, TRIES, &mut |model| {
+        let found = search_for_model(symbols, TRIES, &mut |model| {
             let Some(at) = first_ending(model, endings) else {
                 failure = "no path has true facts".to_owned();
                 return false;
             };
             taken = at;
-            let states = model.values(&endings[at].results);
+            let states = model.evaluate_all(&endings[at].results);
             if states != after {
                 failure = format!("the states are\n{after:?}\nbut the theory has\n{states:?}");
                 return false;
@@ -264,7 +268,7 @@ fn compare(example: &Example, runs: usize, length: usize) -> String {
     let events = [None].into_iter().chain((0..hir.messages.len() as u32).map(Some));
     let endings = events.map(|id| (id, evaluator.step_endings(id.map(MessageId)).unwrap()));
     let endings = endings.collect();
-    let recursions = evaluator.recursions().unwrap();
+    let recursions = evaluator.explore_recursions().unwrap();
     let mut comparison = Comparison {
         hir,
         theory: evaluator.theory,

@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use evc_runtime::Value;
 
 use crate::evaluation::probes::{Ending, Recursion};
-use crate::model::values::{entries, samples};
-use crate::model::{self, Model, parameter};
+use crate::model::values::{expect_map, sample_values};
+use crate::model::{self, Model, apply_parameter};
 use crate::sort::Sort;
 use crate::term::{Op, Term};
 
@@ -28,7 +28,7 @@ pub(super) struct Symbols {
 }
 
 impl model::Symbols for Symbols {
-    fn applied(&self, model: &mut Model<'_>, term: &Term, args: &[Value]) -> Option<Value> {
+    fn apply_symbol(&self, model: &mut Model<'_>, term: &Term, args: &[Value]) -> Option<Value> {
         let (Op::Function(name) | Op::Group(name)) = term.op() else { panic!("{term:?} is open") };
         let words: Vec<&str> = name.split(' ').collect();
         if let Some(value) = self.constants.get(name.as_str()).or(self.constants.get(words[0])) {
@@ -36,13 +36,13 @@ impl model::Symbols for Symbols {
         }
         match (&words[..], args) {
             ([_, "parameter", index], _) => {
-                parameter(&self.params[index.parse::<usize>().unwrap()], args)
+                apply_parameter(&self.params[index.parse::<usize>().unwrap()], args)
             }
             (["recursion", _], _) => {
                 let Recursion { params, endings } = &self.recursions[term.op()];
-                model.with(params, args, |model| {
+                model.with_bindings(params, args, |model| {
                     let at = ending(model, endings).expect("a function has a path for each call");
-                    Some(model.value(&endings[at].results[0]))
+                    Some(model.evaluate(&endings[at].results[0]))
                 })
             }
             (["lies"], [location]) => Some(Value::Bool(self.liars.contains(location))),
@@ -51,7 +51,7 @@ impl model::Symbols for Symbols {
         }
     }
 
-    fn read(
+    fn read_ghost(
         &self,
         model: &mut Model<'_>,
         version: &Term,
@@ -60,14 +60,14 @@ impl model::Symbols for Symbols {
     ) -> Option<Value> {
         let defined = self.versions.borrow().get(version).cloned();
         if let Some((variables, formula)) = defined {
-            return Some(model.with(&variables, keys, |model| model.value(&formula)));
+            return Some(model.with_bindings(&variables, keys, |model| model.evaluate(&formula)));
         }
-        let found = entries(&model.value(version)).get(&Value::list(keys.to_vec())).cloned();
+        let found = expect_map(&model.evaluate(version)).get(&Value::list(keys.to_vec())).cloned();
         found.or((*sort == Sort::bool()).then_some(Value::Bool(false)))
     }
 
-    fn guesses(&self, sort: &Sort) -> BTreeSet<Value> {
-        samples(sort, GUESSES)
+    fn guess_values(&self, sort: &Sort) -> BTreeSet<Value> {
+        sample_values(sort, GUESSES)
     }
 }
 

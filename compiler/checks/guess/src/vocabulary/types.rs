@@ -18,7 +18,7 @@ use crate::sorts::{NODES, Parameter, Sort, SortId, SortKind};
 /// The depth up to which a type is taken apart. A data type can contain itself.
 const DEPTH_MAX: usize = 5;
 
-/// The greatest number of patterns for one type.
+/// The maximum number of patterns for one type.
 const PATTERNS_MAX: usize = 8;
 
 /// A type with the role of its values.
@@ -55,21 +55,23 @@ impl<'h> Types<'h> {
             indices: BTreeMap::new(),
             collections: BTreeMap::new(),
         };
-        let nodes = types.roles.of_owner(Owner::Nodes);
+        let nodes = types.roles.role_of_owner(Owner::Nodes);
         assert_eq!(types.location_sort(nodes), NODES, "the nodes are the first sort");
         types
     }
 
     pub(super) fn location_sort(&mut self, role: Role) -> SortId {
-        self.sort(role, "Loc".to_owned(), SortKind::Unordered)
+        self.find_or_add_sort(role, "Loc".to_owned(), SortKind::Unordered)
     }
 
-    fn sort(&mut self, role: Role, ty: String, kind: SortKind) -> SortId {
+    /// Returns the sort for `role` and the type `ty`, and adds it on first use. It is named after
+    /// the variables that hold its values.
+    fn find_or_add_sort(&mut self, role: Role, ty: String, kind: SortKind) -> SortId {
         let role = self.roles.canonical(role);
         *self.indices.entry((role, ty.clone())).or_insert_with(|| {
             let names = &self.roles.usage(role).names;
             let count = |name: &&SmolStr| names.iter().filter(|other| other == name).count();
-            // A word says more than a letter, and the usual word more than a rare one.
+            // Prefer a word to a single letter, and a frequent name to a rare name.
             let words = names.iter().filter(|name| name.chars().all(|c| c.is_ascii_lowercase()));
             let best =
                 words.filter(|name| *name != "slf").max_by_key(|it| (it.len() > 2, count(it)));
@@ -79,8 +81,9 @@ impl<'h> Types<'h> {
         })
     }
 
-    /// Returns a parameter for the values of a type.
-    pub(super) fn parameter(&mut self, Typed { ty, role }: Typed) -> Parameter {
+    /// Returns a symbol parameter that ranges over the values of a type and role, adding its sort
+    /// if it is new.
+    pub(super) fn parameter_for(&mut self, Typed { ty, role }: Typed) -> Parameter {
         let is_integer = matches!(self.hir.types.view(ty), View::Con(Con::Int | Con::Nat, _));
         let kind = if is_integer && self.roles.usage(role).is_ordered {
             SortKind::Ordered
@@ -90,15 +93,16 @@ impl<'h> Types<'h> {
             SortKind::Opaque
         };
         let text = if is_integer { "Int".to_owned() } else { self.hir.types.show(ty) };
-        let sort = self.sort(role, text, kind);
+        let sort = self.find_or_add_sort(role, text, kind);
         if matches!(self.hir.library_type(ty), Some((LibraryType::Map, _))) {
             self.collections.insert(sort, Typed { ty, role });
         }
         Parameter { sort, field: None }
     }
 
-    /// Returns the written integers of a sort, those near 0 first.
-    pub(super) fn literals(&self, sort: SortId) -> Vec<i64> {
+    /// Returns the integer literals that the specification uses in `sort`, those nearest to 0
+    /// first.
+    pub(super) fn literals_of_sort(&self, sort: SortId) -> Vec<i64> {
         let own = self.indices.iter().filter(|((_, ty), index)| **index == sort && ty == "Int");
         let literals = own.flat_map(|((role, _), _)| &self.roles.usage(*role).literals);
         let mut literals: Vec<i64> = literals.copied().collect();
@@ -106,8 +110,9 @@ impl<'h> Types<'h> {
         literals
     }
 
-    fn part(&mut self, whole: Typed, label: Label, ty: TyId) -> Typed {
-        Typed { ty, role: self.roles.part(whole.role, label) }
+    /// Returns the part `label` of `whole`, with the type `ty` and the role of that part.
+    fn typed_part(&mut self, whole: Typed, label: Label, ty: TyId) -> Typed {
+        Typed { ty, role: self.roles.role_of_part(whole.role, label) }
     }
 
     /// Returns the components of a tuple, or the fields of a record.
@@ -115,11 +120,11 @@ impl<'h> Types<'h> {
         if let View::Con(Con::Record(names), types) = self.hir.types.view(whole.ty) {
             let fields = names.iter().zip(types);
             return fields
-                .map(|(name, ty)| self.part(whole, Label::Field(name.clone()), *ty))
+                .map(|(name, ty)| self.typed_part(whole, Label::Field(name.clone()), *ty))
                 .collect();
         }
-        let types = self.hir.types.components(whole.ty);
-        let roles = self.roles.components(whole.role, types.len());
+        let types = self.hir.types.product_components(whole.ty);
+        let roles = self.roles.component_roles(whole.role, types.len());
         types.into_iter().zip(roles).map(|(ty, role)| Typed { ty, role }).collect()
     }
 
@@ -145,26 +150,29 @@ impl<'h> Types<'h> {
         };
         let constructor = |(index, (name, ty, is_constant))| Constructor {
             name,
-            argument: self.part(whole, Label::Position(index), ty),
+            argument: self.typed_part(whole, Label::Position(index), ty),
             is_constant,
         };
         declared.into_iter().enumerate().map(constructor).collect()
     }
 
-    /// Returns patterns that are expressions, and together match each value of a type. A collection
-    /// is one variable in them.
+    /// Returns patterns that can be written as expressions, and that together match every value of
+    /// the type. A collection is matched by a single variable.
     pub(super) fn whole_patterns(&mut self, typed: Typed) -> Vec<Pattern> {
-        self.patterns(typed, false, 0)
+        self.patterns_at_depth(typed, false, 0)
     }
 
-    /// Returns patterns that also look into collections, each into at most one.
+    /// Returns patterns that also match elements inside collections. Each pattern looks into at
+    /// most one collection.
     pub(super) fn partial_patterns(&mut self, typed: Typed) -> Vec<Pattern> {
-        let mut patterns = self.patterns(typed, true, 0);
+        let mut patterns = self.patterns_at_depth(typed, true, 0);
         patterns.retain(|pattern| !matches!(pattern, Pattern::Ignored | Pattern::Unit));
         patterns
     }
 
-    fn patterns(&mut self, typed: Typed, is_partial: bool, depth: usize) -> Vec<Pattern> {
+    /// Returns patterns that destructure values of `typed`. With `is_partial`, they look into
+    /// collections and ignore other non-scalar values.
+    fn patterns_at_depth(&mut self, typed: Typed, is_partial: bool, depth: usize) -> Vec<Pattern> {
         let hir = self.hir;
         let constructors = self.constructors(typed);
         let mut patterns = match hir.types.view(typed.ty) {
@@ -176,7 +184,7 @@ impl<'h> Types<'h> {
             _ if !constructors.is_empty() && depth < DEPTH_MAX => {
                 let mut patterns = Vec::new();
                 for Constructor { name, argument, is_constant } in constructors {
-                    for inner in self.patterns(argument, is_partial, depth + 1) {
+                    for inner in self.patterns_at_depth(argument, is_partial, depth + 1) {
                         let name = name.clone();
                         patterns.push(Pattern::Constructor {
                             name,
@@ -195,7 +203,7 @@ impl<'h> Types<'h> {
                 };
                 [vec![Pattern::Ignored], inner].concat()
             }
-            _ => vec![Pattern::Variable(self.parameter(typed))],
+            _ => vec![Pattern::Variable(self.parameter_for(typed))],
         };
         patterns.truncate(PATTERNS_MAX);
         patterns
@@ -204,7 +212,7 @@ impl<'h> Types<'h> {
     fn product_patterns(&mut self, typed: Typed, is_partial: bool, depth: usize) -> Vec<Pattern> {
         let mut combinations = vec![Vec::new()];
         for component in self.components(typed) {
-            let parts = self.patterns(component, is_partial, depth + 1);
+            let parts = self.patterns_at_depth(component, is_partial, depth + 1);
             let longer = |start: &Vec<Pattern>| -> Vec<_> {
                 parts.iter().map(|part| [start, &[part.clone()][..]].concat()).collect()
             };
@@ -223,7 +231,8 @@ impl<'h> Types<'h> {
         combinations.into_iter().map(record).collect()
     }
 
-    /// Returns the patterns for some element of a collection, and nothing for another type.
+    /// Returns the patterns that match some element of the collection type `typed`, and no patterns
+    /// for any other type.
     fn collection_patterns(&mut self, typed: Typed, depth: usize) -> Vec<Pattern> {
         let hir = self.hir;
         let (collection, key, value) = match (hir.library_type(typed.ty), hir.types.view(typed.ty))
@@ -234,31 +243,32 @@ impl<'h> Types<'h> {
             }
             _ => return Vec::new(),
         };
-        let key = self.part(typed, FIRST, *key);
-        let keys = self.patterns(key, false, depth + 1);
+        let key = self.typed_part(typed, FIRST, *key);
+        let keys = self.patterns_at_depth(key, false, depth + 1);
         let Some(value) = value.filter(|value| !self.is_unit(*value)) else {
             return keys.into_iter().map(|key| Pattern::Element(collection, key.into())).collect();
         };
-        let value = self.part(typed, SECOND, value);
-        let values = self.patterns(value, true, depth + 1);
+        let value = self.typed_part(typed, SECOND, value);
+        let values = self.patterns_at_depth(value, true, depth + 1);
         let entries = |key: &Pattern| -> Vec<_> {
             values.iter().map(|it| Pattern::Entry(key.clone().into(), it.clone().into())).collect()
         };
         keys.iter().flat_map(entries).collect()
     }
 
-    /// Returns the generator of the values of a type, unless they cannot be drawn.
-    pub(super) fn generator(&mut self, typed: Typed) -> Option<Generator> {
-        self.generator_within(typed, 2 * DEPTH_MAX)
+    /// Returns the random generator for the values of `typed`, or `None` if they cannot be
+    /// generated.
+    pub(super) fn generator_for(&mut self, typed: Typed) -> Option<Generator> {
+        self.generator_within_depth(typed, 2 * DEPTH_MAX)
     }
 
-    fn generator_within(&mut self, typed: Typed, depth_left: usize) -> Option<Generator> {
+    fn generator_within_depth(&mut self, typed: Typed, depth_left: usize) -> Option<Generator> {
         let hir = self.hir;
         let depth_left = depth_left.checked_sub(1)?;
         let View::Con(con, arguments) = hir.types.view(typed.ty) else { return None };
         let mut argument = |index: usize| {
-            let part = self.part(typed, Label::Position(index), arguments[index]);
-            self.generator_within(part, depth_left)
+            let part = self.typed_part(typed, Label::Position(index), arguments[index]);
+            self.generator_within_depth(part, depth_left)
         };
         Some(match con {
             Con::Unit => Generator::Unit,
@@ -273,10 +283,10 @@ impl<'h> Types<'h> {
             _ if matches!(hir.library_type(typed.ty), Some((LibraryType::Map, _))) => {
                 Generator::Map(argument(0)?.into(), argument(1)?.into())
             }
-            Con::Loc if self.parameter(typed).sort == NODES => Generator::Node,
+            Con::Loc if self.parameter_for(typed).sort == NODES => Generator::Node,
             Con::Loc => Generator::Client,
             _ if is_scalar(hir, typed.ty) => {
-                let sort = self.parameter(typed).sort;
+                let sort = self.parameter_for(typed).sort;
                 match self.sorts[sort].kind {
                     SortKind::Ordered => Generator::Number { may_be_negative: *con == Con::Int },
                     SortKind::Unordered | SortKind::Opaque => Generator::Name(sort),
@@ -284,7 +294,7 @@ impl<'h> Types<'h> {
             }
             Con::Product | Con::Record(_) => {
                 let parts = self.components(typed).into_iter();
-                let parts = parts.map(|part| self.generator_within(part, depth_left));
+                let parts = parts.map(|part| self.generator_within_depth(part, depth_left));
                 let parts = parts.collect::<Option<_>>()?;
                 match con {
                     Con::Record(names) => Generator::Record(Fields::new(names.iter()), parts),
@@ -294,8 +304,8 @@ impl<'h> Types<'h> {
             _ => {
                 let mut constructors = Vec::new();
                 for Constructor { name, argument, .. } in self.constructors(typed) {
-                    // Halving the depth keeps the generators of a recursive type few.
-                    let argument = self.generator_within(argument, depth_left / 2);
+                    // Halving the depth limits the number of generators for a recursive type.
+                    let argument = self.generator_within_depth(argument, depth_left / 2);
                     constructors.extend(argument.map(|argument| (Tok::new(&name), argument)));
                 }
                 Generator::Data(Some(constructors).filter(|all| !all.is_empty())?)

@@ -1,10 +1,12 @@
-//! Numbers in one spelling. Integers, ratios, doubles and decimals differ from each other.
+//! Normalises the notation of numbers. Integers, ratios, doubles and decimals are never equal to
+//! each other.
 
-/// The greatest number of zeros that a decimal has in the place of an exponent.
+/// The maximum number of zeros that a decimal is written with, instead of an exponent.
 const ZEROS_MAX: u64 = 20;
 
-/// The normal form of a number, if Clojure or JSON has it.
-pub fn normal(token: &str) -> Option<String> {
+/// Returns the canonical notation of `token`, if it is a number in Clojure or JSON. For example,
+/// `0x10` and `16N` both become `16`.
+pub fn normalise_number(token: &str) -> Option<String> {
     let unsigned = token.strip_prefix(['+', '-']).unwrap_or(token);
     let magnitude = if let Some(digits) = unsigned.strip_prefix("0x") {
         u128::from_str_radix(digits.strip_suffix('N').unwrap_or(digits), 16).ok()?.to_string()
@@ -12,14 +14,14 @@ pub fn normal(token: &str) -> Option<String> {
         let radix = radix.parse().ok().filter(|radix| (2..=36).contains(radix))?;
         u128::from_str_radix(digits, radix).ok()?.to_string()
     } else if let Some((numerator, denominator)) = unsigned.split_once('/') {
-        ratio(numerator.parse().ok()?, denominator.parse().ok()?)?
+        format_reduced_ratio(numerator.parse().ok()?, denominator.parse().ok()?)?
     } else if let Some(digits) = unsigned.strip_suffix('M') {
-        decimal(digits)?
+        normalise_decimal(digits)?
     } else if unsigned.contains(['.', 'e', 'E']) {
         format!("{:?}", unsigned.parse::<f64>().ok().filter(|double| double.is_finite())?)
     } else {
         let digits = unsigned.strip_suffix('N').unwrap_or(unsigned);
-        // `010` is 8 in Clojure, and no number in EDN and JSON.
+        // `010` is 8 in Clojure, but is not a valid number in EDN or JSON.
         let is_octal = digits.len() > 1 && digits.starts_with('0');
         (are_digits(digits) && !is_octal).then(|| digits.to_owned())?
     };
@@ -31,22 +33,25 @@ fn are_digits(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-fn ratio(numerator: u128, denominator: u128) -> Option<String> {
-    fn divisor(one: u128, other: u128) -> u128 {
-        if other == 0 { one } else { divisor(other, one % other) }
+/// Formats a ratio in lowest terms: 2 and 4 give `1/2`, and 4 and 2 give `2`. Returns `None` if
+/// `denominator` is 0.
+fn format_reduced_ratio(numerator: u128, denominator: u128) -> Option<String> {
+    fn greatest_common_divisor(one: u128, other: u128) -> u128 {
+        if other == 0 { one } else { greatest_common_divisor(other, one % other) }
     }
     if denominator == 0 {
         return None;
     }
-    let divisor = divisor(numerator, denominator);
+    let divisor = greatest_common_divisor(numerator, denominator);
     Some(match denominator / divisor {
         1 => (numerator / divisor).to_string(),
         denominator => format!("{}/{denominator}", numerator / divisor),
     })
 }
 
-/// A decimal with all its digits, but no needless zero.
-fn decimal(text: &str) -> Option<String> {
+/// Returns the canonical notation of a decimal, with all its significant digits but no redundant
+/// zeros. For example, `1.50` becomes `1.5M`.
+fn normalise_decimal(text: &str) -> Option<String> {
     let (mantissa, exponent) = text.split_once(['e', 'E']).unwrap_or((text, "0"));
     let (whole, fraction) = mantissa.split_once('.').unwrap_or((mantissa, ""));
     let exponent = i64::from(exponent.parse::<i32>().ok()?);

@@ -1,13 +1,13 @@
-//! The reader of values, by recursive descent.
+//! A recursive-descent parser for EDN values.
 //!
-//! It also reads JSON, which differs from EDN in its colons and in `null`. So both notations keep
-//! all digits of a number, and both members with the same name.
+//! It also parses JSON, which differs from EDN in its colons and in `null`. So both notations keep
+//! all digits of a number, and keep duplicate keys.
 
 use std::fmt::{self, Display};
 
 use super::{Value, number, quoted};
 
-/// The greatest depth of a value.
+/// The maximum nesting depth of a value.
 const DEPTH_MAX: usize = 128;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,8 +37,8 @@ impl Display for Unreadable {
     }
 }
 
-/// A text without the blanks, commas and comments at its start.
-pub fn blank(mut text: &str) -> &str {
+/// Returns `text` without its leading whitespace, commas and comments.
+pub fn skip_blanks(mut text: &str) -> &str {
     loop {
         text = text.trim_start_matches(|c: char| c.is_whitespace() || c == ',');
         match text.strip_prefix(';') {
@@ -48,10 +48,10 @@ pub fn blank(mut text: &str) -> &str {
     }
 }
 
-/// The first value of a text, and the text behind it.
+/// Parses the first value of `text`, and returns it with the remaining text.
 pub fn read(text: &str, notation: Notation) -> Result<(Value, &str), Unreadable> {
     let mut reader = Reader { rest: text, notation };
-    Ok((reader.value(0)?, reader.rest))
+    Ok((reader.parse_value(0)?, reader.rest))
 }
 
 struct Reader<'t> {
@@ -60,83 +60,84 @@ struct Reader<'t> {
 }
 
 impl<'t> Reader<'t> {
-    fn eat(&mut self, start: &str) -> bool {
+    /// Consumes `start` if the remaining text begins with it, and returns whether it did.
+    fn consume_prefix(&mut self, start: &str) -> bool {
         self.rest.strip_prefix(start).map(|rest| self.rest = rest).is_some()
     }
 
-    fn take(&mut self, length: usize) -> &'t str {
+    fn take_bytes(&mut self, length: usize) -> &'t str {
         let taken;
         (taken, self.rest) = self.rest.split_at(length);
         taken
     }
 
-    /// Passes over blanks, the colons of JSON, and the values that `#_` discards.
-    fn skip(&mut self, depth: usize) -> Result<(), Unreadable> {
+    /// Skips whitespace, commas, comments, the colons of JSON, and the values that `#_` discards.
+    fn skip_ignored(&mut self, depth: usize) -> Result<(), Unreadable> {
         loop {
-            self.rest = blank(self.rest);
-            if self.eat("#_") {
-                self.value(depth + 1)?;
-            } else if !(self.notation == Notation::Json && self.eat(":")) {
+            self.rest = skip_blanks(self.rest);
+            if self.consume_prefix("#_") {
+                self.parse_value(depth + 1)?;
+            } else if !(self.notation == Notation::Json && self.consume_prefix(":")) {
                 return Ok(());
             }
         }
     }
 
-    fn value(&mut self, depth: usize) -> Result<Value, Unreadable> {
+    fn parse_value(&mut self, depth: usize) -> Result<Value, Unreadable> {
         if depth > DEPTH_MAX {
             return Err(Unreadable::TooDeep);
         }
-        self.skip(depth)?;
-        if self.eat("[") {
-            self.parts("]", depth).map(Value::Sequence)
-        } else if self.eat("(") {
-            self.parts(")", depth).map(Value::Sequence)
-        } else if self.eat("#{") {
-            let mut elements = self.parts("}", depth)?;
+        self.skip_ignored(depth)?;
+        if self.consume_prefix("[") {
+            self.parse_elements("]", depth).map(Value::Sequence)
+        } else if self.consume_prefix("(") {
+            self.parse_elements(")", depth).map(Value::Sequence)
+        } else if self.consume_prefix("#{") {
+            let mut elements = self.parse_elements("}", depth)?;
             elements.sort();
             Ok(Value::Set(elements))
-        } else if self.eat("{") {
-            let mut parts = self.parts("}", depth)?.into_iter();
+        } else if self.consume_prefix("{") {
+            let mut parts = self.parse_elements("}", depth)?.into_iter();
             let mut members = Vec::new();
             while let Some(key) = parts.next() {
                 members.push((key, parts.next().ok_or(Unreadable::OddMap)?));
             }
             members.sort();
             Ok(Value::Map(members))
-        } else if self.eat("\"") {
-            self.string()
-        } else if self.eat("#\"") {
-            Ok(Value::Unknown(format!("#{}", self.string()?)))
-        } else if self.eat("\\") {
+        } else if self.consume_prefix("\"") {
+            self.parse_string()
+        } else if self.consume_prefix("#\"") {
+            Ok(Value::Unknown(format!("#{}", self.parse_string()?)))
+        } else if self.consume_prefix("\\") {
             let first = self.rest.chars().next().ok_or(Unreadable::End)?;
-            Ok(character(self.token(first.len_utf8())))
+            Ok(parse_character(self.take_token(first.len_utf8())))
         } else {
-            let token = self.token(0);
+            let token = self.take_token(0);
             if token.is_empty() {
                 let next = self.rest.chars().next();
                 return Err(next.map_or(Unreadable::End, Unreadable::Unexpected));
             }
             match token.strip_prefix('#').filter(|tag| !tag.starts_with(['#', '\''])) {
-                Some(tag) => Ok(Value::Tagged(tag.to_owned(), self.value(depth + 1)?.into())),
-                None => Ok(self.atom(token)),
+                Some(tag) => Ok(Value::Tagged(tag.to_owned(), self.parse_value(depth + 1)?.into())),
+                None => Ok(self.parse_atom(token)),
             }
         }
     }
 
-    /// The values up to a closing bracket.
-    fn parts(&mut self, close: &str, depth: usize) -> Result<Vec<Value>, Unreadable> {
+    /// Parses values up to and including the closing bracket `close`.
+    fn parse_elements(&mut self, close: &str, depth: usize) -> Result<Vec<Value>, Unreadable> {
         let mut parts = Vec::new();
         loop {
-            self.skip(depth)?;
-            if self.eat(close) {
+            self.skip_ignored(depth)?;
+            if self.consume_prefix(close) {
                 return Ok(parts);
             }
-            parts.push(self.value(depth + 1)?);
+            parts.push(self.parse_value(depth + 1)?);
         }
     }
 
-    /// The text up to the first delimiter behind `least` bytes.
-    fn token(&mut self, least: usize) -> &'t str {
+    /// Consumes and returns the text up to the first delimiter after the first `least` bytes.
+    fn take_token(&mut self, least: usize) -> &'t str {
         let is_json = self.notation == Notation::Json;
         let is_delimiter = |c: char| match c {
             ',' | ';' | '"' | '(' | ')' | '[' | ']' | '{' | '}' => true,
@@ -144,10 +145,12 @@ impl<'t> Reader<'t> {
             _ => c.is_whitespace() || c.is_control(),
         };
         let length = self.rest[least..].find(is_delimiter);
-        self.take(length.map_or(self.rest.len(), |length| least + length))
+        self.take_bytes(length.map_or(self.rest.len(), |length| least + length))
     }
 
-    fn atom(&self, token: &str) -> Value {
+    /// Converts `token` to `nil`, a keyword, a normalised number, another atom, or an unknown
+    /// literal.
+    fn parse_atom(&self, token: &str) -> Value {
         let unknown = || Value::Unknown(token.to_owned());
         let unsigned = token.strip_prefix(['+', '-']).unwrap_or(token);
         if token.contains(char::REPLACEMENT_CHARACTER) {
@@ -157,14 +160,14 @@ impl<'t> Reader<'t> {
         } else if let Some(name) = token.strip_prefix(':') {
             Value::Keyword(name.to_owned())
         } else if unsigned.starts_with(|c: char| c.is_ascii_digit()) {
-            number::normal(token).map_or_else(unknown, Value::Atom)
+            number::normalise_number(token).map_or_else(unknown, Value::Atom)
         } else {
             Value::Atom(token.to_owned())
         }
     }
 
-    /// The string whose first quote has been read.
-    fn string(&mut self) -> Result<Value, Unreadable> {
+    /// Parses the rest of a string whose opening quote has been consumed.
+    fn parse_string(&mut self) -> Result<Value, Unreadable> {
         let mut is_escaped = false;
         let is_end = |byte| {
             let is_end = byte == b'"' && !is_escaped;
@@ -172,18 +175,20 @@ impl<'t> Reader<'t> {
             is_end
         };
         let length = self.rest.bytes().position(is_end).ok_or(Unreadable::End)?;
-        let text = self.take(length);
-        self.eat("\"");
-        Ok(unescaped(text).map_or_else(|| Value::Unknown(format!("\"{text}\"")), Value::String))
+        let text = self.take_bytes(length);
+        self.consume_prefix("\"");
+        Ok(unescape_string(text)
+            .map_or_else(|| Value::Unknown(format!("\"{text}\"")), Value::String))
     }
 }
 
-/// The characters for which the inside of a string stands.
-fn unescaped(mut text: &str) -> Option<String> {
+/// Decodes the escape sequences in the contents of a string. Returns `None` for an invalid escape
+/// or invalid UTF-8.
+fn unescape_string(mut text: &str) -> Option<String> {
     if text.contains(char::REPLACEMENT_CHARACTER) {
         return None;
     }
-    // Two escapes may be the halves of one character.
+    // Two escapes may form a surrogate pair.
     let mut units = Vec::new();
     while let Some((plain, escape)) = text.split_once('\\') {
         units.extend(plain.encode_utf16());
@@ -207,8 +212,9 @@ fn unescaped(mut text: &str) -> Option<String> {
     Some(String::from_utf16(&units).ok()? + text)
 }
 
-/// The character with a name, which follows a backslash.
-fn character(name: &str) -> Value {
+/// Converts the `name` after the backslash of a character literal, such as `newline` or `u0041`, to
+/// a normalised value.
+fn parse_character(name: &str) -> Value {
     let found = match name {
         "backspace" => Some('\x08'),
         "tab" => Some('\t'),

@@ -4,18 +4,18 @@ use super::Mistake;
 use crate::call::{Object, Process};
 use crate::edn::{Value, quoted};
 
-/// The name of the process that causes faults. It has no calls, whatever its entries say.
+/// The name of the process that injects failures. It has no calls, whatever its entries say.
 pub const NEMESIS: &str = "nemesis";
 
-/// The functions of all objects.
-pub fn functions() -> impl Iterator<Item = &'static str> {
+/// Returns the operation names of all supported objects.
+pub fn all_function_names() -> impl Iterator<Item = &'static str> {
     [Object::Register, Object::Store, Object::Queue]
         .into_iter()
-        .flat_map(Object::functions)
+        .flat_map(Object::function_names)
         .copied()
 }
 
-/// Whether a function has a result and no argument.
+/// Returns whether `function` has a result and no argument: `read`, `get` or `dequeue`.
 pub fn is_query(function: &str) -> bool {
     matches!(function, "read" | "get" | "dequeue")
 }
@@ -30,7 +30,8 @@ pub enum Kind {
 }
 
 impl Kind {
-    pub fn named(name: &str, line: usize) -> Result<Self, Mistake> {
+    /// Parses the `:type` keyword `name` of an entry. `line` is used in the error.
+    pub fn from_name(name: &str, line: usize) -> Result<Self, Mistake> {
         match name {
             "invoke" => Ok(Self::Invoke),
             "ok" => Ok(Self::Ok),
@@ -55,10 +56,10 @@ pub struct Entry {
     pub value: Option<Value>,
 }
 
-/// The entries of a text.
+/// The entries that were found in a history file.
 #[derive(Default)]
 pub struct Entries {
     pub all: Vec<Entry>,
-    /// The number of lines and maps that are no entries of clients.
+    /// The number of lines and maps that are not entries of clients.
     pub skipped: usize,
 }

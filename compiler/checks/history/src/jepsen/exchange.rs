@@ -1,4 +1,4 @@
-//! Exchanges: each invocation with its completion.
+//! Pairs each invocation with its completion. Such a pair is called an exchange.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use super::entry::{Entry, Kind, is_query};
 use crate::call::{Moment, Process};
 use crate::edn::{Value, quoted};
 
-/// A call as it is written.
+/// A call as it is written in the history: an invocation, and its completion if there is one.
 pub struct Exchange {
     pub invocation: Entry,
     pub began: Moment,
@@ -15,13 +15,13 @@ pub struct Exchange {
 }
 
 impl Exchange {
-    /// The completion, if it is of a kind.
-    pub fn completed(&self, kind: Kind) -> Option<&(Moment, Entry)> {
+    /// Returns the completion, if its `:type` is `kind`.
+    pub fn completion_of_kind(&self, kind: Kind) -> Option<&(Moment, Entry)> {
         self.completion.as_ref().filter(|(_, entry)| entry.kind == kind)
     }
 
     pub fn has_failed(&self) -> bool {
-        self.completed(Kind::Fail).is_some()
+        self.completion_of_kind(Kind::Fail).is_some()
     }
 
     /// Whether the call has a result and no argument.
@@ -29,20 +29,21 @@ impl Exchange {
         is_query(&self.invocation.function)
     }
 
-    /// The value of the invocation, unless it is `nil`.
+    /// Returns the value of the invocation, unless it is `nil`.
     pub fn argument(&self) -> Option<&Value> {
         self.invocation.value.as_ref().filter(|value| **value != Value::Nil)
     }
 
-    /// The value of the `:ok`, with `nil` for an [acknowledgement](Self::acknowledges).
+    /// Returns the value of the `:ok` completion, or `nil` if that value is only an
+    /// [acknowledgement](Self::is_acknowledgement).
     pub fn result(&self) -> Option<&Value> {
-        let result = self.completed(Kind::Ok)?.1.value.as_ref()?;
-        Some(if self.acknowledges(self.argument(), result) { &Value::Nil } else { result })
+        let result = self.completion_of_kind(Kind::Ok)?.1.value.as_ref()?;
+        Some(if self.is_acknowledgement(self.argument(), result) { &Value::Nil } else { result })
     }
 
-    /// Whether a result only says that an update has succeeded. Without an argument, `true` and
-    /// `"ok"` are the value of the update.
-    pub fn acknowledges(&self, argument: Option<&Value>, result: &Value) -> bool {
+    /// Returns whether `result` only says that an update has succeeded. If there is no `argument`,
+    /// `true` and `"ok"` count as the value of the update instead.
+    pub fn is_acknowledgement(&self, argument: Option<&Value>, result: &Value) -> bool {
         let has_argument = argument.is_some_and(|argument| *argument != Value::Nil);
         let is_success = match result {
             Value::Keyword(name) => name == "ok",
@@ -54,8 +55,9 @@ impl Exchange {
     }
 }
 
-/// The exchanges in the order of their invocations, and the number of notes. A note is an `:info`
-/// of a process that has a name and no open call.
+/// Pairs the invocations in `entries` with their completions. Returns the pairs in the order of
+/// their invocations, and the number of notes. A note is an `:info` entry of a named process that
+/// has no open call.
 pub fn join(entries: Vec<Entry>) -> Result<(Vec<Exchange>, usize), Mistake> {
     let mut exchanges: Vec<Exchange> = Vec::new();
     let mut notes = 0;
@@ -72,7 +74,8 @@ pub fn join(entries: Vec<Entry>) -> Result<(Vec<Exchange>, usize), Mistake> {
             (Kind::Invoke, Some(earlier)) => {
                 let first = earlier.began.line;
                 return wrong(format!(
-                    "process {process} invokes a call while that of line {first} is open"
+                    "process {process} invokes a call while its call from line {first} is still \
+                     open"
                 ));
             }
             (Kind::Info, None) if matches!(process, Process::Name(_)) => notes += 1,
@@ -86,7 +89,7 @@ pub fn join(entries: Vec<Entry>) -> Result<(Vec<Exchange>, usize), Mistake> {
                 let found = quoted(format!(":{}", entry.function));
                 let first = call.began.line;
                 return wrong(format!(
-                    "expected the completion of {expected} of line {first}, found {found}"
+                    "expected the completion of the {expected} from line {first}, found {found}"
                 ));
             }
             (_, Some(call)) => call.completion = Some((now, entry)),

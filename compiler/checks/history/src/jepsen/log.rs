@@ -1,26 +1,27 @@
-//! Jepsen's log, whose entries are lines that end like `3 :ok :read 5`, perhaps with an error.
+//! Parses Jepsen's log, in which an entry is a line that ends like `3 :ok :read 5`, optionally
+//! followed by an error.
 //!
-//! The log has other lines, too. One of them is skipped only if nothing in it looks like a call.
+//! The log also has other lines. Such a line is skipped only if nothing in it looks like a call.
 
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use regex::Regex;
 
-use super::entry::{Entries, Entry, Kind, NEMESIS, functions};
+use super::entry::{Entries, Entry, Kind, NEMESIS, all_function_names};
 use super::mention::Line;
-use super::unread::{Clients, Invocation, bare, check_unread};
+use super::unread::{Clients, Invocation, bare_process_name, check_unread};
 use super::{Mistake, maps};
 use crate::call::Process;
 use crate::edn::{self, Notation, Unreadable, Value, quoted};
 
-/// A process, a type, and perhaps a function.
+/// Matches the start of an entry: a process, a type and an optional function, as in `3 :ok :read`.
 static HEAD: LazyLock<Regex> = LazyLock::new(|| {
     let head = r#"("[^"]*"|[^ \t]+)[ \t]+:(invoke|ok|fail|info)(?:[ \t]+:([^ \t]+)|[ \t]|$)"#;
     Regex::new(head).expect("the pattern is valid")
 });
 
-/// The parts of a line that has an entry.
+/// The parts of a log line that contains an entry.
 struct Head<'t> {
     prefix: &'t str,
     process: &'t str,
@@ -29,6 +30,8 @@ struct Head<'t> {
     rest: &'t str,
 }
 
+/// Parses the entries in the text of a Jepsen log. Fails if a skipped line looks like a part of a
+/// call.
 pub fn entries(log: &str) -> Result<Entries, Mistake> {
     let mut entries = Entries::default();
     let mut names = BTreeSet::new();
@@ -43,38 +46,45 @@ pub fn entries(log: &str) -> Result<Entries, Mistake> {
             continue;
         }
         let is_quoted = follows_prose && text.starts_with([' ', '\t']);
-        if !is_quoted && maps::begin(text) && maps::begin_with_process(from_here) {
+        if !is_quoted && maps::begins_with_map(text) && maps::first_map_has_process(from_here) {
             return Err(Mistake::new(line, "expected a line of Jepsen's log, found a map")
-                .help("write all entries in one form, and no other text before a first map"));
+                .with_help(
+                    "use either log lines or maps for all entries; in a file of maps, remove any \
+                     text before the first map",
+                ));
         }
-        let head = head(text, &names);
+        let head = find_entry_head(text, &names);
         follows_prose = head.is_none();
         let Some(head) = head else {
-            clients.skip(Line { number: line, text })?;
+            clients.record_skipped_line(Line { number: line, text })?;
             entries.skipped += 1;
             continue;
         };
-        if bare(head.process) == NEMESIS {
-            loose_value(head.rest, line)?;
+        if bare_process_name(head.process) == NEMESIS {
+            parse_optional_value(head.rest, line)?;
             entries.skipped += 1;
             continue;
         }
-        let entry = entry(&head, line)?;
+        let entry = parse_entry(&head, line)?;
         match head.function {
             Some(function) if entry.kind == Kind::Invoke => {
                 names.insert(head.process);
-                clients.invoke(head.process, Invocation { line, prefix: head.prefix, function })?;
+                clients.record_invocation(
+                    head.process,
+                    Invocation { line, prefix: head.prefix, function },
+                )?;
             }
-            _ => clients.complete(head.process, entry.kind, line)?,
+            _ => clients.record_completion(head.process, entry.kind, line)?,
         }
         entries.all.push(entry);
     }
-    clients.end()?;
+    clients.finish()?;
     Ok(entries)
 }
 
-/// The first process and type of a line that begin an entry. `clients` have invoked a call.
-fn head<'t>(text: &'t str, clients: &BTreeSet<&str>) -> Option<Head<'t>> {
+/// Finds the first process and type in the line `text` that begin an entry, as in `3 :ok`.
+/// `clients` are the processes that have invoked a call so far.
+fn find_entry_head<'t>(text: &'t str, clients: &BTreeSet<&str>) -> Option<Head<'t>> {
     let mut nesting = Nesting::default();
     HEAD.captures_iter(text).find_map(|found| {
         let process = found.get(1)?;
@@ -88,7 +98,7 @@ fn head<'t>(text: &'t str, clients: &BTreeSet<&str>) -> Option<Head<'t>> {
         let is_client = head.process.parse::<i64>().is_ok() || clients.contains(head.process);
         let is_call = head.function.is_some_and(|function| {
             let is_member = head.process == ":type";
-            functions().any(|known| known == function)
+            all_function_names().any(|known| known == function)
                 || ["invoke", "info"].contains(&head.kind) && !is_member
         });
         ((is_client || is_call) && !nesting.is_open_after(&text[..process.end()])).then_some(head)
@@ -105,8 +115,8 @@ struct Nesting {
 }
 
 impl Nesting {
-    /// Whether a bracket or a string is open after a prefix of the line. No prefix is shorter than
-    /// the one before it, so each byte is counted once.
+    /// Returns whether a bracket or a string is open at the end of `prefix`, a prefix of the line.
+    /// Successive prefixes must not get shorter, so that each byte is counted once.
     fn is_open_after(&mut self, prefix: &str) -> bool {
         let new = &prefix[self.length..];
         self.length = prefix.len();
@@ -117,7 +127,8 @@ impl Nesting {
     }
 }
 
-fn entry(head: &Head<'_>, line: usize) -> Result<Entry, Mistake> {
+/// Parses the process, type, function and value of the entry that `head` has found at `line`.
+fn parse_entry(head: &Head<'_>, line: usize) -> Result<Entry, Mistake> {
     let incomplete = || {
         let kind = head.kind;
         Mistake::new(
@@ -125,19 +136,22 @@ fn entry(head: &Head<'_>, line: usize) -> Result<Entry, Mistake> {
             format!("expected a function and a value after `:{kind}`, as in `:read nil`"),
         )
     };
-    let kind = Kind::named(head.kind, line)?;
+    let kind = Kind::from_name(head.kind, line)?;
     let function = head.function.ok_or_else(incomplete)?.to_owned();
     let value = match kind {
-        Kind::Fail | Kind::Info => loose_value(head.rest, line)?,
-        Kind::Invoke | Kind::Ok if edn::blank(head.rest).is_empty() => return Err(incomplete()),
+        Kind::Fail | Kind::Info => parse_optional_value(head.rest, line)?,
+        Kind::Invoke | Kind::Ok if edn::skip_blanks(head.rest).is_empty() => {
+            return Err(incomplete());
+        }
         Kind::Invoke | Kind::Ok => {
             let unreadable = |why: Unreadable| Mistake::new(line, format!("this value {why}"));
             let (value, rest) = edn::read(head.rest, Notation::Edn).map_err(unreadable)?;
             check_unread(rest, line)?;
-            if !(edn::blank(rest).is_empty() || kind == Kind::Ok && is_error(rest)) {
+            if !(edn::skip_blanks(rest).is_empty() || kind == Kind::Ok && is_error_column(rest)) {
                 let found = quoted(rest.trim());
                 let reason = format!("expected the end of the line after the value, found {found}");
-                return Err(Mistake::new(line, reason).help("write several parts as `[1 2]`"));
+                return Err(Mistake::new(line, reason)
+                    .with_help("put a value with several parts in brackets, as in `[1 2]`"));
             }
             Some(value)
         }
@@ -149,14 +163,16 @@ fn entry(head: &Head<'_>, line: usize) -> Result<Entry, Mistake> {
     Ok(Entry { line, process, kind, function, key: None, value })
 }
 
-/// Whether the text behind a value is the error of a call: a column of its own, and no number.
-fn is_error(rest: &str) -> bool {
+/// Returns whether `rest`, the text after a value, is the error of a call: it is a separate column,
+/// after a tab or two spaces, and does not begin with a digit.
+fn is_error_column(rest: &str) -> bool {
     (rest.starts_with('\t') || rest.starts_with("  "))
         && !rest.trim_start().starts_with(|c: char| c.is_ascii_digit())
 }
 
-/// The value of an entry that may have any text in its place.
-fn loose_value(text: &str, line: usize) -> Result<Option<Value>, Mistake> {
+/// Parses the value of an entry that may have arbitrary text instead. Returns `None` if `text` is
+/// not EDN, and fails if the unparsed text looks like a call.
+fn parse_optional_value(text: &str, line: usize) -> Result<Option<Value>, Mistake> {
     match edn::read(text, Notation::Edn) {
         Ok((value, rest)) => check_unread(rest, line).map(|()| Some(value)),
         Err(_) => check_unread(text, line).map(|()| None),

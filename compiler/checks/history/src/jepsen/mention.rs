@@ -1,11 +1,11 @@
-//! Mentions: the entries, and the parts of entries, in the lines that a log skips.
+//! Finds mentions: text that looks like an entry, or a part of one, in the skipped lines of a log.
 //!
-//! Adjacent lines are one sequence of words. So a mention does not depend on indentation, line
-//! breaks, a logger's prefix, or the signs between its words.
+//! Adjacent lines are treated as one sequence of words. So a mention does not depend on
+//! indentation, line breaks, a logger's prefix, or the punctuation between its words.
 
 use std::collections::BTreeMap;
 
-use super::entry::functions;
+use super::entry::all_function_names;
 
 /// The values of `:type`.
 const TYPES: [&str; 4] = ["invoke", "ok", "fail", "info"];
@@ -17,29 +17,29 @@ pub struct Line<'t> {
     pub text: &'t str,
 }
 
-/// Words that an entry of a process would have.
+/// A sequence of words in skipped log lines that looks like an entry, or like a part of one.
 pub struct Mention<'t> {
     /// The line of its first word.
     pub line: Line<'t>,
     pub form: Form<'t>,
-    /// Whether it is in Jepsen's analysis, which quotes entries in any order.
+    /// Whether the mention is within Jepsen's analysis, which quotes entries in any order.
     pub is_in_analysis: bool,
 }
 
-/// The part of an entry that a mention has. All but the last give their process.
+/// The part of an entry that a mention contains. All variants except the last hold the process.
 #[derive(Clone, Copy)]
 pub enum Form<'t> {
     Invocation(&'t str),
-    /// An `:ok`, a `:fail`, or a map whose type is lost.
+    /// An `:ok`, a `:fail`, or a map whose type is missing.
     Completion(&'t str),
     /// A line that ends within the type, as `1 :o` does.
     CutType(&'t str),
-    /// The last word of a line, which may be a process whose type is lost.
+    /// The last word of a line, which may be a process whose type was cut off.
     LastWord {
         process: &'t str,
         prefix: &'t str,
     },
-    /// A completion whose process is lost.
+    /// A completion whose process is missing.
     Anonymous {
         function: &'t str,
     },
@@ -48,12 +48,12 @@ pub enum Form<'t> {
 struct Word<'t> {
     text: &'t str,
     line: Line<'t>,
-    /// The text of its line before it, and after it.
+    /// The text of the line before the word; `after` is the text after it.
     before: &'t str,
     after: &'t str,
     /// The index of the innermost map around it.
     map: usize,
-    /// Whether it is in a string of that map.
+    /// Whether the word is inside a string of that map.
     is_in_string: bool,
 }
 
@@ -61,7 +61,7 @@ struct Word<'t> {
 struct Map {
     outer: usize,
     is_closed: bool,
-    /// Whether it or a map around it has the key `:valid?`.
+    /// Whether this map or an enclosing map has the key `:valid?`.
     is_analysis: bool,
 }
 
@@ -71,7 +71,7 @@ struct Passage<'t> {
     maps: Vec<Map>,
 }
 
-/// The members of a map that an entry has.
+/// The values of `process`, `type` and `f` that one map contains.
 #[derive(Default)]
 struct Members<'t> {
     /// The index of the first key among the words.
@@ -79,12 +79,12 @@ struct Members<'t> {
     values: BTreeMap<&'t str, &'t str>,
 }
 
-/// The mentions in adjacent lines, in their order.
-pub fn mentions<'t>(lines: &[Line<'t>]) -> Vec<Mention<'t>> {
-    let passage = Passage::of(lines);
-    let mut forms = passage.in_maps();
+/// Returns everything in the adjacent `lines` that looks like an entry or a part of one, in order.
+pub fn find_mentions<'t>(lines: &[Line<'t>]) -> Vec<Mention<'t>> {
+    let passage = Passage::from_lines(lines);
+    let mut forms = passage.key_value_mentions();
     let starts = 0..passage.words.len();
-    forms.extend(starts.filter_map(|at| Some((at, in_sequence(&passage.words[at..])?))));
+    forms.extend(starts.filter_map(|at| Some((at, positional_mention(&passage.words[at..])?))));
     forms.sort_by_key(|(at, _)| *at);
     let mention = |(at, form): (usize, Form<'t>)| {
         let Word { line, map, .. } = passage.words[at];
@@ -93,17 +93,18 @@ pub fn mentions<'t>(lines: &[Line<'t>]) -> Vec<Mention<'t>> {
     forms.into_iter().map(mention).collect()
 }
 
-/// The texts of adjacent lines, without the keywords of their closed maps. In
-/// `{:to 3, :type "cas"}`, these only resemble an entry. Types and functions stay, unless a comma
-/// ends their member.
-pub fn without_members(lines: &[Line<'_>]) -> Vec<String> {
-    let passage = Passage::of(lines);
+/// Returns the texts of `lines` with the keywords inside closed maps replaced by `#`s. In
+/// `{:to 3, :type "cas"}`, such keywords only resemble an entry. Types and functions are kept,
+/// unless a comma follows them.
+pub fn mask_map_keywords(lines: &[Line<'_>]) -> Vec<String> {
+    let passage = Passage::from_lines(lines);
     let mut texts: BTreeMap<_, _> =
         lines.iter().map(|it| (it.number, it.text.to_owned())).collect();
     for word in passage.words.iter().filter(|word| word.is_keyword() && !word.is_in_string) {
-        let is_of_entry = is_function(word.text) || TYPES.iter().any(|kind| is(word.text, kind));
+        let is_of_entry = is_function(word.text)
+            || TYPES.iter().any(|kind| equals_ignoring_case(word.text, kind));
         let is_in_map = word.map != 0 && passage.maps[word.map].is_closed;
-        // An entry begins with its process, also between braces in other lines.
+        // An entry begins with its process, even if it is between braces on other lines.
         let follows_process = word.before.trim_matches([' ', '\t', ':']).parse::<i64>().is_ok();
         if is_in_map && !follows_process && (!is_of_entry || word.after.starts_with(',')) {
             let place = word.before.len()..word.before.len() + word.text.len();
@@ -114,16 +115,19 @@ pub fn without_members(lines: &[Line<'_>]) -> Vec<String> {
     texts.into_values().collect()
 }
 
-/// The mention at the start of some words, if they are in the order of a line of Jepsen's log.
-fn in_sequence<'t>(words: &[Word<'t>]) -> Option<Form<'t>> {
+/// Returns the mention at the start of `words`, if they are in the order of a Jepsen log line:
+/// process, type, function.
+fn positional_mention<'t>(words: &[Word<'t>]) -> Option<Form<'t>> {
     let first = words.first()?;
     let process = first.text;
     match words {
-        [_, kind, function, ..] if is_function(function.text) && is_end(kind.text) => {
+        [_, kind, function, ..] if is_function(function.text) && is_ok_or_fail(kind.text) => {
             Some(Form::Completion(process))
         }
-        [_, kind, function, ..] if is_function(function.text) && is(kind.text, "invoke") => {
-            // Prose has `failed to invoke read`.
+        [_, kind, function, ..]
+            if is_function(function.text) && equals_ignoring_case(kind.text, "invoke") =>
+        {
+            // Prose may contain `failed to invoke read`.
             let is_process = first.is_keyword() || process.parse::<i64>().is_ok();
             (is_process && process != "type").then_some(Form::Invocation(process))
         }
@@ -138,12 +142,13 @@ fn in_sequence<'t>(words: &[Word<'t>]) -> Option<Form<'t>> {
 }
 
 impl<'t> Passage<'t> {
-    fn of(lines: &[Line<'t>]) -> Self {
+    /// Splits `lines` into words and maps, and marks the maps that belong to Jepsen's analysis.
+    fn from_lines(lines: &[Line<'t>]) -> Self {
         let outside = Map { outer: 0, is_closed: true, is_analysis: false };
         let mut passage = Self { words: Vec::new(), maps: vec![outside] };
         let mut map = 0;
         for line in lines {
-            map = passage.add(*line, map);
+            map = passage.add_line(*line, map);
         }
         for word in &passage.words {
             let is_verdict = word.text == "valid" && word.after.starts_with('?');
@@ -155,8 +160,9 @@ impl<'t> Passage<'t> {
         passage
     }
 
-    /// Adds a line that begins within a map, and returns the map within which it ends.
-    fn add(&mut self, line: Line<'t>, mut map: usize) -> usize {
+    /// Adds the words and maps of `line`, which begins inside the map with index `map`. Returns the
+    /// index of the map in which the line ends.
+    fn add_line(&mut self, line: Line<'t>, mut map: usize) -> usize {
         let is_of_word = |c: char| c.is_alphanumeric() || "-_.".contains(c);
         let mut is_in_string = false;
         let mut rest = line.text;
@@ -189,9 +195,9 @@ impl<'t> Passage<'t> {
         map
     }
 
-    /// The mentions that consist of members, each with the index of its first word. A key that
-    /// comes again begins another one, since members need no braces: `process=1 type=ok`.
-    fn in_maps(&self) -> Vec<(usize, Form<'t>)> {
+    /// Returns the mentions that consist of keys and values, each with the index of its first word.
+    /// A repeated key begins a new mention, since the keys need no braces: `process=1 type=ok`.
+    fn key_value_mentions(&self) -> Vec<(usize, Form<'t>)> {
         let mut open: BTreeMap<usize, Members<'t>> = BTreeMap::new();
         let mut all = Vec::new();
         for (start, pair) in self.words.windows(2).enumerate() {
@@ -210,18 +216,24 @@ impl<'t> Passage<'t> {
             members.values.insert(key.text, value.text);
         }
         all.extend(open.into_values());
-        all.iter().filter_map(|members| Some((members.start, self.form(members)?))).collect()
+        all.iter()
+            .filter_map(|members| Some((members.start, self.classify_fields(members)?)))
+            .collect()
     }
 
-    fn form(&self, members: &Members<'t>) -> Option<Form<'t>> {
+    /// Classifies `members` as an invocation or a completion, or returns `None` if they are
+    /// neither.
+    fn classify_fields(&self, members: &Members<'t>) -> Option<Form<'t>> {
         let value = |key: &str| members.values.get(key).copied();
         let process = value("process").filter(|process| !["nil", "null"].contains(process));
         let function = value("f").filter(|function| is_function(function));
         let is_cut = !self.maps[self.words[members.start].map].is_closed;
         let is_completion = match value("type") {
-            Some(kind) if is(kind, "invoke") => return process.map(Form::Invocation),
-            Some(kind) if is(kind, "info") => false,
-            Some(kind) if is_end(kind) => true,
+            Some(kind) if equals_ignoring_case(kind, "invoke") => {
+                return process.map(Form::Invocation);
+            }
+            Some(kind) if equals_ignoring_case(kind, "info") => false,
+            Some(kind) if is_ok_or_fail(kind) => true,
             _ => is_cut || process.is_some() && function.is_some(),
         };
         match process {
@@ -241,22 +253,23 @@ impl Word<'_> {
         self.is_keyword() || self.after.starts_with([':', '=', '"', '\'', '\\'])
     }
 
-    /// Whether it ends its line, and is the beginning of a type.
+    /// Returns whether the word is a keyword that ends its line and is a proper prefix of a type,
+    /// such as `:inv`.
     fn is_cut_type(&self) -> bool {
         let is_begun = |kind: &&str| kind.starts_with(self.text) && *kind != self.text;
         self.is_keyword() && self.after.trim().is_empty() && TYPES.iter().any(is_begun)
     }
 }
 
-fn is(word: &str, name: &str) -> bool {
+fn equals_ignoring_case(word: &str, name: &str) -> bool {
     word.eq_ignore_ascii_case(name)
 }
 
-/// Whether a type says more than that a call is still open.
-fn is_end(kind: &str) -> bool {
-    is(kind, "ok") || is(kind, "fail")
+/// Returns whether the type `kind` is `ok` or `fail`, and so gives the call a definite outcome.
+fn is_ok_or_fail(kind: &str) -> bool {
+    equals_ignoring_case(kind, "ok") || equals_ignoring_case(kind, "fail")
 }
 
 fn is_function(word: &str) -> bool {
-    functions().any(|function| is(word, function))
+    all_function_names().any(|function| equals_ignoring_case(word, function))
 }

@@ -1,4 +1,4 @@
-//! The text of a log that is not read, and the signs of a call in it.
+//! Detects signs of calls in the parts of a log that are not parsed.
 
 use std::collections::BTreeMap;
 use std::mem::take;
@@ -7,14 +7,15 @@ use std::sync::LazyLock;
 use regex::Regex;
 
 use super::Mistake;
-use super::entry::{Kind, NEMESIS, functions};
-use super::mention::{Form, Line, Mention, mentions, without_members};
+use super::entry::{Kind, NEMESIS, all_function_names};
+use super::mention::{Form, Line, Mention, find_mentions, mask_map_keywords};
 use crate::edn::quoted;
 
-/// The remains of a call: a type, or a number and a word, before the function of an object. Unless
-/// both are keywords, a value has to follow, since prose has `retry 2 fail write`.
+/// Matches the remains of a call: a type, or a number and a word, followed by the function of an
+/// object. Unless both are keywords, a value has to follow, since prose may contain
+/// `retry 2 fail write`.
 static TRACE: LazyLock<Regex> = LazyLock::new(|| {
-    let function = format!("(?i-u:{})", Vec::from_iter(functions()).join("|"));
+    let function = format!("(?i-u:{})", Vec::from_iter(all_function_names()).join("|"));
     let gap = r#"[ \t,;|"[^\x00-\x7f]]"#;
     let number = format!("(?:^|{gap})[0-9]+{gap}+");
     let keyword = format!(r"(?::(?i-u:invoke|ok|fail|info){gap}*|{number}:(?-u:\w\w+){gap}+)");
@@ -25,21 +26,22 @@ static TRACE: LazyLock<Regex> = LazyLock::new(|| {
     Regex::new(&call).expect("the pattern is valid")
 });
 
-/// Fails if a text that is not read seems to have a call.
+/// Fails if the unparsed `text` at `line` seems to contain a call.
 pub fn check_unread(text: &str, line: usize) -> Result<(), Mistake> {
-    check_lines(&[Line { number: line, text }])
+    check_no_call_in_lines(&[Line { number: line, text }])
 }
 
-/// Fails if one of some adjacent lines seems to have a call. A map may span several of them.
-fn check_lines(lines: &[Line<'_>]) -> Result<(), Mistake> {
+/// Fails if one of the adjacent `lines` seems to contain a call. A map may span several lines.
+fn check_no_call_in_lines(lines: &[Line<'_>]) -> Result<(), Mistake> {
     if !lines.iter().any(|line| !line.text.is_empty() && TRACE.is_match(line.text)) {
         return Ok(());
     }
-    let found = lines.iter().zip(without_members(lines)).find(|(_, text)| TRACE.is_match(text));
-    found.map_or(Ok(()), |(line, _)| Err(lost(*line)))
+    let found = lines.iter().zip(mask_map_keywords(lines)).find(|(_, text)| TRACE.is_match(text));
+    found.map_or(Ok(()), |(line, _)| Err(lost_entry_error(*line)))
 }
 
-/// The state of each client, by which a mention is either a quotation or an entry that is lost.
+/// Tracks the state of each client, to decide whether a mention in a skipped line merely quotes an
+/// entry or is a lost entry.
 ///
 /// A log may quote an entry before or after the line that has it. So a mention that would begin or
 /// end a call is an error only if no entry does so before the next such mention, or before the end.
@@ -50,20 +52,21 @@ pub struct Clients<'t> {
     skipped: Vec<Line<'t>>,
     /// The number of the line of the latest entry.
     latest: Option<usize>,
-    /// For each function, the latest completion whose process is lost.
+    /// For each function, the latest line that mentions a completion without a process.
     anonymous: BTreeMap<String, Line<'t>>,
 }
 
 #[derive(Default)]
 struct Client<'t> {
     open: Option<Invocation<'t>>,
-    /// Whether its latest entry is an `:info`, after which Jepsen gives it no more calls.
+    /// Whether the client's latest entry is an `:info`, after which Jepsen gives it no more calls.
     has_crashed: bool,
-    /// The first line since its latest entry that would end its open call, or else begin one.
+    /// The first skipped line since the client's latest entry that would end its open call, or else
+    /// begin a call.
     suspect: Option<Line<'t>>,
 }
 
-/// The parts of an invocation that the line of its completion has, too.
+/// The parts of an invocation's line that the line of its completion repeats.
 pub struct Invocation<'t> {
     pub line: usize,
     /// The text before the process.
@@ -72,36 +75,53 @@ pub struct Invocation<'t> {
 }
 
 impl<'t> Clients<'t> {
-    pub fn invoke(&mut self, process: &'t str, call: Invocation<'t>) -> Result<(), Mistake> {
-        self.end_passage()?;
+    /// Records that `process` has invoked `call`, after checking the lines that were skipped before
+    /// it.
+    pub fn record_invocation(
+        &mut self,
+        process: &'t str,
+        call: Invocation<'t>,
+    ) -> Result<(), Mistake> {
+        self.check_skipped_lines()?;
         self.latest = Some(call.line);
-        self.all.insert(bare(process), Client { open: Some(call), ..Client::default() });
+        self.all
+            .insert(bare_process_name(process), Client { open: Some(call), ..Client::default() });
         Ok(())
     }
 
-    pub fn complete(&mut self, process: &'t str, kind: Kind, line: usize) -> Result<(), Mistake> {
-        self.end_passage()?;
+    /// Records that the open call of `process` has completed with `kind`, after checking the lines
+    /// that were skipped before it.
+    pub fn record_completion(
+        &mut self,
+        process: &'t str,
+        kind: Kind,
+        line: usize,
+    ) -> Result<(), Mistake> {
+        self.check_skipped_lines()?;
         self.latest = Some(line);
-        if let Some(client) = self.all.get_mut(bare(process)).filter(|it| it.open.is_some()) {
+        if let Some(client) =
+            self.all.get_mut(bare_process_name(process)).filter(|it| it.open.is_some())
+        {
             *client = Client { has_crashed: kind == Kind::Info, ..Client::default() };
         }
         Ok(())
     }
 
-    /// Takes a line that has no entry.
-    pub fn skip(&mut self, line: Line<'t>) -> Result<(), Mistake> {
+    /// Records a line that has no entry, to be checked later for mentions of calls.
+    pub fn record_skipped_line(&mut self, line: Line<'t>) -> Result<(), Mistake> {
         // A number right after an entry may be the rest of its value.
         let is_number = line.text.trim().trim_start_matches('.').parse::<u64>().is_ok();
         if is_number && self.latest == Some(line.number - 1) {
-            return Err(lost(line));
+            return Err(lost_entry_error(line));
         }
         self.skipped.push(line);
         Ok(())
     }
 
-    /// Fails if a mention has remained without its entry.
-    pub fn end(mut self) -> Result<(), Mistake> {
-        self.end_passage()?;
+    /// Finishes the log. Fails if a skipped line mentions an invocation or a completion for which
+    /// no entry has followed.
+    pub fn finish(mut self) -> Result<(), Mistake> {
+        self.check_skipped_lines()?;
         let suspect = |client: &Client<'t>| {
             let anonymous = client.open.as_ref().and_then(|call| {
                 self.anonymous.get(call.function).filter(|line| line.number > call.line)
@@ -109,18 +129,24 @@ impl<'t> Clients<'t> {
             client.suspect.or(anonymous.copied())
         };
         let suspects = self.all.values().filter(|client| !client.has_crashed).filter_map(suspect);
-        suspects.min_by_key(|line| line.number).map_or(Ok(()), |line| Err(lost(line)))
+        suspects.min_by_key(|line| line.number).map_or(Ok(()), |line| Err(lost_entry_error(line)))
     }
 
-    fn end_passage(&mut self) -> Result<(), Mistake> {
+    /// Checks the lines that were skipped since the latest entry for calls, and records their
+    /// mentions.
+    fn check_skipped_lines(&mut self) -> Result<(), Mistake> {
         if self.skipped.is_empty() {
             return Ok(());
         }
-        check_lines(&self.skipped)?;
-        mentions(&take(&mut self.skipped)).into_iter().try_for_each(|mention| self.add(&mention))
+        check_no_call_in_lines(&self.skipped)?;
+        find_mentions(&take(&mut self.skipped))
+            .into_iter()
+            .try_for_each(|mention| self.record_mention(&mention))
     }
 
-    fn add(
+    /// Records a mention as a possibly lost entry of its client. Fails if an entry is certainly
+    /// lost.
+    fn record_mention(
         &mut self,
         &Mention { line, form, is_in_analysis }: &Mention<'t>,
     ) -> Result<(), Mistake> {
@@ -134,10 +160,10 @@ impl<'t> Clients<'t> {
             Form::CutType(process)
                 if process.parse::<i64>().is_ok() || self.all.contains_key(process) =>
             {
-                return Err(lost(line));
+                return Err(lost_entry_error(line));
             }
             Form::LastWord { process, prefix }
-                if open(process).is_some_and(|call| call.may_share(prefix)) =>
+                if open(process).is_some_and(|call| call.accepts_completion_prefix(prefix)) =>
             {
                 (process, false)
             }
@@ -152,28 +178,33 @@ impl<'t> Clients<'t> {
             client.suspect.get_or_insert(line);
             return Ok(());
         }
-        // The client is back in its state, so no later entry can stand for the first mention.
-        client.suspect.map_or(Ok(()), |first| Err(lost(first)))
+        // This mention returns the client to its earlier state, so no later entry can account for
+        // the first mention.
+        client.suspect.map_or(Ok(()), |first| Err(lost_entry_error(first)))
     }
 }
 
 impl Invocation<'_> {
-    /// Whether a text may stand before the process of its completion: it has no letters, or those
-    /// of the invocation's own prefix.
-    fn may_share(&self, prefix: &str) -> bool {
+    /// Returns whether `prefix` may precede the process on the line of this call's completion: it
+    /// has no letters, or the same letters as the invocation's prefix.
+    fn accepts_completion_prefix(&self, prefix: &str) -> bool {
         let letters = |text: &str| String::from_iter(text.chars().filter(|c| c.is_alphabetic()));
         let found = letters(prefix);
         found.is_empty() || found == letters(self.prefix)
     }
 }
 
-fn lost(line: Line<'_>) -> Mistake {
+/// Returns the error for a skipped `line` that looks like a call.
+fn lost_entry_error(line: Line<'_>) -> Mistake {
     let found = quoted(line.text.trim());
-    Mistake::new(line.number, format!("{found} looks like a call, but is no line of Jepsen's log"))
-        .help("write each call on a line of its own, as in `0 :ok :read 1`, or remove this text")
+    Mistake::new(
+        line.number,
+        format!("{found} looks like a call, but is not in Jepsen's log format"),
+    )
+    .with_help("write each call on a line of its own, as in `0 :ok :read 1`, or remove this text")
 }
 
-/// A process without the colon of a keyword and the quotes of a string.
-pub fn bare(process: &str) -> &str {
+/// Returns `process` without the colon of a keyword or the quotes of a string.
+pub fn bare_process_name(process: &str) -> &str {
     process.trim_matches([':', '"'])
 }

@@ -1,8 +1,8 @@
-//! The lies to which a process reacts.
+//! Finds the Byzantine messages to which a process reacts.
 //!
-//! A message with a certificate can be made in millions of ways, and processes accept few of them.
-//! So a liar chooses the parts of a message one after the other, in the order in which a process
-//! looks at them, and stops where the process ignores the message whatever the rest is (C.
+//! A message with a certificate can be built in millions of ways, and processes accept few of them.
+//! So the parts of a message are chosen one after the other, in the order in which a process reads
+//! them. The enumeration stops where the process ignores the message whatever the rest is (C.
 //! Boyapati, S. Khurshid, D. Marinov, "Korat: automated testing based on Java predicates", 2002).
 
 use std::cell::Cell;
@@ -13,23 +13,23 @@ use evc_interp::{Reaction, unknown};
 use evc_runtime::record::Fields;
 use evc_runtime::{Loc, Map, Signed, Tok, Value};
 
-use super::{Common, Domain, Making, extended};
+use super::{Common, Domain, Making, ordered_sequences};
 use crate::listeners::Listener;
 use crate::listing::{Gap, Listing};
 
 /// The maximum number of messages that are given to a process to see whether it reacts to them.
 const TRIES_MAX: usize = 1 << 16;
 
-/// The number that is given although the budget of the caller is spent.
+/// The number of messages that are tried even if the caller's budget is used up.
 const TRIES_MIN: usize = 1 << 11;
 
 /// The maximum number of parts that are chosen to complete a message that a process ignores.
 const FILLS_MAX: usize = 256;
 
-/// How many sets of keys a map can have.
+/// The maximum number of key sets that are tried for a map.
 const KEYS_MAX: usize = 1 << 16;
 
-/// A value of which some parts are not chosen yet.
+/// A partial value, in which some parts are still open (not chosen yet).
 #[derive(Clone)]
 enum Sketch<'d> {
     Open(&'d Domain),
@@ -63,9 +63,10 @@ struct Chooser<'d> {
 }
 
 impl Domain {
-    /// The values to which a process reacts in some state, plus one value that it ignores. At
-    /// most `most` of them have different effects. `tries` is the budget of messages to try.
-    pub(crate) fn effective(
+    /// Returns the values of this domain to which `listener` reacts in some state, plus one value
+    /// that it ignores. At most `most` of them have different effects. `tries` is the budget of
+    /// messages to try.
+    pub(crate) fn effective_values(
         &self,
         common: &Common<'_>,
         most: usize,
@@ -78,24 +79,24 @@ impl Domain {
         let mut gap = None;
         let mut responses = BTreeSet::new();
         let mut effects = 0;
-        let mut left = vec![Sketch::of(self)];
+        let mut left = vec![Sketch::from_domain(self)];
         for _ in 0..tries.get().clamp(TRIES_MIN, TRIES_MAX) {
             let Some(sketch) = left.pop() else { break };
             tries.set(tries.get().saturating_sub(1));
             let mut count = 0;
             let reaction = sketch
-                .value(&mut count)
+                .to_partial_value(&mut count)
                 .map_or(Reaction::Perhaps, |value| listener.reaction_to(value));
             let next = match reaction {
                 Reaction::Never => {
-                    ignored = ignored.or_else(|| chooser.filled(sketch));
+                    ignored = ignored.or_else(|| chooser.complete_sketch(sketch));
                     continue;
                 }
-                Reaction::Unknown(number) => sketch.due(number, 0),
+                Reaction::Unknown(number) => sketch.next_part_to_choose(number, 0),
                 Reaction::Perhaps if count > 0 => 0,
                 Reaction::Perhaps => {
-                    let value = sketch.value(&mut 0).expect("all its parts are known");
-                    let response = listener.response(&value);
+                    let value = sketch.to_partial_value(&mut 0).expect("all its parts are known");
+                    let response = listener.response_id(&value);
                     let is_new = response.is_none_or(|response| responses.insert(response));
                     if is_new && effects == most {
                         left.push(sketch);
@@ -106,35 +107,42 @@ impl Domain {
                     continue;
                 }
             };
-            let choices = chooser.choices(sketch.open(&mut { next }).expect("a part is open"));
-            let (choices, own_gap) = choices.parts();
+            let choices = chooser
+                .cached_choices(sketch.open_part_domain(&mut { next }).expect("a part is open"));
+            let (choices, own_gap) = choices.items_and_gap();
             gap = gap.or(own_gap);
-            let more = choices.iter().rev().map(|choice| sketch.with(&mut { next }, choice));
+            let more =
+                choices.iter().rev().map(|choice| sketch.with_part_replaced(&mut { next }, choice));
             left.extend(more.filter(Sketch::is_ordered));
         }
         found.extend(ignored);
         match gap.or((!left.is_empty()).then_some(Gap::Bodies)) {
-            Some(gap) => Listing::some(found, gap),
-            None => Listing::all(found),
+            Some(gap) => Listing::incomplete(found, gap),
+            None => Listing::complete(found),
         }
     }
 }
 
 impl<'d> Chooser<'d> {
-    /// All choices for an open part. Values are in the order of their first occurrence.
-    fn choices(&mut self, domain: &'d Domain) -> Choices<'d> {
+    /// Returns all choices for an open part with this `domain`, and caches them. Values are in the
+    /// order of their first occurrence.
+    fn cached_choices(&mut self, domain: &'d Domain) -> Choices<'d> {
         let key = std::ptr::from_ref(domain);
         let known = self.known.get(&key).cloned();
-        let choices = known.unwrap_or_else(|| Rc::new(domain.choices(self.common)));
+        let choices = known.unwrap_or_else(|| Rc::new(domain.top_level_choices(self.common)));
         self.known.insert(key, Rc::clone(&choices));
         choices
     }
 
-    /// The first value that a sketch can become, if it can become one.
-    fn filled(&mut self, mut sketch: Sketch<'d>) -> Option<Value> {
+    /// Completes `sketch` by taking the first choice for each open part. Returns `None` if a part
+    /// has no choice, or if too many parts are needed.
+    fn complete_sketch(&mut self, mut sketch: Sketch<'d>) -> Option<Value> {
         for _ in 0..FILLS_MAX {
-            let Some(domain) = sketch.open(&mut 0) else { return sketch.value(&mut 0) };
-            sketch = sketch.with(&mut 0, self.choices(domain).parts().0.first()?);
+            let Some(domain) = sketch.open_part_domain(&mut 0) else {
+                return sketch.to_partial_value(&mut 0);
+            };
+            sketch = sketch
+                .with_part_replaced(&mut 0, self.cached_choices(domain).items_and_gap().0.first()?);
         }
         None
     }
@@ -145,38 +153,55 @@ impl Domain {
         self.atoms == [Value::Unit]
     }
 
-    fn choices<'d>(&'d self, common: &'d Common<'d>) -> Listing<Sketch<'d>> {
+    /// Returns the ways to fill an open part with this domain: each whole value, and each compound
+    /// form with open parts.
+    fn top_level_choices<'d>(&'d self, common: &'d Common<'d>) -> Listing<Sketch<'d>> {
         let making = Making { common, most: KEYS_MAX, is_digested: false, signed: &[] };
-        let mut choices = self.whole(making).map(Sketch::Whole);
+        let mut choices = self.atomic_values(making).map(Sketch::Whole);
         let sketch = |form, parts| Sketch::Parts(Rc::new(form), parts);
-        let mut maps = Listing::all([]);
-        let mut add = |form, parts| choices.append(Listing::all([sketch(form, parts)]));
+        let mut maps = Listing::complete([]);
+        let mut add = |form, parts| choices.append(Listing::complete([sketch(form, parts)]));
         for ((_, fields), places) in &self.tuples {
-            add(Form::Tuple(fields.clone()), places.iter().map(Sketch::of).collect());
+            add(Form::Tuple(fields.clone()), places.iter().map(Sketch::from_domain).collect());
         }
-        let many = |domain: &'d Self, count| vec![Sketch::of(domain); count];
+        let many = |domain: &'d Self, count| vec![Sketch::from_domain(domain); count];
         if let Some((domain, length)) = &self.lists {
-            (0..=*length).for_each(|count| add(Form::List, many(domain, count)));
+            for count in 0..=*length {
+                add(Form::List, many(domain, count));
+            }
         }
         if let Some((domain, length)) = &self.bags {
-            (0..=*length).for_each(|count| add(Form::Bag, many(domain, count)));
+            for count in 0..=*length {
+                add(Form::Bag, many(domain, count));
+            }
         }
         if let Some((parts, length)) = self.maps.as_ref().filter(|(parts, _)| parts[1].is_unit()) {
-            (0..=*length).for_each(|count| add(Form::Set, many(&parts[0], count)));
+            for count in 0..=*length {
+                add(Form::Set, many(&parts[0], count));
+            }
         } else if let Some((parts, length)) = &self.maps {
-            let sets = |keys: Vec<Value>| extended(&keys, *length, KEYS_MAX, |last| last + 1);
-            maps = parts[0].made(making).and_then(sets).map(|keys| {
+            let sets =
+                |keys: Vec<Value>| ordered_sequences(&keys, *length, KEYS_MAX, |last| last + 1);
+            maps = parts[0].generate_values(making).and_then(sets).map(|keys| {
                 let values = many(&parts[1], keys.len());
                 sketch(Form::Map(keys), values)
             });
         }
-        self.left.iter().for_each(|inner| add(Form::Inl, many(inner, 1)));
-        self.right.iter().for_each(|inner| add(Form::Inr, many(inner, 1)));
-        self.data.iter().for_each(|(name, inner)| add(Form::Data(name.clone()), many(inner, 1)));
+        if let Some(inner) = &self.left {
+            add(Form::Inl, many(inner, 1));
+        }
+        if let Some(inner) = &self.right {
+            add(Form::Inr, many(inner, 1));
+        }
+        for (name, inner) in &self.data {
+            add(Form::Data(name.clone()), many(inner, 1));
+        }
         if let Some(signatures) = self.signed.as_ref().map(|ty| &common.signed[ty]) {
             let contents = signatures.contents();
-            common.liars.iter().for_each(|liar| add(Form::Signed(*liar), many(contents, 1)));
-            choices.append(Listing::all(signatures.honest.clone()).map(Sketch::Whole));
+            for liar in common.liars {
+                add(Form::Signed(*liar), many(contents, 1));
+            }
+            choices.append(Listing::complete(signatures.honest.clone()).map(Sketch::Whole));
         }
         choices.append(maps);
         choices
@@ -184,59 +209,61 @@ impl Domain {
 }
 
 impl<'d> Sketch<'d> {
-    /// Any value of a domain. Tuples have no other form, and code takes them apart without looking.
-    fn of(domain: &'d Domain) -> Self {
+    /// Creates a sketch that stands for any value of `domain`. A tuple is expanded at once, because
+    /// it has only one form, and code takes it apart without a test.
+    fn from_domain(domain: &'d Domain) -> Self {
         if let Some(((_, fields), parts)) = domain.tuples.first_key_value()
             && domain.atoms.is_empty()
         {
             let form = Rc::new(Form::Tuple(fields.clone()));
-            return Self::Parts(form, parts.iter().map(Self::of).collect());
+            return Self::Parts(form, parts.iter().map(Self::from_domain).collect());
         }
         if domain.is_unit() { Self::Whole(Value::Unit) } else { Self::Open(domain) }
     }
 
-    /// The value with an unknown for each open part, numbered from `count` on; `None` if an unknown
-    /// cannot stand for some open part.
-    fn value(&self, count: &mut usize) -> Option<Value> {
+    /// Converts the sketch into a value with a placeholder for each open part, numbered from
+    /// `count` on. Returns `None` if some open part cannot be represented by a placeholder.
+    fn to_partial_value(&self, count: &mut usize) -> Option<Value> {
         let (form, parts) = match self {
             Self::Open(domain) => {
                 *count += 1;
                 // No unknown can stand for a tuple, which may be a value of an abstract type.
                 let is_tuple = |atom: &Value| atom.components().is_some();
                 let is_any = domain.atoms.iter().any(is_tuple);
-                return unknown(*count - 1).filter(|_| !is_any);
+                return if is_any { None } else { unknown(*count - 1) };
             }
             Self::Whole(value) => return Some(value.clone()),
             Self::Parts(form, parts) => (form, parts),
         };
-        // All are counted, even if one has no value.
-        let parts: Vec<_> = parts.iter().map(|part| part.value(count)).collect();
-        Some(form.with(parts.into_iter().collect::<Option<_>>()?))
+        // All open parts must be counted, even if one of them has no value.
+        let parts: Vec<_> = parts.iter().map(|part| part.to_partial_value(count)).collect();
+        Some(form.build_value(parts.into_iter().collect::<Option<_>>()?))
     }
 
     /// The number of open parts.
-    fn count(&self) -> usize {
+    fn open_part_count(&self) -> usize {
         match self {
             Self::Open(_) => 1,
             Self::Whole(_) => 0,
-            Self::Parts(_, parts) => parts.iter().map(Self::count).sum(),
+            Self::Parts(_, parts) => parts.iter().map(Self::open_part_count).sum(),
         }
     }
 
-    /// The open part that has to be chosen next, if the process needs the open part `number`. An
-    /// element of a set is chosen after those before it, unless their order is known. `first` is
-    /// the number of the first open part.
-    fn due(&self, number: usize, mut first: usize) -> usize {
+    /// Returns the index of the open part to choose next, given that the process needs the open
+    /// part `number`. An element of a set is chosen after the elements before it, unless their
+    /// order is known. `first` is the index of this sketch's first open part.
+    fn next_part_to_choose(&self, number: usize, mut first: usize) -> usize {
         let Self::Parts(form, parts) = self else { return first };
         let mut earlier: Vec<(usize, Option<Loc>)> = Vec::new();
         for part in parts {
-            let count = part.count();
+            let count = part.open_part_count();
             if number < first + count {
                 let signer = part.signer();
                 let is_before = |other: &Option<Loc>| other.is_some() && *other != signer;
                 let left = earlier.iter().find(|(_, other)| !is_before(other));
-                let left = left.filter(|_| matches!(**form, Form::Set));
-                return left.map_or_else(|| part.due(number, first), |(first, _)| *first);
+                let left = if matches!(**form, Form::Set) { left } else { None };
+                return left
+                    .map_or_else(|| part.next_part_to_choose(number, first), |(first, _)| *first);
             }
             if count > 0 {
                 earlier.push((first, part.signer()));
@@ -246,7 +273,7 @@ impl<'d> Sketch<'d> {
         panic!("a part with that number is open")
     }
 
-    /// Its signer, if that is known.
+    /// Returns the signer, if this sketch is a signed value whose signer is already chosen.
     fn signer(&self) -> Option<Loc> {
         match self {
             Self::Whole(Value::Signed(signed)) => Some(*signed.signer()),
@@ -261,8 +288,9 @@ impl<'d> Sketch<'d> {
     /// Whether the elements of each set are in ascending order, as far as they are known.
     fn is_ordered(&self) -> bool {
         let Self::Parts(form, parts) = self else { return true };
-        let is_ascending = |(a, b): (&Self, &Self)| match (a.count(), b.count()) {
-            (0, 0) => a.value(&mut 0) < b.value(&mut 0),
+        let is_ascending = |(a, b): (&Self, &Self)| match (a.open_part_count(), b.open_part_count())
+        {
+            (0, 0) => a.to_partial_value(&mut 0) < b.to_partial_value(&mut 0),
             _ => a.signer().zip(b.signer()).is_none_or(|(a, b)| a <= b),
         };
         let is_set = matches!(**form, Form::Set);
@@ -270,8 +298,9 @@ impl<'d> Sketch<'d> {
             && (!is_set || parts.iter().zip(parts.iter().skip(1)).all(is_ascending))
     }
 
-    /// The domain of the open part `number`.
-    fn open(&self, number: &mut usize) -> Option<&'d Domain> {
+    /// Returns the domain of the open part with index `number`. `number` is counted down for each
+    /// open part that is skipped.
+    fn open_part_domain(&self, number: &mut usize) -> Option<&'d Domain> {
         match self {
             Self::Open(domain) if *number == 0 => Some(domain),
             Self::Open(_) => {
@@ -279,12 +308,12 @@ impl<'d> Sketch<'d> {
                 None
             }
             Self::Whole(_) => None,
-            Self::Parts(_, parts) => parts.iter().find_map(|part| part.open(number)),
+            Self::Parts(_, parts) => parts.iter().find_map(|part| part.open_part_domain(number)),
         }
     }
 
-    /// The sketch in which `choice` replaces the open part `number`.
-    fn with(&self, number: &mut usize, choice: &Self) -> Self {
+    /// Returns a copy of this sketch in which `choice` replaces the open part with index `number`.
+    fn with_part_replaced(&self, number: &mut usize, choice: &Self) -> Self {
         match self {
             Self::Open(_) => {
                 let is_it = *number == 0;
@@ -293,7 +322,7 @@ impl<'d> Sketch<'d> {
             }
             Self::Whole(_) => self.clone(),
             Self::Parts(form, parts) => {
-                let parts = parts.iter().map(|part| part.with(number, choice));
+                let parts = parts.iter().map(|part| part.with_part_replaced(number, choice));
                 Self::Parts(Rc::clone(form), parts.collect())
             }
         }
@@ -301,7 +330,8 @@ impl<'d> Sketch<'d> {
 }
 
 impl Form {
-    fn with(&self, parts: Vec<Value>) -> Value {
+    /// Builds the value of this form from its `parts`.
+    fn build_value(&self, parts: Vec<Value>) -> Value {
         let only = || parts.first().cloned().expect("it has one part");
         match self {
             Self::Tuple(fields) => Value::product(fields.as_ref(), parts),

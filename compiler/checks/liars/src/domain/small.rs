@@ -1,4 +1,4 @@
-//! The domains of messages that never occur, which are made from their types.
+//! The domains of messages that never occur, which are derived from their types.
 
 use evc_hir::Hir;
 use evc_hir::ty::{Con, TyId, View};
@@ -12,11 +12,11 @@ use super::{Common, Domain, Signatures};
 /// The depth to which a recursive type is unfolded.
 const DEPTH_MAX: usize = 6;
 
-/// The number of values that liars make of a type parameter. With two, they can contradict
-/// themselves.
+/// The number of values that are generated for a type parameter. With two, Byzantine nodes can
+/// contradict themselves.
 const OPAQUE_VALUES: usize = 2;
 
-/// The sources of values for a type that no message has.
+/// The sources of values for a type that occurs in no message.
 #[derive(Default)]
 pub(crate) struct Supply<'a> {
     /// The locations of the configuration.
@@ -28,15 +28,16 @@ pub(crate) struct Supply<'a> {
 }
 
 impl Domain {
-    /// The domain of a type whose values occur nowhere. Atoms are those of other places, or else
-    /// small ones. `around` are the types that contain it.
+    /// Builds a domain for the type `ty`, whose values occur nowhere. Its atoms are taken from
+    /// other positions if possible, and are otherwise small values. `around` lists the enclosing
+    /// types.
     pub(crate) fn of_type(
         ty: &Ty,
         common: &mut Common<'_>,
         supply: &Supply<'_>,
         around: &[&Ty],
     ) -> Self {
-        let mut domain = Self::unfolded(ty, common, supply, around);
+        let mut domain = Self::unfold_type(ty, common, supply, around);
         // Each further value would multiply the variants of the whole signed value.
         if is_in_signed_collection(around) {
             domain.atoms.truncate(1);
@@ -44,8 +45,9 @@ impl Domain {
         domain
     }
 
-    /// The domain with every form of a type.
-    fn unfolded(ty: &Ty, common: &mut Common<'_>, supply: &Supply<'_>, around: &[&Ty]) -> Self {
+    /// Builds a domain that contains every form of `ty`. Recursive types are unfolded to a limited
+    /// depth.
+    fn unfold_type(ty: &Ty, common: &mut Common<'_>, supply: &Supply<'_>, around: &[&Ty]) -> Self {
         let mut domain = Self::default();
         if around.len() > DEPTH_MAX && around.contains(&ty) {
             return domain;
@@ -56,25 +58,27 @@ impl Domain {
         match ty {
             Ty::Unit => domain.atoms = vec![Value::Unit],
             Ty::Bool => domain.atoms = [false, true].map(Value::Bool).into(),
-            Ty::Int => return common.atoms_or(ty, [0, 1].map(Value::Int)),
+            Ty::Int => return common.known_atoms_or(ty, [0, 1].map(Value::Int)),
             Ty::Real => {
-                return common.atoms_or(ty, ["0.0", "1.0"].map(|it| Value::Real(it.into())));
+                return common.known_atoms_or(ty, ["0.0", "1.0"].map(|it| Value::Real(it.into())));
             }
-            Ty::Str => return common.atoms_or(ty, ["", "a"].map(|it| Value::Str(it.into()))),
-            Ty::Tok => return common.atoms_or(ty, ["a", "b"].map(|it| Value::Tok(Tok::new(it)))),
+            Ty::Str => return common.known_atoms_or(ty, ["", "a"].map(|it| Value::Str(it.into()))),
+            Ty::Tok => {
+                return common.known_atoms_or(ty, ["a", "b"].map(|it| Value::Tok(Tok::new(it))));
+            }
             Ty::Loc => {
-                return common.atoms_or(ty, supply.locations.iter().copied().map(Value::Loc));
+                return common.known_atoms_or(ty, supply.locations.iter().copied().map(Value::Loc));
             }
             Ty::Digest => {
                 let digests = [0, 1].into_iter().filter_map(|number| Value::Int(number).digest());
-                return common.atoms_or(ty, digests.map(Value::Digest));
+                return common.known_atoms_or(ty, digests.map(Value::Digest));
             }
             Ty::Msg => {
                 let boot = Msg { header: Header::boot(), body: Value::Unit, authentic: false };
-                return common.atoms_or(ty, [Value::Msg(boot.into())]);
+                return common.known_atoms_or(ty, [Value::Msg(boot.into())]);
             }
             Ty::Tuple(parts) | Ty::Record(_, parts) => {
-                let form = (parts.len(), ty.fields().map(Fields::new));
+                let form = (parts.len(), ty.field_names().map(Fields::new));
                 domain.tuples.insert(form, parts.iter().map(inner).collect());
             }
             Ty::List(ty) => domain.lists = Some((inner(ty).into(), 1)),
@@ -92,7 +96,7 @@ impl Domain {
                     // The entry ends the recursion if the contents have such a signed part.
                     common.signed.insert((**ty).clone(), Signatures::default());
                     let contents = Self::of_type(ty, common, supply, &around);
-                    common.signatures(ty).contents = Some(contents);
+                    common.signatures_entry(ty).contents = Some(contents);
                 }
             }
             Ty::Named(name) => {
@@ -105,8 +109,8 @@ impl Domain {
                     }
                     TypeKind::Abstract(ty) => return inner(ty),
                     TypeKind::Parameter => {
-                        let values = supply.values_of(name, common);
-                        return common.atoms_or(ty, values);
+                        let values = supply.values_of_type_parameter(name, common);
+                        return common.known_atoms_or(ty, values);
                     }
                 }
             }
@@ -116,32 +120,35 @@ impl Domain {
     }
 }
 
-/// Whether a value is in a collection that is part of a signed value. `around` are the types that
-/// contain it, outermost first.
+/// Returns whether a value is inside a collection that is part of a signed value. `around` lists
+/// the enclosing types, outermost first.
 fn is_in_signed_collection(around: &[&Ty]) -> bool {
     let mut inside = around.iter().skip_while(|ty| !matches!(ty, Ty::Signed(_)));
     inside.any(|ty| matches!(ty, Ty::List(_) | Ty::Bag(_) | Ty::Map(..)))
 }
 
 impl Common<'_> {
-    /// The domain with the atoms of a type that occur, or else with `small` ones.
-    fn atoms_or(&self, ty: &Ty, small: impl IntoIterator<Item = Value>) -> Domain {
+    /// Returns a domain with the occurring atoms of type `ty`, or with the values in `small` if
+    /// none occurs.
+    fn known_atoms_or(&self, ty: &Ty, small: impl IntoIterator<Item = Value>) -> Domain {
         let atoms = self.atoms.get(ty).cloned().unwrap_or_else(|| small.into_iter().collect());
         Domain { is_opaque: atoms.is_empty(), atoms, ..Domain::default() }
     }
 }
 
 impl Supply<'_> {
-    /// Some values of a type parameter: those of parameters, or else small ones of its type.
-    fn values_of(&self, name: &str, common: &mut Common<'_>) -> Vec<Value> {
+    /// Returns some values for the type parameter `name`: the values of system parameters of that
+    /// type, or else small values of the configured type.
+    fn values_of_type_parameter(&self, name: &str, common: &mut Common<'_>) -> Vec<Value> {
         let parameters = common.system.params.iter().zip(self.parameters);
         let own = parameters.filter(|(parameter, _)| parameter.ty == Ty::Named(name.into()));
         let own: Vec<Value> = own.map(|(_, value)| value.clone()).collect();
         match self.types.iter().find(|(other, _)| *other == name) {
             Some((_, ty)) if own.is_empty() => {
                 let values = Domain::of_type(ty, common, self, &[]).values(common, OPAQUE_VALUES);
-                // Small values are a choice, so it does not matter that there are others.
-                let (values, _) = values.parts();
+                // Small values are only a selection anyway, so it does not matter that the list is
+                // incomplete.
+                let (values, _) = values.items_and_gap();
                 values.to_vec()
             }
             _ => own,
@@ -149,11 +156,14 @@ impl Supply<'_> {
     }
 }
 
-/// Whether liars can make small values of a type that a configuration gives to a type parameter.
+/// Returns whether small values can be generated for `ty`, a type that a configuration assigns to a
+/// type parameter.
 pub(crate) fn has_small_values(hir: &Hir, ty: TyId) -> bool {
     use Con::{Bag, Bool, Int, List, Loc, Product, Real, Record, String, Sum, Tok, Unit};
     let is_atom = |con: &Con| matches!(con, Unit | Bool | Int | Real | String | Tok | Loc);
     let is_compound = |con: &Con| matches!(con, List | Bag | Sum | Product | Record(_));
-    !hir.types
-        .any(ty, &|view| !matches!(view, View::Con(con, _) if is_atom(con) || is_compound(con)))
+    !hir.types.any_part(
+        ty,
+        &|view| !matches!(view, View::Con(con, _) if is_atom(con) || is_compound(con)),
+    )
 }

@@ -13,7 +13,7 @@ use crate::listing::Listing;
 
 /// The values of a list, and whether it is complete.
 fn opened(listing: &Listing<Value>) -> (Vec<Value>, bool) {
-    let (values, gap) = listing.parts();
+    let (values, gap) = listing.items_and_gap();
     (values.to_vec(), gap.is_none())
 }
 
@@ -54,7 +54,9 @@ fn made(ty: &Ty, occurring: &[&str], most: usize) -> (String, bool) {
     let liars = [Loc::new("r4")];
     let mut common = Common::new(&system, &liars);
     let mut domain = Domain::default();
-    occurring.iter().for_each(|text| domain.add(&read(text), ty, &mut common));
+    for text in occurring {
+        domain.add(&read(text), ty, &mut common);
+    }
     let (values, is_all) = opened(&domain.values(&common, most));
     let texts: Vec<_> = values.iter().map(|value| format!("{value:#}")).collect();
     (texts.join(" "), is_all)
@@ -157,7 +159,11 @@ fn seen(value: &Value, is_backward: bool, found: &mut Vec<Result<String, usize>>
         return;
     }
     match value {
-        Value::Tuple(parts) => parts.iter().for_each(|part| seen(part, is_backward, found)),
+        Value::Tuple(parts) => {
+            for part in parts.iter() {
+                seen(part, is_backward, found);
+            }
+        }
         Value::Map(set) => {
             found.push(Ok(set.len().to_string()));
             let mut elements: Vec<_> = set.iter().map(|(element, _)| element).collect();
@@ -172,7 +178,9 @@ fn seen(value: &Value, is_backward: bool, found: &mut Vec<Result<String, usize>>
             if is_backward {
                 elements.reverse();
             }
-            elements.into_iter().for_each(|element| seen(element, is_backward, found));
+            for element in elements {
+                seen(element, is_backward, found);
+            }
         }
         Value::Signed(signed) => {
             found.push(Ok(signed.signer().to_string()));
@@ -214,7 +222,7 @@ impl Listener for Reactor {
         reaction(self.0, &body)
     }
 
-    fn response(&self, _: &Value) -> Option<usize> {
+    fn response_id(&self, _: &Value) -> Option<usize> {
         None
     }
 }
@@ -235,7 +243,7 @@ fn liars_find_all_that_a_process_heeds() {
     let mut effective = 0;
     for seed in 0..200 {
         let (found, is_all) =
-            opened(&domain.effective(&common, 1000, &Reactor(seed), &usize::MAX.into()));
+            opened(&domain.effective_values(&common, 1000, &Reactor(seed), &usize::MAX.into()));
         let mut found: BTreeSet<Value> = found.into_iter().collect();
         let count = found.len();
         found.retain(|value| reaction(seed, value) == Reaction::Perhaps);

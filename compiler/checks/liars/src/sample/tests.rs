@@ -33,7 +33,7 @@ fn a_sample_keeps_its_limit_and_forges_no_signature() {
         let rng = &mut Rng::new(seed);
         let occurred: BTreeSet<_> = (0..rng.below(9)).map(|_| random_body(rng, 3)).collect();
         let most = rng.below(20) as usize;
-        let sample = BTreeSet::from_iter(bodies(&occurred, &liars, most));
+        let sample = BTreeSet::from_iter(sample_bodies(&occurred, &liars, most));
         assert!(sample.len() <= most, "seed {seed}");
         assert!(honest(&sample).is_subset(&honest(&occurred)), "seed {seed}");
         assert!(most < 2 * occurred.len() || occurred.is_subset(&sample), "seed {seed}");

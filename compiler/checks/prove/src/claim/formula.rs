@@ -34,8 +34,8 @@ pub(crate) enum Atom {
         event: LocalId,
         is_identical: bool,
     },
-    /// A message in a bag of instructions has been sent, and not received. Only the messages of
-    /// these base classes count.
+    /// Some message in a bag of instructions has been sent but not yet received. Only messages of
+    /// the base classes `classes` count.
     Pending {
         bag: usize,
         classes: Vec<usize>,
@@ -58,24 +58,25 @@ pub(crate) enum Section {
     Claims,
 }
 
-/// A claim: its matrix holds for all values of its variables.
+/// A claim. It states that its matrix (see `Claim::matrix`) holds for all values of its variables.
 #[derive(Clone, Debug)]
 pub(crate) struct Claim {
     pub(crate) variables: Vec<LocalId>,
     pub(crate) body: Formula,
     /// The negation of its assumptions.
     pub(crate) negated_assumptions: Formula,
-    /// Those of its assumptions that can be stated.
+    /// The assumptions of the claim that the theory can express.
     pub(crate) assumed: Vec<Expr>,
     pub(crate) section: Section,
     /// The indices of the predicates that are made from its conclusion.
     pub(crate) conclusions: Vec<usize>,
-    /// For an invariant about a map of nodes, a variable with the condition that it is one of them.
+    /// For an invariant about a map of nodes: a location variable, and the condition that this
+    /// location is one of the nodes.
     pub(crate) nodes: Option<(LocalId, Formula)>,
 }
 
 impl Formula {
-    /// Its operands as a conjunction if `is_all`, and otherwise as a disjunction.
+    /// Flattens the formula into its conjuncts if `is_all`, and otherwise into its disjuncts.
     pub(crate) fn operands(&self, is_all: bool) -> Vec<&Self> {
         match (self, is_all) {
             (Self::All(parts), true) | (Self::Any(parts), false) => {
@@ -85,7 +86,7 @@ impl Formula {
         }
     }
 
-    /// Whether it has an existential quantifier.
+    /// Returns whether the formula contains an existential quantifier.
     pub(crate) fn needs_witness(&self) -> bool {
         match self {
             Self::Literal(..) => false,
@@ -105,9 +106,9 @@ impl Formula {
 }
 
 impl Claim {
-    /// The claim `true`, which stands for a refinement: that has a goal for each step, and none for
-    /// states.
-    pub(crate) fn of_steps() -> Self {
+    /// Returns the claim `true`, the placeholder for a refinement. A refinement has a goal for each
+    /// step, but no goal for states.
+    pub(crate) fn refinement_placeholder() -> Self {
         let negated_assumptions = Formula::Any(Vec::new());
         Self {
             variables: Vec::new(),
@@ -120,19 +121,20 @@ impl Claim {
         }
     }
 
-    /// The formula that an assumption is false, or the body holds.
+    /// Returns the body of the claim under its assumptions: the formula "an assumption is false, or
+    /// the body holds".
     pub(crate) fn matrix(&self) -> Formula {
         Formula::Any(vec![self.negated_assumptions.clone(), self.body.clone()])
     }
 
-    /// The same claim without assumptions.
-    pub(crate) fn unconditional(&self) -> Self {
+    /// Returns a copy of the claim without its assumptions.
+    pub(crate) fn without_assumptions(&self) -> Self {
         Self { negated_assumptions: Formula::Any(Vec::new()), assumed: Vec::new(), ..self.clone() }
     }
 }
 
-/// The conjunction or disjunction of some formulas.
-pub(super) fn join(is_all: bool, parts: Vec<Formula>) -> Formula {
+/// Returns the conjunction of `parts` if `is_all`, and otherwise their disjunction.
+pub(super) fn join_formulas(is_all: bool, parts: Vec<Formula>) -> Formula {
     match <[Formula; 1]>::try_from(parts) {
         Ok([only]) => only,
         Err(parts) if is_all => Formula::All(parts),
@@ -140,9 +142,9 @@ pub(super) fn join(is_all: bool, parts: Vec<Formula>) -> Formula {
     }
 }
 
-/// The formula that `first` is before `second` at the same location; its negation if `truth` is
-/// false.
+/// Returns the formula that `first` happens before `second` at the same location, or its negation
+/// if `truth` is false.
 pub(super) fn locally_before(first: LocalId, second: LocalId, truth: bool) -> Formula {
     let atoms = [Atom::Earlier(first, second), Atom::SameLocation(first, second)];
-    join(truth, atoms.map(|atom| Formula::Literal(atom, truth)).into())
+    join_formulas(truth, atoms.map(|atom| Formula::Literal(atom, truth)).into())
 }

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
-use evc_hir::scope::{Scope, name, reduced, resolved};
+use evc_hir::scope::{Scope, apply_scope, local_variable_expr, reduce_application};
 use evc_hir::ty::Con;
 use evc_hir::{Expr, ExprKind, Hir, LocalId, MessageId};
 
 use super::{Atom, Formula, Translated, Translation};
-use crate::base_classes::base_messages;
+use crate::claim::base_classes::base_messages;
 
 /// For each message that the main class handles, the formula that `location` is one of its hosts.
 pub(crate) struct Hosts {
@@ -27,16 +27,17 @@ struct Role {
 }
 
 impl Translation {
-    /// The hosts of the messages that a main class handles.
-    pub(crate) fn hosts(&mut self, main: &Expr) -> Translated<Hosts> {
+    /// Computes, for each message that the class `main` handles, the formula for the locations that
+    /// handle it.
+    pub(crate) fn message_hosts(&mut self, main: &Expr) -> Translated<Hosts> {
         let ty = self.hir.types.atom(Con::Loc);
-        let location = self.new_value(ty, main.span, &mut Vec::new())?;
+        let location = self.new_value_variable(ty, main.span, &mut Vec::new())?;
         let mut cases: BTreeMap<MessageId, Vec<Formula>> = BTreeMap::new();
-        for Role { class, locations } in roles(&self.hir, main, &Scope::new()) {
+        for Role { class, locations } in split_into_roles(&self.hir, main, &Scope::new()) {
             let mut is_host = Formula::All(Vec::new());
             if let Some(locations) = locations.filter(|it| it.free_variables().is_empty()) {
-                let value = self.function(&name(&self.hir, location))?;
-                let list = self.function(&locations)?;
+                let value = self.register_function(&local_variable_expr(&self.hir, location))?;
+                let list = self.register_function(&locations)?;
                 is_host = Formula::Literal(Atom::Member { value, list }, true);
             }
             for message in base_messages(&self.hir, &class) {
@@ -48,18 +49,20 @@ impl Translation {
     }
 }
 
-fn roles(hir: &Hir, class: &Expr, scope: &Scope) -> Vec<Role> {
+/// Splits `class` into its parallel components, each with the locations at which it runs.
+/// Definitions are unfolded.
+fn split_into_roles(hir: &Hir, class: &Expr, scope: &Scope) -> Vec<Role> {
     match &class.kind {
         ExprKind::At(inner, locations) => {
-            let locations = Some(resolved(locations, scope));
-            vec![Role { class: resolved(inner, scope), locations }]
+            let locations = Some(apply_scope(locations, scope));
+            vec![Role { class: apply_scope(inner, scope), locations }]
         }
         ExprKind::Parallel(one, other) => {
-            [one, other].into_iter().flat_map(|part| roles(hir, part, scope)).collect()
+            [one, other].into_iter().flat_map(|part| split_into_roles(hir, part, scope)).collect()
         }
-        _ => match reduced(hir, class, Vec::new(), scope) {
-            Some((body, scope)) => roles(hir, &body, &scope),
-            None => vec![Role { class: resolved(class, scope), locations: None }],
+        _ => match reduce_application(hir, class, Vec::new(), scope) {
+            Some((body, scope)) => split_into_roles(hir, &body, &scope),
+            None => vec![Role { class: apply_scope(class, scope), locations: None }],
         },
     }
 }

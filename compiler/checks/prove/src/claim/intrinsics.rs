@@ -1,17 +1,18 @@
 //! Intrinsics: the functions that the prover interprets itself, such as `was-sent`.
 //!
-//! Each use becomes a parameter of a function type. So it is lowered like any other parameter, and
-//! may stand inside comprehensions and helper functions.
+//! Each use of an intrinsic becomes a parameter of a function type. It is therefore lowered like
+//! any other parameter, and may appear inside comprehensions and helper functions.
 
-use evc_hir::semantics::parameters;
+use evc_hir::semantics::parameters_used_by;
 use evc_hir::ty::{Con, View};
 use evc_hir::{DefId, Expr, ExprKind, Param, ParamId, Property, TypeDefKind};
 use smol_str::{SmolStr, format_smolstr};
 
-use super::{Translated, Translation, Usage, refuse};
+use super::{Translated, Translation, Usage, reject_claim};
 use evc_base::Span;
 
-/// An intrinsic. One that takes a class or a name is already applied to it.
+/// A function that the prover interprets itself. If it takes a class or a name as its first
+/// argument, the variant already contains that argument.
 #[derive(Clone, Debug)]
 pub(crate) enum Intrinsic {
     /// A parameter that decides equality.
@@ -59,7 +60,7 @@ pub(crate) enum Relation {
 }
 
 impl Intrinsic {
-    /// Its name in a proof file.
+    /// Returns the name of the intrinsic in a proof file.
     pub(super) fn name(&self) -> &'static str {
         match self {
             Self::Decider => "=",
@@ -83,9 +84,9 @@ impl Intrinsic {
 }
 
 impl Translation {
-    /// Replaces each use of an intrinsic by a new parameter, and records what that stands for.
-    /// `declares_intrinsic` says whether a span is in the library file that declares the
-    /// intrinsics.
+    /// Replaces each use of an intrinsic with a new parameter, and records which intrinsic that
+    /// parameter represents. `declares_intrinsic` returns whether a span lies in the library file
+    /// that declares the intrinsics.
     pub(crate) fn resolve_intrinsics(
         &mut self,
         declares_intrinsic: &dyn Fn(Span) -> bool,
@@ -112,48 +113,53 @@ impl Translation {
         for at in 0..self.hir.defs.len() {
             let mut body = self.hir.defs[at].body.clone();
             if at < self.hir.library && self.hir.defs[at].name == "ring-position" {
-                // Proofs need only that `ring-position` is a function: `is-ring` says the rest.
-                self.parameterise(&mut body);
+                // Proofs only need `ring-position` to be a function: `is-ring` states its other
+                // properties.
+                self.replace_with_parameter(&mut body);
             }
-            self.replace(&mut body, declares_intrinsic)?;
+            self.replace_intrinsics(&mut body, declares_intrinsic)?;
             self.hir.defs[at].body = body;
         }
         for at in 0..self.hir.properties.len() {
             let mut body = self.hir.properties[at].body.clone();
-            self.replace(&mut body, declares_intrinsic)?;
+            self.replace_intrinsics(&mut body, declares_intrinsic)?;
             self.hir.properties[at].body = body;
         }
         for at in 0..self.hir.params.len() {
             let Some(mut constraint) = self.hir.params[at].constraint.clone() else { continue };
-            self.replace(&mut constraint, declares_intrinsic)?;
+            self.replace_intrinsics(&mut constraint, declares_intrinsic)?;
             self.hir.params[at].constraint = Some(constraint);
         }
         Ok(())
     }
 
-    fn replace(
+    /// Replaces each use of an intrinsic in `whole` with a new parameter.
+    fn replace_intrinsics(
         &mut self,
         whole: &mut Expr,
         declares_intrinsic: &dyn Fn(Span) -> bool,
     ) -> Translated<()> {
         let mut result = Ok(());
-        whole.each_mut(&mut |expr| {
+        whole.for_each_subexpr_mut(&mut |expr| {
             if let ExprKind::Constant(id, _) = expr.kind
                 && declares_intrinsic(self.hir[id].span)
-                && let Some(intrinsic) = of_subsets(&self.hir[id].name)
+                && let Some(intrinsic) = subset_intrinsic(&self.hir[id].name)
             {
-                let id = self.parameterise(expr);
+                let id = self.replace_with_parameter(expr);
                 self.intrinsics.insert(self.hir[id].name.clone(), intrinsic);
             } else if let ExprKind::Apply(function, subject) = &expr.kind
                 && let ExprKind::Constant(id, _) = function.kind
                 && declares_intrinsic(self.hir[id].span)
-                && of_subsets(&self.hir[id].name).is_none()
+                && subset_intrinsic(&self.hir[id].name).is_none()
                 && self.hir[id].name != "only-searched"
             {
                 let name = self.hir[id].name.clone();
-                match self.check_types(expr).and_then(|()| self.intrinsic(&name, subject)) {
+                match self
+                    .check_not_generic(expr)
+                    .and_then(|()| self.resolve_applied_intrinsic(&name, subject))
+                {
                     Ok(intrinsic) => {
-                        let id = self.parameterise(expr);
+                        let id = self.replace_with_parameter(expr);
                         self.intrinsics.insert(self.hir[id].name.clone(), intrinsic);
                     }
                     Err(refusal) => result = Err(refusal),
@@ -163,69 +169,77 @@ impl Translation {
         result
     }
 
-    /// The intrinsic called `name`, applied to its first argument.
-    fn intrinsic(&mut self, name: &str, subject: &Expr) -> Translated<Intrinsic> {
+    /// Resolves the intrinsic called `name`, applied to its first argument `subject`.
+    fn resolve_applied_intrinsic(&mut self, name: &str, subject: &Expr) -> Translated<Intrinsic> {
         match name {
-            "was-sent" => self.of_class(Relation::Sent, subject),
-            "was-observed" => self.of_class(Relation::Observed, subject),
-            "value-at" => self.of_class(Relation::Value, subject),
+            "was-sent" => self.class_intrinsic(Relation::Sent, subject),
+            "was-observed" => self.class_intrinsic(Relation::Observed, subject),
+            "value-at" => self.class_intrinsic(Relation::Value, subject),
             "first-observed" => {
-                let class = self.class(subject, false, Usage::Any)?;
+                let class = self.register_class(subject, false, Usage::Any)?;
                 self.classes[class].has_history = true;
                 Ok(Intrinsic::First { class })
             }
-            "refined" => {
-                Ok(Intrinsic::Refined { name: quoted(subject)?.into(), span: subject.span })
-            }
-            _ => of_instance(name, subject),
+            "refined" => Ok(Intrinsic::Refined {
+                name: expect_string_literal(subject)?.into(),
+                span: subject.span,
+            }),
+            _ => instance_intrinsic(name, subject),
         }
     }
 
-    fn of_class(&mut self, relation: Relation, class: &Expr) -> Translated<Intrinsic> {
+    /// Registers `class` as observed, and returns the intrinsic for `relation` on it. Rejects
+    /// `was-sent` of a class that is not a base class.
+    fn class_intrinsic(&mut self, relation: Relation, class: &Expr) -> Translated<Intrinsic> {
         let span = class.span;
         let usage = if relation == Relation::Observed { Usage::Any } else { Usage::Current };
-        let class = self.class(class, false, usage)?;
+        let class = self.register_class(class, false, usage)?;
         self.classes[class].has_history |= relation == Relation::Observed;
-        if relation == Relation::Sent && self.classes[class].base().is_none() {
-            return refuse(span, "`was-sent` needs the class of a message, such as `vote'base`");
+        if relation == Relation::Sent && self.classes[class].base_message().is_none() {
+            return reject_claim(
+                span,
+                "`was-sent` needs the class of a message, such as `vote'base`",
+            );
         }
         Ok(Intrinsic::Class { relation, class, span })
     }
 
-    /// The function from a location to the state that it stores for the class of a property. That
-    /// is the state before the next event: even an event without a message may change a `State`.
-    pub(super) fn stored_state(&mut self, property: &Property) -> Translated<Expr> {
+    /// Returns a function that maps a location to the state it stores for the class of `property`.
+    /// This is the state before the next event, because even an event without a message may change
+    /// a `State`.
+    pub(super) fn stored_state_function(&mut self, property: &Property) -> Translated<Expr> {
         let class = &property.class;
-        let index = self.class(class, property.is_state, Usage::Current)?;
+        let index = self.register_class(class, property.is_state, Usage::Current)?;
         let intrinsic =
             Intrinsic::Class { relation: Relation::Value, class: index, span: class.span };
         let loc = self.hir.types.atom(Con::Loc);
         let value = self.hir.value_type(class);
         let mut function = Expr { ty: self.hir.types.arrow(loc, value), ..class.clone() };
-        let id = self.parameterise(&mut function);
+        let id = self.replace_with_parameter(&mut function);
         self.intrinsics.insert(self.hir[id].name.clone(), intrinsic);
         Ok(function)
     }
 
-    /// Whether an expression uses no intrinsic but deciders. Call it after
+    /// Returns whether `expr` uses no intrinsics other than equality deciders. Call it after
     /// [`Self::resolve_intrinsics`].
-    pub(crate) fn is_about_runs(&self, expr: &Expr) -> bool {
+    pub(crate) fn is_free_of_intrinsics(&self, expr: &Expr) -> bool {
         self.intrinsics_in(expr).all(|intrinsic| matches!(intrinsic, Intrinsic::Decider))
     }
 
-    /// The first intrinsic in an expression that a contract may not use.
+    /// Returns the first intrinsic in `expr` that a contract may not use.
     pub(super) fn forbidden_in_contract(&self, expr: &Expr) -> Option<&Intrinsic> {
         self.intrinsics_in(expr)
             .find(|it| !matches!(it, Intrinsic::Decider | Intrinsic::First { .. }))
     }
 
     fn intrinsics_in(&self, expr: &Expr) -> impl Iterator<Item = &Intrinsic> {
-        let used = parameters(&self.hir, [expr]).into_iter();
+        let used = parameters_used_by(&self.hir, [expr]).into_iter();
         used.filter_map(|id| self.intrinsics.get(&self.hir[id].name))
     }
 
-    /// Whether a parameter is an intrinsic that holds only of values that have occurred in the run.
-    pub(super) fn is_relation(&self, id: ParamId) -> bool {
+    /// Returns whether the parameter `id` is an intrinsic relation that holds only for values that
+    /// have occurred in the run, such as `was-sent`.
+    pub(super) fn is_history_relation(&self, id: ParamId) -> bool {
         match self.intrinsics.get(&self.hir[id].name) {
             Some(Intrinsic::Class { relation, .. }) => *relation != Relation::Value,
             Some(Intrinsic::Instance { aspect, .. }) => {
@@ -235,8 +249,8 @@ impl Translation {
         }
     }
 
-    /// Replaces an expression by a new parameter.
-    fn parameterise(&mut self, expr: &mut Expr) -> ParamId {
+    /// Replaces `expr` with a new parameter of the same type, and returns the parameter's ID.
+    fn replace_with_parameter(&mut self, expr: &mut Expr) -> ParamId {
         let id = ParamId(self.hir.params.len() as u32);
         // Names in specifications cannot contain spaces, so this name is unique.
         let name = format_smolstr!("reading {}", id.0);
@@ -252,8 +266,8 @@ impl Translation {
     }
 }
 
-/// The intrinsic for subsets that has this name, if there is one.
-fn of_subsets(name: &str) -> Option<Intrinsic> {
+/// Returns the subset intrinsic called `name`, if there is one.
+fn subset_intrinsic(name: &str) -> Option<Intrinsic> {
     match name {
         "subset-size" => Some(Intrinsic::SubsetSize),
         "subset-has" => Some(Intrinsic::SubsetHas),
@@ -262,10 +276,11 @@ fn of_subsets(name: &str) -> Option<Intrinsic> {
     }
 }
 
-/// An intrinsic for spawned machines, applied to the name of a machine.
-fn of_instance(intrinsic: &str, name: &Expr) -> Translated<Intrinsic> {
+/// Resolves an intrinsic for spawned machines that is applied to the string literal `name`, as in
+/// `has-halted "M"` or `variable-at "M.v"`.
+fn instance_intrinsic(intrinsic: &str, name: &Expr) -> Translated<Intrinsic> {
     let span = name.span;
-    let name = quoted(name)?;
+    let name = expect_string_literal(name)?;
     let (machine, aspect) = match (intrinsic, name.split_once('.')) {
         ("instances", _) => (name, InstanceAspect::All),
         ("was-spawned", _) => (name, InstanceAspect::Spawned),
@@ -275,16 +290,17 @@ fn of_instance(intrinsic: &str, name: &Expr) -> Translated<Intrinsic> {
             (machine, InstanceAspect::Variable(variable.into()))
         }
         ("variable-at", None) => {
-            return refuse(span, "`variable-at` needs a name such as \"Machine.variable\"");
+            return reject_claim(span, "`variable-at` needs a name such as \"Machine.variable\"");
         }
         (other, _) => panic!("`{other}` is no intrinsic"),
     };
     Ok(Intrinsic::Instance { aspect, machine: machine.into(), span })
 }
 
-fn quoted(name: &Expr) -> Translated<&str> {
+/// Returns the contents of the string literal `name`. Rejects any other expression.
+fn expect_string_literal(name: &Expr) -> Translated<&str> {
     match &name.kind {
         ExprKind::Str(name) => Ok(name),
-        _ => refuse(name.span, "this name is computed: write it in quotes"),
+        _ => reject_claim(name.span, "this name must be a literal: write it in quotes"),
     }
 }

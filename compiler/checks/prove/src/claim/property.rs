@@ -1,17 +1,17 @@
-//! The properties of one class as claims.
+//! Translates the properties of one class into claims.
 //!
-//! All their events and values are universal, so a claim is one clause: the negated hypotheses of
-//! [`evc_hir::meaning`], and the body.
+//! All events and values of such a property are universally quantified, so its claim is one clause:
+//! the disjunction of the negated hypotheses (from [`evc_hir::meaning`]) and the body.
 
 use std::collections::BTreeMap;
 
 use evc_base::Span;
 use evc_hir::meaning::{Event, Hypothesis, Observation};
 use evc_hir::normal::NormalForm;
-use evc_hir::scope::{Scope, bind};
+use evc_hir::scope::{Scope, bind_pattern};
 use evc_hir::{Expr, ExprKind, LocalId, Property};
 
-use super::{Atom, Claim, Formula, Translated, Translation, Usage, locally_before, refuse};
+use super::{Atom, Claim, Formula, Translated, Translation, Usage, locally_before, reject_claim};
 
 /// The clause of a property, under construction.
 #[derive(Default)]
@@ -24,25 +24,34 @@ struct Clause {
 }
 
 impl Translation {
-    /// The claim of a property under some assumptions.
-    pub(crate) fn property(&mut self, property: &Property, assumed: &[Expr]) -> Translated<Claim> {
+    /// Translates `property` into a claim with the assumptions `assumed`.
+    pub(crate) fn translate_property(
+        &mut self,
+        property: &Property,
+        assumed: &[Expr],
+    ) -> Translated<Claim> {
         if property.kind.is_global_invariant() {
-            return self.global_invariant(property, assumed);
+            return self.translate_global_invariant(property, assumed);
         }
         let Some(hypotheses) = property.hypotheses() else {
-            return refuse(property.span, "it is about the end of a run");
+            return reject_claim(
+                property.span,
+                "it is about the end of a run, which proofs do not cover: check it with `evc \
+                 verify`",
+            );
         };
-        self.claim(assumed, |this| {
+        self.build_claim(assumed, |this| {
             let mut clause = Clause::default();
-            this.hypotheses(&hypotheses, property.span, &mut clause)?;
+            this.add_negated_hypotheses(&hypotheses, property.span, &mut clause)?;
             this.universals.extend(clause.variables);
-            clause.parts.push(this.proposition(&property.body, true, &clause.scope)?);
+            clause.parts.push(this.translate_proposition(&property.body, true, &clause.scope)?);
             Ok(Formula::Any(clause.parts))
         })
     }
 
-    /// Adds the negations of some hypotheses of the property at `span`.
-    fn hypotheses(
+    /// Adds the negation of each of `hypotheses` to `clause`. `span` is the source location of the
+    /// property.
+    fn add_negated_hypotheses(
         &mut self,
         hypotheses: &[Hypothesis<'_>],
         span: Span,
@@ -52,12 +61,12 @@ impl Translation {
             let events = &mut clause.events;
             let negation = match hypothesis {
                 Hypothesis::Happens(event) => {
-                    let variable = self.new_event(span, &mut clause.variables)?;
+                    let variable = self.new_event_variable(span, &mut clause.variables)?;
                     events.insert(*event, variable);
                     Formula::Literal(Atom::Happened(variable), false)
                 }
                 Hypothesis::Observes(observation) => {
-                    Formula::Literal(self.observation(observation, clause)?, false)
+                    Formula::Literal(self.observation_atom(observation, clause)?, false)
                 }
                 Hypothesis::Before(a, b) => locally_before(events[a], events[b], false),
                 Hypothesis::BeforeOrSame(a, b) => {
@@ -67,12 +76,12 @@ impl Translation {
                     Formula::All(vec![locally_before(a, b, false), other])
                 }
                 Hypothesis::Holds(condition) => {
-                    self.proposition(condition, false, &clause.scope)?
+                    self.translate_proposition(condition, false, &clause.scope)?
                 }
                 // The negation of `exists` is universal, like the clause.
                 Hypothesis::Exists(inner) => {
                     let outer = clause.scope.clone();
-                    self.hypotheses(inner, span, clause)?;
+                    self.add_negated_hypotheses(inner, span, clause)?;
                     clause.scope = outer;
                     continue;
                 }
@@ -82,9 +91,9 @@ impl Translation {
         Ok(())
     }
 
-    /// The atom that a class produces the value of a new variable. The pattern of the observation
-    /// is bound to that variable.
-    fn observation(
+    /// Creates a variable for the observed value, binds the pattern of `observation` to it, and
+    /// returns the atom that the class produces this value.
+    fn observation_atom(
         &mut self,
         observation: &Observation<'_>,
         clause: &mut Clause,
@@ -92,13 +101,13 @@ impl Translation {
         let Observation { class, pattern, event, is_before, .. } = *observation;
         let ty = self.hir.value_type(class);
         let span = class.span;
-        let class = self.class(class, is_before, Usage::Premise)?;
+        let class = self.register_class(class, is_before, Usage::Premise)?;
         self.classes[class].has_history = true;
-        let variable = self.new_value(ty, span, &mut clause.variables)?;
+        let variable = self.new_value_variable(ty, span, &mut clause.variables)?;
         if let Some(pattern) = pattern {
             self.patterns.insert(variable, pattern.span);
             let value = Expr { kind: ExprKind::Local(variable, Vec::new()), ty, span };
-            bind(&self.hir, pattern, value, &mut clause.scope);
+            bind_pattern(&self.hir, pattern, value, &mut clause.scope);
         }
         let value = self.identities[&variable];
         Ok(Atom::Observes { class, value, event: clause.events[&event], is_identical: true })

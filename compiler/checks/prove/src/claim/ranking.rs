@@ -11,64 +11,70 @@
 //!
 //! | the argument needs that | which is ensured by |
 //! |---|---|
-//! | the bag is the same in each state | [`Translation::ranked`], which refuses intrinsics |
+//! | the bag is the same in each state | [`Translation::ranking_invariant`] refuses intrinsics |
 //! | each message that arrives gives an event | `faults`, or else the assumption `no faults` |
 //! | the theory can record exactly the real sends | `clients` and `delivery` |
 //!
-//! Unknown values do no harm: the invariant holds for all their values, and so for the real ones.
-//! In a step without a fault, each call returns and no integer overflows. So the real values also
-//! meet the contracts of recursive functions, and the solver's arithmetic.
+//! Unknown values are harmless: the invariant holds for all their interpretations, and so for the
+//! real one. In a step without a run-time error, each call returns and no integer overflows. So the
+//! real values also satisfy the contracts of recursive functions, and agree with the solver's
+//! arithmetic.
 
 use std::collections::BTreeSet;
 
 use evc_hir::normal::NormalForm;
-use evc_hir::scope::{Scope, name, resolved};
+use evc_hir::scope::{Scope, apply_scope, local_variable_expr};
 use evc_hir::ty::Con;
 use evc_hir::{Component, Expr, ExprKind, LocalId, Quantifier};
 
-use super::{Atom, Claim, Formula, Translated, Translation, Usage, refuse};
+use super::{Atom, Claim, Formula, Translated, Translation, Usage, reject_claim};
 
 /// A proposition `forall x y. ranking claim helpful`.
 pub(crate) struct Ranking {
-    /// The variables. Each stands for the universal variable of the claim that has its name.
+    /// The quantified variables. Each represents the claim's universal variable of the same name.
     variables: Vec<LocalId>,
     pub(crate) claim: Expr,
     helpful: Expr,
 }
 
 impl Translation {
-    /// The parts of a proposition, if it is a ranking.
-    pub(crate) fn ranking(&self, expr: &Expr) -> Option<Ranking> {
+    /// If `expr` is `forall xs. ranking claim helpful`, returns its parts.
+    pub(crate) fn as_ranking(&self, expr: &Expr) -> Option<Ranking> {
         if let ExprKind::Quantified(Quantifier::Forall, variables, body) = &expr.kind {
-            let mut ranking = self.ranking(body)?;
+            let mut ranking = self.as_ranking(body)?;
             ranking.variables.extend(variables);
             return Some(ranking);
         }
-        let (head, args) = expr.spine();
+        let (head, args) = expr.head_and_args();
         let [claim, helpful] = args[..] else { return None };
         matches!(head.kind, ExprKind::Global(id, _) if self.ranking.contains(&id)).then(|| {
             Ranking { variables: Vec::new(), claim: claim.clone(), helpful: helpful.clone() }
         })
     }
 
-    /// Refuses the word `ranking` in an expression that is no ranking.
-    pub(crate) fn refuse_stray_ranking(&self, expr: &Expr) -> Translated<()> {
+    /// Rejects any use of `ranking` in `expr`, which is not itself a ranking.
+    pub(crate) fn reject_stray_ranking(&self, expr: &Expr) -> Translated<()> {
         let mut result = Ok(());
-        expr.each(&mut |part| {
+        expr.for_each_subexpr(&mut |part| {
             if matches!(part.kind, ExprKind::Global(id, _) if self.ranking.contains(&id)) {
                 let reason = "a ranking is a whole definition without arguments: write \
                               `let rank = forall n : Int. ranking claim helpful ;;`";
-                result = refuse(part.span, reason);
+                result = reject_claim(part.span, reason);
             }
         });
         result
     }
 
-    /// The invariant from which the claim of a ranking follows, under some assumptions.
-    pub(crate) fn ranked(&mut self, ranking: &Ranking, assumed: &[Expr]) -> Translated<Claim> {
+    /// Translates `ranking` into the invariant "the claim holds, or a helpful message is pending",
+    /// with the assumptions `assumed`. The liveness claim follows from this invariant.
+    pub(crate) fn ranking_invariant(
+        &mut self,
+        ranking: &Ranking,
+        assumed: &[Expr],
+    ) -> Translated<Claim> {
         for part in [&ranking.claim, &ranking.helpful] {
-            if !self.is_about_runs(part) {
-                return refuse(
+            if !self.is_free_of_intrinsics(part) {
+                return reject_claim(
                     part.span,
                     "a ranking and its claim cannot use a built-in function of proofs, such as \
                      `value-at`: use parameters and the variables of the claim",
@@ -76,39 +82,45 @@ impl Translation {
             }
         }
         if let Some(deadline) = self.hir.enables.iter().find(|enable| enable.is_deadline) {
-            return refuse(
+            return reject_claim(
                 deadline.class.span,
-                "a ranking needs fair delivery, but a deadline may starve messages: check the claim \
-                 with `evc verify`",
+                "a ranking needs fair delivery, but this deadline may delay messages forever: \
+                 check the claim with `evc verify`",
             );
         }
         // A lemma may have inner universal events, so a later event could make it false again.
         self.is_lemma = false;
         let known = self.predicates.len();
-        let claim = self.claim(assumed, |this| {
-            let body = this.proposition(&ranking.claim, true, &Scope::new())?;
-            // The argument of `check_causes` needs runs that lose messages.
+        let claim = self.build_claim(assumed, |this| {
+            let body = this.translate_proposition(&ranking.claim, true, &Scope::new())?;
+            // The soundness argument of `check_before_conclusions` needs runs that lose messages.
             if let Some((_, span)) = this.caused_events.first() {
-                return refuse(*span, "a ranking cannot conclude `before`: leave it out");
+                return reject_claim(
+                    *span,
+                    "the claim of a ranking cannot have `before` in its conclusion: remove the \
+                     `before`",
+                );
             }
-            Ok(Formula::Any(vec![body, Formula::Literal(this.pending(ranking)?, true)]))
+            Ok(Formula::Any(vec![body, Formula::Literal(this.pending_atom(ranking)?, true)]))
         })?;
-        // A message does not stay pending, so the conclusion gives no stable predicate.
+        // A message does not stay pending, so the conclusion yields no stable predicate.
         self.predicates.truncate(known);
         Ok(Claim { conclusions: Vec::new(), ..claim })
     }
 
-    /// The atom that a helpful message is pending, for the variables of the current claim.
-    fn pending(&mut self, ranking: &Ranking) -> Translated<Atom> {
+    /// Builds the atom "a helpful message of `ranking` is pending", in terms of the variables of
+    /// the current claim.
+    fn pending_atom(&mut self, ranking: &Ranking) -> Translated<Atom> {
         let Ranking { variables, helpful, .. } = ranking;
-        let meanings = variables.iter().map(|id| Ok((*id, self.namesake(*id)?)));
+        let meanings = variables.iter().map(|id| Ok((*id, self.matching_claim_variable(*id)?)));
         let scope = meanings.collect::<Translated<Scope>>()?;
-        let bag = self.function(&resolved(helpful, &scope))?;
+        let bag = self.register_function(&apply_scope(helpful, &scope))?;
 
         let mut messages = BTreeSet::new();
-        let callees = self.hir.definitions_in([helpful]).into_iter().map(|id| &self.hir[id].body);
+        let callees =
+            self.hir.definitions_used_by([helpful]).into_iter().map(|id| &self.hir[id].body);
         for expr in callees.chain([helpful]) {
-            expr.each(&mut |part| {
+            expr.for_each_subexpr(&mut |part| {
                 if let ExprKind::Component(id, _) | ExprKind::Msg(id, _) = part.kind {
                     messages.insert(id);
                 }
@@ -122,15 +134,16 @@ impl Translation {
                 ty: self.hir.types.con(Con::Class, [body]),
                 span: helpful.span,
             };
-            let class = self.class(&base, false, Usage::Any)?;
+            let class = self.register_class(&base, false, Usage::Any)?;
             self.classes[class].has_history = true;
             classes.push(class);
         }
         Ok(Atom::Pending { bag, classes })
     }
 
-    /// The universal variable of the current claim that has the name and the type of a variable.
-    fn namesake(&self, id: LocalId) -> Translated<Expr> {
+    /// Returns the universal variable of the current claim that has the same name and type as the
+    /// variable `id`.
+    fn matching_claim_variable(&self, id: LocalId) -> Translated<Expr> {
         let hir = &self.hir;
         let own = &hir[id];
         let is_it = |other: &LocalId| {
@@ -143,8 +156,8 @@ impl Translation {
                 own.name,
                 hir.types.show(own.scheme.ty)
             );
-            return refuse(own.span, &reason);
+            return reject_claim(own.span, &reason);
         };
-        Ok(name(hir, found))
+        Ok(local_variable_expr(hir, found))
     }
 }

@@ -1,13 +1,13 @@
-//! The stable predicates of claims: those that a proof defines, and those that the prover makes
-//! from conclusions.
+//! Translates stable predicates, both those that a proof file defines and those that the prover
+//! derives from the conclusions of claims.
 
 use std::collections::BTreeSet;
 
 use evc_hir::normal::NormalForm;
-use evc_hir::scope::{Scope, bind, name, resolved};
+use evc_hir::scope::{Scope, apply_scope, bind_pattern, local_variable_expr};
 use evc_hir::{DefId, Expr, ExprKind, LocalId, Pat};
 
-use super::{Atom, Claim, Formula, Translated, Translation, refuse};
+use super::{Atom, Claim, Formula, Translated, Translation, reject_claim};
 
 /// A formula with parameters. Lemmas use it as an atom, without unfolding it.
 #[derive(Clone)]
@@ -18,23 +18,26 @@ pub(crate) struct Predicate {
     pub(crate) source: Source,
 }
 
-/// The text that a predicate comes from.
+/// The part of the specification that a stable predicate comes from.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Source {
     /// This definition, whose body is `stable (…)`.
     Definition(DefId),
-    /// The conclusion of a claim about this event. The predicate takes the event to be later than
-    /// all others.
+    /// The conclusion of a claim about this event. The predicate treats the event as later than all
+    /// other events.
     Conclusion(LocalId),
 }
 
 impl Translation {
-    /// The atom for an application, if it applies a stable predicate.
+    /// If `expr` fully applies a stable predicate inside a lemma, returns the atom for that
+    /// application. Translates the predicate on its first use.
     pub(super) fn stable_atom(&mut self, expr: &Expr, scope: &Scope) -> Translated<Option<Atom>> {
-        let (head, args) = expr.spine();
+        let (head, args) = expr.head_and_args();
         let ExprKind::Global(id, _) = head.kind else { return Ok(None) };
         let definition = self.hir[id].body.clone();
-        let Some((patterns, body)) = self.stable_parts(&definition) else { return Ok(None) };
+        let Some((patterns, body)) = self.as_stable_definition(&definition) else {
+            return Ok(None);
+        };
         // Outside of lemmas, `stable (P)` is just `P`.
         if !self.is_lemma || patterns.len() != args.len() {
             return Ok(None);
@@ -44,12 +47,13 @@ impl Translation {
             Some(known) => known,
             None => self.define_predicate(id, &patterns, body)?,
         };
-        let args = args.iter().map(|arg| self.function(&resolved(arg, scope)));
+        let args = args.iter().map(|arg| self.register_function(&apply_scope(arg, scope)));
         Ok(Some(Atom::Stable { predicate, args: args.collect::<Translated<_>>()? }))
     }
 
-    /// The parameters and the proposition of a function whose body is `stable`.
-    fn stable_parts<'e>(&self, mut expr: &'e Expr) -> Option<(Vec<&'e Pat>, &'e Expr)> {
+    /// If `expr` is `\x. \y. stable (P)`, with any number of parameters, returns the parameter
+    /// patterns and `P`.
+    fn as_stable_definition<'e>(&self, mut expr: &'e Expr) -> Option<(Vec<&'e Pat>, &'e Expr)> {
         let mut patterns = Vec::new();
         while let ExprKind::Lambda(pat, body) = &expr.kind {
             patterns.push(&**pat);
@@ -60,26 +64,31 @@ impl Translation {
             .then_some((patterns, body))
     }
 
+    /// Translates the definition `id`, with its parameter `patterns` and its `body`, into a new
+    /// stable predicate, and returns the predicate's index.
     fn define_predicate(&mut self, id: DefId, patterns: &[&Pat], body: &Expr) -> Translated<usize> {
         if !self.hir[id].scheme.generics.is_empty() {
-            return refuse(body.span, "this predicate has a generic type: annotate its parameters");
+            return reject_claim(
+                body.span,
+                "this predicate has a generic type: annotate its parameters",
+            );
         }
         let mut params = Vec::new();
         let mut scope = Scope::new();
         for pat in patterns {
-            let param = self.new_value(pat.ty, pat.span, &mut params)?;
+            let param = self.new_value_variable(pat.ty, pat.span, &mut params)?;
             let mut own = None;
-            pat.each_variable(&mut |variable| own = own.or(Some(variable)));
+            pat.for_each_variable(&mut |variable| own = own.or(Some(variable)));
             if let Some(own) = own {
                 self.hir.locals[param.0 as usize].name = self.hir[own].name.clone();
             }
-            bind(&self.hir, pat, name(&self.hir, param), &mut scope);
+            bind_pattern(&self.hir, pat, local_variable_expr(&self.hir, param), &mut scope);
         }
         let was_nested = std::mem::replace(&mut self.is_nested, true);
         let parts = std::mem::take(&mut self.parts);
         // Lemmas use the atom with both truth values, so the negated body must be translatable too.
-        self.proposition(body, false, &scope)?;
-        let body = self.proposition(body, true, &scope)?;
+        self.translate_proposition(body, false, &scope)?;
+        let body = self.translate_proposition(body, true, &scope)?;
         self.is_nested = was_nested;
         self.parts = parts;
         let name = self.hir[id].name.to_string();
@@ -87,19 +96,19 @@ impl Translation {
         Ok(self.predicates.len() - 1)
     }
 
-    /// Makes a predicate of each conjunct of the conclusion, if the claim is about one event and
-    /// its conclusion mentions another. Returns the indices of these predicates.
-    pub(super) fn conclusions(&mut self, claim: &Claim) -> Vec<usize> {
-        let [event] = self.events(&claim.variables)[..] else { return Vec::new() };
+    /// Creates a predicate for each conjunct of the conclusion of `claim`, if the claim is about
+    /// one event and its conclusion mentions another event. Returns the indices of the new
+    /// predicates.
+    pub(super) fn add_conclusion_predicates(&mut self, claim: &Claim) -> Vec<usize> {
+        let [event] = self.event_variables(&claim.variables)[..] else { return Vec::new() };
         let is_premise = |part: &&Formula| {
             matches!(part, Formula::Literal(Atom::Happened(_) | Atom::Observes { .. }, false))
         };
         let conclusion: Vec<&Formula> =
             claim.body.operands(false).into_iter().filter(|part| !is_premise(part)).collect();
-        if conclusion
-            .iter()
-            .all(|part| self.events(&self.variables_of(part)).iter().all(|own| *own == event))
-        {
+        if conclusion.iter().all(|part| {
+            self.event_variables(&self.variables_of(part)).iter().all(|own| *own == event)
+        }) {
             return Vec::new();
         }
         let bodies = match conclusion[..] {

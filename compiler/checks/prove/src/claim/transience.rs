@@ -1,19 +1,22 @@
-//! Transient states: those that the main class has only in a sub-process, in a simulated location,
-//! or until some event. The theory would describe a copy that sees all events.
+//! Detects transient states: states that the main class runs only in a sub-process, in a simulated
+//! location, or until some event. For such a state, the theory would wrongly describe a copy that
+//! sees all events.
 //!
-//! A proof has no parameters with which to evaluate the main class. So an argument counts as
-//! transient if its function has any of these forms.
+//! A proof has no parameter values with which to evaluate the main class. So an argument counts as
+//! transient if the function that it is passed to contains any of these constructs.
 
 use std::collections::BTreeSet;
 
 use evc_hir::{ClassForm, Expr, ExprKind, Hir};
 
-/// Whether the main class uses a state, but nowhere surely from the first event to the last.
+/// Returns whether the main class uses `state`, but no use is certain to run from the first event
+/// to the last.
 pub(super) fn is_transient(hir: &Hir, state: &Expr) -> bool {
-    let place = declaration(hir, state).span;
+    let place = state_declaration(hir, state).span;
     let offering = hir.enables.iter().map(|enable| &enable.class);
     let mut open: Vec<&Expr> = hir.main.iter().chain(offering).collect();
-    let is_used = open.iter().any(|class| reaches(hir, class, |part| part.span == place));
+    let is_used =
+        open.iter().any(|class| any_reachable_expr(hir, class, |part| part.span == place));
     let mut seen = BTreeSet::new();
     while let Some(class) = open.pop() {
         match &class.kind {
@@ -21,29 +24,31 @@ pub(super) fn is_transient(hir: &Hir, state: &Expr) -> bool {
             ExprKind::Global(id, _) => open.extend(seen.insert(*id).then_some(&hir[*id].body)),
             ExprKind::Delegate(spawner, _) => open.push(spawner),
             ExprKind::Apply(user, _) | ExprKind::Let(_, _, user) | ExprKind::LetRec(_, _, user)
-                if reaches(hir, user, hides_events) =>
+                if any_reachable_expr(hir, user, hides_events) =>
             {
                 open.push(user);
             }
             _ if hides_events(class) => {}
-            _ => class.each_child(&mut |child| open.push(child)),
+            _ => class.for_each_child(&mut |child| open.push(child)),
         }
     }
     is_used
 }
 
-/// The expression that declares a state. All classes of a `process` have its place.
-fn declaration<'h>(hir: &'h Hir, state: &'h Expr) -> &'h Expr {
+/// Returns the expression that declares `state`, looking through definitions, applications, lambdas
+/// and `let`. All classes of one `process` share the span of that expression.
+fn state_declaration<'h>(hir: &'h Hir, state: &'h Expr) -> &'h Expr {
     match &state.kind {
-        ExprKind::Global(id, _) => declaration(hir, &hir[*id].body),
+        ExprKind::Global(id, _) => state_declaration(hir, &hir[*id].body),
         ExprKind::Apply(inner, _) | ExprKind::Lambda(_, inner) | ExprKind::Let(_, _, inner) => {
-            declaration(hir, inner)
+            state_declaration(hir, inner)
         }
         _ => state,
     }
 }
 
-/// Whether a form gives a class in it only some of the events of its location.
+/// Returns whether `class` is a combinator, such as `until` or `Once`, that passes only some of its
+/// location's events to an inner class.
 fn hides_events(class: &Expr) -> bool {
     use ExprKind::{ClassRec, Delegate, Form, Simulated, Until};
     matches!(
@@ -52,11 +57,12 @@ fn hides_events(class: &Expr) -> bool {
     )
 }
 
-/// Whether an expression, or a definition that it uses, has a part that meets a condition.
-fn reaches(hir: &Hir, expr: &Expr, is_it: impl Fn(&Expr) -> bool) -> bool {
+/// Returns whether any subexpression of `expr`, or of a definition that `expr` uses, satisfies
+/// `is_it`.
+fn any_reachable_expr(hir: &Hir, expr: &Expr, is_it: impl Fn(&Expr) -> bool) -> bool {
     let mut found = false;
-    for body in hir.definitions_in([expr]).into_iter().map(|id| &hir[id].body).chain([expr]) {
-        body.each(&mut |part| found |= is_it(part));
+    for body in hir.definitions_used_by([expr]).into_iter().map(|id| &hir[id].body).chain([expr]) {
+        body.for_each_subexpr(&mut |part| found |= is_it(part));
     }
     found
 }

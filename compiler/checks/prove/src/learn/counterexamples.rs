@@ -36,20 +36,20 @@ use evc_spec::Analysis;
 
 use self::abstraction::Abstraction;
 use self::cube::Cube;
-use self::language::{Language, language};
+use self::language::{Language, derive_language};
 use self::names::Names;
 use self::search::Search;
 use self::session::Session;
 use self::text::{LIBRARY, Writer};
-use super::{LearningTask, Lemmas, task};
-use crate::problem::Problem;
+use super::{LearningTask, Lemmas, task_with_proof};
 use crate::proof::prove;
+use crate::theory::problem::Problem;
 
 /// The maximum number of predicates.
 const PREDICATES_MAX: usize = 200;
 
-/// The maximum work of the searches, in the units of z3. The simulation before a search gets half
-/// as much as that search.
+/// The maximum work of the searches, in z3's units. The simulation before a search may use half as
+/// much work as that search.
 const WORK_MAX: u64 = 80_000_000;
 
 impl LearningTask<'_> {
@@ -63,21 +63,22 @@ impl LearningTask<'_> {
         solver: &mut Solver,
     ) -> Result<Option<Lemmas>, ProveError> {
         let Self { proved, analyse, saving, .. } = *self;
-        let names = &Names::of(&plain.sources);
-        let can_import = |name: &&str| analyse(&format!("import {name}")).is_sound();
+        let names = &Names::from_sources(&plain.sources);
+        let can_import = |name: &&str| analyse(&format!("import {name}")).has_no_errors();
         let missing = LIBRARY.into_iter().filter(can_import).collect();
         let Language { predicates, helpers } =
-            language(&plain.hir, names, &problem.translation.classes);
+            derive_language(&plain.hir, names, &problem.translation.classes);
         let writer = Writer { names, helpers: &helpers, missing };
 
         let can_change = predicates.iter().any(|predicate| !predicate.kind.is_rigid());
         if !can_change || predicates.len() > PREDICATES_MAX {
             return Ok(None);
         }
-        let stated = analyse(&writer.statements(&predicates));
+        let stated = analyse(&writer.write_predicate_statements(&predicates));
         // This fails if the specification hides a name that a predicate needs, or has a state that
         // the theory cannot express.
-        let Some(problem) = task(&stated, &[]).ok().and_then(|task| Problem::new(&task).ok())
+        let Some(problem) =
+            task_with_proof(&stated, &[]).ok().and_then(|task| Problem::new(&task).ok())
         else {
             return Ok(None);
         };
@@ -85,13 +86,14 @@ impl LearningTask<'_> {
         else {
             return Ok(None);
         };
-        let Learned { claims, cubes, .. } = search(&abstraction, WORK_MAX / saving, solver)?;
+        let Learned { claims, cubes, .. } =
+            search_with_restart(&abstraction, WORK_MAX / saving, solver)?;
         if cubes.is_empty() {
             return Ok(None);
         }
 
-        let text = writer.lemmas(&abstraction.predicates, &cubes);
-        let findings = prove(&task(&analyse(&text), &claims)?, solver, &Control::QUIET)?;
+        let text = writer.write_lemmas(&abstraction.predicates, &cubes);
+        let findings = prove(&task_with_proof(&analyse(&text), &claims)?, solver, &Control::QUIET)?;
         let is_proved = findings.judgements.iter().all(|it| matches!(it.verdict, Verdict::Proved));
         Ok(is_proved.then_some(Lemmas { text, claims }))
     }
@@ -108,9 +110,13 @@ struct Learned {
 }
 
 /// Searches for the lemmas of all claims. A search either succeeds soon, or wastes its work on
-/// wrong guesses. So after half of the work it restarts with another seed of the solver (Gomes,
-/// Selman and Kautz 1998).
-fn search(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
+/// wrong guesses. So after half of `work` it restarts with another solver seed (Gomes, Selman and
+/// Kautz 1998).
+fn search_with_restart(
+    abstraction: &Abstraction,
+    work: u64,
+    solver: &mut Solver,
+) -> io::Result<Learned> {
     let first = search_once(abstraction, work / 2, solver)?;
     if !first.has_run_out || first.claims.len() == abstraction.claims.len() {
         return Ok(first);
@@ -121,20 +127,21 @@ fn search(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Resu
     second.map(|second| if second.claims.len() > first.claims.len() { second } else { first })
 }
 
-/// Searches for the lemmas of one claim after the other.
+/// Collects samples by simulation, then searches for the lemmas of each claim in turn, within the
+/// limit `work`.
 fn search_once(abstraction: &Abstraction, work: u64, solver: &mut Solver) -> io::Result<Learned> {
-    let samples = simulation::simulate(abstraction, work / 2, solver)?;
+    let samples = simulation::sample_random_runs(abstraction, work / 2, solver)?;
     let mut session = Session::open(solver, &abstraction.background, false)?;
     let mut search = Search::new(abstraction, &mut session, samples, work);
     let mut established = Vec::new();
     for claim in 0..abstraction.claims.len() {
-        if search.establish(claim)? {
+        if search.establish_claim(claim)? {
             established.push(claim);
         }
     }
     let has_run_out = !search.has_work_left();
     let claims = established.iter().map(|claim| abstraction.claims[*claim].name.clone()).collect();
-    let cubes = search.minimised(&established)?;
+    let cubes = search.minimal_lemma_cubes(&established)?;
     session.close()?;
     Ok(Learned { claims, cubes, has_run_out })
 }

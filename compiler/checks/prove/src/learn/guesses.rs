@@ -18,13 +18,13 @@ use evc_spec::Analysis;
 use self::abstraction::Abstraction;
 use self::search::{Outcome, Progress, Search};
 use self::session::Session;
-use super::{LearningTask, Lemmas, task};
+use super::{LearningTask, Lemmas, task_with_proof};
 use crate::claim::Atom;
-use crate::problem::Problem;
 use crate::proof::prove_and_list_used;
+use crate::theory::problem::Problem;
 
-/// The greatest size of a guess in each round of a search. Small guesses are few, and often
-/// suffice.
+/// The maximum size of a guess in each round of the search. There are few small guesses, and they
+/// often suffice.
 const SIZES: [usize; 4] = [3, 4, 5, 6];
 
 /// The maximum work of the solver in all rounds, in the units of z3.
@@ -34,8 +34,8 @@ const WORK_MAX: u64 = 60_000_000;
 const GUESSING_WORK_MAX: u64 = 10_000_000_000;
 
 impl LearningTask<'_> {
-    /// Searches in rounds with ever larger guesses, and returns the lemmas that prove most
-    /// `claims`. `plain` and `problem` are the specification without lemmas.
+    /// Searches in rounds with increasingly large guesses, and returns the lemmas that prove the
+    /// most `claims`. `plain` and `problem` are the specification without lemmas.
     pub(super) fn learn_from_guesses(
         &self,
         plain: &Analysis,
@@ -56,11 +56,14 @@ impl LearningTask<'_> {
             let is_last = Some(&size) == SIZES.last() || !guesser.has_work_left();
             // Each round leaves at least half of the work to the later ones.
             let work = if is_last { work_left } else { work_left / 2 };
-            let Some(outcome) = self.search(&guesser, claims, work, solver)? else { break };
+            let Some(outcome) = self.search_among_guesses(&guesser, claims, work, solver)? else {
+                break;
+            };
             work_left = work_left.saturating_sub(outcome.work);
             if outcome.progress > progress && !outcome.lemmas.is_empty() {
                 let guesses = outcome.lemmas.iter().map(|index| &guesser.guesses()[*index]);
-                let lemmas = self.confirm_needed(&guesser, guesses.collect(), claims, solver)?;
+                let lemmas =
+                    self.confirm_and_drop_unused(&guesser, guesses.collect(), claims, solver)?;
                 let proves_enough = |lemmas: &Lemmas| {
                     best.as_ref().is_none_or(|best| lemmas.claims.len() >= best.claims.len())
                 };
@@ -76,8 +79,9 @@ impl LearningTask<'_> {
         Ok(best)
     }
 
-    /// Searches among the guesses so far. Returns `None` if the theory cannot state them.
-    fn search(
+    /// Searches the guesses generated so far for lemmas that prove `claims`, within the limit
+    /// `work`. Returns `None` if the theory cannot express the guesses.
+    fn search_among_guesses(
         &self,
         guesser: &Guesser<'_>,
         claims: &[String],
@@ -88,41 +92,42 @@ impl LearningTask<'_> {
         let literals = guesses.iter().flat_map(|guess| &guess.literals);
         let predicates: BTreeSet<&Predicate> = literals.map(|it| &it.predicate).collect();
         let predicates: Vec<Predicate> = predicates.into_iter().cloned().collect();
-        let Some((stated, kept)) = guesser.state_predicates(&predicates) else { return Ok(None) };
+        let Some((stated, kept)) = guesser.analyse_predicates(&predicates) else { return Ok(None) };
         let predicates: Vec<&Predicate> = kept.iter().map(|index| &predicates[*index]).collect();
-        let Ok(problem) = Problem::new(&task(&stated, &[])?) else { return Ok(None) };
+        let Ok(problem) = Problem::new(&task_with_proof(&stated, &[])?) else { return Ok(None) };
         let abstraction =
             Abstraction::new(&problem, &predicates, guesses, claims, self.proved, solver)?;
         let Some(abstraction) = abstraction else { return Ok(None) };
         let mut session = Session::open(solver, &abstraction.background)?;
-        let outcome = Search::new(&abstraction, &mut session, work).run()?;
+        let outcome = Search::new(&abstraction, &mut session, work).find_lemmas()?;
         session.close()?;
         Ok(Some(outcome))
     }
 
-    /// Confirms some guesses. If all `claims` follow, it leaves out the guesses that the ordinary
-    /// prover has not used: that has guesses of its own, and so needs fewer than the search.
-    fn confirm_needed(
+    /// Checks `guesses` with the ordinary prover. If all `claims` follow, drops the guesses that
+    /// this prover did not use: it makes guesses of its own, and so needs fewer than the search
+    /// does.
+    fn confirm_and_drop_unused(
         &self,
         guesser: &Guesser<'_>,
         mut guesses: Vec<&Guess>,
         claims: &[String],
         solver: &mut Solver,
     ) -> Result<Option<Lemmas>, ProveError> {
-        let confirmed = self.confirm(guesser, &guesses, claims, solver)?;
+        let confirmed = self.confirm_with_prover(guesser, &guesses, claims, solver)?;
         let Some(Confirmed { lemmas, used }) = confirmed else { return Ok(None) };
         let is_complete = |lemmas: &Lemmas| lemmas.claims.len() == claims.len();
         if !is_complete(&lemmas) || used.len() == guesses.len() {
             return Ok(Some(lemmas));
         }
         guesses = used.into_iter().map(|position| guesses[position]).collect();
-        let fewer = self.confirm(guesser, &guesses, claims, solver)?;
+        let fewer = self.confirm_with_prover(guesser, &guesses, claims, solver)?;
         Ok(Some(fewer.map(|fewer| fewer.lemmas).filter(is_complete).unwrap_or(lemmas)))
     }
 
-    /// Gives some guesses to the ordinary prover, as the lemmas of a proof of the `claims`. Returns
-    /// `None` unless it proves all lemmas.
-    fn confirm(
+    /// Runs the ordinary prover on `claims`, with `guesses` as lemmas. Returns `None` unless it
+    /// proves all the lemmas.
+    fn confirm_with_prover(
         &self,
         guesser: &Guesser<'_>,
         guesses: &[&Guess],
@@ -131,10 +136,10 @@ impl LearningTask<'_> {
     ) -> Result<Option<Confirmed>, ProveError> {
         let text = guesser.write_lemmas(guesses);
         let analysis = (self.analyse)(&text);
-        if !analysis.is_sound() {
+        if !analysis.has_no_errors() {
             return Ok(None);
         }
-        let task = task(&analysis, claims)?;
+        let task = task_with_proof(&analysis, claims)?;
         let (findings, used) = prove_and_list_used(&task, solver, &Control::QUIET)?;
         let names = guesser.name_lemmas(guesses);
         let mut proved = Vec::new();
@@ -154,11 +159,11 @@ impl LearningTask<'_> {
 /// Guesses that the ordinary prover has proved.
 struct Confirmed {
     lemmas: Lemmas,
-    /// The positions of those that the proofs of the claims have used.
+    /// The positions of the guesses that the proofs of the claims used.
     used: Vec<usize>,
 }
 
-/// Returns the classes whose past values some claims read.
+/// Returns the classes whose past values are read by the named `claims`.
 fn observed_classes<'p>(problem: &'p Problem, claims: &[String]) -> Vec<&'p Expr> {
     let conjectures = problem.conjectures.iter().filter(|it| claims.contains(&it.name));
     let mut indices = BTreeSet::new();

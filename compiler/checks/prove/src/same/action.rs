@@ -1,24 +1,24 @@
 //! Executes an action of the IR on symbolic values, along all its paths at once.
 //!
-//! The machines of a group are not executed. What they do at the event is an unknown, which is
-//! right if the action changes the group in order: first its spawns, then at most one step.
+//! The machines of a group are not executed. Their behaviour at the event is an unknown value. This
+//! is correct if the action changes the group in order: first its spawns, then at most one step.
 
 use std::rc::Rc;
 
 use evc_ir::{Action, ExprKind, GroupId, Pat, Shape, Stmt, StmtKind, Ty, visit};
 
-use crate::claim::{Translated, refuse};
+use crate::claim::{Translated, reject_claim};
+use crate::logic::term::Term;
 use crate::same::frame::Frame;
 use crate::same::operations::Operand;
 use crate::same::symbolic::{Encoder, Function, Value};
-use crate::term::Term;
 
 /// What the machines of a group do at an event, if they are stepped after all spawns.
 #[derive(Clone)]
 pub(super) struct GroupBehaviour<'a> {
     /// Whether the group has no machine before the event.
     pub(super) was_childless: Term,
-    /// The values that they yield or the instructions that they send, in order.
+    /// The values that the machines yield or the instructions that they send, in order.
     pub(super) produced: Value<'a>,
     /// Whether the group has no machine after the event.
     pub(super) ends_childless: Term,
@@ -38,14 +38,15 @@ pub(super) enum Collected {
 pub(super) struct GroupUse {
     pub(super) is_stepped: Term,
     is_changed: Term,
-    /// Whether the action has relied on the end of all changes: by a step, or by a test for
-    /// machines after a change.
+    /// The condition that the action has assumed the group will not change again, by stepping it or
+    /// by testing it for machines after a change.
     is_closed: Term,
-    /// Whether it has changed the group after that.
+    /// The condition that the action has changed the group after it was closed.
     pub(super) is_out_of_order: Term,
 }
 
-/// An action in progress. Its frame has the next state.
+/// The state of the symbolic execution of an action. Its `frame` contains the next state of the
+/// machine.
 #[derive(Clone)]
 pub(super) struct Execution<'a> {
     pub(super) frame: Frame<'a>,
@@ -74,42 +75,54 @@ impl<'a> Execution<'a> {
         Self { frame, stops: never(), group_uses, groups, collected }
     }
 
-    /// Executes an action for the body of its message, if it has one. Returns what it collects.
-    pub(super) fn action(
+    /// Executes `action` on `body`, the body of its message if it has one. Returns the sequence
+    /// that `collected` selects: the outputs or the spawned machines.
+    pub(super) fn execute_action(
         &mut self,
         encoder: &mut Encoder<'a>,
         action: &'a Action,
         body: Option<Value<'a>>,
     ) -> Translated<Value<'a>> {
-        assert!(encoder.path.is(true), "the path condition is the guard of each update");
-        body.into_iter().for_each(|body| self.frame.bind(encoder, &action.pattern, body));
+        assert!(encoder.path.is_literal(true), "the path condition is the guard of each update");
+        if let Some(body) = body {
+            self.frame.bind_pattern(encoder, &action.pattern, body);
+        }
         let guard = match &action.guard {
-            Some(guard) => self.frame.term(encoder, guard)?,
+            Some(guard) => self.frame.eval_to_term(encoder, guard)?,
             None => Term::new(true),
         };
-        self.guarded(encoder, &guard, &action.body)
+        self.execute_guarded(encoder, &guard, &action.body)
     }
 
-    /// Executes a block that runs if a condition holds.
-    fn guarded(
+    /// Executes `stmts` under `condition`, and returns the collected values, which are empty if the
+    /// condition is false.
+    fn execute_guarded(
         &mut self,
         encoder: &mut Encoder<'a>,
         condition: &Term,
         stmts: &'a [Stmt],
     ) -> Translated<Value<'a>> {
-        encoder.branch(condition, |encoder| self.block(encoder, stmts), |_| Ok(Value::empty()))
+        encoder.eval_conditional(
+            condition,
+            |encoder| self.execute_block(encoder, stmts),
+            |_| Ok(Value::empty()),
+        )
     }
 
-    fn block(&mut self, encoder: &mut Encoder<'a>, stmts: &'a [Stmt]) -> Translated<Value<'a>> {
+    fn execute_block(
+        &mut self,
+        encoder: &mut Encoder<'a>,
+        stmts: &'a [Stmt],
+    ) -> Translated<Value<'a>> {
         Ok(Value::Joined(
-            stmts.iter().map(|stmt| self.stmt(encoder, stmt)).collect::<Translated<_>>()?,
+            stmts.iter().map(|stmt| self.execute_stmt(encoder, stmt)).collect::<Translated<_>>()?,
         ))
     }
 
-    /// Executes a statement, and returns what it collects.
+    /// Executes `stmt`, and returns the outputs or spawned machines that it contributes.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn stmt(&mut self, encoder: &mut Encoder<'a>, stmt: &'a Stmt) -> Translated<Value<'a>> {
-        self.note_tests_of_groups(encoder, stmt);
+    fn execute_stmt(&mut self, encoder: &mut Encoder<'a>, stmt: &'a Stmt) -> Translated<Value<'a>> {
+        self.record_group_tests(encoder, stmt);
         Ok(match &stmt.kind {
             StmtKind::Send { .. } | StmtKind::Perform(_) | StmtKind::Yield(_)
                 if self.collected != Collected::Outputs =>
@@ -117,47 +130,50 @@ impl<'a> Execution<'a> {
                 Value::empty()
             }
             StmtKind::Let(pat, value) => {
-                let value = self.frame.expr(encoder, value)?;
-                self.frame.bind(encoder, pat, value);
+                let value = self.frame.eval_expr(encoder, value)?;
+                self.frame.bind_pattern(encoder, pat, value);
                 Value::empty()
             }
             StmtKind::If(condition, yes, no) => {
-                let condition = self.frame.term(encoder, condition)?;
-                let yes = encoder.under(&condition, |encoder| self.block(encoder, yes))?;
-                let no = encoder.under(&condition.not(), |encoder| self.block(encoder, no))?;
-                encoder.choose(&condition, yes, no)
+                let condition = self.frame.eval_to_term(encoder, condition)?;
+                let yes = encoder
+                    .under_condition(&condition, |encoder| self.execute_block(encoder, yes))?;
+                let no = encoder
+                    .under_condition(&condition.not(), |encoder| self.execute_block(encoder, no))?;
+                encoder.if_then_else(&condition, yes, no)
             }
             StmtKind::Case(value, arms) => {
-                let whole = self.frame.term(encoder, value)?;
-                self.case(encoder, &value.ty, &whole, arms)?
+                let whole = self.frame.eval_to_term(encoder, value)?;
+                self.execute_case(encoder, &value.ty, &whole, arms)?
             }
             StmtKind::For(pat, source, body) => {
-                let source = self.frame.expr(encoder, source)?;
-                // The body runs only when its values are needed, so its uses of groups are noted
-                // here. They are noted twice, because each turn follows those of the turn before.
+                let source = self.frame.eval_expr(encoder, source)?;
+                // The body is executed lazily, when its values are needed, so its uses of groups
+                // are recorded here. They are recorded twice, because each iteration follows the
+                // uses of the previous one.
                 for _ in 0..2 {
                     visit::each_stmt(body, &mut |inner| {
-                        self.note_tests_of_groups(encoder, inner);
+                        self.record_group_tests(encoder, inner);
                         if let StmtKind::Spawn { group, .. } = inner.kind {
-                            self.note_change(encoder, group);
+                            self.record_group_change(encoder, group);
                         }
                     });
                 }
                 if let Some(change) = first_change_of_state(body) {
-                    return refuse(change.span, "a loop changes the state");
+                    return reject_claim(change.span, "a loop changes the state");
                 }
                 let outer = self.clone();
                 let body: Function<'a> = Rc::new(move |encoder, element| {
                     let mut inner = outer.clone();
-                    inner.frame.bind(encoder, pat, element);
-                    inner.block(encoder, body)
+                    inner.frame.bind_pattern(encoder, pat, element);
+                    inner.execute_block(encoder, body)
                 });
-                encoder.each(&source, &body)?
+                encoder.flat_map_sequence(&source, &body)?
             }
             StmtKind::Set(id, value) => {
-                let value = self.frame.expr(encoder, value)?;
+                let value = self.frame.eval_expr(encoder, value)?;
                 let variable = &mut Rc::make_mut(&mut self.frame.after)[id.index()];
-                *variable = encoder.choose(&encoder.path.clone(), value, variable.clone());
+                *variable = encoder.if_then_else(&encoder.path.clone(), value, variable.clone());
                 Value::empty()
             }
             StmtKind::Stop => {
@@ -166,63 +182,64 @@ impl<'a> Execution<'a> {
             }
             StmtKind::Send { delay, to, message, body, signed } => {
                 let delay = match delay {
-                    Some(delay) => self.frame.expr(encoder, delay)?,
+                    Some(delay) => self.frame.eval_expr(encoder, delay)?,
                     None => Value::int(Term::int(0)),
                 };
-                let to = self.frame.expr(encoder, to)?;
-                let body = self.frame.expr(encoder, body)?;
-                let message = encoder.message(*message, &body, *signed)?;
+                let to = self.frame.eval_expr(encoder, to)?;
+                let body = self.frame.eval_expr(encoder, body)?;
+                let message = encoder.message_value(*message, &body, *signed)?;
                 Value::one(Value::Tuple([delay, to, message].into()))
             }
             StmtKind::Perform(value) | StmtKind::Yield(value) => {
-                Value::one(self.frame.expr(encoder, value)?)
+                Value::one(self.frame.eval_expr(encoder, value)?)
             }
             StmtKind::Spawn { at: Some(_), .. } | StmtKind::Step { message: Some(_), .. } => {
-                return refuse(stmt.span, "it simulates a location");
+                return reject_claim(stmt.span, "it simulates a location");
             }
             StmtKind::Spawn { group, machine, at: None, args } => {
                 let mut spawned = Value::empty();
                 if self.collected == Collected::Spawns(*group) {
-                    let args = args.iter().map(|arg| self.frame.operand(encoder, arg));
+                    let args = args.iter().map(|arg| self.frame.eval_operand(encoder, arg));
                     let args: Vec<Operand<'_, 'a>> = args.collect::<Translated<_>>()?;
-                    spawned = Value::one(encoder.machine(Some(*machine), &args)?);
+                    spawned = Value::one(encoder.machine_value(Some(*machine), &args)?);
                 }
-                self.note_change(encoder, *group);
+                self.record_group_change(encoder, *group);
                 spawned
             }
             StmtKind::Step { group, message: None, into } => {
-                self.note_change(encoder, *group);
+                self.record_group_change(encoder, *group);
                 let usage = &mut self.group_uses[group.index()];
                 usage.is_stepped = usage.is_stepped.or(&encoder.path);
                 usage.is_closed = usage.is_closed.or(&encoder.path);
                 let produced = self.groups[group.index()].produced.clone();
                 match into {
                     Some(local) => {
-                        self.frame.bind(encoder, &Pat::Local(*local), produced);
+                        self.frame.bind_pattern(encoder, &Pat::Local(*local), produced);
                         Value::empty()
                     }
                     None if self.collected == Collected::Outputs => produced,
                     None => Value::empty(),
                 }
             }
-            StmtKind::InPlace(change) => change.unexpected(),
+            StmtKind::InPlace(change) => change.panic_unexpected(),
         })
     }
 
-    /// Notes a spawn in a group, or a step of it.
-    fn note_change(&mut self, encoder: &Encoder<'a>, group: GroupId) {
+    /// Records that the current path spawns a machine in `group` or steps the group.
+    fn record_group_change(&mut self, encoder: &Encoder<'a>, group: GroupId) {
         let usage = &mut self.group_uses[group.index()];
         usage.is_out_of_order = usage.is_out_of_order.or(&encoder.path.and(&usage.is_closed));
         usage.is_changed = usage.is_changed.or(&encoder.path);
         let behaviour = &self.groups[group.index()];
         Rc::make_mut(&mut self.frame.childless)[group.index()] =
-            usage.is_changed.choose(&behaviour.ends_childless, &behaviour.was_childless);
+            usage.is_changed.if_then_else(&behaviour.ends_childless, &behaviour.was_childless);
     }
 
-    /// Notes the groups that the expressions of a statement test for machines.
-    fn note_tests_of_groups(&mut self, encoder: &Encoder<'a>, stmt: &Stmt) {
+    /// Records which groups the expressions of `stmt` test for being empty. A test after a change
+    /// closes the group.
+    fn record_group_tests(&mut self, encoder: &Encoder<'a>, stmt: &Stmt) {
         for expr in visit::exprs(stmt) {
-            visit::each(expr, &mut |part| {
+            visit::each_subexpr(expr, &mut |part| {
                 if let ExprKind::Childless(group) = part.kind {
                     let usage = &mut self.group_uses[group.index()];
                     usage.is_closed = usage.is_closed.or(&encoder.path.and(&usage.is_changed));
@@ -231,7 +248,7 @@ impl<'a> Execution<'a> {
         }
     }
 
-    fn case(
+    fn execute_case(
         &mut self,
         encoder: &mut Encoder<'a>,
         ty: &Ty,
@@ -239,13 +256,14 @@ impl<'a> Execution<'a> {
         arms: &'a [(Shape, Vec<Stmt>)],
     ) -> Translated<Value<'a>> {
         let ((shape, body), later) = arms.split_first().expect("each type has a shape");
-        let test = self.frame.matches(encoder, shape, ty, whole);
+        let test = self.frame.match_shape(encoder, shape, ty, whole);
         if later.is_empty() {
-            return self.block(encoder, body);
+            return self.execute_block(encoder, body);
         }
-        let yes = encoder.under(&test, |encoder| self.block(encoder, body))?;
-        let no = encoder.under(&test.not(), |encoder| self.case(encoder, ty, whole, later))?;
-        Ok(encoder.choose(&test, yes, no))
+        let yes = encoder.under_condition(&test, |encoder| self.execute_block(encoder, body))?;
+        let no = encoder
+            .under_condition(&test.not(), |encoder| self.execute_case(encoder, ty, whole, later))?;
+        Ok(encoder.if_then_else(&test, yes, no))
     }
 }
 

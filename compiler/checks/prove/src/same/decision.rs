@@ -1,4 +1,4 @@
-//! Asks the solver about the conditions of one case.
+//! Decides the verification conditions of one case with the solver.
 //!
 //! A fold is an uninterpreted function of its step, so two loops are equal once their steps are
 //! known to be equal. Such lemmas are proved for pairs of loops, inner loops first, as in the
@@ -8,11 +8,11 @@ use std::io;
 
 use evc_solver::Solver;
 
-use crate::query::{Answer, Effort, Query};
+use crate::logic::query::{Answer, Effort, Query};
+use crate::logic::symbols::Symbols;
+use crate::logic::term::Term;
 use crate::same::conditions::{Condition, Conditions};
 use crate::same::symbolic::{Encoder, Loop};
-use crate::symbols::Symbols;
-use crate::term::Term;
 
 /// The effort for a condition. Conditions have no quantifiers.
 const EFFORT: Effort = Effort { work: 3_000_000, ..Effort::MBQI };
@@ -29,19 +29,20 @@ impl<'c> Prover<'c> {
         Self { solver, symbols: &encoder.context.symbols, facts: encoder.assumptions.clone() }
     }
 
-    /// Asks whether a formula can be false.
-    fn ask(&mut self, formula: &Term) -> io::Result<Answer> {
+    /// Asks the solver whether `formula` can be false, given the facts.
+    fn check_negation(&mut self, formula: &Term) -> io::Result<Answer> {
         let facts = [&self.facts[..], &[formula.not()]].concat();
-        Query { facts, ..Query::default() }.ask(self.solver, self.symbols, EFFORT)
+        Query { facts, ..Query::default() }.solve(self.solver, self.symbols, EFFORT)
     }
 
-    fn follows(&mut self, formula: &Term) -> io::Result<bool> {
-        Ok(formula.is(true) || matches!(self.ask(formula)?, Answer::Unsat(_)))
+    fn can_prove(&mut self, formula: &Term) -> io::Result<bool> {
+        Ok(formula.is_literal(true) || matches!(self.check_negation(formula)?, Answer::Unsat(_)))
     }
 }
 
-/// The first condition that the solver does not prove.
-pub(super) fn unproved<'c>(
+/// Returns the first of `conditions` that the solver cannot prove. After the first failure, it
+/// tries to prove corresponding loops equal, and retries.
+pub(super) fn first_unproved_condition<'c>(
     solver: &mut Solver,
     encoder: &Encoder<'_>,
     conditions: &'c Conditions,
@@ -49,41 +50,46 @@ pub(super) fn unproved<'c>(
     let mut prover = Prover::new(solver, encoder);
     let mut is_swept = false;
     for condition in &conditions.all {
-        if prover.follows(&condition.formula)? {
+        if prover.can_prove(&condition.formula)? {
             continue;
         }
         if is_swept {
             return Ok(Some(condition));
         }
         is_swept = true;
-        sweep(&mut prover, &conditions.defined, &conditions.compiled)?;
-        if !prover.follows(&condition.formula)? {
+        add_loop_equalities(&mut prover, &conditions.defined, &conditions.compiled)?;
+        if !prover.can_prove(&condition.formula)? {
             return Ok(Some(condition));
         }
     }
     Ok(None)
 }
 
-/// The first condition that is false in a model.
-pub(super) fn refuted<'c>(
+/// Returns the first of `conditions` for which the solver finds a definite counterexample.
+pub(super) fn first_refuted_condition<'c>(
     solver: &mut Solver,
     encoder: &Encoder<'_>,
     conditions: &'c Conditions,
 ) -> io::Result<Option<&'c Condition>> {
     let mut prover = Prover::new(solver, encoder);
     for condition in &conditions.all {
-        if let Answer::Model { is_certain: true, .. } = prover.ask(&condition.formula)? {
+        if let Answer::Model { is_certain: true, .. } = prover.check_negation(&condition.formula)? {
             return Ok(Some(condition));
         }
     }
     Ok(None)
 }
 
-/// If two loops have equal bodies where both are reached, adds that their steps are equal there.
+/// For each pair of a `defined` and a `compiled` loop whose bodies are provably equal when both are
+/// reached, adds the fact that their step functions are then equal.
 ///
 /// The variables of a loop occur neither in its path condition nor in an assumption, and the lemmas
 /// about inner loops hold for all their values. So the bodies are equal for all these values.
-fn sweep(prover: &mut Prover<'_>, defined: &[Loop], compiled: &[Loop]) -> io::Result<()> {
+fn add_loop_equalities(
+    prover: &mut Prover<'_>,
+    defined: &[Loop],
+    compiled: &[Loop],
+) -> io::Result<()> {
     for one in defined {
         for other in compiled {
             let has_same_variables = one.is_closure == other.is_closure
@@ -93,7 +99,7 @@ fn sweep(prover: &mut Prover<'_>, defined: &[Loop], compiled: &[Loop]) -> io::Re
                 continue;
             }
             let both = one.path.and(&other.path);
-            if prover.follows(&both.implies(&one.body.equals(&other.body)))? {
+            if prover.can_prove(&both.implies(&one.body.equals(&other.body)))? {
                 prover.facts.push(both.implies(&one.step.equals(&other.step)));
             }
         }

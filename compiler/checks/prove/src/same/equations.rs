@@ -12,13 +12,13 @@ use evc_hir::StateKind;
 use evc_ir::{FunctionId, MessageId, Ty};
 
 use crate::claim::Translated;
+use crate::logic::term::Term;
 use crate::same::action::GroupBehaviour;
 use crate::same::frame::Frame;
 use crate::same::graph::{Form, Graph, NodeId, Pure};
 use crate::same::operations::Operand;
 use crate::same::symbolic::{Encoder, Function, Value};
 use crate::same::unit::{Component, Part};
-use crate::term::Term;
 
 /// The memory of each class that has one.
 pub(super) type Memories<'a> = BTreeMap<NodeId, Value<'a>>;
@@ -31,28 +31,28 @@ pub(super) struct Received<'a> {
 
 /// The status of each class between two events.
 pub(super) struct Status {
-    /// Whether it will never produce again.
+    /// For each class, the condition that it will never produce a value again.
     pub(super) halted: Vec<Term>,
-    /// Whether the process needs its values: it has not halted, and is the main class, offers an
-    /// action, is observed, or is an input of a live class. No other class has any effect, now or
-    /// later.
+    /// For each class, the condition that the process needs its values: the class has not halted,
+    /// and it is the main class, offers an action, is observed, or is an input of a live class. No
+    /// other class has any effect, now or later.
     pub(super) live: Vec<Term>,
 }
 
 /// The outputs and the next memories of the classes at an event.
 pub(super) struct Reaction<'a> {
-    /// The bag of each class.
+    /// The bag of values that each class produces.
     pub(super) bags: Vec<Value<'a>>,
     pub(super) memories: Memories<'a>,
 }
 
-/// The classes at an event.
+/// The context for evaluating the equations of the classes at an event.
 #[derive(Clone)]
 pub(super) struct Classes<'a> {
     pub(super) graph: &'a Graph,
     /// The lowered form of each pure function.
     pub(super) functions: &'a [FunctionId],
-    /// A frame for these functions.
+    /// The frame in which the pure functions are evaluated.
     pub(super) frame: Frame<'a>,
     /// The values that have started this sub-process and those around it, the outermost first.
     pub(super) starting_values: Vec<Value<'a>>,
@@ -65,26 +65,32 @@ impl<'a> Classes<'a> {
         Value::Term(Ty::Loc, self.frame.event.loc.clone())
     }
 
-    /// `f loc(e) x1 … xn`
-    pub(super) fn apply(
+    /// Calls the pure function `pure` with the event's location, the starting values and `args`:
+    /// `f loc(e) x1 … xn`.
+    pub(super) fn call_pure_function(
         &self,
         encoder: &mut Encoder<'a>,
         pure: Pure,
         args: &[Value<'a>],
     ) -> Translated<Value<'a>> {
         let args = [&[self.loc()], &self.starting_values[..], args].concat();
-        self.frame.invoke(encoder, self.functions[pure.0], args)
+        self.frame.invoke_function(encoder, self.functions[pure.0], args)
     }
 
-    /// The same classes inside the sub-process that a value starts. Only their pure functions can
-    /// be used.
-    pub(super) fn started_by(&self, value: Value<'a>) -> Self {
+    /// Returns a copy of this context for the sub-process that `value` starts. Only its pure
+    /// functions may be used.
+    pub(super) fn for_sub_process(&self, value: Value<'a>) -> Self {
         Self { starting_values: [&self.starting_values[..], &[value]].concat(), ..self.clone() }
     }
 
-    /// The value of a part of a variable around the sub-process.
-    pub(super) fn part(&self, encoder: &mut Encoder<'a>, part: &Part) -> Translated<Value<'a>> {
-        let mut value = self.apply(encoder, part.variable, &[])?;
+    /// Evaluates `part`, a component of a variable that the sub-process captures from its
+    /// surroundings.
+    pub(super) fn eval_captured_part(
+        &self,
+        encoder: &mut Encoder<'a>,
+        part: &Part,
+    ) -> Translated<Value<'a>> {
+        let mut value = self.call_pure_function(encoder, part.variable, &[])?;
         for component in &part.components {
             let mut components = encoder.components(&value);
             value = match *component {
@@ -95,14 +101,14 @@ impl<'a> Classes<'a> {
         Ok(value)
     }
 
-    /// The memory of a class before the first event.
-    pub(super) fn first_memory(
+    /// Returns the memory of the class `id` before the first event.
+    pub(super) fn initial_memory(
         &self,
         encoder: &mut Encoder<'a>,
         id: NodeId,
     ) -> Translated<Value<'a>> {
         Ok(match self.graph.nodes[id].form {
-            Form::State { init, .. } => Value::one(self.apply(encoder, init, &[])?),
+            Form::State { init, .. } => Value::one(self.call_pure_function(encoder, init, &[])?),
             Form::Feedback { .. } | Form::Prior => Value::empty(),
             Form::Until | Form::Once => Value::bool(Term::new(false)),
             Form::Delegate(_) => Value::bool(Term::new(true)),
@@ -110,8 +116,9 @@ impl<'a> Classes<'a> {
         })
     }
 
-    /// The status of the classes, given their flags and whether the next event is the first.
-    pub(super) fn status(
+    /// Computes which classes have halted and which are live, from their `memories` and from
+    /// whether the next event is the first.
+    pub(super) fn compute_status(
         &self,
         encoder: &mut Encoder<'a>,
         memories: &Memories<'a>,
@@ -131,20 +138,20 @@ impl<'a> Classes<'a> {
                 Form::Compose(_) | Form::Feedback { .. } | Form::Skip => Term::any(inputs),
                 Form::Parallel | Form::Otherwise => Term::all(inputs),
                 Form::At(locations) => {
-                    let locations = self.apply(encoder, locations, &[])?;
+                    let locations = self.call_pure_function(encoder, locations, &[])?;
                     let loc = Operand { ty: &Ty::Loc, value: self.loc() };
-                    encoder.contains(&locations, &loc)?.not().or(&inputs[0])
+                    encoder.encode_contains(&locations, &loc)?.not().or(&inputs[0])
                 }
                 Form::Branch { condition, holds } => {
-                    let condition = self.apply(encoder, condition, &[])?;
-                    let condition = encoder.truth(&condition)?;
+                    let condition = self.call_pure_function(encoder, condition, &[])?;
+                    let condition = encoder.bool_term(&condition)?;
                     if holds { condition.not() } else { condition }.or(&inputs[0])
                 }
-                Form::Until | Form::Once => encoder.truth(&memories[&id])?.or(&inputs[0]),
+                Form::Until | Form::Once => encoder.bool_term(&memories[&id])?.or(&inputs[0]),
                 Form::Output(_) => is_first.not(),
-                Form::Delegate(_) => encoder.truth(&memories[&id])?.and(&inputs[0]),
+                Form::Delegate(_) => encoder.bool_term(&memories[&id])?.and(&inputs[0]),
             };
-            halted.push(encoder.short(&Ty::Bool, has_halted));
+            halted.push(encoder.name_if_long(&Ty::Bool, has_halted));
         }
         let mut live = vec![Term::new(false); halted.len()];
         live[self.graph.main] = Term::new(true);
@@ -155,7 +162,7 @@ impl<'a> Classes<'a> {
             live[observed.class] = Term::new(true);
         }
         for (id, node) in self.graph.nodes.iter().enumerate().rev() {
-            live[id] = encoder.short(&Ty::Bool, live[id].and(&halted[id].not()));
+            live[id] = encoder.name_if_long(&Ty::Bool, live[id].and(&halted[id].not()));
             for input in &node.inputs {
                 if live[*input] != live[id] {
                     live[*input] = live[*input].or(&live[id]);
@@ -165,8 +172,9 @@ impl<'a> Classes<'a> {
         Ok(Status { halted, live })
     }
 
-    /// The bags of the classes at an event, and their memories after it.
-    pub(super) fn react(
+    /// Evaluates all classes at an event that receives `received`. Returns the bag that each class
+    /// produces, and the memories after the event.
+    pub(super) fn eval_event(
         &self,
         encoder: &mut Encoder<'a>,
         before: &Memories<'a>,
@@ -177,21 +185,24 @@ impl<'a> Classes<'a> {
         for (id, node) in self.graph.nodes.iter().enumerate() {
             let inputs: Vec<_> = node.inputs.iter().map(|id| reaction.bags[*id].clone()).collect();
             let memory = reaction.memories.get_mut(&id);
-            let bag = encoder.under(&status.live[id], |encoder| match memory {
+            let bag = encoder.under_condition(&status.live[id], |encoder| match memory {
                 Some(memory) if let Some(behaviour) = self.sub_processes.get(&id) => {
                     *memory = Value::bool(behaviour.ends_childless.clone());
                     Ok(behaviour.produced.clone())
                 }
-                Some(memory) => self.with_memory(encoder, &node.form, inputs, received, memory),
-                None => self.without_memory(encoder, &node.form, inputs, received),
+                Some(memory) => {
+                    self.eval_stateful_class(encoder, &node.form, inputs, received, memory)
+                }
+                None => self.eval_stateless_class(encoder, &node.form, inputs, received),
             })?;
-            reaction.bags.push(encoder.choose(&status.halted[id], Value::empty(), bag));
+            reaction.bags.push(encoder.if_then_else(&status.halted[id], Value::empty(), bag));
         }
         Ok(reaction)
     }
 
-    /// The instructions for the actions that the classes offer at an event without a message.
-    pub(super) fn offers(
+    /// Returns the instructions for the actions that the classes offer, given their `bags` at an
+    /// event without a message.
+    pub(super) fn offer_instructions(
         &self,
         encoder: &mut Encoder<'a>,
         bags: &[Value<'a>],
@@ -200,9 +211,10 @@ impl<'a> Classes<'a> {
         for offer in &self.graph.offers {
             let this = self.clone();
             let instruction: Function<'a> = Rc::new(move |encoder, body| {
-                let paces = offer.paces.iter().map(|pace| this.apply(encoder, *pace, &[]));
+                let paces =
+                    offer.paces.iter().map(|pace| this.call_pure_function(encoder, *pace, &[]));
                 let paces = paces.collect::<Translated<Vec<_>>>()?;
-                let message = encoder.message(offer.action, &body, false)?;
+                let message = encoder.message_value(offer.action, &body, false)?;
                 let offered =
                     |pace| Value::one(Value::Tuple([pace, this.loc(), message.clone()].into()));
                 Ok(match &paces[..] {
@@ -211,13 +223,14 @@ impl<'a> Classes<'a> {
                     _ => Value::Joined(paces.into_iter().map(offered).collect()),
                 })
             });
-            all.push(encoder.each(&bags[offer.class], &instruction)?);
+            all.push(encoder.flat_map_sequence(&bags[offer.class], &instruction)?);
         }
         Ok(Value::Joined(all.into()))
     }
 
-    /// The instructions with which a machine sends the values of the observed classes to itself.
-    pub(super) fn observations(
+    /// Returns the instructions with which a machine sends the values of the observed classes to
+    /// itself.
+    pub(super) fn observation_instructions(
         &self,
         encoder: &mut Encoder<'a>,
         before: &Memories<'a>,
@@ -232,18 +245,19 @@ impl<'a> Classes<'a> {
             };
             let loc = self.loc();
             let instruction: Function<'a> = Rc::new(move |encoder, body| {
-                let message = encoder.message(observed.message, &body, false)?;
+                let message = encoder.message_value(observed.message, &body, false)?;
                 Ok(Value::one(Value::Tuple(
                     [Value::int(Term::int(0)), loc.clone(), message].into(),
                 )))
             });
-            all.push(encoder.each(values, &instruction)?);
+            all.push(encoder.flat_map_sequence(values, &instruction)?);
         }
         Ok(Value::Joined(all.into()))
     }
 
-    /// The bag of a class that has no memory and has not halted.
-    fn without_memory(
+    /// Returns the bag that a class produces at the event, for a class that has no memory and has
+    /// not halted.
+    fn eval_stateless_class(
         &self,
         encoder: &mut Encoder<'a>,
         form: &Form,
@@ -259,17 +273,21 @@ impl<'a> Classes<'a> {
             Form::Null => Ok(Value::empty()),
             Form::Base(message) => Ok(base(message)),
             Form::Verify(message) => {
-                Ok(encoder.choose(&event.is_authentic, base(message), Value::empty()))
+                Ok(encoder.if_then_else(&event.is_authentic, base(message), Value::empty()))
             }
-            Form::Compose(function) => self.cross(encoder, function, &inputs, Vec::new()),
-            Form::ComposeBags(function) => self.apply(encoder, function, &inputs),
+            Form::Compose(function) => {
+                self.apply_to_cross_product(encoder, function, &inputs, Vec::new())
+            }
+            Form::ComposeBags(function) => self.call_pure_function(encoder, function, &inputs),
             Form::Parallel | Form::At(_) | Form::Branch { .. } => Ok(Value::Joined(inputs.into())),
-            Form::Skip => Ok(encoder.choose(&event.is_first, Value::empty(), inputs[0].clone())),
-            Form::Default(default) => {
-                otherwise(encoder, &inputs[0], |encoder| self.apply(encoder, default, &[]))
+            Form::Skip => {
+                Ok(encoder.if_then_else(&event.is_first, Value::empty(), inputs[0].clone()))
             }
-            Form::Otherwise => otherwise(encoder, &inputs[0], |_| Ok(inputs[1].clone())),
-            Form::Output(function) => self.apply(encoder, function, &[]),
+            Form::Default(default) => bag_or_else(encoder, &inputs[0], |encoder| {
+                self.call_pure_function(encoder, default, &[])
+            }),
+            Form::Otherwise => bag_or_else(encoder, &inputs[0], |_| Ok(inputs[1].clone())),
+            Form::Output(function) => self.call_pure_function(encoder, function, &[]),
             Form::Feedback { .. }
             | Form::State { .. }
             | Form::Until
@@ -279,8 +297,9 @@ impl<'a> Classes<'a> {
         }
     }
 
-    /// The bag of a class that has a memory and has not halted. The memory gets its next value.
-    fn with_memory(
+    /// Returns the bag that a class produces at the event, and updates its `memory`. The class must
+    /// have a memory and must not have halted.
+    fn eval_stateful_class(
         &self,
         encoder: &mut Encoder<'a>,
         form: &Form,
@@ -293,12 +312,13 @@ impl<'a> Classes<'a> {
         {
             let this = self.clone();
             let reset: Function<'a> = Rc::new(move |encoder, state| {
-                this.apply(encoder, function, &[state]).map(Value::one)
+                this.call_pure_function(encoder, function, &[state]).map(Value::one)
             });
-            let mut states = encoder.each(memory, &reset)?;
-            let bag = self.with_memory(encoder, form, inputs, None, &mut states)?;
-            // The new states are empty only if the old ones are, but the solver cannot know that.
-            *memory = otherwise(encoder, &states, |_| Ok(memory.clone()))?;
+            let mut states = encoder.flat_map_sequence(memory, &reset)?;
+            let bag = self.eval_stateful_class(encoder, form, inputs, None, &mut states)?;
+            // The new states are empty only if the old states are, but the solver cannot derive
+            // that.
+            *memory = bag_or_else(encoder, &states, |_| Ok(memory.clone()))?;
             return Ok(if kind == StateKind::State { memory.clone() } else { bag });
         }
         let before = memory.clone();
@@ -311,43 +331,46 @@ impl<'a> Classes<'a> {
                     let update: Function<'a> = Rc::new(move |encoder, value| {
                         let this = this.clone();
                         let next: Function<'a> = Rc::new(move |encoder, state| {
-                            this.apply(encoder, transition, &[value.clone(), state]).map(Value::one)
+                            this.call_pure_function(encoder, transition, &[value.clone(), state])
+                                .map(Value::one)
                         });
-                        encoder.each(&states, &next)
+                        encoder.flat_map_sequence(&states, &next)
                     });
-                    steps.push(encoder.each(input, &update)?);
+                    steps.push(encoder.flat_map_sequence(input, &update)?);
                 }
-                *memory = otherwise(encoder, &Value::Joined(steps.into()), |_| Ok(before.clone()))?;
+                *memory =
+                    bag_or_else(encoder, &Value::Joined(steps.into()), |_| Ok(before.clone()))?;
                 Ok(if *kind == StateKind::State { memory.clone() } else { before })
             }
             Form::Feedback { function, default } => {
                 inputs.push(match default {
-                    Some(default) => {
-                        otherwise(encoder, &before, |encoder| self.apply(encoder, *default, &[]))?
-                    }
+                    Some(default) => bag_or_else(encoder, &before, |encoder| {
+                        self.call_pure_function(encoder, *default, &[])
+                    })?,
                     None => before.clone(),
                 });
-                let bag = self.cross(encoder, *function, &inputs, Vec::new())?;
-                *memory = otherwise(encoder, &bag, |_| Ok(before))?;
+                let bag = self.apply_to_cross_product(encoder, *function, &inputs, Vec::new())?;
+                *memory = bag_or_else(encoder, &bag, |_| Ok(before))?;
                 Ok(bag)
             }
             Form::Prior => {
-                *memory = otherwise(encoder, &inputs[0], |_| Ok(before.clone()))?;
+                *memory = bag_or_else(encoder, &inputs[0], |_| Ok(before.clone()))?;
                 Ok(before)
             }
             // `Once(X)` is `X until X`.
             Form::Until | Form::Once => {
-                let ends = encoder.is_empty(inputs.last().expect("it has an input"))?.not();
-                *memory = Value::bool(encoder.truth(&before)?.or(&ends));
+                let ends = encoder.encode_is_empty(inputs.last().expect("it has an input"))?.not();
+                *memory = Value::bool(encoder.bool_term(&before)?.or(&ends));
                 Ok(inputs.swap_remove(0))
             }
             _ => panic!("other classes have no memory"),
         }
     }
 
-    /// `⊎ {f loc(e) c1 … ck x1 … xn | x1 ∈ X1, …, xn ∈ Xn}` for the chosen values `c1 … ck`, with
-    /// `x1` changing slowest.
-    fn cross(
+    /// Applies `function` to every combination of elements of `bags`, and concatenates the results:
+    /// `⊎ {f loc(e) c1 … ck x1 … xn | x1 ∈ X1, …, xn ∈ Xn}`. `c1 …
+    /// ck` are the values `chosen` so far, and `x1` changes slowest.
+    fn apply_to_cross_product(
         &self,
         encoder: &mut Encoder<'a>,
         function: Pure,
@@ -355,23 +378,23 @@ impl<'a> Classes<'a> {
         chosen: Vec<Value<'a>>,
     ) -> Translated<Value<'a>> {
         let Some((first, later)) = bags.split_first() else {
-            return self.apply(encoder, function, &chosen);
+            return self.call_pure_function(encoder, function, &chosen);
         };
         let this = self.clone();
         let later = later.to_vec();
         let body: Function<'a> = Rc::new(move |encoder, value| {
-            this.cross(encoder, function, &later, [&chosen[..], &[value]].concat())
+            this.apply_to_cross_product(encoder, function, &later, [&chosen[..], &[value]].concat())
         });
-        encoder.each(first, &body)
+        encoder.flat_map_sequence(first, &body)
     }
 }
 
-/// A bag, or another one if it is empty.
-fn otherwise<'a>(
+/// Returns `bag` if it is not empty, and otherwise the result of `other`.
+fn bag_or_else<'a>(
     encoder: &mut Encoder<'a>,
     bag: &Value<'a>,
     other: impl FnOnce(&mut Encoder<'a>) -> Translated<Value<'a>>,
 ) -> Translated<Value<'a>> {
-    let is_empty = encoder.is_empty(bag)?;
-    encoder.branch(&is_empty, other, |_| Ok(bag.clone()))
+    let is_empty = encoder.encode_is_empty(bag)?;
+    encoder.eval_conditional(&is_empty, other, |_| Ok(bag.clone()))
 }

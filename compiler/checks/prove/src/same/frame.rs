@@ -7,10 +7,10 @@ use evc_ir::{
     Expr, ExprKind, Fold, FoldKind, FunctionId, LocalId, Pat, Shape, System, Ty, TypeKind,
 };
 
-use crate::claim::{Translated, refuse};
+use crate::claim::{Translated, reject_claim};
+use crate::logic::term::Term;
 use crate::same::operations::Operand;
 use crate::same::symbolic::{Direction, Encoder, Function, Value};
-use crate::term::Term;
 
 /// A system, with the analysis of which of its functions are recursive.
 pub(super) struct Code<'a> {
@@ -20,20 +20,20 @@ pub(super) struct Code<'a> {
 
 impl<'a> Code<'a> {
     pub(super) fn new(system: &'a System) -> Self {
-        Self { system, recursion: Recursion::of(&system.functions) }
+        Self { system, recursion: Recursion::analyse(&system.functions) }
     }
 }
 
 /// The circumstances of an event, which are the same for the classes and the IR.
 pub(super) struct Event {
     pub(super) loc: Term,
-    /// Whether it is the first of its location.
+    /// Whether the event is the first at its location.
     pub(super) is_first: Term,
-    /// Whether its message is signed by a process.
+    /// Whether the event's message is signed by a process.
     pub(super) is_authentic: Term,
 }
 
-/// A local variable, with those that were bound before it.
+/// A local variable and its value, linked to the bindings that were made before it.
 struct Binding<'a> {
     id: LocalId,
     value: Value<'a>,
@@ -64,19 +64,21 @@ impl<'a> Frame<'a> {
         self.locals = Some(Rc::new(Binding { id, value, outer: self.locals.take() }));
     }
 
-    pub(super) fn bind(&mut self, encoder: &mut Encoder<'a>, pat: &Pat, value: Value<'a>) {
+    pub(super) fn bind_pattern(&mut self, encoder: &mut Encoder<'a>, pat: &Pat, value: Value<'a>) {
         match pat {
             Pat::Wild => {}
             Pat::Local(id) => self.bind_local(*id, value),
             Pat::Tuple(pats) => {
                 let parts = encoder.components(&value);
                 assert_eq!(pats.len(), parts.len(), "a pattern has a part for each component");
-                pats.iter().zip(parts).for_each(|(pat, part)| self.bind(encoder, pat, part));
+                for (pat, part) in pats.iter().zip(parts) {
+                    self.bind_pattern(encoder, pat, part);
+                }
             }
         }
     }
 
-    fn local(&self, id: LocalId) -> Value<'a> {
+    fn local_value(&self, id: LocalId) -> Value<'a> {
         let mut all =
             std::iter::successors(self.locals.as_deref(), |binding| binding.outer.as_deref());
         all.find(|binding| binding.id == id)
@@ -85,8 +87,9 @@ impl<'a> Frame<'a> {
             .clone()
     }
 
-    /// Binds the patterns of a shape, and returns whether a term of a type has that shape.
-    pub(super) fn matches(
+    /// Binds the patterns of `shape` to the parts of `whole`, a term of type `ty`, and returns the
+    /// formula that `whole` has that shape.
+    pub(super) fn match_shape(
         &mut self,
         encoder: &mut Encoder<'a>,
         shape: &Shape,
@@ -103,19 +106,19 @@ impl<'a> Frame<'a> {
         let constructors = encoder.context.constructors(ty);
         if let Some(constructor) = constructors.iter().find(|known| known.label == label) {
             for (at, (pat, ty)) in shape.pats().into_iter().zip(&constructor.fields).enumerate() {
-                let part = encoder.value(ty, constructor.field(at, whole));
-                self.bind(encoder, pat, part);
+                let part = encoder.value_from_term(ty, constructor.select_field(at, whole));
+                self.bind_pattern(encoder, pat, part);
             }
-            return encoder.short(&Ty::Bool, constructor.test(whole));
+            return encoder.name_if_long(&Ty::Bool, constructor.test_term(whole));
         }
-        let argument = self.argument(ty, label);
-        let part = encoder.uninterpreted(&format!("get {label}"), &[(ty, whole)], argument);
-        self.bind(encoder, shape.pats()[0], Value::Term(argument.clone(), part));
-        encoder.uninterpreted(&format!("is {label}"), &[(ty, whole)], &Ty::Bool)
+        let argument = self.constructor_argument_type(ty, label);
+        let part = encoder.apply_uninterpreted(&format!("get {label}"), &[(ty, whole)], argument);
+        self.bind_pattern(encoder, shape.pats()[0], Value::Term(argument.clone(), part));
+        encoder.apply_uninterpreted(&format!("is {label}"), &[(ty, whole)], &Ty::Bool)
     }
 
-    /// The type of the argument of a constructor of a data type.
-    fn argument(&self, ty: &Ty, label: &str) -> &'a Ty {
+    /// Returns the argument type of the constructor `label` of the data type `ty`.
+    fn constructor_argument_type(&self, ty: &Ty, label: &str) -> &'a Ty {
         let mut types = self.code.system.types.iter();
         let declared = types.find(|declared| *ty == Ty::Named(declared.name.clone()));
         let Some(TypeKind::Data(constructors)) = declared.map(|declared| &declared.kind) else {
@@ -125,143 +128,158 @@ impl<'a> Frame<'a> {
         found.expect("a constructor is one of its type")
     }
 
-    pub(super) fn term(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Translated<Term> {
-        let value = self.expr(encoder, expr)?;
-        encoder.term(&value, &expr.ty)
+    pub(super) fn eval_to_term(
+        &self,
+        encoder: &mut Encoder<'a>,
+        expr: &'a Expr,
+    ) -> Translated<Term> {
+        let value = self.eval_expr(encoder, expr)?;
+        encoder.term_of(&value, &expr.ty)
     }
 
-    pub(super) fn operand(
+    pub(super) fn eval_operand(
         &self,
         encoder: &mut Encoder<'a>,
         expr: &'a Expr,
     ) -> Translated<Operand<'a, 'a>> {
-        Ok(Operand { ty: &expr.ty, value: self.expr(encoder, expr)? })
+        Ok(Operand { ty: &expr.ty, value: self.eval_expr(encoder, expr)? })
     }
 
-    fn values(&self, encoder: &mut Encoder<'a>, exprs: &'a [Expr]) -> Translated<Vec<Value<'a>>> {
-        exprs.iter().map(|expr| self.expr(encoder, expr)).collect()
+    fn eval_all(&self, encoder: &mut Encoder<'a>, exprs: &'a [Expr]) -> Translated<Vec<Value<'a>>> {
+        exprs.iter().map(|expr| self.eval_expr(encoder, expr)).collect()
     }
 
+    // Evaluates `expr` to a symbolic value.
     #[deny(clippy::wildcard_enum_match_arm)]
-    pub(super) fn expr(&self, encoder: &mut Encoder<'a>, expr: &'a Expr) -> Translated<Value<'a>> {
+    pub(super) fn eval_expr(
+        &self,
+        encoder: &mut Encoder<'a>,
+        expr: &'a Expr,
+    ) -> Translated<Value<'a>> {
         encoder.span = expr.span;
-        encoder.visit()?;
+        encoder.count_visit()?;
         let ty = &expr.ty;
         let of = |term| Value::Term(ty.clone(), term);
         Ok(match &expr.kind {
-            ExprKind::Unit => of(encoder.unit()),
+            ExprKind::Unit => of(encoder.unit_term()),
             ExprKind::Bool(value) => of(Term::new(value)),
             ExprKind::Int(value) => of(Term::int(*value)),
-            ExprKind::Real(digits) => encoder.named(&format!("real {digits}"), &[], ty)?,
-            ExprKind::Str(text) | ExprKind::Tok(text) => of(encoder.context.text(text)),
+            ExprKind::Real(digits) => {
+                encoder.apply_unmodelled_operation(&format!("real {digits}"), &[], ty)?
+            }
+            ExprKind::Str(text) | ExprKind::Tok(text) => of(encoder.context.intern_text(text)),
             ExprKind::SelfLoc => of(self.event.loc.clone()),
             ExprKind::First => of(self.event.is_first.clone()),
             ExprKind::Authentic => of(self.event.is_authentic.clone()),
             ExprKind::Childless(group) => match self.childless.get(group.index()) {
                 Some(is_childless) => of(is_childless.clone()),
-                None => return refuse(expr.span, "a group is tested outside an action"),
+                None => return reject_claim(expr.span, "a group is tested outside an action"),
             },
-            ExprKind::Local(id) | ExprKind::Lazy(id) => self.local(*id),
-            ExprKind::Param(id) => of(encoder.constant(&format!("parameter {}", id.index()), ty)),
+            ExprKind::Local(id) | ExprKind::Lazy(id) => self.local_value(*id),
+            ExprKind::Param(id) => {
+                of(encoder.named_constant(&format!("parameter {}", id.index()), ty))
+            }
             ExprKind::When(id) => self.before[id.index()].clone(),
             ExprKind::After(id) => self.after[id.index()].clone(),
-            ExprKind::Tuple(parts) => Value::Tuple(self.values(encoder, parts)?.into()),
+            ExprKind::Tuple(parts) => Value::Tuple(self.eval_all(encoder, parts)?.into()),
             ExprKind::List(parts) | ExprKind::Bag(parts) => {
-                Value::Joined(self.values(encoder, parts)?.into_iter().map(Value::one).collect())
+                Value::Joined(self.eval_all(encoder, parts)?.into_iter().map(Value::one).collect())
             }
-            ExprKind::Inl(inner) => self.construct(encoder, ty, "inl", inner)?,
-            ExprKind::Inr(inner) => self.construct(encoder, ty, "inr", inner)?,
-            ExprKind::Data(label, inner) => self.construct(encoder, ty, label, inner)?,
+            ExprKind::Inl(inner) => self.eval_constructor(encoder, ty, "inl", inner)?,
+            ExprKind::Inr(inner) => self.eval_constructor(encoder, ty, "inr", inner)?,
+            ExprKind::Data(label, inner) => self.eval_constructor(encoder, ty, label, inner)?,
             ExprKind::Message(id, body, is_signed) => {
-                let body = self.expr(encoder, body)?;
-                encoder.message(*id, &body, *is_signed)?
+                let body = self.eval_expr(encoder, body)?;
+                encoder.message_value(*id, &body, *is_signed)?
             }
             ExprKind::Let(pat, value, body) => {
-                let value = self.expr(encoder, value)?;
-                self.abstraction(pat, body)(encoder, value)?
+                let value = self.eval_expr(encoder, value)?;
+                self.make_closure(pat, body)(encoder, value)?
             }
             ExprKind::If(condition, yes, no) => {
-                let condition = self.term(encoder, condition)?;
-                encoder.branch(
+                let condition = self.eval_to_term(encoder, condition)?;
+                encoder.eval_conditional(
                     &condition,
-                    |encoder| self.expr(encoder, yes),
-                    |encoder| self.expr(encoder, no),
+                    |encoder| self.eval_expr(encoder, yes),
+                    |encoder| self.eval_expr(encoder, no),
                 )?
             }
             ExprKind::Case(value, arms) => {
-                let whole = self.term(encoder, value)?;
-                self.case(encoder, &value.ty, &whole, arms)?
+                let whole = self.eval_to_term(encoder, value)?;
+                self.eval_case(encoder, &value.ty, &whole, arms)?
             }
             ExprKind::And(left, right) => {
-                let left = self.term(encoder, left)?;
-                let right = encoder.under(&left, |encoder| self.term(encoder, right))?;
-                encoder.value(ty, left.and(&right))
+                let left = self.eval_to_term(encoder, left)?;
+                let right =
+                    encoder.under_condition(&left, |encoder| self.eval_to_term(encoder, right))?;
+                encoder.value_from_term(ty, left.and(&right))
             }
             ExprKind::Or(left, right) => {
-                let left = self.term(encoder, left)?;
-                let right = encoder.under(&left.not(), |encoder| self.term(encoder, right))?;
-                encoder.value(ty, left.or(&right))
+                let left = self.eval_to_term(encoder, left)?;
+                let right = encoder
+                    .under_condition(&left.not(), |encoder| self.eval_to_term(encoder, right))?;
+                encoder.value_from_term(ty, left.or(&right))
             }
             ExprKind::Unary(operator, arg) => {
-                let arg = self.operand(encoder, arg)?;
-                encoder.unary(*operator, arg)?
+                let arg = self.eval_operand(encoder, arg)?;
+                encoder.apply_unary(*operator, arg)?
             }
             ExprKind::Binary(operator, left, right) => {
-                let args = [self.operand(encoder, left)?, self.operand(encoder, right)?];
-                encoder.binary(*operator, args, ty)?
+                let args = [self.eval_operand(encoder, left)?, self.eval_operand(encoder, right)?];
+                encoder.apply_binary(*operator, args, ty)?
             }
             ExprKind::Primitive(primitive, args) => {
-                let args = args.iter().map(|arg| self.operand(encoder, arg));
+                let args = args.iter().map(|arg| self.eval_operand(encoder, arg));
                 let args = args.collect::<Translated<Vec<_>>>()?;
-                encoder.primitive(*primitive, &args, ty)?
+                encoder.apply_primitive(*primitive, &args, ty)?
             }
             ExprKind::Each(pat, source, body) => {
-                let source = self.expr(encoder, source)?;
-                encoder.each(&source, &self.abstraction(pat, body))?
+                let source = self.eval_expr(encoder, source)?;
+                encoder.flat_map_sequence(&source, &self.make_closure(pat, body))?
             }
-            ExprKind::Fold(fold) => self.fold(encoder, fold, ty)?,
+            ExprKind::Fold(fold) => self.eval_fold(encoder, fold, ty)?,
             ExprKind::Invoke(id, args) => {
-                let args = self.values(encoder, args)?;
-                self.invoke(encoder, *id, args)?
+                let args = self.eval_all(encoder, args)?;
+                self.invoke_function(encoder, *id, args)?
             }
-            ExprKind::Lambda(pat, body) => Value::Function(self.abstraction(pat, body)),
+            ExprKind::Lambda(pat, body) => Value::Function(self.make_closure(pat, body)),
             ExprKind::Call(function, arg) => {
-                let function = self.expr(encoder, function)?;
-                let arg = self.expr(encoder, arg)?;
-                encoder.call(&function, &arg)?
+                let function = self.eval_expr(encoder, function)?;
+                let arg = self.eval_expr(encoder, arg)?;
+                encoder.call_function_value(&function, &arg)?
             }
-            ExprKind::Fault(_) => encoder.named("fault", &[], ty)?,
+            ExprKind::Fault(_) => encoder.apply_unmodelled_operation("fault", &[], ty)?,
         })
     }
 
-    /// The function that binds its argument to `pat` and evaluates `body`.
-    fn abstraction(&self, pat: &'a Pat, body: &'a Expr) -> Function<'a> {
+    /// Returns the closure that binds its argument to `pat` and evaluates `body` in this frame.
+    fn make_closure(&self, pat: &'a Pat, body: &'a Expr) -> Function<'a> {
         let outer = self.clone();
         Rc::new(move |encoder, value| {
             let mut frame = outer.clone();
-            frame.bind(encoder, pat, value);
-            frame.expr(encoder, body)
+            frame.bind_pattern(encoder, pat, value);
+            frame.eval_expr(encoder, body)
         })
     }
 
-    fn construct(
+    fn eval_constructor(
         &self,
         encoder: &mut Encoder<'a>,
         ty: &Ty,
         label: &str,
         inner: &'a Expr,
     ) -> Translated<Value<'a>> {
-        let args = [self.operand(encoder, inner)?];
+        let args = [self.eval_operand(encoder, inner)?];
         match encoder.context.constructors(ty).iter().find(|known| known.label == label) {
             Some(constructor) => {
-                let built = constructor.build(&encoder.terms(&args)?);
-                Ok(encoder.value(ty, built))
+                let built = constructor.build(&encoder.operand_terms(&args)?);
+                Ok(encoder.value_from_term(ty, built))
             }
-            None => encoder.named(&format!("build {label}"), &args, ty),
+            None => encoder.apply_unmodelled_operation(&format!("build {label}"), &args, ty),
         }
     }
 
-    fn case(
+    fn eval_case(
         &self,
         encoder: &mut Encoder<'a>,
         ty: &Ty,
@@ -270,26 +288,32 @@ impl<'a> Frame<'a> {
     ) -> Translated<Value<'a>> {
         let ((shape, body), later) = arms.split_first().expect("each type has a shape");
         let mut frame = self.clone();
-        let test = frame.matches(encoder, shape, ty, whole);
+        let test = frame.match_shape(encoder, shape, ty, whole);
         if later.is_empty() {
-            return frame.expr(encoder, body);
+            return frame.eval_expr(encoder, body);
         }
-        encoder.branch(
+        encoder.eval_conditional(
             &test,
-            |encoder| frame.expr(encoder, body),
-            |encoder| self.case(encoder, ty, whole, later),
+            |encoder| frame.eval_expr(encoder, body),
+            |encoder| self.eval_case(encoder, ty, whole, later),
         )
     }
 
-    /// A fold. The list that it writes, or the tail that it reads, is a second part of its state.
-    fn fold(&self, encoder: &mut Encoder<'a>, fold: &'a Fold, ty: &Ty) -> Translated<Value<'a>> {
-        let list = self.expr(encoder, &fold.list)?;
-        let start = self.expr(encoder, &fold.start)?;
+    /// Evaluates `fold`, whose result has the type `ty`. If the fold writes a list or reads the
+    /// tail, that list becomes a second component of its state.
+    fn eval_fold(
+        &self,
+        encoder: &mut Encoder<'a>,
+        fold: &'a Fold,
+        ty: &Ty,
+    ) -> Translated<Value<'a>> {
+        let list = self.eval_expr(encoder, &fold.list)?;
+        let start = self.eval_expr(encoder, &fold.start)?;
         let step = |frame: &Self, encoder: &mut Encoder<'a>, element, state| {
             let mut frame = frame.clone();
-            frame.bind(encoder, &fold.state, state);
-            frame.bind(encoder, &fold.element, element);
-            frame.expr(encoder, &fold.step)
+            frame.bind_pattern(encoder, &fold.state, state);
+            frame.bind_pattern(encoder, &fold.element, element);
+            frame.eval_expr(encoder, &fold.step)
         };
         let pair = |state, list| Value::Tuple([state, list].into());
         let direction = match fold.kind {
@@ -298,49 +322,70 @@ impl<'a> Frame<'a> {
         };
         if fold.kind == FoldKind::Writing {
             let start = pair(start, Value::empty());
-            return encoder.fold(direction, &list, ty, start, &|encoder, element, both| {
-                let [state, written] = halves(encoder, &both);
-                let next = step(self, encoder, element, state)?;
-                let [state, more] = halves(encoder, &next);
-                Ok(pair(state, Value::Joined([written, more].into())))
-            });
+            return encoder.fold_sequence(
+                direction,
+                &list,
+                ty,
+                start,
+                &|encoder, element, both| {
+                    let [state, written] = split_pair(encoder, &both);
+                    let next = step(self, encoder, element, state)?;
+                    let [state, more] = split_pair(encoder, &next);
+                    Ok(pair(state, Value::Joined([written, more].into())))
+                },
+            );
         }
         if fold.tail == Pat::Wild {
-            return encoder.fold(direction, &list, ty, start, &|encoder, element, state| {
-                step(self, encoder, element, state)
-            });
+            return encoder.fold_sequence(
+                direction,
+                &list,
+                ty,
+                start,
+                &|encoder, element, state| step(self, encoder, element, state),
+            );
         }
         let both_ty = Ty::Tuple([ty.clone(), fold.list.ty.clone()].into());
         let start = pair(start, Value::empty());
-        let both = encoder.fold(direction, &list, &both_ty, start, &|encoder, element, both| {
-            let [state, tail] = halves(encoder, &both);
-            let mut frame = self.clone();
-            frame.bind(encoder, &fold.tail, tail.clone());
-            let state = step(&frame, encoder, element.clone(), state)?;
-            Ok(pair(state, Value::Joined([Value::one(element), tail].into())))
-        })?;
-        let [state, _] = halves(encoder, &both);
+        let both = encoder.fold_sequence(
+            direction,
+            &list,
+            &both_ty,
+            start,
+            &|encoder, element, both| {
+                let [state, tail] = split_pair(encoder, &both);
+                let mut frame = self.clone();
+                frame.bind_pattern(encoder, &fold.tail, tail.clone());
+                let state = step(&frame, encoder, element.clone(), state)?;
+                Ok(pair(state, Value::Joined([Value::one(element), tail].into())))
+            },
+        )?;
+        let [state, _] = split_pair(encoder, &both);
         Ok(state)
     }
 
-    /// The result of a function. A recursive one is uninterpreted, and known by its name and type.
-    pub(super) fn invoke(
+    /// Evaluates a call of the function `id`. A recursive function is left uninterpreted, and is
+    /// identified by its name and type.
+    pub(super) fn invoke_function(
         &self,
         encoder: &mut Encoder<'a>,
         id: FunctionId,
         args: Vec<Value<'a>>,
     ) -> Translated<Value<'a>> {
-        if !self.code.recursion.recurs(id) {
-            return self.unfold(encoder, id, args);
+        if !self.code.recursion.may_recurse(id) {
+            return self.eval_function_body(encoder, id, args);
         }
         let function = &self.code.system[id];
         let args = function.locals.iter().zip(args);
         let args: Vec<_> = args.map(|(local, value)| Operand { ty: &local.ty, value }).collect();
-        encoder.named(&format!("function {}", function.name), &args, &function.body.ty)
+        encoder.apply_unmodelled_operation(
+            &format!("function {}", function.name),
+            &args,
+            &function.body.ty,
+        )
     }
 
-    /// The value of the body of a function.
-    pub(super) fn unfold(
+    /// Evaluates the body of the function `id` on `args`, even if the function is recursive.
+    pub(super) fn eval_function_body(
         &self,
         encoder: &mut Encoder<'a>,
         id: FunctionId,
@@ -349,12 +394,14 @@ impl<'a> Frame<'a> {
         let function = &self.code.system[id];
         assert_eq!(args.len(), function.params, "a function gets all its arguments");
         let mut frame = Self { locals: None, ..self.clone() };
-        (0..).map(LocalId).zip(args).for_each(|(id, arg)| frame.bind_local(id, arg));
-        frame.expr(encoder, &function.body)
+        for (id, arg) in (0..).map(LocalId).zip(args) {
+            frame.bind_local(id, arg);
+        }
+        frame.eval_expr(encoder, &function.body)
     }
 }
 
-/// The components of a pair.
-fn halves<'a>(encoder: &mut Encoder<'a>, pair: &Value<'a>) -> [Value<'a>; 2] {
+/// Splits `pair` into its two components.
+fn split_pair<'a>(encoder: &mut Encoder<'a>, pair: &Value<'a>) -> [Value<'a>; 2] {
     encoder.components(pair).try_into().ok().expect("a pair has two components")
 }

@@ -15,20 +15,20 @@ use evc_base::Span;
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{
     ClassForm, Component, DefId, DefKind, Expr, ExprKind, Hir, Local, LocalId, PatKind, StateKind,
-    scope,
+    aggregate, conversion, global_name, literal, logical_form, scope,
 };
 use evc_ir::hints::Access;
 use evc_ir::{MessageId, System};
 use evc_lower::observe::{Function, Observation};
 use smol_str::SmolStr;
 
-use crate::claim::{Translated, refuse};
-use crate::same::substitution::{Environment, instance};
+use crate::claim::{Translated, reject_claim};
+use crate::same::substitution::{Environment, instantiate_generics};
 
 /// The maximum number of classes in a graph.
 const NODES_MAX: usize = 5000;
 
-/// The index of a class in its graph. It is greater than those of its inputs.
+/// The index of a class in its graph. It is greater than the indices of the class's inputs.
 pub(super) type NodeId = usize;
 
 /// The index of a pure function in its graph.
@@ -41,7 +41,7 @@ pub(super) enum Form {
     Base(MessageId),
     Verify(MessageId),
     Compose(Pure),
-    /// A composition with `Prior(self)`, and the bag before its first value.
+    /// A composition with `Prior(self)`. `default` is the bag that is used before its first value.
     Feedback {
         function: Pure,
         default: Option<Pure>,
@@ -52,13 +52,14 @@ pub(super) enum Form {
         kind: StateKind,
         init: Pure,
         transitions: Vec<Pure>,
-        /// For a volatile state, the input for a restart and the function that resets the state.
+        /// For a volatile state: the restart message, and the function that resets the state.
         reset: Option<(MessageId, Pure)>,
     },
     Parallel,
     /// `X @ ls`, with the locations.
     At(Pure),
-    /// A branch of a conditional, which exists where the condition has this value.
+    /// A branch of a conditional. It exists at the locations where `condition` has the value
+    /// `holds`.
     Branch {
         condition: Pure,
         holds: bool,
@@ -75,19 +76,20 @@ pub(super) enum Form {
 
 /// A class `X >>= F`, without `X`.
 pub(super) struct Delegation {
-    /// The identity on the values of the class.
+    /// The identity function on the values of the class, which gives their type.
     pub(super) produced: Pure,
-    /// The classes that `F x` can be, as far as the compiled system has machines for them.
+    /// The classes that `F x` can evaluate to, as far as the compiled system has machines for them.
     pub(super) sub_processes: Vec<SubProcess>,
 }
 
-/// The class that `F x` is under some conditions on `x`. All its pure functions take `x`.
+/// A class that `F x` evaluates to under some conditions on `x`. All its pure functions take `x`.
 pub(super) struct SubProcess {
-    /// The conditions of the `if`s that lead to the class, each with the value that it has there.
+    /// The conditions of the `if`s that lead to the class, each with the truth value that it must
+    /// have.
     pub(super) conditions: Vec<(Pure, bool)>,
-    /// The place of its outermost combinator.
+    /// The source location of the class's outermost combinator.
     pub(super) span: Span,
-    /// The variables that hints name, by the paths that end in them.
+    /// The captured variables that hints refer to, keyed by the access paths that end in them.
     pub(super) variables: BTreeMap<Vec<Access>, Pure>,
     /// Whether one of its free variables holds a function or a class.
     pub(super) captures_code: bool,
@@ -97,25 +99,26 @@ pub(super) struct SubProcess {
 /// The kind of state that a class keeps between events.
 #[derive(Clone, Copy)]
 pub(super) enum Memory {
-    /// Whether it has ended.
+    /// A flag that records whether the class has ended.
     Flag,
-    /// A bag of its values. The function is the identity on these values, and gives their type.
+    /// A bag of the class's values. The function is the identity on those values, and gives their
+    /// type.
     Bag(Pure),
-    /// Its running sub-processes. The classes around them only see whether there are none.
+    /// The running sub-processes of the class. Enclosing classes see only whether there are any.
     SubProcesses,
 }
 
-/// A class.
+/// A class in the graph: a combinator with its inputs.
 pub(super) struct Node {
     pub(super) form: Form,
     pub(super) inputs: Vec<NodeId>,
     pub(super) memory: Option<Memory>,
-    /// The innermost definition of the specification that contains it.
+    /// The name of the innermost definition of the specification that contains the class.
     pub(super) name: SmolStr,
     pub(super) span: Span,
 }
 
-/// An `enable`.
+/// An `enable` declaration, which offers `action` for the values of `class`.
 pub(super) struct Offer {
     pub(super) action: MessageId,
     pub(super) class: NodeId,
@@ -124,7 +127,7 @@ pub(super) struct Offer {
     pub(super) is_deadline: bool,
 }
 
-/// A class whose values the system for a proof sends to itself.
+/// A class that a proof observes. The lowered system sends its values to itself as `message`.
 pub(super) struct Observed {
     pub(super) class: NodeId,
     pub(super) message: MessageId,
@@ -137,10 +140,10 @@ pub(super) struct Graph {
     pub(super) nodes: Vec<Node>,
     pub(super) main: NodeId,
     pub(super) offers: Vec<Offer>,
-    /// The classes that are evaluated at all locations, also after the main class has halted.
+    /// The classes that are evaluated at all locations, even after the main class has halted.
     pub(super) observed: Vec<Observed>,
-    /// For each `>>=` around the graph, the outermost first, the identity on the values that start
-    /// its sub-processes.
+    /// For each `>>=` that encloses the graph, outermost first, the identity function on the values
+    /// that start its sub-processes.
     pub(super) starting_values: Vec<Pure>,
 }
 
@@ -149,13 +152,14 @@ pub(super) struct Definition {
     pub(super) process: Graph,
     pub(super) functions: Vec<Function>,
     /// The specification in which the functions are lowered. Its main class is `Null`, so lowering
-    /// meets no other class.
+    /// encounters no other class.
     pub(super) hir: Hir,
 }
 
 impl Definition {
-    /// Reads a main class and some observed classes. Of the system, only the hints are used.
-    pub(super) fn of(
+    /// Builds the class graph for `main` and `observations` from the typed tree. Only the hints of
+    /// `system` are used.
+    pub(super) fn from_typed_tree(
         hir: &Hir,
         main: &Expr,
         observations: &[Observation<'_>],
@@ -167,7 +171,7 @@ impl Definition {
         copy.carries.clear();
         let loc_ty = copy.types.atom(Con::Loc);
         let mut builder = Builder {
-            loc: variable(&mut copy, loc_ty, main.span),
+            loc: new_local_variable(&mut copy, loc_ty, main.span),
             hir: copy,
             system,
             nodes: Vec::new(),
@@ -177,18 +181,19 @@ impl Definition {
             name: "main".into(),
         };
         let outermost = Environment::default();
-        let main = builder.class(main, &outermost, Vec::new())?;
+        let main = builder.read_class(main, &outermost, Vec::new())?;
         let mut offers = Vec::new();
         for enable in &hir.enables {
-            let class = builder.class(&enable.class, &outermost, Vec::new())?;
-            let paces = enable.after.iter().map(|pace| builder.constant(pace, &outermost));
+            let class = builder.read_class(&enable.class, &outermost, Vec::new())?;
+            let paces =
+                enable.after.iter().map(|pace| builder.add_constant_function(pace, &outermost));
             let paces = paces.collect();
             let action = MessageId(enable.action.0);
             offers.push(Offer { action, class, paces, is_deadline: enable.is_deadline });
         }
         let mut observed = Vec::new();
         for (number, observation) in (hir.messages.len() as u32..).zip(observations) {
-            let class = builder.class(observation.class, &outermost, Vec::new())?;
+            let class = builder.read_class(observation.class, &outermost, Vec::new())?;
             observed.push(Observed {
                 class,
                 message: MessageId(number),
@@ -201,8 +206,8 @@ impl Definition {
     }
 }
 
-/// A new local variable.
-fn variable(hir: &mut Hir, ty: TyId, span: Span) -> LocalId {
+/// Adds a new local variable of type `ty` to `hir`, and returns its ID.
+fn new_local_variable(hir: &mut Hir, ty: TyId, span: Span) -> LocalId {
     let scheme = Scheme { generics: Vec::new(), ty };
     hir.locals.push(Local { name: "argument".into(), scheme, span });
     LocalId(hir.locals.len() as u32 - 1)
@@ -217,61 +222,71 @@ struct Builder<'s> {
     loc: LocalId,
     nodes: Vec<Node>,
     functions: Vec<Function>,
-    /// The classes of the definitions without parameters.
+    /// The nodes already built for definitions without parameters, which all their uses share.
     shared: BTreeMap<DefId, NodeId>,
-    /// For each `>>=` around the current class, the variable for the value that has started the
-    /// sub-process, with the identity on such values. A closed expression may contain these, too.
+    /// For each `>>=` that encloses the current class: the variable for the value that started the
+    /// sub-process, and the identity function on such values. A closed expression may contain these
+    /// variables too.
     starting_values: Vec<(LocalId, Pure)>,
     /// The innermost definition of the specification that is being unfolded.
     name: SmolStr,
 }
 
 impl Builder<'_> {
-    /// The class of an expression that is applied to `args`. These are closed, and in reverse
-    /// order.
-    fn class(&mut self, expr: &Expr, env: &Environment, mut args: Vec<Expr>) -> Translated<NodeId> {
+    /// Adds the nodes for the class that `expr` evaluates to when applied to `args`, and returns
+    /// its ID. `args` are closed, and in reverse order.
+    fn read_class(
+        &mut self,
+        expr: &Expr,
+        env: &Environment,
+        mut args: Vec<Expr>,
+    ) -> Translated<NodeId> {
         match &expr.kind {
             ExprKind::Apply(function, arg) => {
-                args.push(env.close(arg));
-                self.class(function, env, args)
+                args.push(env.close_expr(arg));
+                self.read_class(function, env, args)
             }
             ExprKind::Lambda(pat, body) => {
                 let arg = args.pop().expect("a function is no class");
-                self.class(body, &env.with(pat, arg), args)
+                self.read_class(body, &env.with_binding(pat, arg), args)
             }
             ExprKind::Let(pat, value, body) => {
-                self.class(body, &env.with(pat, env.close(value)), args)
+                self.read_class(body, &env.with_binding(pat, env.close_expr(value)), args)
             }
             ExprKind::Local(id, instances) => {
                 let Some(value) = self.value_of_local(*id, instances, env) else {
-                    return refuse(expr.span, "a class is a part of a value");
+                    return reject_claim(expr.span, "a class is a part of a value");
                 };
-                self.class(&value, &Environment::default(), args)
+                self.read_class(&value, &Environment::default(), args)
             }
-            ExprKind::Global(id, instances) => self.definition(*id, instances, args, expr.span),
+            ExprKind::Global(id, instances) => {
+                self.read_definition(*id, instances, args, expr.span)
+            }
             ExprKind::If(condition, yes, no) => {
-                let condition = self.constant(condition, env);
+                let condition = self.add_constant_function(condition, env);
                 let mut branches = Vec::new();
                 for (holds, branch) in [(true, yes), (false, no)] {
-                    let inputs = vec![self.class(branch, env, args.clone())?];
-                    branches.push(self.add(
+                    let inputs = vec![self.read_class(branch, env, args.clone())?];
+                    branches.push(self.add_node(
                         Form::Branch { condition, holds },
                         inputs,
                         None,
                         expr,
                     )?);
                 }
-                self.add(Form::Parallel, branches, None, expr)
+                self.add_node(Form::Parallel, branches, None, expr)
             }
-            ExprKind::Form(ClassForm::OnLoc, function) => {
-                self.class(function, env, vec![scope::name(&self.hir, self.loc)])
-            }
-            _ => self.combinator(expr, env),
+            ExprKind::Form(ClassForm::OnLoc, function) => self.read_class(
+                function,
+                env,
+                vec![scope::local_variable_expr(&self.hir, self.loc)],
+            ),
+            _ => self.read_combinator(expr, env),
         }
     }
 
-    /// The closed expression that a variable stands for; `None` if it stands only for a part of
-    /// one, or for a value of an event.
+    /// Returns the closed expression that the variable `id` is bound to. Returns `None` if the
+    /// variable is bound only to a part of an expression, or to a value of an event.
     fn value_of_local(
         &mut self,
         id: LocalId,
@@ -280,12 +295,13 @@ impl Builder<'_> {
     ) -> Option<Expr> {
         let binding = env.binding(id).filter(|it| matches!(it.pat.kind, PatKind::Var(_)))?;
         let generics = self.hir[id].scheme.generics.clone();
-        Some(instance(&mut self.hir.types, &generics, instances, binding.value.clone()))
+        Some(instantiate_generics(&mut self.hir.types, &generics, instances, binding.value.clone()))
     }
 
-    /// The body of a definition; `None` if it is recursive. A definition of the specification gives
-    /// its name to the following classes.
-    fn unfold(&mut self, id: DefId, instances: &[TyId]) -> Option<Expr> {
+    /// Returns the body of the definition `id`, instantiated with the types `instances`, or `None`
+    /// if it is recursive. Unless the definition is in the library, the following classes get its
+    /// name.
+    fn unfold_definition(&mut self, id: DefId, instances: &[TyId]) -> Option<Expr> {
         let def = self.hir[id].clone();
         if matches!(def.kind, DefKind::LetRec | DefKind::ClassRec) {
             return None;
@@ -293,10 +309,12 @@ impl Builder<'_> {
         if id.0 as usize >= self.hir.library {
             self.name = def.declared_name().into();
         }
-        Some(instance(&mut self.hir.types, &def.scheme.generics, instances, def.body))
+        Some(instantiate_generics(&mut self.hir.types, &def.scheme.generics, instances, def.body))
     }
 
-    fn definition(
+    /// Adds the nodes for the class that the definition `id` yields for `args`. A definition
+    /// without arguments or type arguments is read once and shared.
+    fn read_definition(
         &mut self,
         id: DefId,
         instances: &[TyId],
@@ -308,10 +326,10 @@ impl Builder<'_> {
             return Ok(*known);
         }
         let outer = self.name.clone();
-        let Some(body) = self.unfold(id, instances) else {
-            return refuse(span, "a class is recursive");
+        let Some(body) = self.unfold_definition(id, instances) else {
+            return reject_claim(span, "a class is recursive");
         };
-        let node = self.class(&body, &Environment::default(), args)?;
+        let node = self.read_class(&body, &Environment::default(), args)?;
         self.name = outer;
         if is_shared {
             self.shared.insert(id, node);
@@ -319,8 +337,10 @@ impl Builder<'_> {
         Ok(node)
     }
 
+    // Adds the node for the combinator `expr`, after the nodes for its inputs. Rejects any other
+    // expression.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn combinator(&mut self, expr: &Expr, env: &Environment) -> Translated<NodeId> {
+    fn read_combinator(&mut self, expr: &Expr, env: &Environment) -> Translated<NodeId> {
         let mut inputs: Vec<&Expr> = Vec::new();
         let form = match &expr.kind {
             ExprKind::Null => Form::Null,
@@ -328,25 +348,32 @@ impl Builder<'_> {
             ExprKind::Component(id, Component::Verify) => Form::Verify(MessageId(id.0)),
             ExprKind::Compose(function, classes, None) => {
                 inputs.extend(classes);
-                Form::Compose(self.applied(function, env, classes.len()))
+                Form::Compose(self.add_applied_function(function, env, classes.len()))
             }
             ExprKind::Compose(function, classes, Some(prior)) => {
                 inputs.extend(classes);
-                let function = self.applied(function, env, classes.len() + 1);
-                let default = prior.default.as_ref().map(|default| self.applied(default, env, 0));
+                let function = self.add_applied_function(function, env, classes.len() + 1);
+                let default = prior
+                    .default
+                    .as_ref()
+                    .map(|default| self.add_applied_function(default, env, 0));
                 Form::Feedback { function, default }
             }
             ExprKind::ComposeBags(function, classes) => {
                 inputs.extend(classes);
-                Form::ComposeBags(self.applied(function, env, classes.len()))
+                Form::ComposeBags(self.add_applied_function(function, env, classes.len()))
             }
             ExprKind::State(kind, init, pairs, reset) => {
                 inputs.extend(pairs.iter().map(|(_, class)| class));
-                let init = self.applied(init, env, 0);
+                let init = self.add_applied_function(init, env, 0);
                 let reset = reset.as_ref().map(|reset| {
-                    (MessageId(reset.message().0), self.applied(&reset.function, env, 1))
+                    (
+                        MessageId(reset.restart_message().0),
+                        self.add_applied_function(&reset.function, env, 1),
+                    )
                 });
-                let transitions = pairs.iter().map(|(function, _)| self.applied(function, env, 2));
+                let transitions =
+                    pairs.iter().map(|(function, _)| self.add_applied_function(function, env, 2));
                 Form::State { kind: *kind, init, transitions: transitions.collect(), reset }
             }
             ExprKind::Parallel(left, right) => {
@@ -363,14 +390,14 @@ impl Builder<'_> {
             }
             ExprKind::At(class, locations) => {
                 inputs.push(class);
-                Form::At(self.constant(locations, env))
+                Form::At(self.add_constant_function(locations, env))
             }
             ExprKind::Default(class, default) => {
                 inputs.push(class);
-                Form::Default(self.applied(default, env, 0))
+                Form::Default(self.add_applied_function(default, env, 0))
             }
             ExprKind::Form(ClassForm::Output, function) => {
-                Form::Output(self.applied(function, env, 0))
+                Form::Output(self.add_applied_function(function, env, 0))
             }
             ExprKind::Form(ClassForm::Once, class) => {
                 inputs.push(class);
@@ -386,38 +413,23 @@ impl Builder<'_> {
             }
             ExprKind::Delegate(source, function) => {
                 inputs.push(source);
-                let produced = self.identity(expr);
-                let sub_processes = self.sub_processes(expr.span, source, env.close(function))?;
+                let produced = self.add_identity_function(expr);
+                let sub_processes =
+                    self.read_sub_processes(expr.span, source, env.close_expr(function))?;
                 Form::Delegate(Delegation { produced, sub_processes }.into())
             }
-            ExprKind::ClassRec(..) => return refuse(expr.span, "a class is recursive"),
-            ExprKind::Simulated(..) => return refuse(expr.span, "it simulates a location"),
+            ExprKind::ClassRec(..) => return reject_claim(expr.span, "a class is recursive"),
+            ExprKind::Simulated(..) => return reject_claim(expr.span, "it simulates a location"),
             ExprKind::Local(..)
-            | ExprKind::Global(..)
-            | ExprKind::Param(_)
-            | ExprKind::Constant(..)
-            | ExprKind::Builtin(_)
-            | ExprKind::Component(..)
-            | ExprKind::Data(..)
-            | ExprKind::Abstract(..)
+            | global_name!()
             | ExprKind::Operation(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            | literal!()
             | ExprKind::Type(_)
-            | ExprKind::Tuple(_)
-            | ExprKind::Record(_)
+            | aggregate!()
             | ExprKind::Update(..)
             | ExprKind::Access(..)
-            | ExprKind::Elements(_)
+            | conversion!()
             | ExprKind::Member(..)
-            | ExprKind::List(_)
-            | ExprKind::Bag(_)
-            | ExprKind::ToBag(_)
-            | ExprKind::ToInt(_)
             | ExprKind::Apply(..)
             | ExprKind::Lambda(..)
             | ExprKind::Let(..)
@@ -428,20 +440,17 @@ impl Builder<'_> {
             | ExprKind::Msg(..)
             | ExprKind::Wait(..)
             | ExprKind::Any(_)
-            | ExprKind::Holds(_)
-            | ExprKind::Logic(..)
-            | ExprKind::Quantified(..)
-            | ExprKind::Observes(..)
+            | logical_form!()
             | ExprKind::Error => {
-                return refuse(expr.span, "a class is the result of a computation");
+                return reject_claim(expr.span, "a class is the result of a computation");
             }
         };
-        let inputs = inputs.into_iter().map(|input| self.class(input, env, Vec::new()));
+        let inputs = inputs.into_iter().map(|input| self.read_class(input, env, Vec::new()));
         let inputs = inputs.collect::<Translated<_>>()?;
         let memory = match form {
             Form::Until | Form::Once => Some(Memory::Flag),
             Form::State { .. } | Form::Feedback { .. } | Form::Prior => {
-                Some(Memory::Bag(self.identity(expr)))
+                Some(Memory::Bag(self.add_identity_function(expr)))
             }
             Form::Delegate(_) => Some(Memory::SubProcesses),
             Form::Null
@@ -457,10 +466,10 @@ impl Builder<'_> {
             | Form::Otherwise
             | Form::Output(_) => None,
         };
-        self.add(form, inputs, memory, expr)
+        self.add_node(form, inputs, memory, expr)
     }
 
-    fn add(
+    fn add_node(
         &mut self,
         form: Form,
         inputs: Vec<NodeId>,
@@ -468,43 +477,47 @@ impl Builder<'_> {
         expr: &Expr,
     ) -> Translated<NodeId> {
         if self.nodes.len() == NODES_MAX {
-            return refuse(expr.span, "it has too many classes");
+            return reject_claim(expr.span, "it has too many classes");
         }
         self.nodes.push(Node { form, inputs, memory, name: self.name.clone(), span: expr.span });
         Ok(self.nodes.len() - 1)
     }
 
-    /// The identity on the values of a class.
-    fn identity(&mut self, class: &Expr) -> Pure {
+    /// Adds the identity function on the values of `class`.
+    fn add_identity_function(&mut self, class: &Expr) -> Pure {
         let ty = self.hir.value_type(class);
-        let value = variable(&mut self.hir, ty, class.span);
-        self.pure(vec![self.loc, value], scope::name(&self.hir, value))
+        let value = new_local_variable(&mut self.hir, ty, class.span);
+        self.add_pure_function(vec![self.loc, value], scope::local_variable_expr(&self.hir, value))
     }
 
-    /// An expression, as a function of the location.
-    fn constant(&mut self, expr: &Expr, env: &Environment) -> Pure {
-        self.pure(vec![self.loc], env.close(expr))
+    /// Adds a pure function that takes the location and returns the value of `expr`.
+    fn add_constant_function(&mut self, expr: &Expr, env: &Environment) -> Pure {
+        self.add_pure_function(vec![self.loc], env.close_expr(expr))
     }
 
-    /// The pure function that applies `function` to the location and to `further` more arguments.
-    fn applied(&mut self, function: &Expr, env: &Environment, further: usize) -> Pure {
+    /// Adds a pure function that applies `function` to the location and to `further` more
+    /// arguments.
+    fn add_applied_function(&mut self, function: &Expr, env: &Environment, further: usize) -> Pure {
         let span = function.span;
-        let mut body = env.close(function);
+        let mut body = env.close_expr(function);
         let mut params = Vec::new();
         for at in 0..=further {
             let View::Con(Con::Arrow, &[from, to]) = self.hir.types.view(body.ty) else {
                 panic!("the type checker accepts only functions here");
             };
-            let param = if at == 0 { self.loc } else { variable(&mut self.hir, from, span) };
-            let kind = ExprKind::Apply(body.into(), scope::name(&self.hir, param).into());
+            let param =
+                if at == 0 { self.loc } else { new_local_variable(&mut self.hir, from, span) };
+            let kind =
+                ExprKind::Apply(body.into(), scope::local_variable_expr(&self.hir, param).into());
             body = Expr { kind, ty: to, span };
             params.push(param);
         }
-        self.pure(params, body)
+        self.add_pure_function(params, body)
     }
 
-    /// Adds a pure function. It takes the starting values behind its first parameter, the location.
-    fn pure(&mut self, mut params: Vec<LocalId>, body: Expr) -> Pure {
+    /// Adds a pure function with `params` and `body`. The starting values are inserted as
+    /// parameters after the first one, the location.
+    fn add_pure_function(&mut self, mut params: Vec<LocalId>, body: Expr) -> Pure {
         params.splice(1..1, self.starting_values.iter().map(|(variable, _)| *variable));
         self.functions.push(Function { params, body, own: Some(self.loc) });
         Pure(self.functions.len() - 1)

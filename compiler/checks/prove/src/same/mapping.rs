@@ -12,14 +12,14 @@ use crate::same::graph::{Graph, Memory, Node, NodeId};
 /// The maximum number of mappings that are tried.
 const MAPPINGS_MAX: usize = 32;
 
-/// The place of each class's memory in the system.
+/// Maps each class with a memory to where the compiled machine stores that memory.
 pub(super) type Mapping = BTreeMap<NodeId, Place>;
 
-/// The place of a memory in the system.
+/// Where the compiled machine stores the memory of a class.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Place {
     Variable(VarId),
-    /// The memory needs none, because it is always `{()}`, as in a process without a state.
+    /// The memory needs no storage, because it is always `{()}`, as in a process without a state.
     Unit,
     /// The sub-processes of a `>>=` are the machines of a group.
     Group(GroupId),
@@ -28,8 +28,8 @@ pub(super) enum Place {
     Nowhere,
 }
 
-/// The type of the values of a class with a bag as its memory.
-pub(super) fn element<'a>(
+/// Returns the element type of `memory` if it is a bag.
+pub(super) fn bag_element_type<'a>(
     memory: Memory,
     lowered: &'a System,
     functions: &[FunctionId],
@@ -40,9 +40,9 @@ pub(super) fn element<'a>(
     }
 }
 
-/// The number of singleton bags that must be wrapped around the type `variable` to give a bag of
-/// `element`; `None` if the variable cannot stand for such a bag.
-pub(super) fn singletons(element: &Ty, variable: &Ty) -> Option<usize> {
+/// Returns how many singleton bags must be wrapped around a value of type `variable` to obtain a
+/// bag of `element`. Returns `None` if the variable cannot represent such a bag.
+pub(super) fn singleton_wrap_depth(element: &Ty, variable: &Ty) -> Option<usize> {
     let bag = Ty::Bag(element.clone().into());
     let mut types = std::iter::successors(Some(&bag), |ty| match ty {
         Ty::Bag(inner) => Some(inner),
@@ -51,8 +51,9 @@ pub(super) fn singletons(element: &Ty, variable: &Ty) -> Option<usize> {
     types.position(|ty| ty == variable)
 }
 
-/// The plausible mappings: at least one. `lowered` has the `functions` of the graph.
-pub(super) fn mappings(
+/// Returns the plausible mappings from the memories of `graph` to the state of `machine`; there is
+/// at least one. `lowered` contains the `functions` of the graph.
+pub(super) fn plausible_mappings(
     graph: &Graph,
     lowered: &System,
     functions: &[FunctionId],
@@ -62,13 +63,13 @@ pub(super) fn mappings(
     for (id, node) in graph.nodes.iter().enumerate() {
         let Some(memory) = node.memory else { continue };
         let mut candidates = match memory {
-            Memory::SubProcesses => groups(node, machine),
+            Memory::SubProcesses => candidate_groups(node, machine),
             Memory::Flag | Memory::Bag(_) => {
-                candidates(node, element(memory, lowered, functions), machine)
+                candidate_places(node, bag_element_type(memory, lowered, functions), machine)
             }
         };
-        // The copies of a class have one span, as in a text that is included twice. Their variables
-        // are usually in the same order.
+        // The copies of a class have the same span, as in a file that is included twice. Their
+        // variables are usually in the same order.
         let is_copy = |other: &&Node| other.memory.is_some() && other.span == node.span;
         let copy = graph.nodes[..id].iter().filter(is_copy).count() % candidates.len();
         candidates.rotate_left(copy);
@@ -84,19 +85,20 @@ pub(super) fn mappings(
     mappings
 }
 
-/// The groups that a `>>=` may have. A definition that is used twice has one for each use.
-fn groups(node: &Node, machine: &Machine) -> Vec<Place> {
+/// Returns the groups of `machine` that may hold the sub-processes of the `>>=` `node`. A
+/// definition that is used twice has one group for each use.
+fn candidate_groups(node: &Node, machine: &Machine) -> Vec<Place> {
     let all = (0..).map(GroupId).zip(&machine.groups);
     let hinted = all.filter(|(_, group)| group.hints.delegations.contains(&node.span));
     let places: Vec<Place> = hinted.map(|(id, _)| Place::Group(id)).collect();
     if places.is_empty() { vec![Place::Nowhere] } else { places }
 }
 
-/// The plausible places for the memory of a class: a bag of `element`, or a flag if that is
-/// `None`.
-fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Place> {
+/// Returns where `machine` may plausibly store the memory of `node`, which is a bag of `element`,
+/// or a flag if `element` is `None`. Matches by span first, then by name, then by type.
+fn candidate_places(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Place> {
     let fits = |var: &StateVar| match element {
-        Some(element) => singletons(element, &var.ty).is_some(),
+        Some(element) => singleton_wrap_depth(element, &var.ty).is_some(),
         None => var.ty == Ty::Bool,
     };
     let select = |is_likely: &dyn Fn(&StateVar) -> bool| -> Vec<Place> {

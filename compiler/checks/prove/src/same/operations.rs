@@ -5,9 +5,9 @@
 use evc_ir::{Binary, MachineId, MessageId, Primitive, Ty, Unary};
 
 use crate::claim::Translated;
-use crate::context::entry;
+use crate::logic::context::map_entry_type;
+use crate::logic::term::Term;
 use crate::same::symbolic::{Approximation, Direction, Encoder, Function, UNROLLED, Value};
-use crate::term::Term;
 
 /// An argument of an operation.
 pub(super) struct Operand<'t, 'a> {
@@ -16,153 +16,187 @@ pub(super) struct Operand<'t, 'a> {
 }
 
 impl<'a> Encoder<'a> {
-    pub(super) fn unit(&mut self) -> Term {
+    pub(super) fn unit_term(&mut self) -> Term {
         self.context.constructors(&Ty::Unit)[0].build([])
     }
 
-    /// The terms of some arguments.
-    pub(super) fn terms(&mut self, args: &[Operand<'_, 'a>]) -> Translated<Vec<Term>> {
-        args.iter().map(|arg| self.term(&arg.value, arg.ty)).collect()
+    /// Converts each of `args` to a term.
+    pub(super) fn operand_terms(&mut self, args: &[Operand<'_, 'a>]) -> Translated<Vec<Term>> {
+        args.iter().map(|arg| self.term_of(&arg.value, arg.ty)).collect()
     }
 
-    /// The result of an uninterpreted operation.
-    pub(super) fn named(
+    /// Applies the uninterpreted operation called `name` to `args`, and returns a result of type
+    /// `ty`.
+    pub(super) fn apply_unmodelled_operation(
         &mut self,
         name: &str,
         args: &[Operand<'_, 'a>],
         ty: &Ty,
     ) -> Translated<Value<'a>> {
-        let terms = self.terms(args)?;
+        let terms = self.operand_terms(args)?;
         let typed: Vec<(&Ty, &Term)> = args.iter().map(|arg| arg.ty).zip(&terms).collect();
-        Ok(Value::Term(ty.clone(), self.uninterpreted(name, &typed, ty)))
+        Ok(Value::Term(ty.clone(), self.apply_uninterpreted(name, &typed, ty)))
     }
 
-    /// A function applied to an argument.
-    pub(super) fn call(&mut self, function: &Value<'a>, arg: &Value<'a>) -> Translated<Value<'a>> {
+    /// Applies the symbolic `function` to `arg`.
+    pub(super) fn call_function_value(
+        &mut self,
+        function: &Value<'a>,
+        arg: &Value<'a>,
+    ) -> Translated<Value<'a>> {
         match function {
             Value::Function(function) => function(self, arg.clone()),
-            Value::Choice(condition, yes, no) => {
-                self.branch(condition, |this| this.call(yes, arg), |this| this.call(no, arg))
-            }
+            Value::Choice(condition, yes, no) => self.eval_conditional(
+                condition,
+                |this| this.call_function_value(yes, arg),
+                |this| this.call_function_value(no, arg),
+            ),
             Value::Term(ty @ Ty::Function(from, to), function) => {
-                let arg = self.term(arg, from)?;
-                let result = self.function("apply", &[(ty, function), (from, &arg)], to);
+                let arg = self.term_of(arg, from)?;
+                let result =
+                    self.apply_named_function("apply", &[(ty, function), (from, &arg)], to);
                 Ok(Value::Term((**to).clone(), result))
             }
             _ => panic!("only functions are applied"),
         }
     }
 
-    /// A message. If two such terms differ in a model, so do their kinds, signatures or bodies.
-    pub(super) fn message(
+    /// Builds the opaque value for the message `id` with this `body`. If two such terms differ in a
+    /// model, so do their kinds, signatures or bodies.
+    pub(super) fn message_value(
         &mut self,
         id: MessageId,
         body: &Value<'a>,
         is_signed: bool,
     ) -> Translated<Value<'a>> {
         let ty = &self.context.system[id].ty;
-        let body = self.term(body, ty)?;
+        let body = self.term_of(body, ty)?;
         let name = format!("message {} {is_signed}", id.index());
-        Ok(Value::Term(Ty::Msg, self.function(&name, &[(ty, &body)], &Ty::Msg)))
+        Ok(Value::Term(Ty::Msg, self.apply_named_function(&name, &[(ty, &body)], &Ty::Msg)))
     }
 
-    /// A new machine of a kind; `None` is the kind of a sub-process for which no machine is known.
-    /// Like a message, it is an opaque value: two are equal if their kinds and arguments are.
-    pub(super) fn machine(
+    /// Builds the opaque value for a new machine of this `kind`; `None` means a sub-process for
+    /// which no machine is known. As with messages, two such values are equal if their kinds and
+    /// arguments are.
+    pub(super) fn machine_value(
         &mut self,
         kind: Option<MachineId>,
         args: &[Operand<'_, 'a>],
     ) -> Translated<Value<'a>> {
-        let terms = self.terms(args)?;
+        let terms = self.operand_terms(args)?;
         let typed: Vec<(&Ty, &Term)> = args.iter().map(|arg| arg.ty).zip(&terms).collect();
         let name = kind.map_or("no machine".to_owned(), |kind| format!("machine {}", kind.index()));
-        Ok(Value::Term(Ty::Msg, self.function(&name, &typed, &Ty::Msg)))
+        Ok(Value::Term(Ty::Msg, self.apply_named_function(&name, &typed, &Ty::Msg)))
     }
 
-    /// Whether a sequence has no elements.
-    pub(super) fn is_empty(&mut self, sequence: &Value<'a>) -> Translated<Term> {
-        self.visit()?;
+    /// Returns the formula that `sequence` has no elements.
+    pub(super) fn encode_is_empty(&mut self, sequence: &Value<'a>) -> Translated<Term> {
+        self.count_visit()?;
         let is_empty = match sequence {
-            Value::Term(ty, term) => self.sequence(ty)[0].test(term),
+            Value::Term(ty, term) => self.sequence_constructors(ty)[0].test_term(term),
             Value::One(_) => Term::new(false),
             Value::Joined(parts) => Term::all(
-                parts.iter().map(|part| self.is_empty(part)).collect::<Translated<Vec<_>>>()?,
+                parts
+                    .iter()
+                    .map(|part| self.encode_is_empty(part))
+                    .collect::<Translated<Vec<_>>>()?,
             ),
             Value::Choice(condition, yes, no) => {
-                let yes = self.under(condition, |this| this.is_empty(yes))?;
-                let no = self.under(&condition.not(), |this| this.is_empty(no))?;
-                condition.choose(&yes, &no)
+                let yes = self.under_condition(condition, |this| this.encode_is_empty(yes))?;
+                let no = self.under_condition(&condition.not(), |this| this.encode_is_empty(no))?;
+                condition.if_then_else(&yes, &no)
             }
-            // A broadcast sends something for each element, so it is empty only without elements.
+            // A loop such as a broadcast yields something for each element, so it is empty only if
+            // its source is empty.
             Value::Each(ty, source, body) if self.is_never_empty(ty, body)? => {
-                self.sequence(ty)[0].test(source)
+                self.sequence_constructors(ty)[0].test_term(source)
             }
             _ => {
                 let start = Value::bool(Term::new(true));
-                let is_empty =
-                    self.fold(Direction::Forward, sequence, &Ty::Bool, start, &|_, _, _| {
-                        Ok(Value::bool(Term::new(false)))
-                    })?;
-                self.truth(&is_empty)?
+                let is_empty = self.fold_sequence(
+                    Direction::Forward,
+                    sequence,
+                    &Ty::Bool,
+                    start,
+                    &|_, _, _| Ok(Value::bool(Term::new(false))),
+                )?;
+                self.bool_term(&is_empty)?
             }
         };
-        Ok(self.short(&Ty::Bool, is_empty))
+        Ok(self.name_if_long(&Ty::Bool, is_empty))
     }
 
-    /// Whether the body of a loop over a sequence of a type obviously gives at least one element.
+    /// Returns whether `body`, the body of a loop over a sequence of type `ty`, obviously yields at
+    /// least one element in each iteration.
     fn is_never_empty(&mut self, ty: &Ty, body: &Function<'a>) -> Translated<bool> {
         if self.approximation == Approximation::Under {
             return Ok(false);
         }
-        let element = ty.element().expect("a loop goes over elements");
-        self.for_any_argument(element, body, |this, result| Ok(this.is_empty(&result)?.is(false)))
+        let element = ty.element_type().expect("a loop goes over elements");
+        self.for_any_argument(element, body, |this, result| {
+            Ok(this.encode_is_empty(&result)?.is_literal(false))
+        })
     }
 
-    /// Whether a sequence has an element that equals a value.
-    pub(super) fn contains(
+    /// Returns the formula that `sequence` contains an element equal to `sought`.
+    pub(super) fn encode_contains(
         &mut self,
         sequence: &Value<'a>,
         sought: &Operand<'_, 'a>,
     ) -> Translated<Term> {
         if let Value::Joined(parts) = sequence {
-            let parts = parts.iter().map(|part| self.contains(part, sought));
+            let parts = parts.iter().map(|part| self.encode_contains(part, sought));
             return Ok(Term::any(parts.collect::<Translated<Vec<_>>>()?));
         }
         let ty = sought.ty;
-        let sought = self.term(&sought.value, ty)?;
+        let sought = self.term_of(&sought.value, ty)?;
         if let Value::Term(whole_ty, whole) = sequence
             && self.approximation == Approximation::Over
         {
-            return Ok(self.function("contains", &[(whole_ty, whole), (ty, &sought)], &Ty::Bool));
+            return Ok(self.apply_named_function(
+                "contains",
+                &[(whole_ty, whole), (ty, &sought)],
+                &Ty::Bool,
+            ));
         }
         let start = Value::bool(Term::new(false));
-        let found =
-            self.fold(Direction::Forward, sequence, &Ty::Bool, start, &|this, element, found| {
-                let element = this.term(&element, ty)?;
-                let found = this.truth(&found)?.or(&this.equal(ty, &element, &sought));
-                Ok(this.value(&Ty::Bool, found))
-            })?;
-        self.truth(&found)
+        let found = self.fold_sequence(
+            Direction::Forward,
+            sequence,
+            &Ty::Bool,
+            start,
+            &|this, element, found| {
+                let element = this.term_of(&element, ty)?;
+                let found =
+                    this.bool_term(&found)?.or(&this.encode_equality(ty, &element, &sought));
+                Ok(this.value_from_term(&Ty::Bool, found))
+            },
+        )?;
+        self.bool_term(&found)
     }
 
-    /// Whether two terms are equal in the sense of `=`.
-    pub(super) fn equal(&mut self, ty: &Ty, one: &Term, other: &Term) -> Term {
+    /// Returns the formula that `one` and `other` are equal in the sense of evml's `=`.
+    pub(super) fn encode_equality(&mut self, ty: &Ty, one: &Term, other: &Term) -> Term {
         let identical = one.equals(other);
         if self.context.equality_is_identity(ty) {
             return identical;
         }
-        identical.or(&self.uninterpreted("equal", &[(ty, one), (ty, other)], &Ty::Bool))
+        identical.or(&self.apply_uninterpreted("equal", &[(ty, one), (ty, other)], &Ty::Bool))
     }
 
-    pub(super) fn unary(&mut self, operator: Unary, arg: Operand<'_, 'a>) -> Translated<Value<'a>> {
+    pub(super) fn apply_unary(
+        &mut self,
+        operator: Unary,
+        arg: Operand<'_, 'a>,
+    ) -> Translated<Value<'a>> {
         Ok(match operator {
-            Unary::Not => Value::bool(self.truth(&arg.value)?.not()),
-            Unary::Negate => Value::int(Term::apply("-", [&self.term(&arg.value, arg.ty)?])),
+            Unary::Not => Value::bool(self.bool_term(&arg.value)?.not()),
+            Unary::Negate => Value::int(Term::apply("-", [&self.term_of(&arg.value, arg.ty)?])),
             Unary::IsLeft => {
-                let whole = self.term(&arg.value, arg.ty)?;
-                Value::bool(self.context.constructors(arg.ty)[0].test(&whole))
+                let whole = self.term_of(&arg.value, arg.ty)?;
+                Value::bool(self.context.constructors(arg.ty)[0].test_term(&whole))
             }
-            Unary::IsEmpty => Value::bool(self.is_empty(&arg.value)?),
+            Unary::IsEmpty => Value::bool(self.encode_is_empty(&arg.value)?),
             // The type of a sequence matters only for its term.
             Unary::ToBag | Unary::ToList => arg.value,
             Unary::Payload(_) => panic!("only the generator of Rust gets partial places"),
@@ -170,7 +204,7 @@ impl<'a> Encoder<'a> {
         })
     }
 
-    pub(super) fn binary(
+    pub(super) fn apply_binary(
         &mut self,
         operator: Binary,
         args: [Operand<'_, 'a>; 2],
@@ -184,32 +218,32 @@ impl<'a> Encoder<'a> {
             | Binary::Less
             | Binary::Greater
             | Binary::AtMost
-            | Binary::AtLeast => Term::apply(operator.symbol(), &self.terms(&args)?),
-            // The solver's division rounds down for a positive dividend, and ours toward zero.
+            | Binary::AtLeast => Term::apply(operator.symbol(), &self.operand_terms(&args)?),
+            // SMT `div` rounds toward zero, as evml does, only if the dividend is not negative.
             Binary::Divide => {
-                let dividend = self.term(&left.value, ty)?;
-                let divisor = self.term(&right.value, ty)?;
-                self.restrict(&divisor.equals(&Term::int(0)).not());
+                let dividend = self.term_of(&left.value, ty)?;
+                let divisor = self.term_of(&right.value, ty)?;
+                self.restrict_models(&divisor.equals(&Term::int(0)).not());
                 let quotient = Term::apply("div", [&Term::apply("abs", [&dividend]), &divisor]);
                 let is_negative = Term::apply("<", [&dividend, &Term::int(0)]);
-                is_negative.choose(&Term::apply("-", [&quotient]), &quotient)
+                is_negative.if_then_else(&Term::apply("-", [&quotient]), &quotient)
             }
             Binary::Equal | Binary::Unequal => {
-                let terms = self.terms(&args)?;
-                let is_equal = self.equal(left.ty, &terms[0], &terms[1]);
+                let terms = self.operand_terms(&args)?;
+                let is_equal = self.encode_equality(left.ty, &terms[0], &terms[1]);
                 if operator == Binary::Equal { is_equal } else { is_equal.not() }
             }
-            Binary::Contains => self.contains(&left.value, right)?,
+            Binary::Contains => self.encode_contains(&left.value, right)?,
             Binary::Cons => {
                 let head = Value::one(left.value.clone());
                 return Ok(Value::Joined([head, right.value.clone()].into()));
             }
             Binary::Append => return Ok(Value::Joined(args.map(|arg| arg.value).into())),
         };
-        Ok(self.value(ty, term))
+        Ok(self.value_from_term(ty, term))
     }
 
-    pub(super) fn primitive(
+    pub(super) fn apply_primitive(
         &mut self,
         primitive: Primitive,
         args: &[Operand<'_, 'a>],
@@ -218,16 +252,16 @@ impl<'a> Encoder<'a> {
         // The map is the last argument, or else the result.
         let map = args.last().map_or(ty, |last| last.ty);
         match (primitive, map) {
-            (Primitive::Length, _) => self.length(&args[0].value),
+            (Primitive::Length, _) => self.encode_length(&args[0].value),
             (Primitive::Identical, _) => {
                 // Different messages may have the same term in a model.
-                self.restrict(&Term::new(self.context.equality_is_identity(args[0].ty)));
-                let terms = self.terms(args)?;
-                Ok(self.value(ty, terms[0].equals(&terms[1])))
+                self.restrict_models(&Term::new(self.context.equality_is_identity(args[0].ty)));
+                let terms = self.operand_terms(args)?;
+                Ok(self.value_from_term(ty, terms[0].equals(&terms[1])))
             }
             (Primitive::FromUpto, _) if self.approximation == Approximation::Under => {
-                let terms = self.terms(args)?;
-                Ok(self.range(&terms[0], &terms[1]))
+                let terms = self.operand_terms(args)?;
+                Ok(self.unrolled_range(&terms[0], &terms[1]))
             }
             (
                 Primitive::MapEmpty
@@ -238,46 +272,49 @@ impl<'a> Encoder<'a> {
                 | Primitive::MapEntries,
                 Ty::Map(key, value),
             ) if self.context.equality_is_identity(key) => {
-                self.on_array(primitive, args, key, value, ty)
+                self.apply_map_primitive(primitive, args, key, value, ty)
             }
-            _ => self.named(primitive.name(), args, ty),
+            _ => self.apply_unmodelled_operation(primitive.name(), args, ty),
         }
     }
 
-    fn length(&mut self, sequence: &Value<'a>) -> Translated<Value<'a>> {
+    fn encode_length(&mut self, sequence: &Value<'a>) -> Translated<Value<'a>> {
         if let Value::Term(ty, term) = sequence
             && self.approximation == Approximation::Over
         {
-            let length = self.function("length", &[(ty, term)], &Ty::Int);
-            let is_empty = self.is_empty(sequence)?;
-            return Ok(self.count(&is_empty, &length));
+            let length = self.apply_named_function("length", &[(ty, term)], &Ty::Int);
+            let is_empty = self.encode_is_empty(sequence)?;
+            return Ok(self.abstract_size(&is_empty, &length));
         }
         let start = Value::int(Term::int(0));
-        self.fold(Direction::Forward, sequence, &Ty::Int, start, &|this, _, count| {
-            let count = this.term(&count, &Ty::Int)?;
-            Ok(this.value(&Ty::Int, Term::apply("+", [&count, &Term::int(1)])))
+        self.fold_sequence(Direction::Forward, sequence, &Ty::Int, start, &|this, _, count| {
+            let count = this.term_of(&count, &Ty::Int)?;
+            Ok(this.value_from_term(&Ty::Int, Term::apply("+", [&count, &Term::int(1)])))
         })
     }
 
-    /// A number of elements: 0 if there are none, and otherwise any positive number.
-    fn count(&mut self, is_empty: &Term, unknown: &Term) -> Value<'a> {
+    /// Returns the size of a collection: 0 if `is_empty` holds, and otherwise the positive number
+    /// `abs(unknown) + 1`.
+    fn abstract_size(&mut self, is_empty: &Term, unknown: &Term) -> Value<'a> {
         let positive = Term::apply("+", [&Term::apply("abs", [unknown]), &Term::int(1)]);
-        self.value(&Ty::Int, is_empty.choose(&Term::int(0), &positive))
+        self.value_from_term(&Ty::Int, is_empty.if_then_else(&Term::int(0), &positive))
     }
 
-    /// The integers from `from` up to `upto`, in the models in which this range is short.
-    fn range(&mut self, from: &Term, upto: &Term) -> Value<'a> {
+    /// Returns the integers from `from` up to but excluding `upto`, and restricts the models to
+    /// those in which this range has at most `UNROLLED` elements.
+    fn unrolled_range(&mut self, from: &Term, upto: &Term) -> Value<'a> {
         let number = |at: usize| Term::apply("+", [from, &Term::new(at)]);
-        self.restrict(&Term::apply("<=", [upto, &number(UNROLLED)]));
+        self.restrict_models(&Term::apply("<=", [upto, &number(UNROLLED)]));
         let elements = (0..UNROLLED).map(|at| {
             let is_inside = Term::apply("<", [&number(at), upto]);
-            self.choose(&is_inside, Value::one(Value::int(number(at))), Value::empty())
+            self.if_then_else(&is_inside, Value::one(Value::int(number(at))), Value::empty())
         });
         Value::Joined(elements.collect())
     }
 
-    /// An operation on a map that is an array of optional values.
-    fn on_array(
+    /// Applies the map operation `primitive` to a map that is encoded as an SMT array of optional
+    /// values.
+    fn apply_map_primitive(
         &mut self,
         primitive: Primitive,
         args: &[Operand<'_, 'a>],
@@ -286,11 +323,11 @@ impl<'a> Encoder<'a> {
         ty: &Ty,
     ) -> Translated<Value<'a>> {
         let map_ty = Ty::Map(key_ty.clone().into(), value_ty.clone().into());
-        let options = self.context.constructors(&entry(value_ty));
+        let options = self.context.constructors(&map_entry_type(value_ty));
         let found = &options[0];
-        let absent = options[1].build([&self.unit()]);
-        let empty = Term::constant_array(&self.context.sort(&map_ty), &absent);
-        let term = match (primitive, &self.terms(args)?[..]) {
+        let absent = options[1].build([&self.unit_term()]);
+        let empty = Term::constant_array(&self.context.sort_of(&map_ty), &absent);
+        let term = match (primitive, &self.operand_terms(args)?[..]) {
             (Primitive::MapEmpty, []) => empty,
             (Primitive::MapFind, [key, map]) => Term::apply("select", [map, key]),
             (Primitive::MapPut, [key, value, map]) => {
@@ -299,27 +336,27 @@ impl<'a> Encoder<'a> {
             (Primitive::MapRemove, [key, map]) => Term::apply("store", [map, key, &absent]),
             // The order of keys is unknown, so these models have at most one key.
             (_, [map]) if self.approximation == Approximation::Under => {
-                let key = self.function("only key", &[(&map_ty, map)], key_ty);
+                let key = self.apply_named_function("only key", &[(&map_ty, map)], key_ty);
                 let only = Term::apply("select", [map, &key]);
-                self.restrict(&map.equals(&Term::apply("store", [&empty, &key, &only])));
-                let value = self.value(value_ty, found.field(0, &only));
+                self.restrict_models(&map.equals(&Term::apply("store", [&empty, &key, &only])));
+                let value = self.value_from_term(value_ty, found.select_field(0, &only));
                 let mut parts = vec![Value::Term(key_ty.clone(), key)];
                 // Products are flat, unless the value has an abstract type.
-                match ty.element().and_then(Ty::components) {
+                match ty.element_type().and_then(Ty::components) {
                     Some([_, _, _, ..]) => parts.extend(self.components(&value)),
                     _ => parts.push(value),
                 }
                 let one = Value::one(Value::Tuple(parts.into()));
-                let entries = self.choose(&found.test(&only), one, Value::empty());
+                let entries = self.if_then_else(&found.test_term(&only), one, Value::empty());
                 let is_size = primitive == Primitive::MapSize;
-                return if is_size { self.length(&entries) } else { Ok(entries) };
+                return if is_size { self.encode_length(&entries) } else { Ok(entries) };
             }
             (Primitive::MapSize, [map]) => {
-                let size = self.function("size", &[(&map_ty, map)], ty);
-                return Ok(self.count(&map.equals(&empty), &size));
+                let size = self.apply_named_function("size", &[(&map_ty, map)], ty);
+                return Ok(self.abstract_size(&map.equals(&empty), &size));
             }
-            _ => return self.named(primitive.name(), args, ty),
+            _ => return self.apply_unmodelled_operation(primitive.name(), args, ty),
         };
-        Ok(self.value(ty, term))
+        Ok(self.value_from_term(ty, term))
     }
 }

@@ -9,24 +9,26 @@ use evc_solver::Refusal;
 /// specification.
 #[derive(Clone, Debug)]
 pub enum Sameness {
-    /// They do the same in every history without a fault, for all parameters.
+    /// The system and the classes behave identically for all parameters, in every history without a
+    /// run-time error.
     Equal,
-    /// They differ for some parameters, state and message. That state may be unreachable.
+    /// The system and the classes differ for some parameters, state and message. That state may be
+    /// unreachable.
     Differs(Mismatch),
     /// The solver has found neither a proof nor a real difference.
     Undecided(Mismatch),
-    /// The comparison does not understand a part of them.
+    /// The system or the classes use a construct that the comparison does not support.
     NotChecked(Refusal),
 }
 
 /// A verification condition of a comparison that is not proved.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mismatch {
-    /// The case of the induction that it belongs to.
+    /// The case of the induction that the condition belongs to.
     pub occasion: Occasion,
-    /// The aspect that it compares.
+    /// The aspect that the condition compares.
     pub aspect: Aspect,
-    /// The class or function that it is about.
+    /// The source location of the class or function that the condition is about.
     pub span: Span,
 }
 
@@ -50,7 +52,8 @@ pub enum Occasion {
 pub enum Aspect {
     /// Whether a location has a process.
     Placement,
-    /// What a class in the definition of this name remembers. A `>>=` remembers its sub-processes.
+    /// The memory of a class in the definition with this name. The memory of a `>>=` is its
+    /// sub-processes.
     State(String),
     /// The messages that are sent: their order, delays, destinations, signatures and bodies.
     Messages,
@@ -63,7 +66,7 @@ pub enum Aspect {
 }
 
 impl Display for Mismatch {
-    /// A noun phrase, such as "the messages at `vote`".
+    /// Writes the mismatch as a noun phrase, such as "the messages at `vote`".
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.aspect {
             Aspect::Placement => write!(f, "the placement"),

@@ -14,7 +14,7 @@ pub(super) struct Binding {
 impl Binding {
     fn variables(&self) -> Vec<LocalId> {
         let mut variables = Vec::new();
-        self.pat.each_variable(&mut |id| variables.push(id));
+        self.pat.for_each_variable(&mut |id| variables.push(id));
         variables
     }
 }
@@ -24,20 +24,21 @@ impl Binding {
 pub(super) struct Environment(Vec<Rc<Binding>>);
 
 impl Environment {
-    /// The environment with a further binding.
-    pub(super) fn with(&self, pat: &Pat, value: Expr) -> Self {
+    /// Returns a copy of the environment in which `pat` is also bound to `value`.
+    pub(super) fn with_binding(&self, pat: &Pat, value: Expr) -> Self {
         let mut bindings = self.0.clone();
         bindings.push(Rc::new(Binding { pat: pat.clone(), value }));
         Self(bindings)
     }
 
-    /// The binding of a variable. The location and the values of events have none.
+    /// Returns the innermost binding of the variable `id`. The location and the values of events
+    /// have no binding.
     pub(super) fn binding(&self, id: LocalId) -> Option<&Binding> {
         self.0.iter().map(|binding| &**binding).rfind(|binding| binding.variables().contains(&id))
     }
 
-    /// The expression, wrapped in a `let` for each binding that it uses.
-    pub(super) fn close(&self, expr: &Expr) -> Expr {
+    /// Returns `expr` wrapped in a `let` for each binding that it uses.
+    pub(super) fn close_expr(&self, expr: &Expr) -> Expr {
         let mut free = expr.free_variables();
         let mut closed = expr.clone();
         for binding in self.0.iter().rev() {
@@ -54,8 +55,9 @@ impl Environment {
     }
 }
 
-/// An expression with instances for some generic types.
-pub(super) fn instance(
+/// Returns `expr` with each of the type variables `generics` replaced by the corresponding type in
+/// `instances`.
+pub(super) fn instantiate_generics(
     types: &mut Types,
     generics: &[GenericId],
     instances: &[TyId],

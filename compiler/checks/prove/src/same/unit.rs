@@ -1,8 +1,8 @@
-//! Units: the pairs of a class and a machine that have to do the same.
+//! Builds units: pairs of a class and a machine that have to behave identically.
 //!
-//! The main class with the root machine is one unit. Each sub-process with a machine that a hint
-//! names for it is a further one. The hint also says how the arguments of that machine follow from
-//! the values that have started the sub-process.
+//! The main class and the root machine form one unit. Each sub-process forms another unit with each
+//! machine that a hint names for it. The hint also describes how the machine's arguments follow
+//! from the values that started the sub-process.
 
 use std::collections::BTreeSet;
 
@@ -15,30 +15,30 @@ use evc_ir::{
 
 use crate::same::graph::{Delegation, Graph, Pure, SubProcess};
 
-/// A class with the machine that has to equal it.
+/// A class, paired with the machine that has to behave like it.
 pub(super) struct Unit<'a> {
     pub(super) graph: &'a Graph,
     pub(super) machine: MachineId,
     /// The conditions on the starting values under which `F x` is this class.
     pub(super) conditions: &'a [(Pure, bool)],
-    /// For each argument of the machine, the value that it has to be.
+    /// For each argument of the machine, the captured value that it has to equal.
     pub(super) arguments: Vec<Part>,
-    /// The further values that the machine's code takes for granted.
+    /// Other captured values that the machine's code assumes, each with the value that it expects.
     pub(super) constraints: Vec<(Part, Expected<'a>)>,
-    /// The arguments that the parent always sets to one of its own, each with the number of the
-    /// argument and the parent's value. The keys of the parent may rest on that.
+    /// The arguments that the parent always sets to one of its own arguments, each as its index and
+    /// the parent's value. The keys of the parent's actions may rely on this.
     pub(super) inherited: Vec<(usize, Part)>,
     /// The messages at which the machine can have its first event; `None` is the boot message.
     pub(super) first_messages: BTreeSet<Option<MessageId>>,
-    /// The messages that only a new machine gets, because its parent does not step the group, or
-    /// does not get them itself. An older sub-process must not react to them.
+    /// The messages that only a new machine receives, because its parent does not step the group or
+    /// does not receive them itself. An older sub-process must not react to them.
     pub(super) withheld_messages: BTreeSet<Option<MessageId>>,
-    /// Whether the unit has all that lowering knew of the starting values. Otherwise a difference
-    /// may be one for values that the machine never gets.
+    /// Whether the unit includes everything that lowering knew about the starting values. Otherwise
+    /// a difference may occur only for values that the machine never receives.
     pub(super) is_exact: bool,
 }
 
-/// A part of the value of a variable around a sub-process.
+/// A variable that a sub-process captures from its surroundings, or a component of that variable.
 #[derive(Clone)]
 pub(super) struct Part {
     pub(super) variable: Pure,
@@ -51,15 +51,15 @@ pub(super) struct Part {
 #[derive(Clone, Copy)]
 pub(super) enum Component {
     At(usize),
-    /// The components from a position on, as a tuple. Products are flat, so the second component of
-    /// `(a, p)` for a pair `p` consists of two.
+    /// The components from this position on, as a tuple. Tuples are flat, so if `p` is a pair, the
+    /// second component of `(a, p)` spans two positions.
     From(usize),
 }
 
-/// The value that a machine takes for a part.
+/// The value that a machine's code assumes a captured part has.
 #[derive(Clone, Copy)]
 pub(super) enum Expected<'a> {
-    /// The argument with this number, which another part has already determined.
+    /// The machine's argument with this index, which another part has already determined.
     Argument(usize),
     Fixed(&'a Expr),
 }
@@ -79,13 +79,13 @@ impl<'a> Pairing<'a> {
         &self.defined[self.functions[pure.0]].body.ty
     }
 
-    /// The messages that a machine can receive; `None` is the boot message.
-    pub(super) fn messages(self) -> impl Iterator<Item = Option<MessageId>> {
+    /// Returns the messages that a machine can receive; `None` is the boot message.
+    pub(super) fn receivable_messages(self) -> impl Iterator<Item = Option<MessageId>> {
         (0..self.defined.messages.len() as u32).map(MessageId).map(Some).chain([None])
     }
 
-    /// The unit of the main class.
-    pub(super) fn process(self, graph: &'a Graph) -> Unit<'a> {
+    /// Returns the unit that pairs the main class in `graph` with the root machine.
+    pub(super) fn root_unit(self, graph: &'a Graph) -> Unit<'a> {
         Unit {
             graph,
             machine: self.compiled.root,
@@ -93,15 +93,16 @@ impl<'a> Pairing<'a> {
             arguments: Vec::new(),
             constraints: Vec::new(),
             inherited: Vec::new(),
-            first_messages: self.messages().collect(),
+            first_messages: self.receivable_messages().collect(),
             withheld_messages: BTreeSet::new(),
             is_exact: true,
         }
     }
 
-    /// The units of a `>>=` whose machines are in a group of `parent`. A hint that does not fit
-    /// gives no unit, and then nothing can be proved of its spawns.
-    pub(super) fn sub_processes(
+    /// Returns the units for the sub-processes of `delegation`, whose machines are in `group` of
+    /// the machine of `parent_unit`. A hint that does not fit yields no unit, and then nothing can
+    /// be proved about its spawns.
+    pub(super) fn delegation_units(
         self,
         delegation: &'a Delegation,
         parent_unit: &Unit<'a>,
@@ -110,40 +111,46 @@ impl<'a> Pairing<'a> {
         let parent = &self.compiled[parent_unit.machine];
         let is_withheld = |message: &Option<MessageId>| {
             parent_unit.withheld_messages.contains(message)
-                || !action_at(parent, *message).is_some_and(|action| steps(action, group))
+                || !action_for_message(parent, *message)
+                    .is_some_and(|action| steps_group(action, group))
         };
         let mut units = Vec::new();
         for sub_process in &delegation.sub_processes {
             for hint in parent[group].hints.spawns.iter().filter(|it| it.class == sub_process.span)
             {
                 let spawns_it = |message: &Option<MessageId>| {
-                    action_at(parent, *message).is_some_and(|it| spawns(it, group, hint.machine))
+                    action_for_message(parent, *message)
+                        .is_some_and(|it| spawns_in_group(it, group, hint.machine))
                 };
-                let first_messages = self.messages().filter(spawns_it).collect();
-                let Some(mut unit) = self.unit(sub_process, hint, first_messages) else { continue };
+                let first_messages = self.receivable_messages().filter(spawns_it).collect();
+                let Some(mut unit) = self.unit_from_hint(sub_process, hint, first_messages) else {
+                    continue;
+                };
                 for number in 0..unit.arguments.len() {
                     let own = inherited_argument(parent, group, hint.machine, VarId(number as u32));
                     let value = own.map(|own| parent_unit.arguments[own.index()].clone());
                     unit.inherited.extend(value.map(|value| (number, value)));
                 }
-                unit.withheld_messages = self.messages().filter(is_withheld).collect();
+                unit.withheld_messages = self.receivable_messages().filter(is_withheld).collect();
                 units.push(unit);
             }
         }
         units
     }
 
-    fn unit(
+    /// Builds the unit that pairs `sub_process` with the machine of `hint`. Returns `None` unless
+    /// the hint determines all arguments of the machine.
+    fn unit_from_hint(
         self,
         sub_process: &'a SubProcess,
         hint: &'a SpawnHint,
         first_messages: BTreeSet<Option<MessageId>>,
     ) -> Option<Unit<'a>> {
         let machine = &self.compiled[hint.machine];
-        let mut arguments: Vec<Option<Part>> = vec![None; machine.arguments()];
+        let mut arguments: Vec<Option<Part>> = vec![None; machine.argument_count()];
         let mut constraints = Vec::new();
-        // Lowering knows the code of a function that a class produces, or that a `let` chooses, and
-        // no hint says so.
+        // Lowering knows the code of a function that a class produces or that a `let` chooses, but
+        // no hint records that code.
         let mut starting_values = sub_process.graph.starting_values.iter();
         let mut is_exact = !sub_process.captures_code
             && starting_values.all(|identity| self.result_type(*identity).is_data());
@@ -152,7 +159,9 @@ impl<'a> Pairing<'a> {
                 CapturedValue::Argument(id) => (Expected::Argument(id.index()), &machine[*id].ty),
                 CapturedValue::Fixed(value) => (Expected::Fixed(value), &value.ty),
             };
-            let Some(part) = self.part(sub_process, captured).filter(|part| part.ty == *ty) else {
+            let Some(part) =
+                self.resolve_captured_part(sub_process, captured).filter(|part| part.ty == *ty)
+            else {
                 is_exact = false;
                 continue;
             };
@@ -176,8 +185,9 @@ impl<'a> Pairing<'a> {
         })
     }
 
-    /// The part of a variable that a hint names.
-    fn part(self, sub_process: &SubProcess, captured: &Captured) -> Option<Part> {
+    /// Resolves the captured value `captured` of a hint to a part of a variable of `sub_process`,
+    /// if possible.
+    fn resolve_captured_part(self, sub_process: &SubProcess, captured: &Captured) -> Option<Part> {
         let (path, inside) = captured.split_at_last_variable();
         let variable = *sub_process.variables.get(path)?;
         let mut part =
@@ -195,13 +205,15 @@ impl<'a> Pairing<'a> {
     }
 }
 
-/// The action of a machine for a message; `None` is the boot message.
-pub(super) fn action_at(machine: &Machine, message: Option<MessageId>) -> Option<&Action> {
-    message.map_or(machine.action(Trigger::Other), |id| machine.on(id))
+/// Returns the action with which `machine` handles `message`, if it has one. `None` selects the
+/// boot message.
+pub(super) fn action_for_message(machine: &Machine, message: Option<MessageId>) -> Option<&Action> {
+    message.map_or(machine.action_with_trigger(Trigger::Other), |id| machine.action_for_message(id))
 }
 
-/// Whether an action has a statement that spawns a kind of machine in a group.
-fn spawns(action: &Action, id: GroupId, kind: MachineId) -> bool {
+/// Returns whether `action` contains a statement that spawns a machine of this `kind` in the group
+/// `id`.
+fn spawns_in_group(action: &Action, id: GroupId, kind: MachineId) -> bool {
     let mut is_found = false;
     visit::each_stmt(&action.body, &mut |stmt| {
         is_found |= matches!(stmt.kind, StmtKind::Spawn { group, machine, .. }
@@ -210,8 +222,8 @@ fn spawns(action: &Action, id: GroupId, kind: MachineId) -> bool {
     is_found
 }
 
-/// Whether an action has a statement that steps a group.
-fn steps(action: &Action, id: GroupId) -> bool {
+/// Returns whether `action` contains a statement that steps the group `id`.
+fn steps_group(action: &Action, id: GroupId) -> bool {
     let mut is_found = false;
     visit::each_stmt(&action.body, &mut |stmt| {
         is_found |= matches!(stmt.kind, StmtKind::Step { group, .. } if group == id);

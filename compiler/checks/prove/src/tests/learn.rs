@@ -42,7 +42,7 @@ fn learned(spec: &str, claims: &[&str], solver: &mut Solver) -> Option<String> {
 /// The names of those claims that a proof proves.
 fn proved(spec: &str, proof: &str, claims: &[&str], solver: &mut Solver) -> Vec<String> {
     let analysis = analyse(spec, proof);
-    assert!(analysis.is_sound(), "{proof}");
+    assert!(analysis.has_no_errors(), "{proof}");
     let task = Task {
         hir: &analysis.hir,
         sources: &analysis.sources,

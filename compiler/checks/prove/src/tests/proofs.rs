@@ -255,7 +255,7 @@ fn each_form_of_claim_has_its_verdict() {
         chosen: proved
         wrongly: not proved
         bounded: not proved
-        equal: it is about the end of a run
+        equal: it is about the end of a run, which proofs do not cover: check it with `evc verify`
         excused: vacuous, assuming absurd
         natural: proved
         positive: not proved

@@ -196,7 +196,7 @@ fn a_ranking_refuses_what_its_argument_does_not_cover() {
         answered: a ranking and its claim cannot use a built-in function of proofs, such as `value-at`: use parameters and the variables of the claim
         answered: expected a variable of the claim's outer `forall`, found `e2 : Event`: copy its name and its type from the claim
         answered: expected a variable of the claim's outer `forall`, found `e1 : Int`: copy its name and its type from the claim
-        answered: a ranking cannot conclude `before`: leave it out
+        answered: the claim of a ranking cannot have `before` in its conclusion: remove the `before`
         answered: this quantifier over events depends on the whole run, but proofs cover only its finite prefixes
         answered: a ranking does not support spawned machines: check the claim with `evc verify`
     "#]].assert_eq(&verdicts.concat());

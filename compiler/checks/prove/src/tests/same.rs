@@ -85,7 +85,7 @@ fn from_text(text: &str) -> Analysis {
     let mut texts = Memory::default();
     texts.insert(FILE, text);
     let analysis = evc_driver::analyse(&texts, FILE).expect("the text is there");
-    assert!(analysis.is_sound(), "{text}\n{:#?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{text}\n{:#?}", analysis.diagnostics);
     analysis
 }
 
@@ -134,8 +134,8 @@ fn judge_mistakes(analyses: &[Analysis], count: usize, solver: &mut Solver) -> S
         assert!(
             !(do_runs_differ && matches!(sameness, Sameness::Equal)),
             "mistake {seed} is not seen:\n{}\n{}",
-            evc_ir::text::print(system),
-            evc_ir::text::print(&wrong),
+            evc_ir::text::print_system(system),
+            evc_ir::text::print_system(&wrong),
         );
         let runs = if do_runs_differ { "runs differ" } else { "runs agree" };
         *counts.entry(format!("{}, {runs}", kind(&sameness))).or_default() += 1;
@@ -152,7 +152,7 @@ fn the_specifications_of_the_repository() {
         if analysis.hir.main.is_none() {
             continue;
         }
-        assert!(analysis.is_sound(), "{path}");
+        assert!(analysis.has_no_errors(), "{path}");
         let result = match evc_lower::lower(&analysis.hir, FILE) {
             Ok(system) => text(&compare(&analysis, &system, &mut solver)),
             Err(_) => "not compiled".to_owned(),

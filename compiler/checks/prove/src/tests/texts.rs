@@ -19,9 +19,10 @@ pub struct Texts {
 /// The files of the repository, with another text for one of them.
 impl Loader for Texts {
     fn load(&self, path: &str) -> Result<String, evc_driver::LoadError> {
-        match path.strip_suffix(".evml") == Some(&self.path) {
-            true => Ok(self.specification.clone()),
-            false => evc_driver::loader::read(&root().join(path)),
+        if path.strip_suffix(".evml") == Some(&self.path) {
+            Ok(self.specification.clone())
+        } else {
+            evc_driver::loader::read(&root().join(path))
         }
     }
 }
@@ -57,14 +58,14 @@ impl Texts {
             None => evc_driver::analyse(self, &path),
         };
         let analysis = analysis.expect("the specification is there");
-        assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+        assert!(analysis.has_no_errors(), "{:#?}", analysis.diagnostics);
         analysis
     }
 
     /// The findings for the claims with some names, or for all.
     pub fn prove(&self, names: &str, solver: &mut Solver) -> Findings {
         let Analysis { hir, sources, file, included, .. } = &self.analysis();
-        let proof = included.last().copied().filter(|_| self.proof.is_some());
+        let proof = if self.proof.is_some() { included.last().copied() } else { None };
         let selected: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
         let task = Task { hir, sources, file: *file, proof, selected: &selected };
         prove(&task, solver, &Control::QUIET).expect("the texts can be lowered")

@@ -8,10 +8,10 @@ use evc_runtime::rng::Rng;
 
 use super::kit::solver;
 use super::texts::Texts;
-use crate::context::{Context, entry};
-use crate::query::{Answer, Effort, Query};
-use crate::term::{Term, Variable, names};
-use crate::triggers::with_triggers;
+use crate::logic::context::{Context, map_entry_type};
+use crate::logic::query::{Answer, Effort, Query};
+use crate::logic::term::{Term, Variable, variable_names};
+use crate::logic::triggers::with_triggers;
 
 const FORMULAS: u64 = 300;
 
@@ -39,28 +39,29 @@ impl Drawing<'_, '_> {
             (1..=3, _) if !variables.is_empty() => {
                 variables[self.rng.below(variables.len() as u64) as usize].name.clone()
             }
-            (4, Ty::Bool) => {
-                self.context.constructors(&pair())[0].field(1, &self.value(&pair(), depth - 1))
-            }
+            (4, Ty::Bool) => self.context.constructors(&pair())[0]
+                .select_field(1, &self.value(&pair(), depth - 1)),
             (4 | 5, Ty::Tuple(_)) => {
                 let fields = [(); 2].map(|()| self.value(&Ty::Bool, depth - 1));
                 self.context.constructors(ty)[0].build(&fields)
             }
             (4 | 5, Ty::Map(..)) => {
-                let entries = self.context.constructors(&entry(&Ty::Unit));
-                let entry = entries[kind as usize - 4].build([&self.context.empty(&Ty::Unit)]);
+                let entries = self.context.constructors(&map_entry_type(&Ty::Unit));
+                let entry =
+                    entries[kind as usize - 4].build([&self.context.default_value(&Ty::Unit)]);
                 Term::apply(
                     "store",
                     [&self.value(ty, depth - 1), &self.value(&Ty::Bool, 0), &entry],
                 )
             }
-            (5, _) => {
-                Term::apply(self.context.operation("next", &[ty], ty), [&self.value(ty, depth - 1)])
-            }
+            (5, _) => Term::apply(
+                self.context.operation_symbol("next", &[ty], ty),
+                [&self.value(ty, depth - 1)],
+            ),
             (6, _) => {
-                self.formula(0).choose(&self.value(ty, depth - 1), &self.value(ty, depth - 1))
+                self.formula(0).if_then_else(&self.value(ty, depth - 1), &self.value(ty, depth - 1))
             }
-            _ => Term::new(self.context.operation("constant", &[], ty)),
+            _ => Term::new(self.context.operation_symbol("constant", &[], ty)),
         };
         self.named(ty, term)
     }
@@ -70,8 +71,11 @@ impl Drawing<'_, '_> {
         if self.rng.below(4) > 0 {
             return term;
         }
-        let params = term.occurring(&self.bound);
-        Term::apply(self.context.define("value", &params, ty, &term), names(&params))
+        let params = term.occurring_variables(&self.bound);
+        Term::apply(
+            self.context.define_function("value", &params, ty, &term),
+            variable_names(&params),
+        )
     }
 
     fn formula(&mut self, depth: u32) -> Term {
@@ -79,7 +83,7 @@ impl Drawing<'_, '_> {
         let below = depth.min(1);
         let term = match self.rng.below(if depth == 0 { 3 } else { 13 }) {
             0 => Term::apply(
-                self.context.operation("holds", &[&ty], &Ty::Bool),
+                self.context.operation_symbol("holds", &[&ty], &Ty::Bool),
                 [&self.value(&ty, below)],
             ),
             1 => self.value(&ty, below).equals(&self.value(&ty, below)),
@@ -88,29 +92,32 @@ impl Drawing<'_, '_> {
                     "select",
                     [&self.value(&set(), 2 * below), &self.value(&Ty::Bool, 0)],
                 );
-                self.context.constructors(&entry(&Ty::Unit))[0].test(&entry_of)
+                self.context.constructors(&map_entry_type(&Ty::Unit))[0].test_term(&entry_of)
             }
             3 => self.formula(depth - 1).not(),
             4 | 5 => self.formula(depth - 1).and(&self.formula(depth - 1)),
             6 | 7 => self.formula(depth - 1).implies(&self.formula(depth - 1)),
             8 => match self.rng.below(3) {
-                2 => self.formula(0).choose(&self.formula(depth - 1), &self.formula(depth - 1)),
-                truth => self.formula(0).choose(&self.formula(depth - 1), &Term::new(truth == 1)),
+                2 => {
+                    self.formula(0).if_then_else(&self.formula(depth - 1), &self.formula(depth - 1))
+                }
+                truth => {
+                    self.formula(0).if_then_else(&self.formula(depth - 1), &Term::new(truth == 1))
+                }
             },
             kind => {
                 // A variable may hide another one, as when a definition is used inside itself.
-                let hidden =
-                    self.bound.iter().position(|it| it.ty == ty).filter(|_| self.rng.below(4) == 0);
+                let alike = self.bound.iter().position(|it| it.ty == ty);
                 let outer = self.bound.clone();
-                let variable = match hidden {
-                    Some(at) => self.bound.remove(at),
-                    None => self.context.variable("x", &ty),
+                let variable = match alike {
+                    Some(at) if self.rng.below(4) == 0 => self.bound.remove(at),
+                    _ => self.context.fresh_variable("x", &ty),
                 };
                 self.bound.push(variable.clone());
                 let body = self.formula(depth - 1);
                 self.bound = outer;
                 match kind {
-                    9 => body.with(from_ref(&variable), &[self.value(&ty, 1)]),
+                    9 => body.with_values(from_ref(&variable), &[self.value(&ty, 1)]),
                     10 => Term::exists(&[variable], &body),
                     _ => Term::forall(&[variable], &body),
                 }
@@ -129,13 +136,14 @@ fn a_formula_with_triggers_is_equivalent() {
     let mut triggered = 0;
     for seed in 0..FORMULAS {
         let context = &mut Context::new(&system);
-        let bound = vec![context.variable("x", &pair()), context.variable("y", &Ty::Bool)];
+        let bound =
+            vec![context.fresh_variable("x", &pair()), context.fresh_variable("y", &Ty::Bool)];
         let body = Drawing { context, rng: Rng::new(seed), bound: bound.clone() }.formula(4);
         let formula = Term::forall(&bound, &body);
         let rewritten = with_triggers(context, &formula);
         triggered += u64::from(rewritten.text().contains(":pattern"));
         let query = Query { facts: vec![formula.equals(&rewritten).not()], ..Query::default() };
-        match query.ask(solver, &context.symbols, Effort::MBQI).unwrap() {
+        match query.solve(solver, &context.symbols, Effort::MBQI).unwrap() {
             Answer::Unsat(_) => decided += 1,
             Answer::Unknown => {}
             Answer::Model { .. } => panic!("seed {seed}: {formula}\nis not {rewritten}"),

@@ -5,8 +5,8 @@ fn a_node_state_has_a_process_and_may_have_to_boot() {
     let process = ProcessId::new(7);
     for boots in [false, true] {
         let node = NodeState::new(process, boots);
-        assert_eq!((node.process(), node.boots()), (process, boots));
-        assert_eq!(NodeState::of(&[node.number(), 3]), node);
+        assert_eq!((node.process(), node.awaits_boot()), (process, boots));
+        assert_eq!(NodeState::from_component(&[node.number(), 3]), node);
     }
 }
 

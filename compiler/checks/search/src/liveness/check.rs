@@ -26,21 +26,22 @@ mod tests;
 /// The number of states explored between two progress reports.
 const PROGRESS_STATES: u64 = 1024;
 
-/// The states of a system that were explored within the limits.
+/// The state graph of a system, explored as far as the limits allow, on which liveness properties
+/// are checked.
 pub struct LivenessCheck<P: Process> {
     expander: StateExpander<'static, P>,
-    /// The runs through these states.
+    /// The graph of the explored states and their transitions.
     pub runs: StateGraph<P::Msg>,
     coverage: Coverage,
     limit: Option<Limit>,
     memory_max_bytes: u64,
-    /// The states by number.
+    /// The rows of the discovered states, indexed by state ID.
     rows: StateTable,
 }
 
 impl<P: Process> LivenessCheck<P> {
-    /// Visits the states of a system breadth first, and lets an observer see all steps. Steps that
-    /// fault have no effect, whatever the options say.
+    /// Explores the states of `system` breadth first, and shows every step to `observer`. Steps
+    /// that fail at run time have no effect, regardless of `options`.
     ///
     /// `progress` is called regularly, and can stop the search.
     pub fn new(
@@ -61,15 +62,15 @@ impl<P: Process> LivenessCheck<P> {
             memory_max_bytes: options.memory_max_bytes,
             rows,
         };
-        let ended = liveness.explore(&row, observer, options, progress);
+        let ended = liveness.build_graph(&row, observer, options, progress);
         liveness.limit = ended.break_value();
         let left = options.memory_max_bytes.saturating_sub(liveness.bytes());
         liveness.runs.product_bytes_max = left + liveness.reserved_bytes();
         liveness
     }
 
-    /// The limit that kept the search from visiting every state, or a later search for a violating
-    /// run from trying every run, if any.
+    /// Returns the limit that left the check incomplete, if any. It either stopped the exploration
+    /// of states, or kept a later search for a violating run from trying every run.
     pub fn limit(&self) -> Option<Limit> {
         self.limit.or(self.runs.is_cut.then_some(Limit::Memory(self.memory_max_bytes)))
     }
@@ -79,31 +80,34 @@ impl<P: Process> LivenessCheck<P> {
         self.coverage
     }
 
-    /// The choices whose steps fault, once for each transition.
-    pub fn faulting(&self) -> impl Iterator<Item = Choice<P::Msg>> {
+    /// Returns the choices whose steps fail at run time, once for each transition.
+    pub fn faulting_choices(&self) -> impl Iterator<Item = Choice<P::Msg>> {
         let graph = &self.runs.graph;
-        let edges = (0..graph.explored() as u32).flat_map(|state| graph.edges(state));
+        let edges = (0..graph.explored_count() as u32).flat_map(|state| graph.edges(state));
         let faulting = edges.filter(|(_, edge)| self.expander.fault(edge.event).is_some());
         faulting.map(|(_, edge)| self.expander.choice(edge.event))
     }
 
-    /// The shortest run that ends in an illegitimate state or returns to one infinitely often, if
-    /// there is such a run. The states of nodes that stop for good do not matter.
-    pub fn divergence(
+    /// Returns the shortest run that ends in a state that `judge` considers illegitimate, or that
+    /// returns to such a state infinitely often. Nodes that stop permanently are ignored when a
+    /// state is judged.
+    pub fn find_divergent_run(
         &mut self,
         judge: &mut dyn StateJudge<P>,
         keeping: Keeping,
         stops: &Stops,
     ) -> Option<ViolatingRun<P::Msg>> {
         let observations = StateObservations::new(&self.rows, &self.expander, judge);
-        self.runs.shortest(stops, |graph, work| {
+        self.runs.shortest_run_with_stops(stops, |graph, work| {
             let illegitimate =
-                observations.illegitimate(&self.expander.cache, judge, &graph.stopping);
+                observations.illegitimate_states(&self.expander.cache, judge, &graph.stopping);
             convergence::violating_path(graph, &illegitimate, keeping, work)
         })
     }
 
-    fn explore(
+    /// Builds the state graph breadth first from the row `first`. Breaks with the limit that ends
+    /// the search early, if any.
+    fn build_graph(
         &mut self,
         first: &[u32],
         observer: &mut dyn Observer<P>,
@@ -112,12 +116,13 @@ impl<P: Process> LivenessCheck<P> {
     ) -> ControlFlow<Limit> {
         let mut found = Successors::default();
         found.held_back = Some(Vec::new());
-        self.rows.number(first);
-        // The depth of the state, and the number of the first state of the next depth.
+        self.rows.intern(first);
+        // `depth` is the depth of the current state, and `level_end` is the ID of the first state
+        // of the next depth.
         let mut depth = 0;
         let mut level_end = 1;
         for state in 0.. {
-            self.runs.graph.resize(self.rows.len() as usize);
+            self.runs.graph.set_state_count(self.rows.len() as usize);
             self.coverage.states = self.rows.len();
             self.coverage.unexplored = self.rows.len() - state;
             if state == self.rows.len() {
@@ -128,9 +133,9 @@ impl<P: Process> LivenessCheck<P> {
                 self.coverage.depth_covered = depth;
             }
             let row = self.rows.get(state as u32);
-            self.expander.successors(row, observer, &mut found);
+            self.expander.compute_successors(row, observer, &mut found);
             let is_cut = self.expander.is_cut(row);
-            if let Some(limit) = self.limit_at(options, depth, &found) {
+            if let Some(limit) = self.exceeded_limit(options, depth, &found) {
                 return ControlFlow::Break(limit);
             }
             if state.is_multiple_of(PROGRESS_STATES) {
@@ -148,7 +153,7 @@ impl<P: Process> LivenessCheck<P> {
                 self.runs.add_cut_state();
                 continue;
             }
-            self.enter(&found, observer);
+            self.add_successors(&found, observer);
             if self.rows.len() > level_end {
                 self.coverage.depth = depth + 1;
             }
@@ -156,13 +161,14 @@ impl<P: Process> LivenessCheck<P> {
         ControlFlow::Continue(())
     }
 
-    /// Adds the successors of a state to the graph.
-    fn enter(&mut self, found: &Successors, observer: &dyn Observer<P>) {
+    /// Adds the transitions in `found` to the graph as the edges of the next state, and records new
+    /// events and successor states.
+    fn add_successors(&mut self, found: &Successors, observer: &dyn Observer<P>) {
         let held_back = found.held_back.iter().flatten();
         for event in found.events.iter().chain(held_back.clone()) {
             while self.runs.graph.events.len() <= event.index() {
                 let next = EventId::new(self.runs.graph.events.len() as u32);
-                let due = self.expander.due(next, observer).map(|message| message.number());
+                let due = self.expander.due_message(next, observer).map(|message| message.number());
                 let labels = self.expander.labels(next).to_vec();
                 self.runs.add_event(self.expander.choice(next), due, labels);
             }
@@ -170,16 +176,18 @@ impl<P: Process> LivenessCheck<P> {
         self.runs.graph.hold_back(held_back.copied());
         let mut transitions = Vec::with_capacity(found.events.len());
         for (row, event) in found.rows.chunks_exact(self.rows.width()).zip(&found.events) {
-            transitions.push((event.number(), self.rows.number(row)));
+            transitions.push((event.number(), self.rows.intern(row)));
         }
         self.coverage.transitions += transitions.len() as u64;
         self.runs.add_state(transitions, self.rows.len() as usize);
-        let last = (self.runs.graph.explored() - 1) as u32;
-        self.coverage.quiescent += u64::from(self.runs.graph.arrivals(last).next().is_none());
+        let last = (self.runs.graph.explored_count() - 1) as u32;
+        self.coverage.quiescent +=
+            u64::from(self.runs.graph.enabled_arrivals(last).next().is_none());
     }
 
-    /// The limit that ends the search, if one is reached.
-    fn limit_at(&self, options: &Options, depth: u32, found: &Successors) -> Option<Limit> {
+    /// Returns the limit that would be exceeded by adding the successors in `found` of a state at
+    /// `depth`, if any.
+    fn exceeded_limit(&self, options: &Options, depth: u32, found: &Successors) -> Option<Limit> {
         let more = found.events.len() as u64;
         let states_max = options.states_max.unwrap_or(u64::MAX);
         if options.depth_max.is_some_and(|max| depth >= max) && more > 0 {

@@ -21,24 +21,25 @@ use crate::space::steps::TransitionCache;
 #[cfg(test)]
 mod tests;
 
-/// The observation of one state.
+/// What a `StateJudge` observes of one state.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Observed {
-    /// The nodes that matter, each with the number of its observation.
+    /// The nodes that the judge looks at, each with the ID of its observation.
     nodes: Vec<(NodeId, u32)>,
     undelivered: Vec<MessageId>,
 }
 
-/// The observations in each state.
+/// The observation of every state of the graph, with equal observations stored once.
 pub(super) struct StateObservations {
-    /// The distinct observations of whole states, with their numbers.
+    /// The distinct observations of whole states, with their IDs.
     all: BTreeMap<Observed, u32>,
-    /// For each state, the number of its observations.
+    /// For each state, the ID of its observation.
     of: Vec<u32>,
 }
 
 impl StateObservations {
-    /// Lets a judge observe each process in some states, once.
+    /// Collects the observations of all states in `rows`. `judge` observes each distinct process of
+    /// a node only once.
     pub(super) fn new<P: Process>(
         rows: &StateTable,
         StateExpander { cache, collapsed, .. }: &StateExpander<'_, P>,
@@ -47,23 +48,24 @@ impl StateObservations {
         let mut known = BTreeMap::new();
         let mut observed = |(node, component)| {
             let loc = cache.loc(node);
-            let process = NodeState::of(collapsed.component(node, component)).process();
+            let process = NodeState::from_component(collapsed.component(node, component)).process();
             let observe = || judge.observe(loc, cache.known_process(process)?);
             known.entry((node, process)).or_insert_with(observe).map(|number| (node, number))
         };
         let mut all = BTreeMap::new();
         let of = (0..rows.len() as u32).map(|state| {
             let row = rows.get(state);
-            let nodes = collapsed.nodes_of(row).filter_map(&mut observed).collect();
-            let undelivered = collapsed.undelivered(row).collect();
+            let nodes = collapsed.node_components(row).filter_map(&mut observed).collect();
+            let undelivered = collapsed.undelivered_messages(row).collect();
             let next = all.len() as u32;
             *all.entry(Observed { nodes, undelivered }).or_insert(next)
         });
         Self { of: of.collect(), all }
     }
 
-    /// For each state, whether it is illegitimate if the `stopped` nodes are ignored.
-    pub(super) fn illegitimate<P: Process>(
+    /// Returns, for each state, whether `judge` finds it illegitimate when the `stopped` nodes are
+    /// ignored.
+    pub(super) fn illegitimate_states<P: Process>(
         &self,
         cache: &TransitionCache<'_, P>,
         judge: &mut dyn StateJudge<P>,
@@ -74,7 +76,10 @@ impl StateObservations {
             let running = nodes.iter().filter(|(node, _)| !stopped.contains(node));
             let observation = Observation {
                 nodes: running.map(|(node, number)| (cache.loc(*node), *number)).collect(),
-                undelivered: undelivered.iter().map(|message| cache.addressed(*message)).collect(),
+                undelivered: undelivered
+                    .iter()
+                    .map(|message| cache.receiver_and_content(*message))
+                    .collect(),
             };
             illegitimate[*number as usize] = !judge.is_legitimate(&observation);
         }
@@ -82,7 +87,8 @@ impl StateObservations {
     }
 }
 
-/// The shortest complete run that ends in an illegitimate state, or returns to one for ever.
+/// Returns the shortest complete run that ends in an illegitimate state, or returns to such a state
+/// infinitely often.
 pub(super) fn violating_path(
     graph: &Graph,
     illegitimate: &[bool],
@@ -101,22 +107,22 @@ pub(super) fn violating_path(
     open.violating_path(&product, &pairs, &components, keeping, work, could_keep)
 }
 
-/// For each state, whether some complete run from there without lies and crashes has only
-/// legitimate states from some time on, as far as the graph was explored.
+/// Returns, for each state, whether some complete run from there eventually stays in legitimate
+/// states, without Byzantine messages or crashes. Unexplored states are assumed to have such a run.
 fn can_settle(graph: &Graph, illegitimate: &[bool]) -> Vec<bool> {
-    let open = Unfulfilled::without(graph, illegitimate).without_node_failures();
+    let open = Unfulfilled::without_states(graph, illegitimate).without_node_failures();
     let components =
         SccMap::new(&open, (0..graph.len() as u32).filter(|state| !illegitimate[*state as usize]));
     let stays = |state: u32| {
         let is_legitimate = !illegitimate[state as usize];
         !graph.is_explored(state)
-            || is_legitimate && (open.is_over(state) || components.is_fair(state))
+            || is_legitimate && (open.is_quiescent(state) || components.is_fair(state))
     };
     let states = 0..graph.len() as u32;
     let mut found: Vec<bool> = states.clone().map(stays).collect();
     let mut before: Vec<Vec<u32>> = vec![Vec::new(); graph.len()];
     for state in states.clone() {
-        for (_, edge) in graph.edges(state).filter(|(_, edge)| open.has(*edge)) {
+        for (_, edge) in graph.edges(state).filter(|(_, edge)| open.includes_edge(*edge)) {
             before[edge.to as usize].push(state);
         }
     }

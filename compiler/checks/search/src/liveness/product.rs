@@ -8,29 +8,31 @@ use hashbrown::HashMap;
 use crate::liveness::state_graph::Graph;
 use crate::observer::Monitor;
 
-/// A state with a mark.
+/// A node of the product: a state of the graph paired with a monitor state (a mark).
 #[derive(Clone, Copy)]
 pub(crate) struct Pair {
     pub(crate) state: u32,
-    /// The number of the mark plus one; 0 stands for the condition that always holds.
+    /// The index of the mark plus one, or 0 if the pair requires no mark.
     mark: u32,
-    /// The length of the shortest path to it.
+    /// The length of the shortest path to this pair.
     pub(crate) depth: u32,
-    /// The pair before it on that path, and the edge from there.
+    /// The previous pair on the shortest path, and the edge that leads from there to this pair.
     from: (u32, u32),
 }
 
 impl Pair {
+    /// Returns the index of the pair's mark, or `None` if the pair requires no mark.
     pub(crate) fn mark(self) -> Option<usize> {
         (self.mark as usize).checked_sub(1)
     }
 }
 
-/// The reachable pairs.
+/// The reachable part of the product of a state graph and a monitor.
 pub(crate) struct Product {
-    /// The pairs, nearest first.
+    /// The pairs of state and mark, in breadth-first order.
     pub(crate) pairs: Vec<Pair>,
-    /// The nearest bad transition: a pair, and an edge of its state. Pairs beyond it are left out.
+    /// The first bad transition in breadth-first order, as the indices of a pair and of an edge of
+    /// its state. The construction stops there.
     pub(crate) bad_transition: Option<(u32, u32)>,
     /// Whether pairs are left out because there is no memory for them.
     pub(crate) is_cut: bool,
@@ -41,13 +43,14 @@ pub(crate) struct Product {
 }
 
 impl Product {
-    /// Visits the pairs breadth first.
+    /// Builds the product of `graph` and the monitor `rules` breadth first, without a memory limit.
     pub(crate) fn new(graph: &Graph, rules: &Monitor) -> Self {
-        Self::within(graph, rules, u64::MAX)
+        Self::with_memory_limit(graph, rules, u64::MAX)
     }
 
-    /// The same for the nearest pairs that fit into some bytes.
-    pub(crate) fn within(graph: &Graph, rules: &Monitor, bytes_max: u64) -> Self {
+    /// Builds the product of `graph` and the monitor `rules` breadth first, and keeps only the
+    /// pairs that fit into `bytes_max`.
+    pub(crate) fn with_memory_limit(graph: &Graph, rules: &Monitor, bytes_max: u64) -> Self {
         let marks = rules.marks();
         let reached = vec![FixedBitSet::new(); marks.len() + 1];
         let mut product =
@@ -61,10 +64,10 @@ impl Product {
                 .any(|bad_transition| bad_transition.after.is_none());
         let first = marks.iter().zip(1..).filter(|(mark, _)| mark.is_first);
         for mark in needs_all.then_some(0).into_iter().chain(first.map(|(_, number)| number)) {
-            product.add(Pair { state: 0, mark, depth: 0, from: (0, 0) });
+            product.add_pair(Pair { state: 0, mark, depth: 0, from: (0, 0) });
         }
-        // For each mark and event with labels, the marks after it; `None` if it is a bad
-        // transition.
+        // Caches the marks that follow from each mark and labelled event. `None` means that the
+        // event is a bad transition.
         let mut effects: HashMap<_, Option<Vec<u32>>, FixedState> = HashMap::default();
         let mut number = 0;
         while let Some(pair) = product.pairs.get(number as usize).copied() {
@@ -73,11 +76,11 @@ impl Product {
                 let next = Pair { state: edge.to, depth: pair.depth + 1, from, ..pair };
                 let labels = &graph.events[edge.event].labels;
                 if labels.is_empty() {
-                    product.add(next);
+                    product.add_pair(next);
                     continue;
                 }
                 let effect = effects.entry((pair.mark, edge.event)).or_insert_with(|| {
-                    let after = rules.after(pair.mark(), labels).into_iter();
+                    let after = rules.successor_marks(pair.mark(), labels).into_iter();
                     let after = after.map(|mark| mark.map_or(0, |mark| mark as u32 + 1));
                     (!rules.is_bad_transition(pair.mark(), labels)).then(|| after.collect())
                 });
@@ -85,20 +88,24 @@ impl Product {
                     product.bad_transition = Some(from);
                     return product;
                 };
-                marks.iter().for_each(|mark| product.add(Pair { mark: *mark, ..next }));
+                for mark in marks.iter() {
+                    product.add_pair(Pair { mark: *mark, ..next });
+                }
             }
             number += 1;
         }
         product
     }
 
-    fn add(&mut self, pair: Pair) {
+    /// Appends `pair` unless it was already reached. Sets `is_cut` instead if the memory limit does
+    /// not allow it.
+    fn add_pair(&mut self, pair: Pair) {
         let reached = &mut self.reached[pair.mark as usize];
         if reached.len() <= pair.state as usize {
             reached.grow((pair.state as usize + 1).next_power_of_two());
         }
         if !reached.put(pair.state as usize) {
-            // A full list doubles.
+            // A full vector doubles its capacity on the next push.
             let is_full = self.pairs.len() == self.pairs.capacity();
             self.is_cut |= is_full && 2 * size_of_val(&*self.pairs) as u64 > self.bytes_max;
             if !self.is_cut {
@@ -107,8 +114,8 @@ impl Product {
         }
     }
 
-    /// The edges of the shortest path to a pair.
-    pub(crate) fn path(&self, number: u32) -> Vec<u32> {
+    /// Returns the edges of the shortest path to the pair with index `number`.
+    pub(crate) fn path_to(&self, number: u32) -> Vec<u32> {
         let mut edges = Vec::new();
         let mut pair = self.pairs[number as usize];
         while pair.depth > 0 {

@@ -1,12 +1,12 @@
 //! Response properties, and the runs that violate them.
 //!
 //! A response property says that after some labels, another label occurs. In a monitor, it is a
-//! [due](crate::Monitor::due) mark, and *open* as long as the mark is set. An open property proves
-//! nothing while more can happen, so only *complete* runs violate it: those that end with no
-//! message in flight, and infinite ones that deliver every message that can be delivered. As there
-//! are finitely many states, an infinite run finally stays in a strongly connected component of the
-//! state graph, in which each message is delivered or is not always deliverable. A strongly fair
-//! action happens there, or is never enabled.
+//! [due](crate::Monitor::add_due_mark) mark, and *open* as long as the mark is set. An open
+//! property proves nothing while more can happen, so only *complete* runs violate it: those that
+//! end with no message in flight, and infinite ones that deliver every message that can be
+//! delivered. As there are finitely many states, an infinite run finally stays in a strongly
+//! connected component of the state graph, in which each message is delivered or is not always
+//! deliverable. A strongly fair action happens there, or is never enabled.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -26,14 +26,15 @@ pub(crate) mod tests;
 pub enum Keeping {
     /// Every complete run fulfils it.
     Always,
-    /// Whenever it is open, some continuation of the run without lies and crashes fulfils it.
+    /// Whenever the property is pending, some continuation of the run fulfils it without Byzantine
+    /// messages or crashes.
     Possible,
 }
 
 /// A complete run that violates a property.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ViolatingPath {
-    /// The numbers of its edges.
+    /// The IDs of the run's edges, in order.
     pub(crate) edges: Vec<u32>,
     /// The number of edges at the end that repeat for ever; 0 if the run ends.
     pub(crate) repeated: usize,
@@ -41,16 +42,17 @@ pub(crate) struct ViolatingPath {
     pub(crate) could_keep: bool,
 }
 
-/// The number of edges that the search for shortest cycles reads before it accepts a cycle that may
-/// not be the shortest. Finding a shortest cycle takes time proportional to the states times the
-/// sets of delivered messages.
+/// The number of edges that the search for shortest cycles examines before it accepts a cycle that
+/// may not be the shortest. Finding a shortest cycle takes time proportional to the number of
+/// states times the number of sets of delivered messages.
 pub(crate) const WORK_MAX: usize = 400_000;
 
-/// No state and no edge has this number.
+/// A sentinel that is not the ID of any state or edge.
 const NONE: u32 = u32::MAX;
 
-/// The shortest complete run in which a due mark stays set; infinite runs are measured up to the
-/// end of the first cycle. Once no `work` is left, the run is short, but perhaps not shortest.
+/// Returns the shortest complete run that violates a response property, that is, in which a due
+/// mark of `rules` stays set. An infinite run is measured up to the end of its first cycle. Once
+/// the budget `work` is used up, the result may not be the shortest.
 pub(crate) fn violating_path(
     graph: &Graph,
     product: &Product,
@@ -59,7 +61,7 @@ pub(crate) fn violating_path(
     work: &mut usize,
 ) -> Option<ViolatingPath> {
     let mut pairs: BTreeMap<usize, Vec<u32>> =
-        rules.all_due().iter().map(|mark| (*mark, Vec::new())).collect();
+        rules.due_marks().iter().map(|mark| (*mark, Vec::new())).collect();
     for (pair, number) in product.pairs.iter().zip(0..) {
         if let Some(numbers) = pair.mark().and_then(|mark| pairs.get_mut(&mark)) {
             numbers.push(number);
@@ -70,7 +72,8 @@ pub(crate) fn violating_path(
         if best.is_some() && *work == 0 {
             break;
         }
-        let fulfils = graph.events.iter().map(|event| rules.clears(mark, &event.labels)).collect();
+        let fulfils =
+            graph.events.iter().map(|event| rules.clears_mark(mark, &event.labels)).collect();
         let open = Unfulfilled { fulfils, ..Unfulfilled::new(graph) };
         let roots = || pairs.iter().map(|pair| product.pairs[*pair as usize].state);
         let components = SccMap::new(&open, roots());
@@ -84,16 +87,16 @@ pub(crate) fn violating_path(
     best
 }
 
-/// Whether an infinite run can have one of `labels` infinitely often. Unless nodes may stop, every
-/// message that can be delivered has to be delivered in that run.
-pub(crate) fn repeats(graph: &Graph, labels: &BTreeSet<LabelId>, may_stop: bool) -> bool {
+/// Returns whether some infinite run has one of `labels` infinitely often. Unless `may_stop` lets
+/// nodes stop, the run must deliver every message that can be delivered.
+pub(crate) fn can_repeat_labels(graph: &Graph, labels: &BTreeSet<LabelId>, may_stop: bool) -> bool {
     let is_seen = |edge: Edge| graph.events[edge.event].labels.iter().any(|at| labels.contains(at));
     let open = Unfulfilled::new(graph);
     // If nodes may stop, every cycle counts, so no component may be divided.
     let open = Unfulfilled { has_strong: open.has_strong && !may_stop, ..open };
     let components = SccMap::new(&open, 0..graph.len() as u32);
     let mut states = (0..graph.len() as u32).filter(|state| may_stop || components.is_fair(*state));
-    states.any(|state| open.inside(&components, state).any(|(_, edge)| is_seen(edge)))
+    states.any(|state| open.edges_inside_scc(&components, state).any(|(_, edge)| is_seen(edge)))
 }
 
 /// The part of the state graph in which a property is not fulfilled.
@@ -102,22 +105,22 @@ pub(crate) struct Unfulfilled<'a> {
     graph: &'a Graph,
     /// For each event, whether it fulfils the property.
     fulfils: IdVec<EventId, bool>,
-    /// The states that runs must not enter, if there are such.
+    /// For each state, whether runs must not enter it. Empty if no state is excluded.
     excluded: &'a [bool],
-    /// Whether lies and crashes are among its edges.
+    /// Whether the subgraph includes the edges for Byzantine messages and crashes.
     has_node_failures: bool,
-    /// Whether there are strongly fair arrivals.
+    /// Whether any event of the graph is strongly fair.
     has_strong: bool,
 }
 
 impl<'a> Unfulfilled<'a> {
-    /// The whole graph.
+    /// Creates a view of the whole graph, in which no event fulfils the property.
     pub(super) fn new(graph: &'a Graph) -> Self {
-        Self::without(graph, &[])
+        Self::without_states(graph, &[])
     }
 
-    /// The graph without some states.
-    pub(super) fn without(graph: &'a Graph, excluded: &'a [bool]) -> Self {
+    /// Creates a view of `graph` without the states that are flagged in `excluded`.
+    pub(super) fn without_states(graph: &'a Graph, excluded: &'a [bool]) -> Self {
         Self {
             graph,
             fulfils: graph.events.iter().map(|_| false).collect(),
@@ -127,22 +130,23 @@ impl<'a> Unfulfilled<'a> {
         }
     }
 
-    /// The same part without lies and crashes.
+    /// Removes the edges for Byzantine messages and crashes from this view.
     pub(super) fn without_node_failures(self) -> Self {
         Self { has_node_failures: false, ..self }
     }
 
-    /// Whether an edge of the graph counts. Nothing happens at a node that has stopped.
-    pub(super) fn has(&self, edge: Edge) -> bool {
+    /// Returns whether `edge` belongs to this view. Events at stopped nodes never do, and node
+    /// failures only if the view includes them.
+    pub(super) fn includes_edge(&self, edge: Edge) -> bool {
         let event = &self.graph.events[edge.event];
         (self.has_node_failures || !event.is_node_failure)
             && !self.graph.stopping.contains(&event.node)
     }
 
-    /// The shortest complete run that violates the property. `pairs` are the pairs of the product
-    /// in which the property is open, nearest first. The run ends in a state, or returns to it for
-    /// ever. `could_keep` says whether the property could be fulfilled from that state, or returns
-    /// `None` if the state violates nothing.
+    /// Returns the shortest complete run that violates the property. Such a run ends in a state, or
+    /// returns to it for ever. `pairs` lists the pairs of `product` in which the property is
+    /// pending, in breadth-first order. `could_keep` reports whether the property could be
+    /// fulfilled from a state, or returns `None` if the state violates nothing.
     pub(super) fn violating_path(
         &self,
         product: &Product,
@@ -163,16 +167,21 @@ impl<'a> Unfulfilled<'a> {
             if keeping == Keeping::Possible && could_keep {
                 continue;
             }
-            let cycle = if self.is_over(pair.state) {
+            let cycle = if self.is_quiescent(pair.state) {
                 Some(Vec::new())
             } else if components.is_fair(pair.state) {
-                self.cycle(components, pair.state, longest - pair.depth as usize, work)
+                self.shortest_fair_cycle(
+                    components,
+                    pair.state,
+                    longest - pair.depth as usize,
+                    work,
+                )
             } else {
                 None
             };
             if let Some(cycle) = cycle {
                 let repeated = cycle.len();
-                let edges = [product.path(*number), cycle].concat();
+                let edges = [product.path_to(*number), cycle].concat();
                 best = Some(ViolatingPath { edges, repeated, could_keep });
             }
         }
@@ -186,17 +195,26 @@ impl<'a> Unfulfilled<'a> {
         is_excluded || self.fulfils[edge.event]
     }
 
-    /// Whether a run that ends in a state is complete: no message is in flight.
-    pub(super) fn is_over(&self, state: u32) -> bool {
-        self.graph.is_explored(state) && self.graph.arrivals(state).next().is_none()
+    /// Returns whether a complete run can end in `state`: the state is explored, and no delivery or
+    /// fair action is pending.
+    pub(super) fn is_quiescent(&self, state: u32) -> bool {
+        self.graph.is_explored(state) && self.graph.enabled_arrivals(state).next().is_none()
     }
 
-    /// The edges of a state that stay in its component and do not fulfil the property.
-    fn inside(&self, components: &SccMap, state: u32) -> impl Iterator<Item = (u32, Edge)> {
-        let component = components.of(state);
-        let is_inside =
-            move |edge: Edge| components.of(edge.to) == component && !self.is_fulfilling(edge);
-        self.graph.edges(state).filter(move |(_, edge)| self.has(*edge) && is_inside(*edge))
+    /// Returns the edges of `state` that stay in its strongly connected component and do not fulfil
+    /// the property.
+    fn edges_inside_scc(
+        &self,
+        components: &SccMap,
+        state: u32,
+    ) -> impl Iterator<Item = (u32, Edge)> {
+        let component = components.component_of(state);
+        let is_inside = move |edge: Edge| {
+            components.component_of(edge.to) == component && !self.is_fulfilling(edge)
+        };
+        self.graph
+            .edges(state)
+            .filter(move |(_, edge)| self.includes_edge(*edge) && is_inside(*edge))
     }
 
     /// The strongly fair [arrivals](Graph::arrival) that are possible in a state.

@@ -1,4 +1,4 @@
-//! The complete runs of a system, and the shortest of them that violates something.
+//! The complete runs of a system, and the search for the shortest run that violates a property.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,8 @@ use crate::system::Choice;
 pub struct ViolatingRun<M> {
     /// The choices of the environment, in order.
     pub choices: Vec<Choice<M>>,
-    /// Whether the run is complete. Otherwise its last step is a bad transition, whatever follows.
+    /// Whether the run is complete. If not, its last step is a bad transition, which violates the
+    /// property whatever follows.
     pub is_complete: bool,
     /// The number of choices at the end that repeat for ever; 0 if the run ends.
     pub repeated: usize,
@@ -29,7 +30,7 @@ pub struct ViolatingRun<M> {
 }
 
 impl<M> ViolatingRun<M> {
-    /// The run without steps, for a property that is violated whatever happens.
+    /// Returns the empty run, for a property that is violated whatever happens.
     pub fn before_any_step() -> Self {
         let choices = Vec::new();
         Self { choices, is_complete: false, repeated: 0, could_keep: false, stopped: Vec::new() }
@@ -46,16 +47,16 @@ pub struct StateGraph<M> {
     work: usize,
     /// The maximum memory for the product with a monitor, in bytes.
     pub(super) product_bytes_max: u64,
-    /// Whether a product has needed more, so that a violating run may have been missed.
+    /// Whether a product exceeded its memory limit, so that a violating run may have been missed.
     pub(super) is_cut: bool,
 }
 
 impl<M: Clone> StateGraph<M> {
-    /// A graph with only the initial state, for a system with these nodes.
+    /// Creates a graph that has only the initial state, for a system with the given `nodes`.
     pub fn new(nodes: Vec<Loc>) -> Self {
         let mut graph = Graph::default();
         // A search may end before it has explored the initial state.
-        graph.resize(1);
+        graph.set_state_count(1);
         Self {
             graph,
             choices: IdVec::default(),
@@ -66,8 +67,8 @@ impl<M: Clone> StateGraph<M> {
         }
     }
 
-    /// Adds an event, which many transitions can share, and returns its number. `due` identifies
-    /// the message or action if it has to happen eventually.
+    /// Adds an event, which many transitions can share, and returns its ID. `due` identifies the
+    /// message or action if fairness requires it to happen eventually.
     pub fn add_event(&mut self, choice: Choice<M>, due: Option<u32>, labels: Vec<LabelId>) -> u32 {
         let node = self.nodes.iter().position(|loc| *loc == choice.loc());
         let node = NodeId::new(node.expect("choices happen at nodes") as u32);
@@ -77,33 +78,37 @@ impl<M: Clone> StateGraph<M> {
         self.choices.push(choice).number()
     }
 
-    /// Makes some of the events strongly fair: a complete run has such an event if it is due in
-    /// infinitely many of its states. Call this after the last event is added.
+    /// Makes the events whose choices satisfy `is_strong` strongly fair: a complete run must
+    /// contain such an event if it is due in infinitely many states of the run. Call this after the
+    /// last event is added.
     pub fn set_strong_fairness(&mut self, is_strong: impl Fn(&Choice<M>) -> bool) {
         for (event, choice) in self.choices.entries() {
             self.graph.events[event].is_strong = is_strong(choice);
         }
     }
 
-    /// Adds the events that a deadline [holds back](crate::System::held_back) in the next state.
+    /// Adds the events that a deadline [holds back](crate::System::held_back_choices) in the next
+    /// state.
     pub fn hold_back(&mut self, events: impl IntoIterator<Item = u32>) {
         self.graph.hold_back(events.into_iter().map(EventId::new));
     }
 
-    /// Adds the transitions of the next state, each an event with the state after it. `states` is
-    /// the number of states that are known then.
+    /// Adds the transitions of the next state as `(event, target state)` pairs. `states` is the
+    /// number of states discovered so far, including the targets.
     pub fn add_state(&mut self, transitions: impl IntoIterator<Item = (u32, u32)>, states: usize) {
         let edge = |(event, to)| Edge { to, event: EventId::new(event) };
-        self.graph.explore(transitions.into_iter().map(edge));
-        self.graph.resize(states);
+        self.graph.add_explored_state(transitions.into_iter().map(edge));
+        self.graph.set_state_count(states);
     }
 
-    /// Adds the next state as one outside the [bound](crate::Bound) of the system.
+    /// Adds the next state as a cut state, which lies outside the [bound](crate::Bound) of the
+    /// system and has no edges.
     pub fn add_cut_state(&mut self) {
-        self.graph.cut_next();
+        self.graph.add_cut_state();
     }
 
-    /// Whether each complete run leaves the bound of the system, even if these nodes may stop.
+    /// Returns whether every complete run leaves the bound of the system, even if nodes stop as
+    /// `stops` allows.
     pub fn has_only_cut_runs(&mut self, stops: &Stops) -> bool {
         if !self.graph.has_cut_states() {
             return false;
@@ -113,42 +118,43 @@ impl<M: Clone> StateGraph<M> {
         let complete = |graph: &Graph, _: &mut usize| {
             convergence::violating_path(graph, &all, Keeping::Always, &mut 0)
         };
-        self.shortest(stops, complete).is_none()
+        self.shortest_run_with_stops(stops, complete).is_none()
     }
 
-    /// Whether the budget or the memory for shortest runs is used up, so that violating runs found
-    /// from now on are short, but perhaps not shortest.
+    /// Returns whether the work budget or the memory for finding shortest runs is used up. If so,
+    /// violating runs found from now on may not be the shortest.
     pub fn is_budget_spent(&self) -> bool {
         self.work == 0 || self.is_cut
     }
 
     /// Whether an infinite run can have one of `labels` infinitely often. `may_stop` says whether
     /// nodes may stop.
-    pub fn repeats(&mut self, labels: &BTreeSet<LabelId>, may_stop: bool) -> bool {
+    pub fn can_repeat_labels(&mut self, labels: &BTreeSet<LabelId>, may_stop: bool) -> bool {
         self.graph.stopping.clear();
-        !labels.is_empty() && response::repeats(&self.graph, labels, may_stop)
+        !labels.is_empty() && response::can_repeat_labels(&self.graph, labels, may_stop)
     }
 
-    /// The shortest run that has a bad transition of a monitor, or is complete while a due mark
-    /// stays set. Nodes may stop for good as the monitor [allows](Monitor::let_stop): from some
-    /// time on, nothing happens there.
+    /// Returns the shortest run that violates the monitor `rules`: it takes a bad transition, or it
+    /// is complete while a due mark stays set. Nodes may stop permanently as the monitor
+    /// [allows](Monitor::allow_stops).
     pub fn violating_run(&mut self, rules: &Monitor, keeping: Keeping) -> Option<ViolatingRun<M>> {
-        let product = Product::within(&self.graph, rules, self.product_bytes_max);
+        let product = Product::with_memory_limit(&self.graph, rules, self.product_bytes_max);
         self.is_cut |= product.is_cut;
         let bad_transition = product.bad_transition.map(|(pair, edge)| {
-            let edges = [product.path(pair), vec![edge]].concat();
+            let edges = [product.path_to(pair), vec![edge]].concat();
             let violating_path = ViolatingPath { edges, repeated: 0, could_keep: false };
-            ViolatingRun { is_complete: false, ..self.run(&violating_path, &[]) }
+            ViolatingRun { is_complete: false, ..self.path_to_run(&violating_path, &[]) }
         });
-        let complete = self.shortest(rules.stops(), |graph, work| {
+        let complete = self.shortest_run_with_stops(rules.stops(), |graph, work| {
             response::violating_path(graph, &product, rules, keeping, work)
         });
         bad_transition.into_iter().chain(complete).min_by_key(|run| run.choices.len())
     }
 
-    /// The shortest violating run that `violating_path` finds for any set of nodes that may stop.
-    /// Of equally short runs, it returns the one in which the fewest nodes stop.
-    pub(super) fn shortest(
+    /// Calls `violating_path` for each set of stopped nodes that `stops` allows, and returns the
+    /// shortest run found. Among equally short runs, it prefers the run with the fewest stopped
+    /// nodes.
+    pub(super) fn shortest_run_with_stops(
         &mut self,
         stops: &Stops,
         mut violating_path: impl FnMut(&Graph, &mut usize) -> Option<ViolatingPath>,
@@ -157,14 +163,14 @@ impl<M: Clone> StateGraph<M> {
         let nodes = self.nodes.iter().zip(0..).filter(|(loc, _)| stops.includes(**loc));
         let nodes: Vec<NodeId> = nodes.map(|(_, number)| NodeId::new(number)).collect();
         for count in 0..=nodes.len().min(stops.count as usize) {
-            choose(&nodes, count, &mut Vec::new(), &mut all);
+            push_combinations(&nodes, count, &mut Vec::new(), &mut all);
         }
         let mut best: Option<ViolatingRun<M>> = None;
         for mut stopping in all {
             stopping.sort_unstable();
             self.graph.stopping = stopping;
             let found = violating_path(&self.graph, &mut self.work);
-            let found = found.map(|found| self.run(&found, &self.graph.stopping));
+            let found = found.map(|found| self.path_to_run(&found, &self.graph.stopping));
             best = best.into_iter().chain(found).min_by_key(|run| run.choices.len());
             if best.is_some() && self.work == 0 {
                 break;
@@ -173,8 +179,9 @@ impl<M: Clone> StateGraph<M> {
         best
     }
 
-    /// The run of a path.
-    fn run(&self, violating_path: &ViolatingPath, stopping: &[NodeId]) -> ViolatingRun<M> {
+    /// Converts the edges of `violating_path` into a complete run of choices, in which the nodes in
+    /// `stopping` stop.
+    fn path_to_run(&self, violating_path: &ViolatingPath, stopping: &[NodeId]) -> ViolatingRun<M> {
         let choice = |edge: &u32| self.choices[self.graph.edge(*edge).event].clone();
         ViolatingRun {
             choices: violating_path.edges.iter().map(choice).collect(),
@@ -186,12 +193,18 @@ impl<M: Clone> StateGraph<M> {
     }
 }
 
-/// Appends all combinations of `count` of the nodes, each together with those already chosen.
-fn choose(nodes: &[NodeId], count: usize, chosen: &mut Vec<NodeId>, all: &mut Vec<Vec<NodeId>>) {
+/// Appends to `all` every combination of `count` of the `nodes`, each prefixed with the nodes in
+/// `chosen`.
+fn push_combinations(
+    nodes: &[NodeId],
+    count: usize,
+    chosen: &mut Vec<NodeId>,
+    all: &mut Vec<Vec<NodeId>>,
+) {
     let Some(others) = count.checked_sub(1) else { return all.push(chosen.clone()) };
     for next in others..nodes.len() {
         chosen.push(nodes[next]);
-        choose(&nodes[..next], others, chosen, all);
+        push_combinations(&nodes[..next], others, chosen, all);
         chosen.pop();
     }
 }

@@ -18,35 +18,37 @@ pub(crate) struct Edge {
 /// The data that all edges with the same choice and labels share.
 #[derive(Clone, Debug)]
 pub(crate) struct Event {
-    /// The *arrival*: the message or fair action of the event, if fairness forbids postponing it
-    /// for ever. The environment need not make any other choice.
+    /// The message or fair action of the event (its *arrival*), if fairness forbids postponing it
+    /// for ever. `None` for choices that the environment need never make.
     pub(crate) arrival: Option<MessageId>,
-    /// Whether the arrival is strongly fair: it happens even if it is possible only now and then.
+    /// Whether the arrival is strongly fair: it must happen even if it is enabled only
+    /// intermittently.
     pub(crate) is_strong: bool,
-    /// The node at which it happens.
+    /// The node at which the event happens.
     pub(crate) node: NodeId,
     /// The labels of the event.
     pub(crate) labels: Vec<LabelId>,
-    /// Whether it is a lie or a crash. A property does not stay possible because such a failure
-    /// could fulfil it.
+    /// Whether the event is a Byzantine message or a crash. A property does not count as still
+    /// achievable merely because such a failure could fulfil it.
     pub(crate) is_node_failure: bool,
 }
 
-/// The states by number; the initial state is first.
+/// A state graph in which states are identified by index. State 0 is the initial state.
 #[derive(Default)]
 pub(crate) struct Graph {
     edges: Vec<Edge>,
-    /// Where the edges of each state end. States after the last entry have not been explored.
+    /// For each explored state, the index in `edges` at which its edges end. States after the last
+    /// entry have not been explored.
     ends: Vec<u32>,
-    /// The events that a deadline holds back, each after its state, in the order of the states.
+    /// The events that a deadline holds back, as `(state, event)` pairs sorted by state.
     held_back: Vec<(u32, EventId)>,
     /// The states outside the bound of the system, sorted.
     cut: Vec<u32>,
     /// The number of states.
     len: usize,
-    /// The events by number.
+    /// The events, indexed by ID.
     pub(crate) events: IdVec<EventId, Event>,
-    /// The nodes that may stop for good, so that messages to them need not arrive.
+    /// The nodes that may stop permanently, so that messages to them need not arrive.
     pub(crate) stopping: Vec<NodeId>,
 }
 
@@ -57,23 +59,23 @@ impl Graph {
     }
 
     /// The number of explored states.
-    pub(crate) fn explored(&self) -> usize {
+    pub(crate) fn explored_count(&self) -> usize {
         self.ends.len()
     }
 
-    /// Adds the edges of the next state, which is then explored.
-    pub(crate) fn explore(&mut self, edges: impl IntoIterator<Item = Edge>) {
+    /// Stores `edges` as the edges of the first unexplored state, which then counts as explored.
+    pub(crate) fn add_explored_state(&mut self, edges: impl IntoIterator<Item = Edge>) {
         self.edges.extend(edges);
         self.ends.push(self.edges.len() as u32);
     }
 
-    /// Marks the next state as cut. Its edges stay unknown.
-    pub(crate) fn cut_next(&mut self) {
+    /// Marks the first unexplored state as outside the bound. Its edges stay unknown.
+    pub(crate) fn add_cut_state(&mut self) {
         self.cut.push(self.ends.len() as u32);
-        self.explore([]);
+        self.add_explored_state([]);
     }
 
-    /// Whether some state is cut.
+    /// Returns whether some state lies outside the bound of the system.
     pub(crate) fn has_cut_states(&self) -> bool {
         !self.cut.is_empty()
     }
@@ -86,7 +88,7 @@ impl Graph {
     }
 
     /// Sets the number of states, explored or not.
-    pub(crate) fn resize(&mut self, len: usize) {
+    pub(crate) fn set_state_count(&mut self, len: usize) {
         self.len = len;
     }
 
@@ -95,8 +97,9 @@ impl Graph {
         (state as usize) < self.ends.len() && self.cut.binary_search(&state).is_err()
     }
 
-    /// The numbers of the edges of a state.
-    pub(crate) fn numbers(&self, state: u32) -> Range<u32> {
+    /// Returns the range of the IDs of the edges that leave `state`. It is empty for an unexplored
+    /// state.
+    pub(crate) fn edge_ids(&self, state: u32) -> Range<u32> {
         if state as usize >= self.ends.len() {
             return 0..0;
         }
@@ -104,39 +107,43 @@ impl Graph {
         before..self.ends[state as usize]
     }
 
-    /// The edges of a state, with their numbers.
+    /// Returns the edges that leave `state`, with their IDs.
     pub(crate) fn edges(&self, state: u32) -> impl Iterator<Item = (u32, Edge)> {
-        let numbers = self.numbers(state);
+        let numbers = self.edge_ids(state);
         let edges = &self.edges[numbers.start as usize..numbers.end as usize];
         numbers.zip(edges.iter().copied())
     }
 
-    /// The edge with that number.
+    /// Returns the edge whose ID is `number`.
     pub(crate) fn edge(&self, number: u32) -> Edge {
         self.edges[number as usize]
     }
 
-    /// The message that is delivered at an edge, if fairness requires its delivery.
+    /// Returns the message or action that `edge` performs, if fairness requires it to happen.
     pub(crate) fn arrival(&self, edge: Edge) -> Option<MessageId> {
-        self.arrival_at(edge.event)
+        self.arrival_of_event(edge.event)
     }
 
-    fn arrival_at(&self, event: EventId) -> Option<MessageId> {
+    /// Returns the message or action of `event`, if fairness requires it to happen and its node has
+    /// not stopped.
+    fn arrival_of_event(&self, event: EventId) -> Option<MessageId> {
         let event = &self.events[event];
-        event.arrival.filter(|_| !self.stopping.contains(&event.node))
+        let arrival = event.arrival?;
+        if self.stopping.contains(&event.node) { None } else { Some(arrival) }
     }
 
-    /// The arrivals that are enabled in a state. A deadline that is due only delays them, so they
-    /// stay enabled, although the state has no edge for them.
-    pub(crate) fn arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
+    /// Returns the deliveries and fair actions (arrivals) that are enabled in `state`. This
+    /// includes arrivals that a due deadline holds back: they are only delayed, although the state
+    /// has no edge for them.
+    pub(crate) fn enabled_arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
         let first = self.held_back.partition_point(|(own, _)| *own < state);
         let held = self.held_back[first..].iter().take_while(move |(own, _)| *own == state);
         let events = self.edges(state).map(|(_, edge)| edge.event);
-        events.chain(held.map(|(_, event)| *event)).filter_map(|event| self.arrival_at(event))
+        events.chain(held.map(|(_, event)| *event)).filter_map(|event| self.arrival_of_event(event))
     }
 
-    /// The strongly fair arrivals that are possible in a state. One that is held back does not
-    /// count, because the deadline may disable it each time.
+    /// Returns the strongly fair arrivals that are enabled in `state`. An arrival that a deadline
+    /// holds back does not count, because the deadline may disable it each time.
     pub(crate) fn strong_arrivals(&self, state: u32) -> impl Iterator<Item = MessageId> {
         let strong = self.edges(state).filter(|(_, edge)| self.events[edge.event].is_strong);
         strong.filter_map(|(_, edge)| self.arrival(edge))
@@ -147,14 +154,15 @@ impl Graph {
         self.edges.len() as u64 + more < u32::MAX.into()
     }
 
-    /// The further memory that it needs for a moment to add `more` edges, in bytes.
+    /// Returns the extra memory, in bytes, that adding `more` edges needs temporarily for
+    /// reallocation.
     pub(crate) fn growth_bytes(&self, more: u64) -> u64 {
         let capacity = self.edges.capacity() as u64;
         let doubles = self.edges.len() as u64 + more > capacity;
         if doubles { capacity * size_of::<Edge>() as u64 } else { 0 }
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let bytes = self.edges.capacity() * size_of::<Edge>()
             + (self.ends.capacity() + self.cut.capacity()) * size_of::<u32>()

@@ -2,7 +2,7 @@
 //!
 //! With timed delays, time passes when nothing else can happen. If nodes send each other messages
 //! without a delay for ever, time never passes, and delayed messages are never delivered. A search
-//! that finds no violation has then missed the runs in which these arrive.
+//! that finds no violation has then missed the runs in which the delayed messages arrive.
 
 use std::ops::ControlFlow;
 
@@ -23,7 +23,7 @@ const PROGRESS_STATES: u64 = 1024;
 #[derive(Default)]
 struct Steps {
     to: Vec<u32>,
-    /// Where the successors of each state end.
+    /// For each state, the index in `to` at which its successors end.
     ends: Vec<usize>,
 }
 
@@ -45,17 +45,17 @@ pub fn has_zeno_run<P: Process>(
     let mut all = Successors::default();
     let mut instant = Successors::default();
     instant.omits_waiting = true;
-    rows.number(&first);
+    rows.intern(&first);
     let mut transitions = 0;
     for state in 0.. {
         if state == rows.len() {
             break;
         }
         let row = rows.get(state as u32).to_vec();
-        expander.successors(&row, observer, &mut all);
-        expander.successors(&row, observer, &mut instant);
+        expander.compute_successors(&row, observer, &mut all);
+        expander.compute_successors(&row, observer, &mut instant);
         for next in all.rows.chunks_exact(row.len()) {
-            rows.number(next);
+            rows.intern(next);
         }
         let next = |next| rows.find(next).expect("they are among all successors");
         steps.to.extend(instant.rows.chunks_exact(row.len()).map(next));
@@ -82,11 +82,15 @@ pub fn has_zeno_run<P: Process>(
             }
         }
     }
-    Ok(steps.back_edge_targets().into_iter().any(|state| expander.waits(rows.get(state))))
+    Ok(steps
+        .back_edge_targets()
+        .into_iter()
+        .any(|state| expander.has_delayed_message(rows.get(state))))
 }
 
 impl Steps {
-    /// At least one state of each cycle: the targets of the back edges of a depth-first search.
+    /// Returns the targets of the back edges of a depth-first search. They include at least one
+    /// state of each cycle.
     fn back_edge_targets(&self) -> Vec<u32> {
         let start =
             |state: u32| (state as usize).checked_sub(1).map_or(0, |before| self.ends[before]);

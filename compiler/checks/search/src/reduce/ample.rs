@@ -31,7 +31,7 @@ use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::reachability::LocalReachability;
 use crate::space::collapse::CollapsedStates;
 use crate::space::steps::{Outcome, TransitionCache};
-use crate::threads::{in_parallel, useful};
+use crate::threads::{for_each_in_parallel, useful_thread_count};
 use selection::{Buffers, Dependencies, Selection, Unknown};
 
 mod selection;
@@ -47,10 +47,11 @@ const PART: usize = 64;
 /// The number of states whose missing steps are computed together.
 const BULK: usize = 256;
 
-/// Computes which messages may be handled first.
+/// The partial-order reduction, which finds a message whose delivery can be explored alone in a
+/// state (an ample set).
 pub struct Ample<P: Process> {
     reachability: Rc<LocalReachability<P>>,
-    /// The equivalence of processes, if it is known.
+    /// The bisimulation quotient of the processes, if it was computed.
     quotient: Option<Rc<Bisimulation<P>>>,
     links: Links,
     dependencies: Dependencies,
@@ -60,16 +61,17 @@ pub struct Ample<P: Process> {
 }
 
 impl<P: Process> Ample<P> {
-    /// Prepares the reduction. Returns `None` if there are too many messages, if there are liars,
-    /// or if delays are timed: then all messages on their way must arrive before time passes.
-    /// `order` gives the visibility of each label of the local analysis. With a quotient of the
-    /// same local analysis, more messages commute.
+    /// Prepares the reduction. `order` gives the visibility of each label of the local analysis. A
+    /// `quotient` of the same local analysis lets more messages commute.
+    ///
+    /// Returns `None` if there are too many messages, if there are Byzantine nodes, or if delays
+    /// are timed. With timed delays, all messages on their way must arrive before time passes.
     pub fn new(
         reachability: &Rc<LocalReachability<P>>,
         quotient: Option<Rc<Bisimulation<P>>>,
         order: Vec<Visibility>,
     ) -> Option<Self> {
-        let count = reachability.cache.messages().len();
+        let count = reachability.cache.message_ids().len();
         let Network { links, delays, .. } = reachability.cache.system().network;
         if count > MESSAGES_MAX || delays == Delays::Timed || reachability.cache.has_lies() {
             return None;
@@ -80,17 +82,17 @@ impl<P: Process> Ample<P> {
                 for outcome in
                     processes.iter().filter_map(|process| reachability.outcome(*process, *message))
                 {
-                    let offered = &reachability.cache.offered(outcome.process).actions;
+                    let offered = &reachability.cache.cached_offers(outcome.process).actions;
                     for next in outcome.effect.flights.iter().chain(offered) {
                         descendants[message.index()].insert(next.index());
                     }
                 }
             }
         }
-        close(&mut descendants);
+        close_transitively(&mut descendants);
         let dependencies = Dependencies {
             descendants: descendants.into_iter().collect(),
-            conflicts: reachability.cache.messages().map(|_| None).collect(),
+            conflicts: reachability.cache.message_ids().map(|_| None).collect(),
             numbers: IdVec::default(),
             has_actions: reachability.has_actions,
         };
@@ -100,14 +102,14 @@ impl<P: Process> Ample<P> {
         Some(Self { reachability, quotient, links, dependencies, order, buffers })
     }
 
-    /// Prepares the reduction for another search, which may number messages differently.
-    pub(crate) fn begin(&mut self) {
+    /// Resets the reduction for another search, which may assign different IDs to messages.
+    pub(crate) fn begin_search(&mut self) {
         self.dependencies.numbers = IdVec::default();
     }
 
-    /// For the state of each row, the message or action whose choices are an ample set; `None` if
-    /// all choices are needed. Missing entries of the cache are computed in the order of the rows,
-    /// so their numbers do not depend on the number of threads.
+    /// Returns, for each state in `rows`, the message or action whose choices form an ample set, or
+    /// `None` if all choices are needed. Missing cache entries are computed in the order of `rows`,
+    /// so their IDs do not depend on the number of threads.
     pub(crate) fn ample_messages(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
@@ -116,32 +118,40 @@ impl<P: Process> Ample<P> {
         observer: &mut dyn Observer<P>,
         threads: usize,
     ) -> Vec<Option<MessageId>> {
-        self.number_messages(cache);
-        let choices = cache.choices();
+        self.map_new_messages(cache);
+        let choices = cache.choices_view();
         let dependencies = &self.dependencies;
         let mut selections: Vec<Selection> = vec![Ok(None); rows.len()];
         let parts = rows.chunks(PART).zip(selections.chunks_mut(PART));
-        in_parallel(useful(threads, parts.len()), parts, |(rows, selections)| {
-            let mut buffers = Buffers::default();
-            for (row, selection) in rows.iter().zip(selections) {
-                *selection = dependencies.select(&choices, collapsed, row, &mut buffers);
-            }
-        });
+        for_each_in_parallel(
+            useful_thread_count(threads, parts.len()),
+            parts,
+            |(rows, selections)| {
+                let mut buffers = Buffers::default();
+                for (row, selection) in rows.iter().zip(selections) {
+                    *selection =
+                        dependencies.select_ample_message(&choices, collapsed, row, &mut buffers);
+                }
+            },
+        );
         let mut selected = Vec::with_capacity(rows.len());
         for (rows, selections) in rows.chunks(BULK).zip(selections.chunks(BULK)) {
             let both = || rows.iter().zip(selections);
             let open = both().filter(|(_, selection)| selection.is_err()).map(|(row, _)| row);
-            cache.compute_ahead(collapsed.jobs(collapsed.unexplored(open), cache));
+            cache.compute_ahead(
+                collapsed.jobs_for_components(collapsed.unexplored_components(open), cache),
+            );
             selected.extend(both().map(|(row, selection)| match selection {
                 Ok(message) => *message,
-                Err(_) => self.select(cache, collapsed, row, observer),
+                Err(_) => self.select_computing_missing(cache, collapsed, row, observer),
             }));
         }
         selected
     }
 
-    /// Selects a message in the state of a row, and computes the entries that are missing for that.
-    fn select(
+    /// Selects the message whose choices form an ample set in the state `row`, and computes any
+    /// missing table entries on the way.
+    fn select_computing_missing(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
         collapsed: &CollapsedStates,
@@ -149,10 +159,15 @@ impl<P: Process> Ample<P> {
         observer: &mut dyn Observer<P>,
     ) -> Option<MessageId> {
         loop {
-            self.number_messages(cache);
-            match self.dependencies.select(&cache.choices(), collapsed, row, &mut self.buffers) {
+            self.map_new_messages(cache);
+            match self.dependencies.select_ample_message(
+                &cache.choices_view(),
+                collapsed,
+                row,
+                &mut self.buffers,
+            ) {
                 Ok(selected) => return selected,
-                Err(Unknown::Cache(entry)) => cache.compute(entry, observer),
+                Err(Unknown::Cache(entry)) => cache.compute_entry(entry, observer),
                 Err(Unknown::Conflicts(message)) => {
                     self.dependencies.conflicts[message] = Some(self.find_conflicts(message));
                 }
@@ -160,16 +175,17 @@ impl<P: Process> Ample<P> {
         }
     }
 
-    /// Looks up the new messages of the search in the local analysis.
-    fn number_messages(&mut self, cache: &TransitionCache<'_, P>) {
+    /// Maps the messages that are new in `cache` to their IDs in the local analysis.
+    fn map_new_messages(&mut self, cache: &TransitionCache<'_, P>) {
         let numbers = &mut self.dependencies.numbers;
-        while numbers.len() < cache.messages().len() {
+        while numbers.len() < cache.message_ids().len() {
             let next = MessageId::new(numbers.len() as u32);
-            numbers.push(self.reachability.cache.same_pending(cache, next));
+            numbers.push(self.reachability.cache.translate_message_id(cache, next));
         }
     }
 
-    /// The messages that do not commute with a message; `None` if it can never be the only choice.
+    /// Returns the messages that do not commute with `message`. Returns `None` if `message` can
+    /// have a globally visible label, so that it can never be the only choice.
     fn find_conflicts(&self, message: MessageId) -> Option<FixedBitSet> {
         let node = self.reachability.cache.destination(message);
         let processes = &self.reachability.processes[node];
@@ -182,15 +198,15 @@ impl<P: Process> Ample<P> {
             }
         }
         for other in messages.iter().filter(|other| **other != message) {
-            if !processes.iter().all(|process| self.commute(*process, message, *other)) {
+            if !processes.iter().all(|process| self.messages_commute(*process, message, *other)) {
                 conflicts.insert(other.index());
             }
         }
         Some(conflicts)
     }
 
-    /// Whether both orders of two messages have the same result in a process.
-    fn commute(&self, process: ProcessId, one: MessageId, other: MessageId) -> bool {
+    /// Returns whether handling `one` and `other` in either order has the same result in `process`.
+    fn messages_commute(&self, process: ProcessId, one: MessageId, other: MessageId) -> bool {
         let after = |process, message| self.reachability.outcome(process, message);
         let (Some(a), Some(b)) = (after(process, one), after(process, other)) else {
             // The process never has both to choose from.
@@ -201,14 +217,15 @@ impl<P: Process> Ample<P> {
         };
         let cache = &self.reachability.cache;
         let faults = [a, b, ab, ba].iter().any(|outcome| {
-            outcome.effect.fault.is_some() || cache.offered(outcome.process).fault.is_some()
+            outcome.effect.fault.is_some() || cache.cached_offers(outcome.process).fault.is_some()
         });
         !faults
             && (ab.process == ba.process
-                || self.same(one, ab.process) == self.same(one, ba.process))
-            && self.is_alike(a, ba)
-            && self.is_alike(b, ab)
-            && !(self.is_ordered(a) && self.is_ordered(b))
+                || self.representative_of(one, ab.process)
+                    == self.representative_of(one, ba.process))
+            && self.have_same_effects(a, ba)
+            && self.have_same_effects(b, ab)
+            && !(self.has_ordered_label(a) && self.has_ordered_label(b))
             && !self.share_link(a, b)
     }
 
@@ -216,26 +233,30 @@ impl<P: Process> Ample<P> {
     fn share_link(&self, one: &Outcome, other: &Outcome) -> bool {
         let cache = &self.reachability.cache;
         let links = |outcome: &Outcome| -> BTreeSet<NodeId> {
-            let linked =
-                outcome.effect.flights.iter().filter(|flight| cache.link(**flight).is_some());
+            let linked = outcome
+                .effect
+                .flights
+                .iter()
+                .filter(|flight| cache.link_sender(**flight).is_some());
             linked.map(|flight| cache.destination(*flight)).collect()
         };
         self.links == Links::Fifo && !links(one).is_disjoint(&links(other))
     }
 
-    /// The representative of the process that results from a message.
-    fn same(&self, message: MessageId, process: ProcessId) -> ProcessId {
+    /// Returns the representative of the bisimulation class of `process` at the receiver of
+    /// `message`. Without a quotient, returns `process`.
+    fn representative_of(&self, message: MessageId, process: ProcessId) -> ProcessId {
         let node = self.reachability.cache.destination(message);
         match &self.quotient {
-            Some(quotient) => {
-                quotient.same(node, process).expect("both come from one local analysis")
-            }
+            Some(quotient) => quotient
+                .representative_id(node, process)
+                .expect("both come from one local analysis"),
             None => process,
         }
     }
 
     /// Whether two steps send the same messages and have the same visible labels.
-    fn is_alike(&self, one: &Outcome, other: &Outcome) -> bool {
+    fn have_same_effects(&self, one: &Outcome, other: &Outcome) -> bool {
         if Arc::ptr_eq(&one.effect, &other.effect) {
             return true;
         }
@@ -253,13 +274,14 @@ impl<P: Process> Ample<P> {
         sorted(one) == sorted(other) && seen(one) == seen(other)
     }
 
-    fn is_ordered(&self, outcome: &Outcome) -> bool {
+    /// Returns whether the step has a label whose order relative to other labels matters.
+    fn has_ordered_label(&self, outcome: &Outcome) -> bool {
         outcome.effect.labels.iter().any(|label| self.order[*label] >= Visibility::Local)
     }
 }
 
-/// Computes the transitive closure: all messages that can result from each message.
-fn close(rows: &mut [FixedBitSet]) {
+/// Replaces the relation `rows`, given as a bit matrix, by its transitive closure.
+fn close_transitively(rows: &mut [FixedBitSet]) {
     // S. Warshall, "A theorem on Boolean matrices", 1962.
     for through in 0..rows.len() {
         let reached = rows[through].clone();

@@ -26,12 +26,12 @@ use crate::ids::{IdVec, LabelId, MessageId, NodeId, ProcessId};
 use crate::lies::Fact;
 use crate::model::Links;
 use crate::observer::Visibility;
-use crate::reduce::partition_refinement::coarsest;
+use crate::reduce::partition_refinement::coarsest_refinement;
 use crate::reduce::reachability::LocalReachability;
 use crate::space::steps::{Equivalence, Outcome, TransitionCache};
 use crate::timing::Paced;
 
-/// The visible behaviour of a step that cannot happen.
+/// The behaviour ID of a step that cannot happen.
 const NEVER: u32 = u32::MAX;
 
 /// The bisimulation quotient of all processes, and the idle messages.
@@ -52,11 +52,12 @@ impl<P: Process> Bisimulation<P> {
     /// Computes the quotient. `visibility` gives the visibility of each label of the local
     /// analysis.
     pub fn new(reachability: &Rc<LocalReachability<P>>, visibility: &[Visibility]) -> Self {
-        Self::observing(reachability, visibility, |_| ())
+        Self::with_observation(reachability, visibility, |_| ())
     }
 
-    /// The quotient that also keeps processes apart whose observations differ.
-    pub fn observing<O: Ord>(
+    /// Computes a quotient that also separates processes for which `observe` returns different
+    /// values.
+    pub fn with_observation<O: Ord>(
         reachability: &Rc<LocalReachability<P>>,
         visibility: &[Visibility],
         observe: fn(&P) -> O,
@@ -65,8 +66,8 @@ impl<P: Process> Bisimulation<P> {
         let mut behaviours = BTreeMap::new();
         let node = |node| {
             let table = Table::new(reachability, node, &visibility, observe, &mut behaviours);
-            let same = table.classes();
-            Classes { idle: table.idle(&same), same }
+            let same = table.bisimulation_classes();
+            Classes { idle: table.idle_messages(&same), same }
         };
         Self {
             reachability: reachability.clone(),
@@ -74,9 +75,9 @@ impl<P: Process> Bisimulation<P> {
         }
     }
 
-    /// The representative of a process; `None` if the local analysis does not contain this process
-    /// at the node.
-    pub(crate) fn same(&self, node: NodeId, process: ProcessId) -> Option<ProcessId> {
+    /// Returns the representative of the bisimulation class of `process`, or `None` if the local
+    /// analysis does not contain this process at `node`.
+    pub(crate) fn representative_id(&self, node: NodeId, process: ProcessId) -> Option<ProcessId> {
         let same =
             self.nodes[node].same[self.reachability.processes[node].get_index_of(&process)?];
         Some(self.reachability.processes[node][same])
@@ -84,16 +85,16 @@ impl<P: Process> Bisimulation<P> {
 }
 
 impl<P: Process> Equivalence<P> for Bisimulation<P> {
-    fn process(&self, process: &Option<P>) -> Option<ProcessId> {
+    fn process_id(&self, process: &Option<P>) -> Option<ProcessId> {
         self.reachability.cache.find_process(process)
     }
 
-    fn message(&self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId> {
-        self.reachability.cache.same_pending(cache, pending)
+    fn message_id(&self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId> {
+        self.reachability.cache.translate_message_id(cache, pending)
     }
 
     fn representative(&self, node: NodeId, process: ProcessId) -> Option<P> {
-        self.reachability.cache.known_process(self.same(node, process)?).cloned()
+        self.reachability.cache.known_process(self.representative_id(node, process)?).cloned()
     }
 
     fn is_idle(&self, node: NodeId, process: ProcessId, message: MessageId) -> bool {
@@ -104,34 +105,36 @@ impl<P: Process> Equivalence<P> for Bisimulation<P> {
     }
 }
 
-/// The step of each process of a node for each message.
+/// The transition table of one node, with a step for each process and each message.
 struct Table {
     /// How many messages there are.
     width: usize,
     /// For each process and each message, the step.
     steps: Vec<Step>,
-    /// For each process, the index of the first process that agrees with it on whether it handles
-    /// messages, on the fault, if any, of determining its actions, on its deadlines and timers, and
-    /// on its observation.
+    /// The initial partition: for each process, the index of the first process of its class.
+    /// Processes share a class if they agree on whether they handle messages, on any run-time error
+    /// in computing their actions, on their deadlines and timers, and on their observation.
     firsts: Vec<usize>,
 }
 
 /// The reaction of a process to a message.
 #[derive(Clone, Copy)]
 struct Step {
-    /// The number of its visible behaviour.
+    /// The ID of the step's visible behaviour.
     behaviour: u32,
-    /// Whether it has no visible effect.
+    /// Whether the step has no visible effect.
     is_silent: bool,
     /// The index of the process after the step.
     next: usize,
 }
 
-/// The visible behaviour of a step: whether it faults, its messages, the facts that
-/// liars learn, and its visible labels.
+/// The visible behaviour of a step: whether it fails at run time, the messages that it sends, the
+/// facts that Byzantine nodes learn, and its visible labels.
 type Behaviour = (bool, Vec<MessageId>, Vec<Fact>, Vec<LabelId>);
 
 impl Table {
+    /// Builds the transition table of `node` from the local analysis. New visible behaviours are
+    /// interned in `behaviours`.
     fn new<P: Process, O: Ord>(
         reachability: &LocalReachability<P>,
         node: NodeId,
@@ -143,7 +146,8 @@ impl Table {
         let messages = &reachability.messages[node];
         let links = reachability.cache.system().network.links;
         let mut steps = Vec::with_capacity(processes.len() * messages.len());
-        let paced: Vec<_> = processes.iter().map(|it| reachability.cache.paced(*it)).collect();
+        let paced: Vec<_> =
+            processes.iter().map(|it| reachability.cache.timed_offers(*it)).collect();
         for (at, process) in processes.iter().enumerate() {
             let outcome = |message: &MessageId| reachability.outcome(*process, *message);
             let faults = || messages.iter().filter_map(outcome).any(|it| it.effect.fault.is_some());
@@ -159,11 +163,11 @@ impl Table {
                 steps.push(Step {
                     is_silent: is_silent(&seen) && !may_start_deadline,
                     behaviour: *behaviours.entry(seen).or_insert(number),
-                    next: reachability.next(node, outcome),
+                    next: reachability.next_process_index(node, outcome),
                 });
             }
         }
-        // The actions of a process that has still to boot may not have been determined.
+        // The actions of a process that has yet to boot may not have been computed.
         let kind = |(process, paced): (&ProcessId, _)| {
             let fault = reachability.cache.offer_fault(*process).map(ToString::to_string);
             let observation = reachability.cache.known_process(*process).map(observe);
@@ -175,19 +179,24 @@ impl Table {
         Self { width: messages.len(), steps, firsts }
     }
 
-    /// For each process, the index of the first one of its class.
-    fn classes(&self) -> Vec<usize> {
-        coarsest(&self.firsts, |at| self.row(at).iter().map(|step| (step.behaviour, step.next)))
+    /// Returns, for each process, the index of the first process of its bisimulation class.
+    fn bisimulation_classes(&self) -> Vec<usize> {
+        coarsest_refinement(&self.firsts, |at| {
+            self.steps_of_process(at).iter().map(|step| (step.behaviour, step.next))
+        })
     }
 
-    /// For each representative, the messages that it and all its later states ignore.
-    fn idle(&self, same: &[usize]) -> Vec<FixedBitSet> {
+    /// Returns, for each representative process, the messages that it and all its later states
+    /// ignore. `same` maps each process to its representative.
+    fn idle_messages(&self, same: &[usize]) -> Vec<FixedBitSet> {
         let stands = |at: usize| same[at] == at;
         let mut idle: Vec<FixedBitSet> = Vec::new();
         for at in 0..same.len() {
             let mut bits = FixedBitSet::with_capacity(if stands(at) { self.width } else { 0 });
-            for (message, step) in self.row(at).iter().enumerate().filter(|_| stands(at)) {
-                bits.set(message, step.is_silent && same[step.next] == at);
+            if stands(at) {
+                for (message, step) in self.steps_of_process(at).iter().enumerate() {
+                    bits.set(message, step.is_silent && same[step.next] == at);
+                }
             }
             idle.push(bits);
         }
@@ -196,7 +205,8 @@ impl Table {
             is_done = true;
             for at in (0..same.len()).rev().filter(|at| stands(*at)) {
                 let mut bits = idle[at].clone();
-                for Step { next, .. } in self.row(at).iter().filter(|step| step.behaviour != NEVER)
+                for Step { next, .. } in
+                    self.steps_of_process(at).iter().filter(|step| step.behaviour != NEVER)
                 {
                     bits.intersect_with(&idle[same[*next]]);
                 }
@@ -209,16 +219,20 @@ impl Table {
         idle
     }
 
-    fn row(&self, at: usize) -> &[Step] {
+    /// Returns the steps of the process with index `at`, one for each message.
+    fn steps_of_process(&self, at: usize) -> &[Step] {
         &self.steps[at * self.width..at * self.width + self.width]
     }
 }
 
+/// Returns whether a step neither fails, sends messages, reveals facts nor has visible labels.
 fn is_silent((faults, flights, facts, labels): &Behaviour) -> bool {
     let is_unseen = flights.is_empty() && facts.is_empty();
     !faults && is_unseen && labels.is_empty()
 }
 
+/// Returns the visible behaviour of `outcome`. With unordered links, the order of its sends is
+/// ignored.
 fn behaviour_of(
     outcome: &Outcome,
     visibility: &IdVec<LabelId, Visibility>,

@@ -9,13 +9,13 @@ use std::collections::{BTreeMap, BTreeSet};
 #[cfg(test)]
 mod tests;
 
-/// The output of each step of a state, with the class after it.
+/// For each input, the output of a state and the class of its successor.
 type Signature = Vec<(u32, usize)>;
 
-/// The coarsest refinement of a partition in which the members of a class have the same signature.
-/// Both partitions give each state the first member of its class. `steps` lists the output and the
-/// next state for each input.
-pub(super) fn coarsest<I: Iterator<Item = (u32, usize)>>(
+/// Returns the coarsest refinement of the partition `initial` in which all members of a class have
+/// the same signature. Both partitions map each state to the first member of its class. `steps`
+/// lists a state's output and successor for each input.
+pub(super) fn coarsest_refinement<I: Iterator<Item = (u32, usize)>>(
     initial: &[usize],
     steps: impl Fn(usize) -> I,
 ) -> Vec<usize> {
@@ -37,7 +37,8 @@ pub(super) fn coarsest<I: Iterator<Item = (u32, usize)>>(
             splits.entry(classes[state]).or_default().entry(signature).or_default().insert(state);
         }
         for (class, parts) in splits {
-            // The untouched members are one more part: no successor of theirs is in a new class.
+            // The untouched members form one more part, since none of their successors has changed
+            // class.
             for mut part in parts.into_values() {
                 if part.len() > members[class].len() {
                     std::mem::swap(&mut part, &mut members[class]);

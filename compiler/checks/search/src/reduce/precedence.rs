@@ -14,9 +14,10 @@ use fixedbitset::FixedBitSet;
 use crate::ids::{IdVec, LabelId, NodeId};
 use crate::reduce::reachability::LocalReachability;
 
-/// A requirement is a label and its possible predecessors; one must precede it. Returns the labels
-/// whose requirement is always met: by an earlier event at the same location, or by an event that
-/// has led to the sending of the handled message.
+/// Returns the labels of `requirements` that are always preceded by one of their required
+/// predecessors. Each requirement pairs a label with its possible predecessors. A predecessor
+/// counts if it occurs earlier at the same location, or has led to the sending of the handled
+/// message.
 pub fn always_preceded<P: Process>(
     reachability: &LocalReachability<P>,
     requirements: &[(LabelId, &BTreeSet<LabelId>)],
@@ -27,9 +28,13 @@ pub fn always_preceded<P: Process>(
     all.insert_range(..);
     let mut processes: IdVec<NodeId, _> =
         reachability.processes.iter().map(|own| vec![all.clone(); own.len()]).collect();
-    processes.iter_mut().for_each(|own| own[0].clear());
-    let mut messages: IdVec<_, _> = reachability.cache.messages().map(|_| all.clone()).collect();
-    reachability.origins.iter().for_each(|message| messages[*message].clear());
+    for own in processes.iter_mut() {
+        own[0].clear();
+    }
+    let mut messages: IdVec<_, _> = reachability.cache.message_ids().map(|_| all.clone()).collect();
+    for message in &reachability.origins {
+        messages[*message].clear();
+    }
 
     let mut preceded: BTreeSet<LabelId> = requirements.iter().map(|(label, _)| *label).collect();
     let mut is_changed = true;
@@ -39,11 +44,16 @@ pub fn always_preceded<P: Process>(
                 for message in &reachability.messages[node] {
                     let Some(outcome) = reachability.outcome(*process, *message) else { continue };
                     let mut met = &processes[node][index] | &messages[*message];
-                    follow(&outcome.effect.labels, requirements, &mut met, &mut preceded);
-                    let next = reachability.next(node, outcome);
-                    is_changed |= narrow(&mut processes[node][next], &met);
+                    update_met_requirements(
+                        &outcome.effect.labels,
+                        requirements,
+                        &mut met,
+                        &mut preceded,
+                    );
+                    let next = reachability.next_process_index(node, outcome);
+                    is_changed |= intersect_in_place(&mut processes[node][next], &met);
                     for sent in &outcome.effect.flights {
-                        is_changed |= narrow(&mut messages[*sent], &met);
+                        is_changed |= intersect_in_place(&mut messages[*sent], &met);
                     }
                 }
             }
@@ -52,9 +62,9 @@ pub fn always_preceded<P: Process>(
     preceded
 }
 
-/// Adds the requirements that the labels of a step meet. A label whose own requirement was not met
-/// leaves `preceded` for good, because the sets only shrink.
-fn follow(
+/// Adds to `met` the requirements that the `labels` of a step meet. A label whose own requirement
+/// was not met is removed from `preceded` permanently, because the sets only shrink.
+fn update_met_requirements(
     labels: &[LabelId],
     requirements: &[(LabelId, &BTreeSet<LabelId>)],
     met: &mut FixedBitSet,
@@ -70,8 +80,8 @@ fn follow(
     }
 }
 
-/// Intersects a set with another one. Returns whether that changes it.
-fn narrow(set: &mut FixedBitSet, other: &FixedBitSet) -> bool {
+/// Intersects `set` with `other`. Returns whether `set` changed.
+fn intersect_in_place(set: &mut FixedBitSet, other: &FixedBitSet) -> bool {
     let is_changed = !set.is_subset(other);
     set.intersect_with(other);
     is_changed

@@ -21,7 +21,9 @@ use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 use smallvec::{SmallVec, smallvec};
 
-use crate::ids::{ComponentId, Id as _, IdVec, MessageId, NodeId, NodeState, ProcessId, messages};
+use crate::ids::{
+    ComponentId, Id as _, IdVec, MessageId, NodeId, NodeState, ProcessId, component_messages,
+};
 use crate::observer::{BadTransition, Monitor, Observer};
 use crate::space::component::ComponentTable;
 use crate::space::steps::ahead::Job;
@@ -35,7 +37,7 @@ mod tests;
 /// steps.
 const REPEATED_MAX: u64 = 50;
 
-/// The greatest number of steps that are computed together.
+/// The maximum number of steps that are computed in one batch.
 const BULK_MAX: u64 = 1 << 11;
 
 /// Distinct processes or messages in the order in which they were added.
@@ -48,15 +50,15 @@ struct Counts {
     messages: usize,
 }
 
-/// The number of a [`NodeState`], followed by the messages that arrive only as often as they were
-/// sent, sorted.
+/// The local state of a node: a packed [`NodeState`], followed by the sorted pending messages that
+/// arrive only as often as they were sent.
 type Row = SmallVec<[u32; 4]>;
 
-/// An analysis that has ended early.
+/// The error of a local analysis that gave up before it was complete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct GivenUp {
-    /// The number of its process steps. Each step of an exact analysis is also a step of the other
-    /// one, which therefore needs at least as many.
+    /// The number of process steps computed until then. Each step of an exact analysis is also a
+    /// step of the inexact analysis, which therefore needs at least as many.
     pub steps: u64,
 }
 
@@ -67,17 +69,18 @@ pub struct LocalReachability<P: Process> {
     pub(crate) processes: IdVec<NodeId, Members<ProcessId>>,
     /// For each node, the messages that it can handle, including its boot message.
     pub(crate) messages: IdVec<NodeId, Members<MessageId>>,
-    /// The messages that no process has sent: boot messages, initial messages, actions and lies.
+    /// The messages that no process has sent: boot messages, initial messages, actions and
+    /// Byzantine messages.
     pub(crate) origins: BTreeSet<MessageId>,
-    /// Whether a process offers actions, or cannot determine them.
+    /// Whether some process offers actions, or fails while it computes them.
     pub(crate) has_actions: bool,
     /// For each node, the messages that arrive any number of times.
     unlimited: IdVec<NodeId, Members<MessageId>>,
     /// For each node, its distinct rows in the order in which they were found.
     rows: IdVec<NodeId, ComponentTable>,
     is_exact: bool,
-    /// The total length of the rows for which steps were looked up. Cached steps cost little, but
-    /// not nothing.
+    /// The total length of the rows for which steps were looked up. It is limited too, because even
+    /// cached steps take some time.
     work: u64,
     steps: u64,
     steps_max: u64,
@@ -97,9 +100,10 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
         Self::explore(system, observer, steps_max, false, 1, goes_on).ok()
     }
 
-    /// Like [`LocalReachability::new`], on threads. If `is_exact`, messages to self and initial
-    /// messages arrive only as often as they were sent, unless the network duplicates messages. An
-    /// exact analysis gives up if nodes may lose their states.
+    /// Runs the analysis like [`LocalReachability::new`], but on `threads` threads. If `is_exact`,
+    /// messages that a node sends to itself and initial messages arrive only as often as they were
+    /// sent, unless the network duplicates messages. An exact analysis gives up if nodes may lose
+    /// their states.
     ///
     /// # Errors
     /// If the analysis gives up.
@@ -116,7 +120,7 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
             return Err(GivenUp { steps: 0 });
         }
         let (mut cache, initial) = TransitionCache::new(system);
-        cache.share(threads);
+        cache.enable_workers(threads);
         let nodes = || initial.nodes.ids();
         let mut reachability = Self {
             processes: nodes().map(|_| Members::default()).collect(),
@@ -137,8 +141,13 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
         for (flight, count) in &initial.flights {
             let to = reachability.cache.destination(*flight);
             reachability.origins.insert(*flight);
-            if is_exact && system.network.duplicate == 0 && !reachability.cache.keeps(*flight) {
-                (0..*count).for_each(|_| put(&mut first[to], *flight));
+            if is_exact
+                && system.network.duplicate == 0
+                && !reachability.cache.stays_in_flight(*flight)
+            {
+                for _ in 0..*count {
+                    insert_sorted_message(&mut first[to], *flight);
+                }
             } else {
                 reachability.unlimited[to].insert(*flight);
             }
@@ -149,12 +158,13 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
                 reachability.unlimited[node].insert(lie);
             }
         }
-        first.entries().for_each(|(node, row)| reachability.reach(node, row));
+        first.entries().for_each(|(node, row)| reachability.add_reachable_row(node, row));
         // For each node, how many of its rows have been combined with how many messages.
         let mut combined: IdVec<NodeId, Counts> = first.iter().map(|_| Counts::default()).collect();
-        while combined != reachability.sizes() {
+        while combined != reachability.current_counts() {
             for node in first.ids() {
-                let counts = reachability.saturate(node, combined[node], observer, goes_on);
+                let counts =
+                    reachability.explore_new_steps(node, combined[node], observer, goes_on);
                 combined[node] = counts.ok_or(GivenUp { steps: reachability.steps })?;
             }
         }
@@ -163,8 +173,8 @@ impl<P: Process<Msg: Sync> + Sync> LocalReachability<P> {
 }
 
 impl<P: Process> LocalReachability<P> {
-    /// The same analysis with the labels of another observer, which must remove the same messages
-    /// from each step as the first one. Returns `None` if `goes_on` asks to stop.
+    /// Replaces the labels of all steps by the labels of `observer`, which must remove the same
+    /// messages from each step as the original observer. Returns `None` if `goes_on` asks to stop.
     pub fn relabelled(
         mut self,
         observer: &mut dyn Observer<P>,
@@ -173,22 +183,24 @@ impl<P: Process> LocalReachability<P> {
         self.cache.relabel(observer, goes_on).is_continue().then_some(self)
     }
 
-    /// The number of process steps.
-    pub fn steps(&self) -> u64 {
+    /// Returns the number of distinct process steps that the analysis computed.
+    pub fn step_count(&self) -> u64 {
         self.steps
     }
 
-    /// The least limit of steps with which the analysis succeeds.
+    /// Returns the smallest step limit with which the analysis succeeds.
     pub fn steps_needed(&self) -> u64 {
         self.steps.max(self.work.div_ceil(REPEATED_MAX))
     }
 
-    /// The number of process steps that fault.
-    pub fn faults(&self) -> u64 {
+    /// Returns the number of process steps that fail at run time.
+    pub fn fault_count(&self) -> u64 {
         self.faults
     }
 
-    fn sizes(&self) -> IdVec<NodeId, Counts> {
+    /// Returns, for each node, the current numbers of its rows and of the messages that can arrive
+    /// any number of times.
+    fn current_counts(&self) -> IdVec<NodeId, Counts> {
         let size = |(rows, to): (&ComponentTable, &Members<MessageId>)| Counts {
             rows: rows.len(),
             messages: to.len(),
@@ -196,20 +208,23 @@ impl<P: Process> LocalReachability<P> {
         self.rows.iter().zip(self.unlimited.iter()).map(size).collect()
     }
 
-    /// Adds a reachable row of a node.
-    fn reach(&mut self, node: NodeId, row: &[u32]) {
+    /// Records `row` as a reachable local state of `node`, unless it is already known.
+    fn add_reachable_row(&mut self, node: NodeId, row: &[u32]) {
         let known = self.rows[node].len();
-        if self.rows[node].number(row).index() == known {
-            self.processes[node].insert(NodeState::of(row).process());
+        if self.rows[node].intern(row).index() == known {
+            self.processes[node].insert(NodeState::from_component(row).process());
         }
     }
 
+    /// Returns the local state of `node` that was found at position `index`.
     fn row(&self, node: NodeId, index: usize) -> &[u32] {
         self.rows[node].row(ComponentId::new(index as u32))
     }
 
-    /// Lets the processes of a node handle the messages that they have not handled.
-    fn saturate(
+    /// Lets each known local state of `node` handle the messages that it has not handled yet.
+    /// `combined` says how many rows and messages earlier calls have covered. Returns the new
+    /// counts, or `None` if the analysis gives up.
+    fn explore_new_steps(
         &mut self,
         node: NodeId,
         combined: Counts,
@@ -218,7 +233,8 @@ impl<P: Process> LocalReachability<P> {
     ) -> Option<Counts> {
         let count = self.rows[node].len();
         let to = Vec::from_iter(self.unlimited[node].iter().copied());
-        // A process that counts gets one new row in each call, so the old ones must cost nothing.
+        // A process with a counter gains one new row in each call, so revisiting the old rows must
+        // cost nothing.
         let first_row = if to.len() == combined.messages { combined.rows } else { 0 };
         let mut computed = first_row;
         for at in first_row..count {
@@ -226,19 +242,19 @@ impl<P: Process> LocalReachability<P> {
                 computed = self.compute_ahead(node, at..count, &to, combined);
             }
             let row = Row::from_slice(self.row(node, at));
-            let state = NodeState::of(&row);
-            if state.boots() {
+            let state = NodeState::from_component(&row);
+            if state.awaits_boot() {
                 if at >= combined.rows {
                     let mut booted = Row::from_slice(&row);
                     booted[0] = NodeState::new(state.process(), false).number();
-                    self.step(node, booted, MessageId::boot(node), observer, goes_on)?;
+                    self.explore_step(node, booted, MessageId::boot(node), observer, goes_on)?;
                 }
                 continue;
             }
             if at >= combined.rows {
-                self.act(node, &row, observer, goes_on)?;
-                if self.cache.system().reboots(self.cache.loc(node)) {
-                    self.step(
+                self.explore_actions(node, &row, observer, goes_on)?;
+                if self.cache.system().can_reboot(self.cache.loc(node)) {
+                    self.explore_step(
                         node,
                         Row::from_slice(&row),
                         MessageId::boot(node),
@@ -246,22 +262,23 @@ impl<P: Process> LocalReachability<P> {
                         goes_on,
                     )?;
                 }
-            }
-            for (position, message) in messages(&row).enumerate().filter(|_| at >= combined.rows) {
-                let mut without = Row::from_slice(&row);
-                without.remove(position + 1);
-                self.step(node, without, message, observer, goes_on)?;
+                for (position, message) in component_messages(&row).enumerate() {
+                    let mut without = Row::from_slice(&row);
+                    without.remove(position + 1);
+                    self.explore_step(node, without, message, observer, goes_on)?;
+                }
             }
             let first = if at < combined.rows { combined.messages } else { 0 };
             for message in to.iter().skip(first) {
-                self.step(node, Row::from_slice(&row), *message, observer, goes_on)?;
+                self.explore_step(node, Row::from_slice(&row), *message, observer, goes_on)?;
             }
         }
         Some(Counts { rows: count, messages: to.len() })
     }
 
-    /// Computes the steps of the first of some rows in bulk, and returns the index after them.
-    /// A bulk cannot be stopped, so it is small beside the steps so far.
+    /// Precomputes the steps of a prefix of `rows` in one batch, and returns the index after that
+    /// prefix. A batch cannot be interrupted, so it is kept small relative to the number of steps
+    /// so far.
     fn compute_ahead(
         &mut self,
         node: NodeId,
@@ -275,14 +292,14 @@ impl<P: Process> LocalReachability<P> {
             && let Some(at) = rows.next()
         {
             let row = self.row(node, at);
-            let state = NodeState::of(row);
+            let state = NodeState::from_component(row);
             let step = |message| Job::Step(state.process(), message);
-            if state.boots() {
+            if state.awaits_boot() {
                 continue;
             }
             if at >= combined.rows {
                 jobs.push(Job::Actions(node, state.process()));
-                jobs.extend(messages(row).map(step));
+                jobs.extend(component_messages(row).map(step));
             }
             let first = if at < combined.rows { combined.messages } else { 0 };
             jobs.extend(unlimited[first..].iter().copied().take(size).map(step));
@@ -291,26 +308,29 @@ impl<P: Process> LocalReachability<P> {
         rows.start
     }
 
-    /// Lets the process of a row take the actions that it offers.
-    fn act(
+    /// Takes each action that the process in `row` offers. Returns `None` if the analysis gives up.
+    fn explore_actions(
         &mut self,
         node: NodeId,
         row: &Row,
         observer: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<()> {
-        let offers = self.cache.offers(node, NodeState::of(row).process());
+        let offers =
+            self.cache.get_or_compute_offers(node, NodeState::from_component(row).process());
         self.has_actions |= !offers.actions.is_empty() || offers.fault.is_some();
         self.faults += u64::from(offers.fault.is_some());
         for action in &offers.actions {
             self.origins.insert(*action);
-            self.step(node, Row::from_slice(row), *action, observer, goes_on)?;
+            self.explore_step(node, Row::from_slice(row), *action, observer, goes_on)?;
         }
         Some(())
     }
 
-    /// Lets the process of a row handle a message that is not in the row.
-    fn step(
+    /// Lets the process in `row` handle `message`, and records the resulting row and the messages
+    /// sent. The caller has already taken `message` out of the row. Returns `None` if the analysis
+    /// gives up.
+    fn explore_step(
         &mut self,
         node: NodeId,
         mut row: Row,
@@ -318,8 +338,8 @@ impl<P: Process> LocalReachability<P> {
         observer: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<()> {
-        let process = NodeState::of(&row).process();
-        let known = self.cache.step_known(process, message);
+        let process = NodeState::from_component(&row).process();
+        let known = self.cache.cached_outcome(process, message);
         let is_new = known.is_none();
         self.work += row.len() as u64;
         if self.work > self.steps_max * REPEATED_MAX || is_new && self.steps == self.steps_max {
@@ -341,43 +361,44 @@ impl<P: Process> LocalReachability<P> {
         for &sent in &outcome.effect.flights {
             let to = self.cache.destination(sent);
             if to == node && self.is_exact {
-                put(&mut row, sent);
+                insert_sorted_message(&mut row, sent);
             } else {
                 self.unlimited[to].insert(sent);
             }
         }
-        if !self.cache.takes(after) {
+        if !self.cache.keeps_messages_to(after) {
             row.truncate(1);
         }
-        self.reach(node, &row);
+        self.add_reachable_row(node, &row);
         Some(())
     }
 
-    /// The outcome of a step, if it can happen.
+    /// Returns the outcome of `process` handling `message`, or `None` if that step cannot happen.
     pub(crate) fn outcome(&self, process: ProcessId, message: MessageId) -> Option<&Outcome> {
-        self.cache.step_known(process, message).map(|step| self.cache.outcome(step))
+        self.cache.cached_outcome(process, message).map(|step| self.cache.outcome(step))
     }
 
-    /// The index of the process after a step among the reachable processes of the node.
-    pub(crate) fn next(&self, node: NodeId, outcome: &Outcome) -> usize {
+    /// Returns the index of the process that `outcome` leads to, among the reachable processes of
+    /// `node`.
+    pub(crate) fn next_process_index(&self, node: NodeId, outcome: &Outcome) -> usize {
         let position = self.processes[node].get_index_of(&outcome.process);
         position.expect("the analysis has every reachable process")
     }
 
-    /// The bad transitions that can occur if only the labels of one node count, in an order that
-    /// its process allows on its own. Unless the analysis is exact, the process may restart at any
-    /// time.
+    /// Returns the bad transitions of `rules` that can occur if each node is considered alone, with
+    /// its labels in any order that its process allows. Unless the analysis is exact, the process
+    /// may restart at any time.
     pub fn bad_transitions(&self, rules: &Monitor) -> BTreeSet<BadTransition> {
         let mut found = BTreeSet::new();
         for (node, rows) in self.processes.entries() {
-            let mut marks = vec![rules.initial(); rows.len()];
+            let mut marks = vec![rules.initial_marks(); rows.len()];
             let mut is_done = false;
             while !is_done {
                 is_done = true;
                 for (at, process) in rows.iter().enumerate() {
                     let before = marks[at].clone();
                     // Past labels still count after a restart.
-                    is_done &= self.is_exact || !join(&mut marks[0], &before);
+                    is_done &= self.is_exact || !merge_marks(&mut marks[0], &before);
                     for message in &self.messages[node] {
                         let Some(outcome) = self.outcome(*process, *message) else {
                             continue;
@@ -385,9 +406,12 @@ impl<P: Process> LocalReachability<P> {
                         let mut after = before.clone();
                         for label in &outcome.effect.labels {
                             found.extend(rules.bad_transitions(*label, &before));
-                            rules.follow(*label, &mut after);
+                            rules.update_marks(*label, &mut after);
                         }
-                        is_done &= !join(&mut marks[self.next(node, outcome)], &after);
+                        is_done &= !merge_marks(
+                            &mut marks[self.next_process_index(node, outcome)],
+                            &after,
+                        );
                     }
                 }
             }
@@ -396,14 +420,14 @@ impl<P: Process> LocalReachability<P> {
     }
 }
 
-/// Inserts a message into a row.
-fn put(row: &mut Row, message: MessageId) {
-    let at = messages(row).take_while(|other| *other < message).count() + 1;
+/// Inserts `message` into the sorted messages of `row`.
+fn insert_sorted_message(row: &mut Row, message: MessageId) {
+    let at = component_messages(row).take_while(|other| *other < message).count() + 1;
     row.insert(at, message.number());
 }
 
-/// Adds marks to those of a process. Returns whether any was new.
-fn join(marks: &mut [u64], new: &[u64]) -> bool {
+/// Adds the bits of `new` to `marks`. Returns whether `marks` changed.
+fn merge_marks(marks: &mut [u64], new: &[u64]) -> bool {
     let mut is_more = false;
     for (word, new) in marks.iter_mut().zip(new) {
         is_more |= new & !*word != 0;

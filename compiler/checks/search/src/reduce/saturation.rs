@@ -1,13 +1,14 @@
-//! Saturation: a state with more messages in flight stands for one with fewer.
+//! Saturation: a state with more messages in flight subsumes a state with fewer.
 //!
 //! Most states differ only in which repeated messages, stale messages and requests are left. A
-//! state *covers* another if both have the same processes, budgets, timing and stage, and it has
-//! all messages of the other (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
-//! everywhere!", 2001). A step is *invisible* if it does not fault, is no bad transition, and
-//! changes neither the marks of its state nor the stage. There are two rules for invisible steps:
+//! state *covers* another if both have the same processes, budgets, timing and stage, and the first
+//! has all messages of the second (A. Finkel, Ph. Schnoebelen, "Well-structured transition systems
+//! everywhere!", 2001). A step is *invisible* if it does not fail at run time, is not a bad
+//! transition, and changes neither the marks of its state nor the stage. There are two rules for
+//! invisible steps:
 //!
-//! 1. A step to a state that its source covers is left out.
-//! 2. A step to another state that covers its source is the only one that is taken.
+//! 1. A step is skipped if its source covers its target.
+//! 2. If the target of a step strictly covers its source, the search takes only that step.
 //!
 //! # Why no violation is lost
 //!
@@ -20,7 +21,8 @@
 //! - A crash, a halt and a merged process remove messages by their kind, whatever else is in
 //!   flight.
 //! - Deadlines allow a step by the timing alone, whatever is in flight.
-//! - A limit on copies, and the budget of a client, keep a greater count at least as great.
+//! - A limit on copies and the budget of a client are monotone: a larger count of messages stays at
+//!   least as large.
 //!
 //! Take a run from a visited state with its marks. Rule 2 leads from there to a state that covers
 //! it, has these marks, and to which the rule does not apply: each use adds a message, also among
@@ -29,21 +31,24 @@
 //! visited state covers each reachable one, with its marks. A state that gets new marks is explored
 //! again, and the rules are then applied with the new marks.
 //!
-//! So the search finds a fault, a bad transition or a refusal if there is one. It also computes the
-//! same process steps, in the same stages, as a search without the rules, and its paths are runs.
-//! So the results that are gathered from steps stay the same: whether claims apply, which values,
-//! messages and handlers occur, and which steps the definition confirms. Only distances change, so
-//! a shortest run to a violation needs another search.
+//! So the search finds a run-time error, a bad transition or a refinement violation if there is
+//! one. It also computes the same process steps, in the same stages, as a search without the rules,
+//! and its paths are runs. So the results that are gathered from steps stay the same: whether
+//! claims apply, which values, messages and handlers occur, and which steps the reference
+//! interpreter confirms. Only distances change, so a shortest run to a violation needs another
+//! search.
 //!
 //! # Where it is off
 //!
-//! - FIFO links, timed delays and complete runs: there, a further message can prevent something.
-//! - A limit of depth, beyond which rule 2 could move a violation.
-//! - Partial-order reduction. Its steps and those of rule 2 could form a cycle that postpones a
+//! - FIFO links, timed delays and complete runs, where an additional message can prevent a step or
+//!   the end of a run.
+//! - A depth limit, because rule 2 could move a violation beyond it.
+//! - Partial-order reduction. Its steps and the steps of rule 2 could form a cycle that postpones a
 //!   choice for ever.
-//! - Liars. They learn values from searches that end early, so the order of states matters to them.
-//! - Messages that pile up. Rule 2 could add them for ever, and so never reach a violation. Without
-//!   that rule, the search would still have so few and so large states that it reaches no limit.
+//! - Byzantine nodes. They learn values from searches that end early, so the order of states
+//!   matters to them.
+//! - Messages that accumulate. Rule 2 could add them for ever, and so never reach a violation. Even
+//!   without that rule, the states would be so few and so large that the search reaches no limit.
 
 use std::cmp::Ordering;
 
@@ -54,7 +59,8 @@ use crate::model::{Delays, Links, Network};
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::system::System;
 
-/// Says why saturation is unsound for a search with that limit of depth, if it is.
+/// Returns the reason why saturation is unsound for `system` with the depth limit `depth_max`, or
+/// `None` if it is sound.
 pub fn obstacle_to_saturation<P: Process>(
     system: &System<P>,
     depth_max: Option<u32>,
@@ -64,16 +70,17 @@ pub fn obstacle_to_saturation<P: Process>(
         (links != Links::Unordered, "links keep their order"),
         (delays != Delays::Any, "delays are timed"),
         (expects, "messages have to arrive"),
-        (system.has_lies(), "there are liars"),
+        (system.has_lies(), "there are Byzantine nodes"),
         (depth_max.is_some(), "the depth is limited"),
     ];
     obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
 }
 
-/// Applies the rules to the successors of the state `row`, which begin at `start`. `is_ignored`
-/// says whether a step with some labels leaves the marks and the stage of that state as they are.
-/// Returns whether a step was left out.
-pub(crate) fn saturate(
+/// Prunes the successors of the state `row`, which begin at index `start` of `found`, by the two
+/// rules of saturation. An invisible step is dropped if `row` covers its target, and becomes the
+/// only step if its target strictly covers `row`. `is_ignored` says whether a step with the given
+/// labels leaves the marks and the stage of `row` unchanged. Returns whether any step was dropped.
+pub(crate) fn prune_by_saturation(
     found: &mut Successors,
     start: usize,
     row: &[u32],
@@ -87,7 +94,7 @@ pub(crate) fn saturate(
         let event = collapsed.event(found.events[at]);
         let after = &found.rows[at * width..][..width];
         let is_invisible = |_: &Ordering| !event.faults && is_ignored(collapsed.labels(event));
-        let order = compare(after, row, collapsed).filter(is_invisible);
+        let order = compare_by_coverage(after, row, collapsed).filter(is_invisible);
         match order {
             Some(Ordering::Less | Ordering::Equal) => continue,
             Some(Ordering::Greater) => kept = start,
@@ -105,11 +112,16 @@ pub(crate) fn saturate(
     kept < end
 }
 
-/// The order of two states, of which the greater covers the other; `None` if neither does.
-fn compare(one: &[u32], other: &[u32], collapsed: &CollapsedStates) -> Option<Ordering> {
+/// Compares two states by coverage. The greater state equals the other except that it has more
+/// messages in flight. Returns `None` if neither covers the other.
+fn compare_by_coverage(
+    one: &[u32],
+    other: &[u32],
+    collapsed: &CollapsedStates,
+) -> Option<Ordering> {
     let mut order = Ordering::Equal;
     let mut nodes = 0;
-    for (node, component) in collapsed.nodes_of(one) {
+    for (node, component) in collapsed.node_components(one) {
         nodes += 1;
         let other = component_at(other, node.column());
         if component != other {
@@ -123,12 +135,14 @@ fn compare(one: &[u32], other: &[u32], collapsed: &CollapsedStates) -> Option<Or
     (one[nodes..] == other[nodes..]).then_some(order)
 }
 
-/// The same for two components of a node, whose messages are sorted.
+/// Compares two components of a node, whose messages are sorted. The greater component has the same
+/// node state as the other, and a superset of its messages. Returns `None` if neither covers the
+/// other.
 pub(crate) fn compare_components(one: &[u32], other: &[u32]) -> Option<Ordering> {
     let order = one.len().cmp(&other.len());
     let [less, more] = if order.is_lt() { [one, other] } else { [other, one] };
     let mut messages = more[1..].iter();
-    let is_covered = NodeState::of(less) == NodeState::of(more)
+    let is_covered = NodeState::from_component(less) == NodeState::from_component(more)
         && less[1..].iter().all(|wanted| messages.any(|message| message == wanted));
     is_covered.then_some(order)
 }

@@ -1,4 +1,4 @@
-//! Transactions: the internal steps of a node count as one with its next visible step.
+//! Transactions: the internal steps of a node are merged with its next visible step.
 //!
 //! Many steps of a process only change its own state: it notes a vote, for example. Such an
 //! *internal* step does not affect other nodes, and none of their steps disables it. So in every
@@ -9,11 +9,11 @@
 //!
 //! If the last step would have the same effect without one of the internal steps, that internal
 //! step can be postponed further. So a transaction has only the internal steps that it needs. This
-//! matters most for nodes that collect quorums, and with liars, who can tell each node anything at
-//! any time.
+//! matters most for nodes that collect quorums, and with Byzantine nodes, which can send anything
+//! to any node at any time.
 //!
-//! With saturation, a step that only uses up a message or a request is no part of any transaction:
-//! the state before it covers the state after it.
+//! With saturation, a step that only consumes a message or a request is not part of any
+//! transaction: the state before it covers the state after it.
 
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, BTreeSet};
@@ -36,24 +36,26 @@ use balance::Balance;
 
 mod balance;
 
-/// The maximum work for the components that internal steps reach from one component. A process can
-/// take infinitely many internal steps, and each can leave one more message in its component.
+/// The maximum work spent on following internal steps from one component. A process can take
+/// infinitely many internal steps, and each step can leave one more message in its component.
 const INTERNAL_MAX: u64 = 1 << 14;
 
-/// Whether the search for these components goes on after it has taken so many bytes.
+/// A callback that decides whether the search for transactions continues, given the bytes that it
+/// has allocated so far.
 pub(crate) type GoesOn<'a> = dyn FnMut(u64) -> ControlFlow<Limit> + 'a;
 
-/// Whether steps with some labels change nothing for a search, wherever in a run they happen.
+/// A predicate that says whether steps with the given labels have no effect on a search, wherever
+/// in a run they happen.
 pub(crate) type Ignores<'a> = dyn Fn(&Monitor, &[LabelId]) -> bool + 'a;
 
-/// The marks of the paths to a state, or its stage. They decide which labels matter there.
+/// The marks of a state, or its stage. They determine which labels matter in that state.
 pub(crate) type View = Vec<u64>;
 
 /// A transaction of a component.
 struct Transaction {
-    /// Its last step.
+    /// The last step of the transaction, which is visible to other nodes or the observer.
     last: LocalTransition,
-    /// The facts that its lies need, sorted.
+    /// The facts that the transaction's Byzantine messages require, sorted.
     needs: Vec<Fact>,
 }
 
@@ -61,9 +63,11 @@ struct Transaction {
 #[derive(Default)]
 struct Known {
     all: Vec<Transaction>,
-    /// The facts that no state had, so that the lies that need them were left out.
+    /// The required facts that no state contained yet. The Byzantine messages that require them
+    /// were left out.
     unknown_facts: BTreeSet<Fact>,
-    /// Whether some state has such a fact now.
+    /// Whether some state now contains one of the `unknown_facts`, so that the entry must be
+    /// recomputed.
     is_outdated: bool,
 }
 
@@ -72,13 +76,13 @@ struct Known {
 pub(crate) struct Transactions {
     /// For each view, the transactions of the components of each node.
     known: BTreeMap<View, IndexMap<(NodeId, ComponentId), Known, FixedState>>,
-    /// The facts that liars know in some state, and the number of components that were searched for
-    /// them.
+    /// The facts that Byzantine nodes know in some state, and the number of components that were
+    /// scanned for facts.
     learned: (BTreeSet<Fact>, usize),
     /// The labels of internal steps, each with the number of rules that it had when they were
     /// found.
     ignored: BTreeMap<LabelId, usize>,
-    /// The number of changes to the monitor's rules that are taken into account.
+    /// The monitor's change count when the ignored labels were last checked.
     changes: usize,
     /// Whether the search also has saturation, so that steps to covered states are left out.
     saturates: bool,
@@ -89,7 +93,7 @@ pub(crate) struct Transactions {
 /// A component that a node reaches by internal steps.
 struct Intermediate {
     component: ComponentId,
-    /// The facts that the lies before it need, sorted.
+    /// The facts that the Byzantine messages on the way to this component require, sorted.
     needs: Vec<Fact>,
     /// The indices of earlier components from which an internal step leads here, with the facts of
     /// that step.
@@ -102,75 +106,87 @@ impl Transactions {
         Self { saturates, ..Self::default() }
     }
 
-    /// Returns the work of finding the transactions, as a number of states.
-    pub(crate) fn work(&self) -> u64 {
-        self.balance.work()
+    /// Returns the work spent on finding transactions, as an equivalent number of states.
+    pub(crate) fn work_done(&self) -> u64 {
+        self.balance.work_done()
     }
 
-    /// Whether they pay in a search that has explored so many `states` by so many `transactions`.
-    pub(crate) fn pay(&self, states: u64, transactions: u64) -> bool {
-        self.balance.pays(states, transactions)
+    /// Returns whether transactions are worth their cost in a search that has explored `states`
+    /// states and taken `transactions` transactions.
+    pub(crate) fn are_worthwhile(&self, states: u64, transactions: u64) -> bool {
+        self.balance.is_worthwhile(states, transactions)
     }
 
     /// Whether a label that was ignored may matter now, because the observer has added rules.
     pub(crate) fn are_outdated(&mut self, rules: &Monitor) -> bool {
-        if self.changes == rules.changes() {
+        if self.changes == rules.change_count() {
             return false;
         }
-        self.changes = rules.changes();
-        self.ignored.iter().any(|(label, count)| rules.rules_of(*label) != *count)
+        self.changes = rules.change_count();
+        self.ignored.iter().any(|(label, count)| rules.rule_count(*label) != *count)
     }
 
-    /// Records the facts that liars know in the states reached so far.
-    pub(crate) fn learn(&mut self, collapsed: &CollapsedStates) {
+    /// Records the facts that Byzantine nodes know in the states reached so far, and invalidates
+    /// the transactions that lacked one of the new facts.
+    pub(crate) fn record_new_facts(&mut self, collapsed: &CollapsedStates) {
         let (learned, searched) = &mut self.learned;
         let mut new = BTreeSet::new();
-        *searched += collapsed.facts_from(*searched, &mut |fact| {
+        *searched += collapsed.scan_facts_from(*searched, &mut |fact| {
             if learned.insert(fact) {
                 new.insert(fact);
             }
         });
-        let views = self.known.values_mut().filter(|_| !new.is_empty());
-        for known in views.flat_map(IndexMap::values_mut) {
+        if new.is_empty() {
+            return;
+        }
+        for known in self.known.values_mut().flat_map(IndexMap::values_mut) {
             known.is_outdated |= !known.unknown_facts.is_disjoint(&new);
         }
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    fn of(&self, node: NodeId, component: ComponentId, view: &[u64]) -> Option<&[Transaction]> {
+    /// Returns the cached transactions of `component` under `view`, or `None` if they are missing
+    /// or outdated.
+    fn cached_transactions(
+        &self,
+        node: NodeId,
+        component: ComponentId,
+        view: &[u64],
+    ) -> Option<&[Transaction]> {
         let known = self.known.get(view)?.get(&(node, component))?;
         (!known.is_outdated).then_some(&known.all)
     }
 
-    /// Appends the states to which transactions lead from a state.
-    pub(crate) fn successors(
+    /// Appends to `found` the states to which transactions lead from the state `row`. A component
+    /// whose transactions are not cached is reported in `found.missing`.
+    pub(crate) fn append_successors(
         &self,
         collapsed: &CollapsedStates,
         row: &[u32],
         view: &[u64],
         found: &mut Successors,
     ) {
-        for (node, component) in collapsed.nodes_of(row) {
-            let Some(transactions) = self.of(node, component, view) else {
+        for (node, component) in collapsed.node_components(row) {
+            let Some(transactions) = self.cached_transactions(node, component, view) else {
                 let what = MissingEntry::Transactions;
                 found.missing.push(Missing { column: node.column(), component, what });
                 continue;
             };
             for Transaction { last, needs } in transactions {
-                if collapsed.are_known(needs, row) {
-                    collapsed.end(node, *last, row, found);
+                if collapsed.are_facts_known(needs, row) {
+                    collapsed.append_if_in_budget(node, *last, row, found);
                 }
             }
         }
     }
 
-    /// Finds the missing transactions of a component. `ignores` says which labels do not matter in
-    /// the view. The limit is [`Limit::Reduced`] if the node has too many internal steps.
-    pub(crate) fn find<P: Process>(
+    /// Computes and caches the transactions of `component`. `ignores` says which labels do not
+    /// matter under `view`. Breaks with [`Limit::Reduced`] if the node has too many internal steps.
+    pub(crate) fn compute_for_component<P: Process>(
         &mut self,
         node: NodeId,
         component: ComponentId,
@@ -182,7 +198,7 @@ impl Transactions {
         goes_on: &mut GoesOn<'_>,
     ) -> ControlFlow<Limit> {
         let known = loop {
-            let changes = observer.rules().changes();
+            let changes = observer.rules().change_count();
             let mut search = InternalSteps {
                 node,
                 saturates: self.saturates,
@@ -196,18 +212,18 @@ impl Transactions {
                 ended: Vec::new(),
                 unknown_facts: BTreeSet::new(),
             };
-            search.run(component, goes_on)?;
-            let all = search.needed();
-            // A step that was seen for the first time may have added rules for steps that were
-            // judged before.
-            if search.observer.rules().changes() != changes {
+            search.explore_from(component, goes_on)?;
+            let all = search.minimal_transactions();
+            // Labelling a new step may have added monitor rules that affect steps classified
+            // earlier, so the search is repeated.
+            if search.observer.rules().change_count() != changes {
                 continue;
             }
-            for label in search.inner_labels() {
+            for label in search.labels_of_silent_steps() {
                 // Earlier decisions to ignore a label were made under the rules of that time.
                 self.ignored
                     .entry(label)
-                    .or_insert_with(|| search.observer.rules().rules_of(label));
+                    .or_insert_with(|| search.observer.rules().rule_count(label));
             }
             break Known { all, unknown_facts: search.unknown_facts, is_outdated: false };
         };
@@ -225,42 +241,49 @@ struct InternalSteps<'s, 'c, P: Process> {
     saturates: bool,
     balance: &'s mut Balance,
     ignores: &'s Ignores<'s>,
-    /// The facts that liars know in some state.
+    /// The facts that Byzantine nodes know in some state.
     learned: &'s BTreeSet<Fact>,
     collapsed: &'s mut CollapsedStates,
     cache: &'s mut TransitionCache<'c, P>,
     observer: &'s mut dyn Observer<P>,
     intermediate: Vec<Intermediate>,
-    /// The steps that others notice, each with the index of the component before it.
+    /// The visible steps that end a transaction, each with the index of the intermediate component
+    /// before it.
     ended: Vec<(usize, LocalTransition)>,
-    /// The facts that some lies need but liars know in no state. These lies are left out.
+    /// The facts that some Byzantine messages require, but that no state contains. These messages
+    /// are left out.
     unknown_facts: BTreeSet<Fact>,
 }
 
 impl<P: Process> InternalSteps<'_, '_, P> {
-    /// Follows all internal steps.
-    fn run(&mut self, component: ComponentId, goes_on: &mut GoesOn<'_>) -> ControlFlow<Limit> {
+    /// Follows all internal steps from `component`, and collects the intermediate components and
+    /// the visible steps that leave them.
+    fn explore_from(
+        &mut self,
+        component: ComponentId,
+        goes_on: &mut GoesOn<'_>,
+    ) -> ControlFlow<Limit> {
         self.intermediate.push(Intermediate { component, needs: Vec::new(), from: Vec::new() });
         let mut numbers = BTreeMap::from([(component, vec![0])]);
-        let work_max = self.collapsed.work() + INTERNAL_MAX;
+        let work_max = self.collapsed.work_done() + INTERNAL_MAX;
         let first_bytes = self.collapsed.bytes() + self.cache.bytes();
         let mut at = 0;
         while at < self.intermediate.len() {
-            if self.collapsed.work() + self.intermediate.len() as u64 > work_max {
+            if self.collapsed.work_done() + self.intermediate.len() as u64 > work_max {
                 return ControlFlow::Break(Limit::Reduced);
             }
             goes_on((self.collapsed.bytes() + self.cache.bytes()).saturating_sub(first_bytes))?;
             let source = self.intermediate[at].component;
-            let steps = self.steps(source);
+            let steps = self.local_transitions(source);
             if at == 0 {
                 self.balance.record_source(self.node, source, steps.len());
             }
             self.balance.record_passed(self.node, source, steps.len());
             for step in steps {
-                if self.saturates && self.only_uses_up(source, step) {
+                if self.saturates && self.only_consumes_message(source, step) {
                     continue;
                 }
-                let facts = self.collapsed.needs(step.event).to_vec();
+                let facts = self.collapsed.required_facts(step.event).to_vec();
                 let unknown_facts: Vec<Fact> =
                     facts.iter().filter(|fact| !self.learned.contains(fact)).copied().collect();
                 if !unknown_facts.is_empty() {
@@ -271,7 +294,7 @@ impl<P: Process> InternalSteps<'_, '_, P> {
                     self.ended.push((at, step));
                     continue;
                 }
-                let needs = union(&self.intermediate[at].needs, &facts);
+                let needs = sorted_union(&self.intermediate[at].needs, &facts);
                 let same: &mut Vec<usize> = numbers.entry(step.after).or_default();
                 match same.iter().find(|other| is_subset(&self.intermediate[**other].needs, &needs))
                 {
@@ -289,8 +312,8 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         ControlFlow::Continue(())
     }
 
-    /// The local transitions of a component.
-    fn steps(&mut self, component: ComponentId) -> Vec<LocalTransition> {
+    /// Returns the local transitions of `component`, and computes them first if necessary.
+    fn local_transitions(&mut self, component: ComponentId) -> Vec<LocalTransition> {
         if self.collapsed.known_steps(self.node, component).is_none() {
             self.collapsed.compute_transitions(
                 self.node,
@@ -303,8 +326,9 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         self.collapsed.known_steps(self.node, component).expect("they were computed").to_vec()
     }
 
-    /// Whether a step only uses up a message or a request, so that its source covers its result.
-    fn only_uses_up(&self, source: ComponentId, step: LocalTransition) -> bool {
+    /// Returns whether `step` only consumes a message or a request, so that `source` covers its
+    /// result.
+    fn only_consumes_message(&self, source: ComponentId, step: LocalTransition) -> bool {
         let event = self.collapsed.event(step.event);
         let contents = |component| self.collapsed.component(self.node, component);
         self.collapsed.sends_nothing(event)
@@ -313,14 +337,16 @@ impl<P: Process> InternalSteps<'_, '_, P> {
             && (self.ignores)(self.observer.rules(), self.collapsed.labels(event))
     }
 
+    /// Returns whether `step` affects only its own node and has no label that matters.
     fn is_internal(&self, step: LocalTransition) -> bool {
         let event = self.collapsed.event(step.event);
-        self.collapsed.stays_inside(event)
+        self.collapsed.is_node_local(event)
             && (self.ignores)(self.observer.rules(), self.collapsed.labels(event))
     }
 
-    /// The labels of the events that send nothing, among them all that were ignored.
-    fn inner_labels(&self) -> impl Iterator<Item = LabelId> {
+    /// Returns the labels of the explored steps that send nothing. They include all labels that
+    /// were ignored.
+    fn labels_of_silent_steps(&self) -> impl Iterator<Item = LabelId> {
         let steps = |it: &Intermediate| self.collapsed.known_steps(self.node, it.component);
         let steps = self.intermediate.iter().filter_map(steps).flatten();
         let events = steps.map(|step| self.collapsed.event(step.event));
@@ -328,12 +354,15 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         inside.flat_map(|event| self.collapsed.labels(event)).copied()
     }
 
-    /// The transactions in which every internal step makes a difference to the last step.
-    fn needed(&mut self) -> Vec<Transaction> {
+    /// Returns the transactions in which every internal step makes a difference to the last step.
+    fn minimal_transactions(&mut self) -> Vec<Transaction> {
         let mut found: BTreeMap<(EventId, ComponentId), Vec<Vec<Fact>>> = BTreeMap::new();
         for (at, last) in std::mem::take(&mut self.ended) {
-            let needs = union(&self.intermediate[at].needs, self.collapsed.needs(last.event));
-            if self.is_postponed(at, last, &needs) {
+            let needs = sorted_union(
+                &self.intermediate[at].needs,
+                self.collapsed.required_facts(last.event),
+            );
+            if self.has_postponable_step(at, last, &needs) {
                 continue;
             }
             let alike = found.entry((last.event, last.after)).or_default();
@@ -349,9 +378,9 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         made.collect()
     }
 
-    /// Replaces a duplicate by the delivery of its message, which commutes with the same steps. The
-    /// budget may allow no duplicate, and the observer must not see the steps that would follow
-    /// one.
+    /// If `step` duplicates a message, returns the plain delivery of that message from `source`,
+    /// which commutes with the same steps. Otherwise returns `step`. The budget may allow no
+    /// duplicate, and the observer must not see the steps that would follow a duplicate.
     fn delivery_for_duplicate(
         &mut self,
         source: ComponentId,
@@ -361,7 +390,7 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         if kind != Kind::Duplicate {
             return step;
         }
-        let steps = self.steps(source);
+        let steps = self.local_transitions(source);
         let delivery = steps.into_iter().find(|other| {
             let event = self.collapsed.event(other.event);
             event.kind == Kind::Deliver && event.pending == pending
@@ -369,25 +398,27 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         delivery.expect("a message that can be duplicated can also be delivered")
     }
 
-    /// Whether a transaction has an internal step that could as well follow the last step.
-    fn is_postponed(&mut self, at: usize, last: LocalTransition, needs: &[Fact]) -> bool {
+    /// Returns whether the transaction that ends with `last` from the intermediate component `at`
+    /// has an internal step that could just as well follow `last`.
+    fn has_postponable_step(&mut self, at: usize, last: LocalTransition, needs: &[Fact]) -> bool {
         let last = self.delivery_for_duplicate(self.intermediate[at].component, last);
         for number in 0..self.intermediate[at].from.len() {
             let (before, facts) = self.intermediate[at].from[number].clone();
             if !is_subset(&facts, needs) || !is_subset(&self.intermediate[before].needs, needs) {
                 continue;
             }
-            let earlier = self.steps(self.intermediate[before].component);
-            let earlier =
-                earlier.iter().find(|step| self.collapsed.are_alike(step.event, last.event));
+            let earlier = self.local_transitions(self.intermediate[before].component);
+            let earlier = earlier
+                .iter()
+                .find(|step| self.collapsed.have_same_effects(step.event, last.event));
             let Some(earlier) = earlier.copied() else { continue };
-            if !is_subset(self.collapsed.needs(earlier.event), needs) {
+            if !is_subset(self.collapsed.required_facts(earlier.event), needs) {
                 continue;
             }
-            let then = self.steps(earlier.after);
+            let then = self.local_transitions(earlier.after);
             let follows = |step: &LocalTransition| {
                 step.after == last.after
-                    && is_subset(self.collapsed.needs(step.event), needs)
+                    && is_subset(self.collapsed.required_facts(step.event), needs)
                     && self.is_internal(*step)
             };
             if earlier.after == last.after || then.iter().any(follows) {
@@ -398,12 +429,12 @@ impl<P: Process> InternalSteps<'_, '_, P> {
     }
 }
 
-/// Whether all facts of a sorted list are in another one.
+/// Returns whether every fact of `some` is in the sorted list `all`.
 fn is_subset(some: &[Fact], all: &[Fact]) -> bool {
     some.iter().all(|fact| all.binary_search(fact).is_ok())
 }
 
-fn union(some: &[Fact], more: &[Fact]) -> Vec<Fact> {
+fn sorted_union(some: &[Fact], more: &[Fact]) -> Vec<Fact> {
     let mut all = [some, more].concat();
     all.sort_unstable();
     all.dedup();

@@ -1,33 +1,34 @@
 //! The successors of many states, which several threads find and add.
 //!
-//! Exploring and changing alternate: first all threads compute successors and only read, then each
-//! adds the results to one shard of the visited states at a time. The result does not depend on the
-//! number of threads, because results keep the order of the states from which they were found.
+//! Two phases alternate. First, all threads compute successors and only read shared data. Then each
+//! thread adds the results to one shard of the visited states at a time. The result does not depend
+//! on the number of threads, because successors keep the order of their source states.
 
 use crate::search::visited::{SHARDS, Visited};
 use crate::search::workers::{ExpansionContext, Source, SuccessorBatch};
 use crate::space::collapse::Missing;
-use crate::threads::{in_parallel, useful};
+use crate::threads::{for_each_in_parallel, useful_thread_count};
 
-/// The number of successors whose addition takes as long as waking a thread.
+/// The number of successors that take as long to add as a thread takes to wake.
 const SUCCESSORS_FOR_WAKING: usize = 512;
 
-/// The least number of states that a thread takes at a time.
+/// The minimum number of states that a thread takes at a time.
 const CHUNK_MIN: usize = 32;
 
 /// The batches of all chunks and rounds of an expansion, in their order.
 #[derive(Default)]
 pub(crate) struct SuccessorBatches {
-    /// The batches after the first `used` ones only keep their memory.
+    /// The batches. Only the first `used` hold successors, and the rest are kept to reuse their
+    /// memory.
     all: Vec<SuccessorBatch>,
     used: usize,
 }
 
-/// The states that have missed cache entries.
+/// The states whose expansion was deferred because cache entries were missing.
 #[derive(Default)]
 pub(crate) struct Deferred {
     pub(crate) states: Vec<Source>,
-    /// These entries, sorted, so that their order does not depend on the chunks.
+    /// The missing cache entries, sorted so that their order does not depend on the chunks.
     pub(crate) missing: Vec<Missing>,
 }
 
@@ -45,8 +46,8 @@ impl SuccessorBatches {
         self.used = 0;
     }
 
-    /// Appends an empty batch.
-    pub(crate) fn push(&mut self) -> &mut SuccessorBatch {
+    /// Appends an empty batch, and returns it.
+    pub(crate) fn push_empty_batch(&mut self) -> &mut SuccessorBatch {
         self.used += 1;
         self.all.resize_with(self.all.len().max(self.used), SuccessorBatch::default);
         let batch = &mut self.all[self.used - 1];
@@ -54,26 +55,27 @@ impl SuccessorBatches {
         batch
     }
 
-    /// Appends the successors of those states that miss no cache entry. After a violation, it
-    /// appends and defers nothing.
-    pub(crate) fn expand(
+    /// Appends the successors of `sources`, using up to `threads` threads. Returns the states that
+    /// could not be expanded because cache entries are missing. If a step is a violation, the
+    /// successors after it are dropped and nothing is deferred.
+    pub(crate) fn expand_in_parallel(
         &mut self,
         sources: &[Source],
         context: ExpansionContext<'_>,
         threads: usize,
     ) -> Deferred {
-        let threads = useful(threads, sources.len() / CHUNK_MIN);
-        let chunks = chunks(sources, threads);
+        let threads = useful_thread_count(threads, sources.len() / CHUNK_MIN);
+        let chunks = split_into_chunks(sources, threads);
         let first = self.used;
         // Otherwise each batch would keep the memory of the largest chunk that it ever had.
         self.all.truncate(first + chunks.len());
         for _ in &chunks {
-            self.push();
+            self.push_empty_batch();
         }
         let batches = &mut self.all[first..self.used];
         let mut parts: Vec<Deferred> = chunks.iter().map(|_| Deferred::default()).collect();
         let work = chunks.iter().zip(&mut *batches).zip(&mut parts);
-        in_parallel(threads, work, |((chunk, batch), deferred)| {
+        for_each_in_parallel(threads, work, |((chunk, batch), deferred)| {
             *deferred = expand_chunk(chunk, context, batch);
         });
         let mut deferred = Deferred::default();
@@ -92,9 +94,9 @@ impl SuccessorBatches {
     }
 
     /// The number of successors that are not among the visited states. Some of them may be equal.
-    pub(crate) fn unvisited(&self, visited: &Visited) -> u64 {
+    pub(crate) fn count_unvisited(&self, visited: &Visited) -> u64 {
         let rows = self.iter().flat_map(|batch| {
-            let states = batch.states(visited.size());
+            let states = batch.as_batch(visited.state_size());
             (0..batch.len()).map(move |at| states.row(at))
         });
         rows.filter(|row| visited.find(row).is_none()).count() as u64
@@ -102,24 +104,25 @@ impl SuccessorBatches {
 
     /// Adds the successors to the visited states.
     pub(crate) fn add_to(&self, visited: &mut Visited, threads: usize) {
-        let size = visited.size();
+        let size = visited.state_size();
         let grouped: usize = self.iter().map(|batch| batch.partition.len()).sum();
         assert_eq!(grouped, self.len(), "all successors were grouped by their shards");
-        let threads = useful(threads, grouped / SUCCESSORS_FOR_WAKING).min(SHARDS);
-        // One shard after the other, so that its index and its newest rows stay in the cache.
-        in_parallel(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
+        let threads = useful_thread_count(threads, grouped / SUCCESSORS_FOR_WAKING).min(SHARDS);
+        // Each thread fills one shard at a time, so that the shard's index and newest rows stay in
+        // the processor cache.
+        for_each_in_parallel(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
             for successors in self.iter().filter(|batch| batch.len() > 0) {
-                let (states, hashes) = successors.partition.of_shard(number, size);
+                let (states, hashes) = successors.partition.states_of_shard(number, size);
                 shard.add_all(states, hashes);
             }
         });
     }
 }
 
-/// Divides states into chunks that get smaller, so that all threads end at about the same time
-/// (guided self-scheduling; C. Polychronopoulos, D. Kuck, 1987). Each shard has to visit each
-/// chunk, so there are not many more than threads.
-fn chunks(mut sources: &[Source], threads: usize) -> Vec<&[Source]> {
+/// Splits `sources` into chunks of decreasing size, so that all threads finish at about the same
+/// time (guided self-scheduling; C. Polychronopoulos, D. Kuck, 1987). Each shard has to visit each
+/// chunk, so there are not many more chunks than threads.
+fn split_into_chunks(mut sources: &[Source], threads: usize) -> Vec<&[Source]> {
     let shares = 2 * threads - 1;
     let least = CHUNK_MIN.max(sources.len() / shares.max(SHARDS));
     let next = || {
@@ -129,6 +132,8 @@ fn chunks(mut sources: &[Source], threads: usize) -> Vec<&[Source]> {
     std::iter::from_fn(next).collect()
 }
 
+/// Adds the successors of `sources` to `batch`, up to the first violation. Returns the states that
+/// need missing cache entries.
 fn expand_chunk(
     sources: &[Source],
     context: ExpansionContext<'_>,
@@ -136,7 +141,7 @@ fn expand_chunk(
 ) -> Deferred {
     let mut deferred = Deferred::default();
     for source in sources {
-        let missing = batch.explore(*source, context);
+        let missing = batch.expand_state(*source, context);
         if !missing.is_empty() {
             deferred.states.push(*source);
             deferred.missing.extend(missing);
@@ -145,7 +150,7 @@ fn expand_chunk(
             break;
         }
     }
-    batch.partition(context.visited.size());
+    batch.group_by_shard(context.visited.state_size());
     deferred.missing.sort_unstable();
     deferred.missing.dedup();
     deferred

@@ -12,11 +12,11 @@ use crate::observer::{Blind, Observer};
 use crate::property::Invariant;
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
-use crate::reduce::late::LateReductions;
 use crate::reduce::symmetry::Symmetry;
 use crate::reduce::transactions::Transactions;
 use crate::report::{Coverage, Limit, Progress, Report, Unrepeatable, Violation};
 use crate::search::batches::SuccessorBatches;
+use crate::search::late::LateReductions;
 pub use crate::search::options::Options;
 use crate::search::shard::{Reached, StateId};
 use crate::search::visited::{self, SHARDS, Visited};
@@ -25,7 +25,7 @@ use crate::search::workers::{Source, SuccessorBatch};
 use crate::space::actions::Actions;
 use crate::space::collapse::CollapsedStates;
 use crate::space::cuts::Cuts;
-use crate::space::hash_index::hash;
+use crate::space::hash_index::hash_row;
 use crate::space::legitimacy::Legitimacy;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
@@ -45,14 +45,15 @@ mod verdict;
 /// The minimum number of states explored between two progress reports.
 const PROGRESS_STATES: u64 = 1024;
 
-/// The work after which the progress is also reported within a batch.
+/// The amount of work after which progress is also reported in the middle of a batch.
 const PROGRESS_WORK: u64 = 1 << 14;
 
 /// The intended number of successors of a batch, in a small search and in a large one.
 const BATCH_MIN: u64 = 1 << 15;
 const BATCH_MAX: u64 = 1 << 18;
 
-/// The number of visited states, and of bytes of the memory limit, for each of these successors.
+/// A batch has one successor for this many visited states, and at most one for
+/// `BYTES_FOR_SUCCESSOR` bytes of the memory limit.
 const STATES_FOR_SUCCESSOR: u64 = 8;
 const BYTES_FOR_SUCCESSOR: u64 = 1 << 11;
 
@@ -62,7 +63,7 @@ const THREADS_MAX: usize = 1 << 10;
 /// The number of components whose actions are computed together.
 const ACTION_BATCH: usize = 1 << 12;
 
-/// The number of these that a thread takes at a time.
+/// The number of components whose actions a thread computes at a time.
 const ACTION_CHUNK: usize = 64;
 
 /// The maximum number of steps for which partial-order reduction postpones a choice.
@@ -83,14 +84,14 @@ pub struct Reduction<'a, P: Process> {
 
 /// Which orders of steps a search explores.
 pub enum Orders<'a, P: Process> {
-    /// All of them, so the first violation has a shortest run.
+    /// All orders are explored, so the first violation found has a shortest run.
     All,
-    /// Messages overtake idle ones on ordered links. If a partial-order reduction is given, it
-    /// leaves out equivalent orders, and the observer must not judge states. The first violating
-    /// run that is found may not be the shortest.
+    /// Messages may overtake idle messages on FIFO links. If a partial-order reduction is given, it
+    /// skips equivalent orders, and the observer must not judge states. The first violating run
+    /// that is found may not be the shortest.
     Reduced(Option<&'a mut Ample<P>>),
-    /// A large search has saturation or transactions. The first violating run may not be the
-    /// shortest.
+    /// Once the search is large, it uses saturation or transactions. The first violating run that
+    /// is found may not be the shortest.
     Late(&'a mut LateReductions),
 }
 
@@ -102,7 +103,7 @@ impl<P: Process> Reduction<'_, P> {
 /// Visits the states of a system breadth first, until all are visited, an invariant is violated, or
 /// a limit is reached. If a state violates several invariants, the first one is reported.
 ///
-/// `progress` is called regularly, and can stop the search. Within a batch, it may get the same
+/// `progress` is called regularly, and can stop the search. Within a batch, it may receive the same
 /// figures again.
 ///
 /// # Errors
@@ -115,20 +116,21 @@ pub fn explore<P: Process<Msg: Sync> + Sync>(
 ) -> Result<Report<P::Msg>, Unrepeatable> {
     let mut null_observer = Blind::new(|_, _, _| {});
     let mut search = Search::new(system, None, invariants, options, &mut null_observer, progress);
-    let end = search.run();
-    search.report(end)
+    let end = search.run_with_restarts();
+    search.into_report(end)
 }
 
-/// Like [`explore`], but checks what an observer sees: an [bad transition](crate::BadTransition) of
-/// its monitor is a violation. With a `reduction`, redundant states are left out.
+/// Searches breadth first like [`explore`], but checks the steps that `observer` labels: a [bad
+/// transition](crate::BadTransition) of its monitor is a violation. `reduction` selects which
+/// redundant states are left out.
 ///
-/// This is one search. Its report says whether another one is needed. After [`Limit::Misled`],
-/// search again with the same reduction. After [`Limit::Reduced`], or a run that need not be the
-/// shortest, search again with [`Orders::All`].
+/// The function runs a single search, whose report says whether another is needed. After
+/// [`Limit::Misled`], search again with the same reduction. After [`Limit::Reduced`], or a run that
+/// may not be the shortest, search again with [`Orders::All`].
 ///
 /// # Errors
 /// As [`explore`].
-pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
+pub fn explore_with_observer<'a, P: Process<Msg: Sync> + Sync>(
     system: &System<P>,
     observer: &'a mut dyn Observer<P>,
     reduction: Reduction<'a, P>,
@@ -143,15 +145,15 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
     if matches!(orders, Orders::All) {
         search.cache.keep_idle_messages();
     }
-    search.reduce(orders, symmetry);
-    let end = search.run();
-    search.report(end)
+    search.enable_reductions(orders, symmetry);
+    let end = search.run_with_restarts();
+    search.into_report(end)
 }
 
 /// Why a search ends before it has visited everything.
 pub(super) enum End {
     Limit(Limit),
-    /// A late reduction was corrected, so the search begins again with its cached steps.
+    /// A late reduction was corrected, so the search restarts and reuses its cached steps.
     Corrected,
     /// The violation is in the state `at`, or at the event `last` after it.
     Violated {
@@ -161,6 +163,7 @@ pub(super) enum End {
     },
 }
 
+/// The state of one breadth-first search.
 pub(super) struct Search<'a, P: Process> {
     pub(super) cache: TransitionCache<'a, P>,
     pub(super) collapsed: CollapsedStates,
@@ -173,7 +176,7 @@ pub(super) struct Search<'a, P: Process> {
     observer: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
     symmetry: Option<&'a mut Symmetry<P>>,
-    /// The symmetry while none of its groups pays.
+    /// Holds the symmetry while none of its groups is worth its cost.
     unused_symmetry: Option<&'a mut Symmetry<P>>,
     late: Option<&'a mut LateReductions>,
     /// The searches that were discarded because a late reduction had to be corrected.
@@ -195,12 +198,14 @@ pub(super) struct Search<'a, P: Process> {
     reported: Option<u64>,
     last_progress: Progress,
     explored: u64,
-    /// Whether a reduction has left out a choice, so that states may be nearer than they seem.
+    /// Whether a reduction has skipped a choice, so that states may be closer to the initial state
+    /// than their depth suggests.
     is_pruned: bool,
     coverage: Coverage,
 }
 
 impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
+    /// Creates a search of `system` that has visited only the initial state.
     pub(super) fn new(
         system: &System<P>,
         quotient: Option<&'a Bisimulation<P>>,
@@ -210,14 +215,16 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
     ) -> Self {
         let (mut cache, initial) = TransitionCache::new(system);
-        quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
+        if let Some(quotient) = quotient {
+            cache.use_quotient(quotient);
+        }
         let (collapsed, row) = CollapsedStates::new(&cache, &initial);
         let threads = options.threads.clamp(1, THREADS_MAX);
-        cache.share(threads);
+        cache.enable_workers(threads);
         let mut search = Self {
             cuts: Cuts::new(&cache),
             cache,
-            visited: Visited::new(collapsed.width(), observer.rules().initial().len()),
+            visited: Visited::new(collapsed.width(), observer.rules().initial_marks().len()),
             collapsed,
             first: 0,
             invariants,
@@ -244,35 +251,41 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             is_pruned: false,
             coverage: Coverage::default(),
         };
-        search.begin(&row);
+        search.add_initial_state(&row);
         search
     }
 
-    /// Adds the initial state.
-    fn begin(&mut self, row: &[u32]) {
-        let marks =
-            if self.witness_search.is_some() { vec![] } else { self.observer.rules().initial() };
+    /// Stores `row` as the initial state, unless the state limit is 0.
+    fn add_initial_state(&mut self, row: &[u32]) {
+        let marks = if self.witness_search.is_some() {
+            vec![]
+        } else {
+            self.observer.rules().initial_marks()
+        };
         if self.states_max() > 0 {
-            self.visited.add(Reached { row, hash: hash(row), from: 0, marks: &marks });
+            self.visited.add(Reached { row, hash: hash_row(row), from: 0, marks: &marks });
             self.first = self.visited.find(row).expect("it was added");
         }
     }
 
     /// Whether the initial state is stored. A limit of 0 states leaves no room for it.
-    fn has_begun(&self) -> bool {
+    fn has_initial_state(&self) -> bool {
         self.visited.len() > 0
     }
 
-    /// Enables reductions.
-    fn reduce(&mut self, orders: Orders<'a, P>, symmetry: Option<&'a mut Symmetry<P>>) {
+    /// Enables the reductions that `orders` and `symmetry` select.
+    fn enable_reductions(&mut self, orders: Orders<'a, P>, symmetry: Option<&'a mut Symmetry<P>>) {
         match orders {
             Orders::All => {}
             Orders::Reduced(ample) => self.ample = ample,
             Orders::Late(late) => self.late = Some(late),
         }
         self.enable_late_reductions();
-        self.ample.iter_mut().for_each(|ample| ample.begin());
-        // A partial-order reduction takes such boots at once, so it needs their transitions.
+        if let Some(ample) = &mut self.ample {
+            ample.begin_search();
+        }
+        // Partial-order reduction takes the boots of vacant nodes at once, so it needs their
+        // transitions.
         if self.ample.is_none() {
             self.cache.postpone_vacant_boots();
         }
@@ -281,23 +294,24 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
     }
 
-    /// Starts a witness search for a violation, from the initial state. It keeps the late
-    /// reductions.
+    /// Restarts from the initial state to find a run to the violation `goal`. Partial-order and
+    /// symmetry reduction are turned off, and the late reductions stay on.
     fn begin_witness_search(&mut self, goal: Goal) {
         self.ample = None;
         self.symmetry = None;
         self.unused_symmetry = None;
         self.witness_search = Some(WitnessSearch::new(goal, self.observer.rules()));
-        self.begin_again();
+        self.restart();
     }
 
+    /// Returns the state limit of the options, capped at the capacity of the visited set.
     fn states_max(&self) -> u64 {
         self.options.states_max.unwrap_or(visited::CAPACITY).min(visited::CAPACITY)
     }
 
     /// Visits the states level by level.
     fn visit_levels(&mut self) -> ControlFlow<End> {
-        if !self.has_begun() {
+        if !self.has_initial_state() {
             return ControlFlow::Break(End::Limit(Limit::States(0)));
         }
         self.check_invariants(&[0; SHARDS])?;
@@ -313,46 +327,51 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 return self.stop_at_depth(max);
             }
             while self.done < self.level.len() {
-                self.regroup()?;
-                self.make_room()?;
-                self.watch(depth)?;
-                self.explore(depth)?;
+                self.regroup_if_due()?;
+                self.spill_if_memory_is_low()?;
+                self.report_progress(depth)?;
+                self.explore_batch(depth)?;
                 self.test_late_reductions()?;
             }
         }
         ControlFlow::Continue(())
     }
 
-    /// Continues with the states of the next depth.
+    /// Fills `level` with the states of the next depth, and the earlier states that have new marks.
     fn begin_level(&mut self) {
-        self.bounds = (self.bounds.1, self.visited.sizes());
+        self.bounds = (self.bounds.1, self.visited.shard_sizes());
         self.level.clear();
         self.done = 0;
-        self.level.extend(visited::between(self.bounds.0, self.bounds.1));
-        self.level.extend(self.visited.deepen());
+        self.level.extend(visited::states_added_between(self.bounds.0, self.bounds.1));
+        self.level.extend(self.visited.advance_depth());
     }
 
-    /// Moves visited states to disk if memory is about to run out: those of earlier depths, which
-    /// are rarely read again, or all states if moving only those would free little.
-    fn make_room(&mut self) -> ControlFlow<End> {
+    /// Moves visited states to disk if memory is about to run out. It moves the states of earlier
+    /// depths, which are rarely read again, or all states if that would free too little.
+    fn spill_if_memory_is_low(&mut self) -> ControlFlow<End> {
         let Some(disk) = &self.options.disk else { return ControlFlow::Continue(()) };
         let max = self.options.memory_max_bytes;
-        if self.visited.bytes_with(self.batch()) + self.other_bytes() < max - max / 8 {
+        if self.visited.bytes_after_adding(self.target_batch_size()) + self.bytes_without_visited()
+            < max - max / 8
+        {
             return ControlFlow::Continue(());
         }
         let old = self.bounds.0;
-        let ends =
-            if self.visited.bytes_before(&old) > max / 8 { old } else { self.visited.sizes() };
-        match self.visited.spill(&ends, &**disk) {
+        let ends = if self.visited.spillable_bytes(&old) > max / 8 {
+            old
+        } else {
+            self.visited.shard_sizes()
+        };
+        match self.visited.spill_to_disk(&ends, &**disk) {
             Ok(()) => ControlFlow::Continue(()),
             Err(error) => ControlFlow::Break(End::Limit(Limit::Disk(error.kind()))),
         }
     }
 
     /// Reports the progress from time to time, and ends the search if the observer asks to.
-    fn watch(&mut self, depth: u32) -> ControlFlow<End> {
+    fn report_progress(&mut self, depth: u32) -> ControlFlow<End> {
         if self.witness_search.is_none()
-            && self.observer.has_enough(self.discarded.states + self.visited.len())
+            && self.observer.should_stop_search(self.discarded.states + self.visited.len())
         {
             return ControlFlow::Break(End::Limit(Limit::Observer));
         }
@@ -368,41 +387,44 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             transitions: self.coverage.transitions,
             depth,
             waiting: (self.level.len() - self.done) as u64 + next,
-            memory_bytes: self.visited.bytes() + self.other_bytes(),
-            observer_work: self.other_work(),
+            memory_bytes: self.visited.bytes() + self.bytes_without_visited(),
+            observer_work: self.overhead_work(),
         };
         (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
     }
 
-    /// The work that the number of states does not show, as a number of states.
-    fn other_work(&self) -> u64 {
-        // Each process handles each lie.
+    /// Returns the work that the count of visited states does not reflect, as an equivalent number
+    /// of states.
+    fn overhead_work(&self) -> u64 {
+        // Each process handles each Byzantine message.
         let lies = if self.cache.has_lies() { self.cache.step_count() as u64 } else { 0 };
         let components = self.work_for_components();
-        self.observer.work() + self.discarded.work + components + self.images_work() + lies
+        self.observer.work_done() + self.discarded.work + components + self.images_work() + lies
     }
 
-    /// Reports the progress within a batch that has become costly.
-    fn watch_work(&mut self) -> ControlFlow<End> {
-        let work = self.other_work();
+    /// Reports progress in the middle of a batch if enough work has been done since the last
+    /// report.
+    fn report_progress_in_batch(&mut self) -> ControlFlow<End> {
+        let work = self.overhead_work();
         if work < self.last_progress.observer_work + PROGRESS_WORK {
             return ControlFlow::Continue(());
         }
         self.last_progress.states = self.visited.len();
         self.last_progress.observer_work = work;
-        self.last_progress.memory_bytes = self.visited.bytes() + self.other_bytes();
+        self.last_progress.memory_bytes = self.visited.bytes() + self.bytes_without_visited();
         (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
     }
 
-    /// Explores a batch of the states at the current depth.
-    fn explore(&mut self, depth: u32) -> ControlFlow<End> {
+    /// Expands the next batch of states at `depth`, and adds their successors to the visited set.
+    /// If that might exceed a limit, halves the batch size instead.
+    fn explore_batch(&mut self, depth: u32) -> ControlFlow<End> {
         let end = self.level.len().min(self.done + self.size);
         let count = end - self.done;
-        let sources = self.uncut(self.level[self.done..end].to_vec());
+        let sources = self.states_inside_bound(self.level[self.done..end].to_vec());
         if let Some(transactions) = &mut self.transactions {
-            transactions.learn(&self.collapsed);
+            transactions.record_new_facts(&self.collapsed);
         }
-        self.visited.begin(&sources);
+        self.visited.set_explored(&sources);
         self.compute_actions(&sources)?;
         let only = self.ample_messages(&sources, depth);
         let source = |(at, state): (usize, &StateId)| Source {
@@ -411,39 +433,40 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         };
         let mut batches = std::mem::take(&mut self.successor_batches);
         batches.clear();
-        self.expand(sources.iter().enumerate().map(source).collect(), &mut batches)?;
+        self.expand_states(sources.iter().enumerate().map(source).collect(), &mut batches)?;
         self.successor_batches = batches;
         let reached = self.successor_batches.len();
-        if let Some(limit) = self.limit(reached) {
+        if let Some(limit) = self.exceeded_limit(reached) {
             if count == 1 {
                 return self.fill_to_limit(depth, limit);
             }
             self.size = count / 2;
             return ControlFlow::Continue(());
         }
-        let sizes = self.visited.sizes();
+        let sizes = self.visited.shard_sizes();
         self.successor_batches.add_to(&mut self.visited, self.threads);
-        self.note_depth(&sizes, depth);
+        self.update_max_depth(&sizes, depth);
         self.finish_batch()?;
         self.check_invariants(&sizes)?;
         self.done = end;
         self.explored += count as u64;
-        let size = count as u64 * self.batch() / reached.max(1) as u64;
-        self.size = FIRST.max(size.min(self.batch()) as usize);
+        let size = count as u64 * self.target_batch_size() / reached.max(1) as u64;
+        self.size = FIRST.max(size.min(self.target_batch_size()) as usize);
         ControlFlow::Continue(())
     }
 
-    /// Returns those of some states that are inside the bound of the system.
-    fn uncut(&mut self, mut states: Vec<StateId>) -> Vec<StateId> {
+    /// Returns the `states` that are inside the bound of the system.
+    fn states_inside_bound(&mut self, mut states: Vec<StateId>) -> Vec<StateId> {
         let Self { cuts, visited, cache, collapsed, .. } = self;
         if let Some(cuts) = cuts {
-            states.retain(|state| !cuts.contains(&visited.row(*state), cache, collapsed));
+            states.retain(|state| !cuts.is_outside_bound(&visited.row(*state), cache, collapsed));
         }
         states
     }
 
-    /// The intended number of successors of a batch. It grows, so that more threads have work.
-    fn batch(&self) -> u64 {
+    /// Returns the intended number of successors per batch. It grows with the search, so that more
+    /// threads have work.
+    fn target_batch_size(&self) -> u64 {
         let affordable = self.options.memory_max_bytes / BYTES_FOR_SUCCESSOR;
         (self.visited.len() / STATES_FOR_SUCCESSOR).min(affordable).clamp(BATCH_MIN, BATCH_MAX)
     }
@@ -454,13 +477,15 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             return ControlFlow::Continue(());
         }
         let rows = sources.iter().map(|source| self.visited.row(*source));
-        let mut components = self.collapsed.unexplored(rows);
+        let mut components = self.collapsed.unexplored_components(rows);
         components.retain(|&(node, component)| {
             self.cache.has_uncached_actions(self.collapsed.component(node, component))
         });
         for part in components.chunks(ACTION_BATCH) {
             let actions = Actions { cache: self.cache.interned(), collapsed: &self.collapsed };
-            let steps = map_chunks(self.threads, part, ACTION_CHUNK, |chunk| actions.of_all(chunk));
+            let steps = map_chunks(self.threads, part, ACTION_CHUNK, |chunk| {
+                actions.steps_of_components(chunk)
+            });
             for (&(node, component), steps) in part.iter().zip(steps.into_iter().flatten()) {
                 self.collapsed.compute_transitions(
                     node,
@@ -470,55 +495,62 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                     self.observer,
                 );
             }
-            self.check_room(self.room())?;
+            self.check_cache_memory(self.cache_memory_budget())?;
         }
         ControlFlow::Continue(())
     }
 
-    /// With partial-order reduction, for each state the message whose choices are an ample set, or
-    /// `None` if all are needed. On an infinite path on which no state repeats, a choice could be
-    /// postponed for ever. So at some depths all choices are explored.
+    /// Returns, for each state in `sources`, the message whose choices form an ample set, or `None`
+    /// if all choices are needed. The whole result is `None` without partial-order reduction, and
+    /// at regular depths. There all choices are explored, because a path on which no state repeats
+    /// could otherwise postpone a choice for ever.
     fn ample_messages(
         &mut self,
         sources: &[StateId],
         depth: u32,
     ) -> Option<Vec<Option<MessageId>>> {
-        let ample = self.ample.as_mut().filter(|_| !(depth + 1).is_multiple_of(POSTPONED_MAX))?;
+        if (depth + 1).is_multiple_of(POSTPONED_MAX) {
+            return None;
+        }
+        let ample = self.ample.as_mut()?;
         let rows: Vec<_> = sources.iter().map(|source| self.visited.row(*source)).collect();
         let threads = self.threads;
         Some(ample.ample_messages(&mut self.cache, &self.collapsed, &rows, self.observer, threads))
     }
 
-    /// The limit that adding `more` successors might exceed, if any.
-    fn limit(&self, more: usize) -> Option<Limit> {
+    /// Returns the limit that adding `more` successors might exceed, if any.
+    fn exceeded_limit(&self, more: usize) -> Option<Limit> {
         let states = self.visited.len();
         let more = more as u64;
         let memory_max = self.options.memory_max_bytes;
-        // Most successors were visited before, but counting the others takes time.
-        let unvisited = || self.successor_batches.unvisited(&self.visited);
+        // Most successors were visited before, but counting the new ones takes time, so the cheap
+        // test comes first.
+        let unvisited = || self.successor_batches.count_unvisited(&self.visited);
         if states + more > self.states_max() && states + unvisited() > self.states_max() {
             Some(Limit::States(self.states_max()))
         } else if !(self.collapsed.has_room() && self.cache.has_room()) {
             Some(Limit::States(states))
-        } else if self.visited.bytes_with(more) + self.other_bytes() > memory_max {
+        } else if self.visited.bytes_after_adding(more) + self.bytes_without_visited() > memory_max
+        {
             Some(Limit::Memory(memory_max))
         } else {
             None
         }
     }
 
-    /// Adds the successors of a single state until the limit of states is reached.
+    /// Adds the successors of a single state until the state limit is reached. Any other `limit`
+    /// ends the search at once.
     fn fill_to_limit(&mut self, depth: u32, limit: Limit) -> ControlFlow<End> {
         let Limit::States(max) = limit else { return ControlFlow::Break(End::Limit(limit)) };
         // The successors of one state can exceed a small limit before saturation is due.
-        if self.late.as_mut().is_some_and(|it| it.apply_now()) {
+        if self.late.as_mut().is_some_and(|it| it.enable_now()) {
             return ControlFlow::Break(End::Limit(Limit::Misled));
         }
-        let sizes = self.visited.sizes();
-        let size = self.visited.size();
+        let sizes = self.visited.shard_sizes();
+        let size = self.visited.state_size();
         let mut taken = 0;
         let all = self.successor_batches.iter().flat_map(|successor_batch| {
-            (0..successor_batch.len()).map(move |at| successor_batch.states(size).reached(at))
+            (0..successor_batch.len()).map(move |at| successor_batch.as_batch(size).reached_at(at))
         });
         let fits = all.into_iter().all(|reached| {
             taken += 1;
@@ -528,7 +560,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             }
             fits
         });
-        self.note_depth(&sizes, depth);
+        self.update_max_depth(&sizes, depth);
         if fits {
             self.finish_batch()?;
             self.check_invariants(&sizes)?;
@@ -540,9 +572,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         ControlFlow::Break(End::Limit(limit))
     }
 
-    /// Updates the depth of the farthest state, if states were added.
-    fn note_depth(&mut self, sizes: &[u32; SHARDS], depth: u32) {
-        if self.visited.sizes() != *sizes {
+    /// Sets the maximum depth reached to `depth + 1` if the shards have grown beyond `sizes`.
+    fn update_max_depth(&mut self, sizes: &[u32; SHARDS], depth: u32) {
+        if self.visited.shard_sizes() != *sizes {
             self.coverage.depth = depth + 1;
         }
     }
@@ -554,7 +586,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.coverage.faults += successor_batch.tally.faults;
             self.coverage.quiescent += successor_batch.tally.quiescent;
             self.is_pruned |= !successor_batch.reduced.is_empty();
-            successor_batch.reduced.iter().for_each(|id| self.visited.reduce(*id));
+            for id in &successor_batch.reduced {
+                self.visited.set_reduced(*id);
+            }
         }
         let is_saturated = self.successor_batches.iter().any(|batch| batch.is_saturated);
         self.is_pruned |= is_saturated;
@@ -570,12 +604,13 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
     }
 
-    /// Checks the invariants in the new states.
+    /// Checks the invariants, or runs the state judge, in the states that were added since the
+    /// shards had the given `sizes`.
     fn check_invariants(&mut self, sizes: &[u32; SHARDS]) -> ControlFlow<End> {
         if self.invariants.is_empty() && self.observer.state_judge().is_none() {
             return ControlFlow::Continue(());
         }
-        for at in visited::between(*sizes, self.visited.sizes()) {
+        for at in visited::states_added_between(*sizes, self.visited.shard_sizes()) {
             if let Some(violation) = self.violation_in(at) {
                 return ControlFlow::Break(End::Violated { violation, at, last: None });
             }
@@ -583,35 +618,43 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         ControlFlow::Continue(())
     }
 
-    /// The violation in a state, or in one of the images that it stands for. A judge may treat
-    /// interchangeable nodes differently.
+    /// Returns the violation in the state `at`, if any. The state's symmetric images are judged
+    /// too, because a judge may treat interchangeable nodes differently.
     fn violation_in(&mut self, at: StateId) -> Option<Violation> {
         let Self { cache, collapsed, legitimacy, .. } = self;
         let row = &*self.visited.row(at);
         let Some(judge) = self.observer.state_judge() else {
             let mut packed = PackedState::default();
-            collapsed.unfold(row, &mut packed);
-            let state = cache.state(&packed);
+            collapsed.decode_state(row, &mut packed);
+            let state = cache.unpack_state(&packed);
             let broken = self.invariants.iter().find(|invariant| !(invariant.holds)(&state))?;
             return Some(Violation::Invariant(broken.name.clone()));
         };
-        let undelivered = collapsed.undelivered(row);
+        let undelivered = collapsed.undelivered_messages(row);
         legitimacy
-            .test(collapsed.nodes_of(row), undelivered.clone(), cache, collapsed, judge)
+            .check_state(
+                collapsed.node_components(row),
+                undelivered.clone(),
+                cache,
+                collapsed,
+                judge,
+            )
             .or_else(|| {
                 let orbits = &self.symmetry.as_ref()?.orbits;
                 (0..orbits.automorphisms.len()).find_map(|automorphism| {
-                    let image =
-                        |node: NodeId| orbits.images.image(row, automorphism, node.column());
-                    let components = collapsed.nodes_of(row).map(|(node, _)| (node, image(node)));
-                    legitimacy.test(components, undelivered.clone(), cache, collapsed, judge)
+                    let image = |node: NodeId| {
+                        orbits.images.image_at_column(row, automorphism, node.column())
+                    };
+                    let components =
+                        collapsed.node_components(row).map(|(node, _)| (node, image(node)));
+                    legitimacy.check_state(components, undelivered.clone(), cache, collapsed, judge)
                 })
             })
     }
 
     /// Ends the search at the maximum depth. It is incomplete if any state there has successors.
     fn stop_at_depth(&mut self, depth_max: u32) -> ControlFlow<End> {
-        let inside = self.uncut(self.level.clone());
+        let inside = self.states_inside_bound(self.level.clone());
         if inside.iter().any(|id| self.has_choice(*id)) {
             return ControlFlow::Break(End::Limit(Limit::Depth(depth_max)));
         }
@@ -620,6 +663,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         ControlFlow::Continue(())
     }
 
+    /// Returns whether the environment has any choice in the state `id`.
     fn has_choice(&self, id: StateId) -> bool {
         self.collapsed.has_choice(&self.cache, &self.visited.row(id))
     }
@@ -628,9 +672,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn coverage(&self) -> Coverage {
         let mut coverage = self.coverage;
         coverage.states = self.visited.len();
-        let next = visited::between(self.bounds.1, self.visited.sizes());
+        let next = visited::states_added_between(self.bounds.1, self.visited.shard_sizes());
         let is_new = |id: &StateId| {
-            let (shard, number) = visited::locate(*id);
+            let (shard, number) = visited::split_state_id(*id);
             // States explored before are here only because of new marks.
             number >= self.bounds.0[shard]
         };
@@ -643,8 +687,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         coverage
     }
 
-    /// The memory in use without the table of visited states.
-    fn other_bytes(&self) -> u64 {
+    /// Returns the memory in use apart from the visited set, in bytes.
+    fn bytes_without_visited(&self) -> u64 {
         let successor_batches: u64 = self.successor_batches.iter().map(SuccessorBatch::bytes).sum();
         let level = self.level.len() * size_of::<StateId>();
         let transactions = self.transactions.as_ref().map_or(0, Transactions::bytes);

@@ -3,16 +3,17 @@
 #[cfg(test)]
 mod tests;
 
-/// Removes the choices that a run does not need to pass the test `does`, until no single choice can
-/// be removed. `does` receives some of the choices in their order. If the test succeeds, it returns
-/// the choices that were possible, because removing a choice can make later ones impossible.
+/// Shrinks a run by delta debugging: removes choices as long as the run passes the test `does`,
+/// until no single choice can be removed. `does` receives a subsequence of `choices`. If the test
+/// passes, `does` returns the choices that could be taken, because removing a choice can make later
+/// choices impossible.
 ///
 /// Large parts are removed first, then smaller ones (A. Zeller and R. Hildebrandt, "Simplifying and
 /// Isolating Failure-Inducing Input", IEEE TSE 28(2), 2002).
 ///
 /// # Errors
-/// Those of `does`.
-pub fn shorten<C: Clone, E>(
+/// Any error that `does` returns.
+pub fn shorten_run<C: Clone, E>(
     choices: Vec<C>,
     mut does: impl FnMut(&[C]) -> Result<Option<Vec<C>>, E>,
 ) -> Result<Vec<C>, E> {

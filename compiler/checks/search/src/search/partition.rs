@@ -5,9 +5,9 @@
 
 use crate::search::shard::{Batch, StateId, StateSize};
 use crate::search::visited::{SHARDS, shard_of};
-use crate::space::hash_index::{hash, with_width};
+use crate::space::hash_index::{hash_row, with_width};
 
-/// A copy of a batch, in which the states of each shard follow each other and keep their order.
+/// A copy of a batch of states, grouped by shard. The states of each shard keep their order.
 #[derive(Default)]
 pub(crate) struct Partition {
     /// The hashes of the states, in the order of the batch.
@@ -21,9 +21,9 @@ pub(crate) struct Partition {
 }
 
 impl Partition {
-    /// Replaces its states by those of a batch.
+    /// Replaces the contents by the states of `batch`, grouped by shard.
     pub(crate) fn fill(&mut self, batch: Batch<'_>) {
-        // If all nodes lie, rows have no length, and there are no successors.
+        // If all nodes are Byzantine, rows are empty, and there are no successors.
         if batch.from.is_empty() {
             return self.clear();
         }
@@ -34,22 +34,26 @@ impl Partition {
         );
     }
 
+    /// Copies the states of `batch` into shard order with a counting sort. `batch` must not be
+    /// empty.
     #[inline(always)]
     fn fill_with_width(&mut self, batch: Batch<'_>) {
         let Batch { width, words, .. } = batch;
         self.ungrouped.resize(batch.from.len(), 0);
         for (slot, row) in self.ungrouped.iter_mut().zip(batch.rows.chunks_exact(width)) {
-            *slot = hash(row);
+            *slot = hash_row(row);
         }
         let mut next = [0; SHARDS];
-        self.ungrouped.iter().for_each(|hash| next[shard_of(*hash)] += 1);
+        for hash in &self.ungrouped {
+            next[shard_of(*hash)] += 1;
+        }
         // The size of each shard's part becomes its start.
         next.iter_mut().fold(0, |start, size| start + std::mem::replace(size, start));
 
-        let rows = at_least(&mut self.rows, batch.rows.len());
-        let from = at_least(&mut self.from, batch.from.len());
-        let marks = at_least(&mut self.marks, batch.marks.len());
-        let hashes = at_least(&mut self.hashes, batch.from.len());
+        let rows = grow_to_at_least(&mut self.rows, batch.rows.len());
+        let from = grow_to_at_least(&mut self.from, batch.from.len());
+        let marks = grow_to_at_least(&mut self.marks, batch.marks.len());
+        let hashes = grow_to_at_least(&mut self.hashes, batch.from.len());
         let states = batch.rows.chunks_exact(width).zip(batch.from).zip(&self.ungrouped);
         for (index, ((row, source), hash)) in states.enumerate() {
             let next = &mut next[shard_of(*hash)];
@@ -77,8 +81,8 @@ impl Partition {
         self.ends.clear();
     }
 
-    /// The states of a shard, and their hashes.
-    pub(crate) fn of_shard(
+    /// Returns the states that belong to `shard`, and their hashes.
+    pub(crate) fn states_of_shard(
         &self,
         shard: usize,
         StateSize { width, words }: StateSize,
@@ -97,8 +101,8 @@ impl Partition {
     }
 }
 
-/// A buffer with at least `len` elements.
-fn at_least<T: Clone + Default>(buffer: &mut Vec<T>, len: usize) -> &mut [T] {
+/// Grows `buffer` to at least `len` elements, and returns all of it.
+fn grow_to_at_least<T: Clone + Default>(buffer: &mut Vec<T>, len: usize) -> &mut [T] {
     buffer.resize(buffer.len().max(len), T::default());
     buffer
 }

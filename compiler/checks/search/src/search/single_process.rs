@@ -18,17 +18,18 @@ use crate::system::System;
 pub enum NoAutomaton {
     /// A limit ended the search after this number of states.
     Limit(Limit, u64),
-    /// One of its steps faults, or it cannot determine its actions.
+    /// A step of the process fails at run time, or computing its actions fails.
     Fault(Fault),
 }
 
-/// The automaton of a process, and the numbers of its actions.
+/// The automaton of a process, and the ID of each of its actions.
 type NumberedAutomaton<M> = (Automaton, BTreeMap<M, u32>);
 
-/// Visits the states that a process reaches by its actions, whatever messages it sends.
+/// Builds the automaton of all states that `process` reaches by its own actions. The messages that
+/// it sends are discarded.
 ///
 /// # Errors
-/// If a limit ends the search, or a step faults.
+/// If a limit ends the search, or a step fails at run time.
 pub fn explore_process<P: Process<Msg: Sync> + Sync>(
     loc: Loc,
     process: P,
@@ -44,7 +45,7 @@ pub fn explore_process<P: Process<Msg: Sync> + Sync>(
     let system = System::new(model).expect("a node without messages is a system");
     let mut observer = Blind::new(|_, _, sends| sends.clear());
     let mut search = Search::new(&system, None, &[], options, &mut observer, progress);
-    match search.run() {
+    match search.run_with_restarts() {
         ControlFlow::Break(End::Limit(limit)) => {
             return Err(NoAutomaton::Limit(limit, search.visited.len()));
         }
@@ -54,7 +55,7 @@ pub fn explore_process<P: Process<Msg: Sync> + Sync>(
     let mut actions = BTreeMap::new();
     let known = &search.cache;
     let collapsed = &search.collapsed;
-    for outgoing in collapsed.transitions(NodeId::new(0)) {
+    for outgoing in collapsed.all_local_transitions(NodeId::new(0)) {
         for transition in outgoing {
             if let Some(fault) = collapsed.fault(transition.event) {
                 return Err(NoAutomaton::Fault(fault.clone()));
@@ -63,9 +64,9 @@ pub fn explore_process<P: Process<Msg: Sync> + Sync>(
         let step = |transition: &crate::space::component::LocalTransition| {
             (collapsed.event(transition.event).pending.number(), transition.after.number())
         };
-        automaton.push(outgoing.iter().map(step));
+        automaton.push_state(outgoing.iter().map(step));
     }
-    for pending in known.messages().skip(known.nodes()) {
+    for pending in known.message_ids().skip(known.node_count()) {
         actions.insert(known.message(pending), pending.number());
     }
     Ok((automaton, actions))

@@ -39,7 +39,7 @@ mod tests;
 /// How a search selects the next state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Strategy {
-    /// Depth first. With another seed than 0, it tries the successors in a random order.
+    /// Depth first. With a non-zero seed, successors are tried in a random order.
     Depth,
     /// A random successor, until the run ends.
     Random,
@@ -59,16 +59,17 @@ const WALK_MAX: u32 = 4096;
 /// The number of states that a swarm explores depth first before it starts again.
 const DEPTH_FIRST_STATES: u64 = 2048;
 
-/// The factor by which successors with something unexplored are preferred.
+/// The factor by which a random walk prefers successors that are not yet fully explored.
 const OPEN_WEIGHT: u64 = 64;
 
-/// Visits the states of a system in another order than [`watch`](crate::watch); the seed determines
-/// all random choices. The search ends when all states are visited, a violation is found, a limit
-/// is reached, or a random search has found nothing new for a long time. Counterexamples are not
-/// shortened.
+/// Checks `system` like [`explore_with_observer`](crate::explore_with_observer), but visits states
+/// depth first or at random, as `strategy` selects. `seed` determines all random choices. The
+/// search ends when all states are visited, a violation is found, a limit is reached, or a random
+/// search has found nothing new for a long time. Counterexamples are not shortened.
 ///
-/// Of the reductions, it uses only the quotient, because its paths have to be runs.
-pub fn explore_with<P: Process>(
+/// The only reduction used is the bisimulation quotient, because the paths of this search must be
+/// real runs.
+pub fn explore_with_strategy<P: Process>(
     system: &System<P>,
     observer: &mut dyn Observer<P>,
     Reduction { quotient, .. }: Reduction<'_, P>,
@@ -78,13 +79,15 @@ pub fn explore_with<P: Process>(
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Report<P::Msg> {
     let (mut cache, initial) = TransitionCache::new(system);
-    quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
+    if let Some(quotient) = quotient {
+        cache.use_quotient(quotient);
+    }
     cache.keep_idle_messages();
-    let (expander, mut row) = StateExpander::of(cache, &initial);
+    let (expander, mut row) = StateExpander::from_cache(cache, &initial);
     if observer.rules().has_stages() {
         WitnessSearch::add_first_stage(&mut row, &expander.collapsed);
     }
-    let mut marks = observer.rules().initial();
+    let mut marks = observer.rules().initial_marks();
     // An additional mark records that a state was explored at all.
     marks.push(1);
     let mut walker = Walker {
@@ -109,9 +112,9 @@ pub fn explore_with<P: Process>(
         progress,
     };
     let first = Step { state: 0, event: None, marks, next: 0, offset: 0, run: Some(0) };
-    walker.reach(&row, None, &first.marks);
-    let verdict = match walker.go(strategy, seed, &first) {
-        ControlFlow::Continue(()) if !walker.observer.rules().all_due().is_empty() => {
+    walker.record_reached(&row, None, &first.marks);
+    let verdict = match walker.run_strategy(strategy, seed, &first) {
+        ControlFlow::Continue(()) if !walker.observer.rules().due_marks().is_empty() => {
             Verdict::Incomplete(Limit::Endless)
         }
         ControlFlow::Continue(()) => Verdict::Verified,
@@ -130,7 +133,7 @@ pub fn explore_with<P: Process>(
 /// Why a search ends.
 enum End {
     Limit(Limit),
-    /// The violation is at the end of the path, or at that event after it.
+    /// The violation is in the last state of the path, or at the given event from that state.
     Violated(Violation, Option<EventId>),
 }
 
@@ -138,18 +141,19 @@ enum End {
 #[derive(Clone)]
 struct Step {
     state: u32,
-    /// The event that led to it; the initial state has none.
+    /// The event that led to this state, or `None` for the initial state.
     event: Option<EventId>,
     /// The marks of the path.
     marks: Vec<u64>,
     /// The number of successors that were tried.
     next: usize,
-    /// The successor to begin with.
+    /// The index of the successor to try first, modulo the number of successors.
     offset: u64,
-    /// The number of the run that ends here, if it has one.
+    /// The ID of the stored run that ends here, if there is one.
     run: Option<u32>,
 }
 
+/// The state of a depth-first, random or swarm search, which follows one path at a time.
 struct Walker<'a, 's, P: Process> {
     expander: StateExpander<'s, P>,
     legitimacy: Legitimacy,
@@ -162,8 +166,8 @@ struct Walker<'a, 's, P: Process> {
     explored: Vec<u64>,
     /// The number of open states.
     open: u64,
-    /// Runs that found something new, as a tree: each entry is the run that it extends and its last
-    /// event. They are numbered from 1; run 0 has no event.
+    /// The runs that found something new, as a tree: each entry holds the ID of the run that it
+    /// extends, and its last event. IDs start at 1, and run 0 is the empty run.
     runs: Vec<(u32, EventId)>,
     /// States that were open when they were found, each with the run that reached it.
     frontier: Vec<(u32, u32)>,
@@ -175,7 +179,7 @@ struct Walker<'a, 's, P: Process> {
     rng: Rng,
     /// The number of consecutive steps that found nothing new.
     fruitless_steps: u64,
-    /// The number of explorations; a state counts each time.
+    /// The number of state expansions. A state that is explored again counts again.
     expansions: u64,
     coverage: Coverage,
     observer: &'a mut dyn Observer<P>,
@@ -184,25 +188,27 @@ struct Walker<'a, 's, P: Process> {
 }
 
 impl<P: Process> Walker<'_, '_, P> {
-    fn go(&mut self, strategy: Strategy, seed: u64, first: &Step) -> ControlFlow<End> {
+    /// Runs rounds of `strategy` from the initial step `first`, until no state is open, a violation
+    /// is found or a limit is reached.
+    fn run_strategy(&mut self, strategy: Strategy, seed: u64, first: &Step) -> ControlFlow<End> {
         let row = self.rows.get(first.state).to_vec();
-        self.test(&row, None)?;
+        self.check_legitimacy(&row, None)?;
         let longest = self.options.depth_max.unwrap_or(WALK_MAX);
         for round in 0_u64.. {
             self.path.clear();
             self.path.push(first.clone());
             if round % 2 == 1 {
-                self.return_to_open()?;
+                self.replay_to_open_state()?;
             }
             match strategy {
-                Strategy::Depth => self.depth_first(u64::MAX, seed != 0)?,
+                Strategy::Depth => self.explore_depth_first(u64::MAX, seed != 0)?,
                 // Even a walk without steps has to explore the initial state.
-                Strategy::Random => self.walk(longest.max(1))?,
+                Strategy::Random => self.walk_randomly(longest.max(1))?,
                 Strategy::Swarm => {
                     let depth = self.coverage.depth.min(longest);
                     let length = self.rng.below(u64::from(depth) + 1) as u32;
-                    self.walk(length)?;
-                    self.depth_first(DEPTH_FIRST_STATES, true)?;
+                    self.walk_randomly(length)?;
+                    self.explore_depth_first(DEPTH_FIRST_STATES, true)?;
                 }
             }
             match (strategy, self.options.depth_max) {
@@ -219,8 +225,9 @@ impl<P: Process> Walker<'_, '_, P> {
         ControlFlow::Continue(())
     }
 
-    /// Replays the run to a random open state.
-    fn return_to_open(&mut self) -> ControlFlow<End> {
+    /// Extends the path by replaying the stored run to a randomly chosen state that is not yet
+    /// fully explored.
+    fn replay_to_open_state(&mut self) -> ControlFlow<End> {
         let mut events_back = Vec::new();
         while events_back.is_empty() && !self.frontier.is_empty() {
             let at = self.rng.below(self.frontier.len() as u64) as usize;
@@ -232,36 +239,36 @@ impl<P: Process> Walker<'_, '_, P> {
             }
         }
         for event in events_back.into_iter().rev() {
-            self.expand()?;
+            self.expand_last_state()?;
             let at = self.found.events.iter().position(|other| *other == event);
             let at = at.expect("an event that was possible in a state is possible again");
-            if self.is_deep() {
+            if self.is_at_depth_limit() {
                 break;
             }
-            self.enter(self.step(at));
+            self.push_step(self.step_to_successor(at));
         }
         ControlFlow::Continue(())
     }
 
     /// Explores depth first from the end of the path, for at most `states_max` states. If
     /// `is_random`, it begins with a random successor of each state.
-    fn depth_first(&mut self, states_max: u64, is_random: bool) -> ControlFlow<End> {
+    fn explore_depth_first(&mut self, states_max: u64, is_random: bool) -> ControlFlow<End> {
         let base = self.path.len();
         let end = self.expansions.saturating_add(states_max);
         while self.path.len() >= base && self.expansions < end && self.open > 0 {
-            self.expand()?;
-            let is_deep = self.is_deep();
+            self.expand_last_state()?;
+            let is_deep = self.is_at_depth_limit();
             let count = self.found.events.len();
             let next = (0..count).find_map(|_| {
                 let last = self.path.last_mut().filter(|last| last.next < count && !is_deep)?;
                 let at = (last.offset as usize + last.next) % count;
                 last.next += 1;
-                Some(self.step(at)).filter(|step| !self.is_explored(step))
+                Some(self.step_to_successor(at)).filter(|step| !self.is_explored(step))
             });
             match next {
                 Some(mut step) => {
                     step.offset = if is_random { self.rng.below(1 << 16) } else { 0 };
-                    self.enter(step);
+                    self.push_step(step);
                 }
                 None => {
                     self.path.pop();
@@ -272,15 +279,16 @@ impl<P: Process> Walker<'_, '_, P> {
     }
 
     /// Takes up to `steps` random steps.
-    fn walk(&mut self, steps: u32) -> ControlFlow<End> {
+    fn walk_randomly(&mut self, steps: u32) -> ControlFlow<End> {
         for _ in 0..steps {
-            self.expand()?;
-            if self.is_deep() {
+            self.expand_last_state()?;
+            if self.is_at_depth_limit() {
                 break;
             }
             let count = self.found.events.len();
-            let weighted = (0..count).map(|at| self.step(at));
-            let weighted: Vec<_> = weighted.map(|step| (self.weight(&step), step)).collect();
+            let weighted = (0..count).map(|at| self.step_to_successor(at));
+            let weighted: Vec<_> =
+                weighted.map(|step| (self.selection_weight(&step), step)).collect();
             let mut drawn = self.rng.below(weighted.iter().map(|(weight, _)| weight).sum());
             let chosen = weighted.into_iter().find(|(weight, _)| {
                 let is_drawn = drawn < *weight;
@@ -290,30 +298,34 @@ impl<P: Process> Walker<'_, '_, P> {
             // There is no successor.
             let Some((_, step)) = chosen else { break };
             let event = step.event.expect("an event leads to each successor");
-            *self.taken.or_default(event) += 1;
-            self.enter(step);
+            *self.taken.get_or_default(event) += 1;
+            self.push_step(step);
         }
         ControlFlow::Continue(())
     }
 
-    fn weight(&self, step: &Step) -> u64 {
-        // The list ends with the greatest event that was taken.
+    /// Returns the weight with which a random walk picks `step`. Rarely taken events and unexplored
+    /// successors weigh more.
+    fn selection_weight(&self, step: &Step) -> u64 {
+        // `taken` has no entries beyond the highest event ID that was taken.
         let taken = step.event.and_then(|event| self.taken.get(event)).map_or(0, |taken| *taken);
         let open = if self.is_explored(step) { 1 } else { OPEN_WEIGHT };
         ((1 << 20) / (u64::from(taken) + 1)).max(1) * open
     }
 
-    fn enter(&mut self, step: Step) {
+    /// Appends `step` to the path, and updates the maximum depth.
+    fn push_step(&mut self, step: Step) {
         self.path.push(step);
         self.coverage.depth = self.coverage.depth.max(self.path.len() as u32 - 1);
     }
 
-    fn is_deep(&self) -> bool {
+    fn is_at_depth_limit(&self) -> bool {
         self.options.depth_max.is_some_and(|max| self.path.len() as u64 > u64::from(max))
     }
 
-    /// The step to a successor of the last state, with the marks of the path.
-    fn step(&self, at: usize) -> Step {
+    /// Returns the step to the successor with index `at` of the path's last state, with the marks
+    /// updated by the step's labels.
+    fn step_to_successor(&self, at: usize) -> Step {
         let last = self.path.last().expect("a path has its first state");
         let width = self.rows.width();
         let state = self.rows.find(&self.found.rows[at * width..(at + 1) * width]);
@@ -321,17 +333,17 @@ impl<P: Process> Walker<'_, '_, P> {
         let event = self.found.events[at];
         let mut marks = last.marks.clone();
         for label in self.expander.labels(event) {
-            self.observer.rules().follow(*label, &mut marks);
+            self.observer.rules().update_marks(*label, &mut marks);
         }
         Step { state, event: Some(event), marks, next: 0, offset: 0, run: None }
     }
 
-    /// Computes the successors of the last state. If the state was not explored with all marks of
-    /// the path, also checks for violations.
-    fn expand(&mut self) -> ControlFlow<End> {
+    /// Computes the successors of the path's last state. If the state was not yet explored with all
+    /// marks of the path, also checks for violations and records the successors.
+    fn expand_last_state(&mut self) -> ControlFlow<End> {
         let last = self.path.last().expect("a path has its first state").clone();
         let row = self.rows.get(last.state).to_vec();
-        self.expander.successors(&row, self.observer, &mut self.found);
+        self.expander.compute_successors(&row, self.observer, &mut self.found);
         if self.observer.rules().has_stages() {
             self.advance_stages()?;
         }
@@ -340,19 +352,21 @@ impl<P: Process> Walker<'_, '_, P> {
             return ControlFlow::Continue(());
         }
         self.fruitless_steps = 0;
-        self.stop()?;
+        self.check_limits()?;
         let is_new = self.explored[last.state as usize * self.words + self.words - 1] == 0;
         self.expansions += 1;
         let events = self.found.events.clone();
         let rows = self.found.rows.clone();
         let is_cut = self.expander.is_cut(&row);
         self.coverage.quiescent += u64::from(is_new && events.is_empty() && !is_cut);
-        let arriving =
-            events.iter().filter(|event| self.expander.due(**event, self.observer).is_some());
-        let nodes: BTreeSet<Loc> = arriving.map(|event| self.expander.node(*event)).collect();
+        let arriving = events
+            .iter()
+            .filter(|event| self.expander.due_message(**event, self.observer).is_some());
+        let nodes: BTreeSet<Loc> =
+            arriving.map(|event| self.expander.event_location(*event)).collect();
         if !is_cut
             && self.observer.rules().stops().allow(&nodes)
-            && let Some(mark) = self.observer.rules().first_due(&last.marks)
+            && let Some(mark) = self.observer.rules().first_set_due_mark(&last.marks)
         {
             return ControlFlow::Break(End::Violated(Violation::Due(mark), None));
         }
@@ -375,16 +389,17 @@ impl<P: Process> Walker<'_, '_, P> {
                     let violation = Violation::BadTransition(bad_transition);
                     return ControlFlow::Break(End::Violated(violation, Some(*event)));
                 }
-                rules.follow(*label, &mut marks);
+                rules.update_marks(*label, &mut marks);
             }
-            self.test(row, Some(*event))?;
-            self.reach(row, Some(*event), &marks);
+            self.check_legitimacy(row, Some(*event))?;
+            self.record_reached(row, Some(*event), &marks);
         }
-        self.note(last.state, &last.marks, true);
+        self.record_marks(last.state, &last.marks, true);
         ControlFlow::Continue(())
     }
 
-    /// Gives each successor the stage after its event, unless the automaton refuses that event.
+    /// Sets the automaton state (stage) of each successor according to its event. Ends the search
+    /// with a violation if the automaton rejects an event.
     fn advance_stages(&mut self) -> ControlFlow<End> {
         let Successors { rows, events, .. } = &mut self.found;
         for (row, event) in rows.chunks_exact_mut(self.rows.width()).zip(events) {
@@ -392,10 +407,10 @@ impl<P: Process> Walker<'_, '_, P> {
             let labels = self.expander.labels(*event);
             for label in labels {
                 if !self.observer.rules().knows_step(*stage, *label) {
-                    self.observer.extend(*stage, *label);
+                    self.observer.extend_monitor(*stage, *label);
                 }
             }
-            match self.observer.rules().refined(*stage, labels) {
+            match self.observer.rules().stage_after(*stage, labels) {
                 Some(after) => *stage = after,
                 None => return ControlFlow::Break(End::Violated(Violation::Refusal, Some(*event))),
             }
@@ -403,59 +418,66 @@ impl<P: Process> Walker<'_, '_, P> {
         ControlFlow::Continue(())
     }
 
-    /// Ends the search if the state after the path and an event is illegitimate.
-    fn test(&mut self, row: &[u32], event: Option<EventId>) -> ControlFlow<End> {
+    /// Ends the search if the state judge rejects `row`, the state that `event` leads to from the
+    /// end of the path.
+    fn check_legitimacy(&mut self, row: &[u32], event: Option<EventId>) -> ControlFlow<End> {
         let Some(judge) = self.observer.state_judge() else { return ControlFlow::Continue(()) };
         let StateExpander { cache, collapsed, .. } = &self.expander;
-        let undelivered = collapsed.undelivered(row);
-        match self.legitimacy.test(collapsed.nodes_of(row), undelivered, cache, collapsed, judge) {
+        let undelivered = collapsed.undelivered_messages(row);
+        match self.legitimacy.check_state(
+            collapsed.node_components(row),
+            undelivered,
+            cache,
+            collapsed,
+            judge,
+        ) {
             Some(violation) => ControlFlow::Break(End::Violated(violation, event)),
             None => ControlFlow::Continue(()),
         }
     }
 
-    /// Records that the path reaches a state with those marks by an event; no event leads to the
-    /// initial state.
-    fn reach(&mut self, row: &[u32], event: Option<EventId>, marks: &[u64]) {
-        let state = self.rows.number(row);
+    /// Records that the path, extended by `event`, reaches the state `row` with `marks`. `event` is
+    /// `None` for the initial state.
+    fn record_reached(&mut self, row: &[u32], event: Option<EventId>, marks: &[u64]) {
+        let state = self.rows.intern(row);
         let len = self.rows.len() as usize * self.words;
         self.needed.resize(len, 0);
         self.explored.resize(len, 0);
-        let needed = &self.needed[self.words_of(state)];
+        let needed = &self.needed[self.mark_range(state)];
         if needed.iter().zip(marks).any(|(needed, word)| word & !needed != 0) {
             let run = event.map_or(0, |event| {
-                let run = self.run();
-                self.extended(run, event)
+                let run = self.store_path_as_run();
+                self.store_extended_run(run, event)
             });
             self.frontier.push((state, run));
-            self.note(state, marks, false);
+            self.record_marks(state, marks, false);
         }
     }
 
-    /// The number of the run along the path, which is stored if necessary.
-    fn run(&mut self) -> u32 {
+    /// Stores the current path as a run, unless it is already stored, and returns the run's ID.
+    fn store_path_as_run(&mut self) -> u32 {
         let mut runs = self.path.iter().enumerate().rev();
         let known = runs.find_map(|(at, step)| Some((at, step.run?)));
         let (known, mut run) = known.expect("a path begins with the initial state and its run");
         for at in known + 1..self.path.len() {
             let event = self.path[at].event.expect("an event leads to each successor");
-            run = self.extended(run, event);
+            run = self.store_extended_run(run, event);
             self.path[at].run = Some(run);
         }
         run
     }
 
-    /// Stores a run with one more event, and returns its number.
-    fn extended(&mut self, run: u32, event: EventId) -> u32 {
+    /// Stores `run` extended by `event` as a new run, and returns its ID.
+    fn store_extended_run(&mut self, run: u32, event: EventId) -> u32 {
         self.runs.push((run, event));
         self.runs.len() as u32
     }
 
-    /// Adds marks to those with which a state can be reached, or to those with which it was
-    /// explored.
-    fn note(&mut self, state: u32, marks: &[u64], is_explored: bool) {
+    /// Records that `state` was explored with `marks` if `is_explored`, or else that it can be
+    /// reached with them. Updates the number of open states.
+    fn record_marks(&mut self, state: u32, marks: &[u64], is_explored: bool) {
         let was_open = self.is_open(state);
-        let words = self.words_of(state);
+        let words = self.mark_range(state);
         let all = if is_explored { &mut self.explored } else { &mut self.needed };
         all[words].iter_mut().zip(marks).for_each(|(old, new)| *old |= new);
         match (was_open, self.is_open(state)) {
@@ -465,25 +487,26 @@ impl<P: Process> Walker<'_, '_, P> {
         }
     }
 
-    /// The range of a state's marks.
-    fn words_of(&self, state: u32) -> Range<usize> {
+    /// Returns the range of words that hold the marks of `state` in `needed` and `explored`.
+    fn mark_range(&self, state: u32) -> Range<usize> {
         state as usize * self.words..(state as usize + 1) * self.words
     }
 
+    /// Returns whether some run reaches `state` with a mark with which it has not been explored.
     fn is_open(&self, state: u32) -> bool {
         let [needed, explored] =
-            [&self.needed, &self.explored].map(|all| &all[self.words_of(state)]);
+            [&self.needed, &self.explored].map(|all| &all[self.mark_range(state)]);
         needed.iter().zip(explored).any(|(needed, explored)| needed & !explored != 0)
     }
 
     /// Whether the state of a step was explored with its marks.
     fn is_explored(&self, step: &Step) -> bool {
-        let explored = &self.explored[self.words_of(step.state)];
+        let explored = &self.explored[self.mark_range(step.state)];
         explored.iter().zip(&step.marks).all(|(explored, word)| word & !explored == 0)
     }
 
     /// Ends the search if a limit is reached, and reports the progress from time to time.
-    fn stop(&mut self) -> ControlFlow<End> {
+    fn check_limits(&mut self) -> ControlFlow<End> {
         let states = self.rows.len();
         let memory_bytes = self.bytes();
         let limit = if self.options.states_max.is_some_and(|max| states > max) {
@@ -492,7 +515,7 @@ impl<P: Process> Walker<'_, '_, P> {
             Some(Limit::States(states))
         } else if memory_bytes > self.options.memory_max_bytes {
             Some(Limit::Memory(self.options.memory_max_bytes))
-        } else if self.observer.has_enough(states) {
+        } else if self.observer.should_stop_search(states) {
             Some(Limit::Observer)
         } else if self.expansions.is_multiple_of(PROGRESS_STATES) {
             let progress = Progress {
@@ -501,7 +524,7 @@ impl<P: Process> Walker<'_, '_, P> {
                 depth: self.path.len() as u32,
                 waiting: self.open,
                 memory_bytes,
-                observer_work: self.observer.work(),
+                observer_work: self.observer.work_done(),
             };
             (self.progress)(&progress).is_break().then_some(Limit::Stopped)
         } else {
@@ -510,6 +533,7 @@ impl<P: Process> Walker<'_, '_, P> {
         limit.map_or(ControlFlow::Continue(()), |limit| ControlFlow::Break(End::Limit(limit)))
     }
 
+    /// Returns the memory in use, in bytes.
     fn bytes(&self) -> u64 {
         let marks = (self.needed.capacity() + self.explored.capacity()) * size_of::<u64>();
         let path = self.path.capacity() * (size_of::<Step>() + self.words * size_of::<u64>());

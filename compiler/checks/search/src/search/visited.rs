@@ -14,7 +14,7 @@ use std::io;
 
 use crate::search::shard::{Reached, Shard, StateId, StateSize};
 use crate::search::spill::Disk;
-use crate::space::hash_index::{self, hash};
+use crate::space::hash_index::{self, hash_row};
 
 #[cfg(test)]
 mod tests;
@@ -22,13 +22,13 @@ mod tests;
 /// The number of shards. The order in which states are explored depends on it.
 pub(crate) const SHARDS: usize = 64;
 
-/// The number of bits of a state's number that select its shard.
+/// The number of bits of a `StateId` that select the shard.
 const SHARD_BITS: u32 = SHARDS.ilog2();
 
 /// The maximum number of states.
 pub(crate) const CAPACITY: u64 = hash_index::CAPACITY as u64 * SHARDS as u64 / 8 * 7;
 
-/// The shard of a state.
+/// Returns the index of the shard that stores states with this `hash`.
 pub(crate) fn shard_of(hash: u64) -> usize {
     hash as usize % SHARDS
 }
@@ -51,20 +51,21 @@ impl Visited {
         self.shards.iter().map(|shard| u64::from(shard.len())).sum()
     }
 
-    pub(crate) fn size(&self) -> StateSize {
+    /// Returns the length of a row and the number of mark words of each stored state.
+    pub(crate) fn state_size(&self) -> StateSize {
         StateSize { width: self.width, words: self.words }
     }
 
     /// The number of states in each shard.
-    pub(crate) fn sizes(&self) -> [u32; SHARDS] {
+    pub(crate) fn shard_sizes(&self) -> [u32; SHARDS] {
         std::array::from_fn(|shard| self.shards[shard].len())
     }
 
-    /// The state with that row, if it was visited.
+    /// Returns the ID of the state `row`, if it was visited.
     pub(crate) fn find(&self, row: &[u32]) -> Option<StateId> {
-        let hash = hash(row);
-        let number = self.shards[shard_of(hash)].search(hash, row).ok()?;
-        Some(id(shard_of(hash), number))
+        let hash = hash_row(row);
+        let number = self.shards[shard_of(hash)].find_or_vacancy(hash, row).ok()?;
+        Some(state_id(shard_of(hash), number))
     }
 
     /// Adds a state. Returns whether it is new.
@@ -75,84 +76,99 @@ impl Visited {
     /// The row of a state.
     #[inline]
     pub(crate) fn row(&self, id: StateId) -> Cow<'_, [u32]> {
-        let (shard, number) = locate(id);
+        let (shard, number) = split_state_id(id);
         self.shards[shard].row(number)
     }
 
-    /// The state from which a state was first reached; the initial state is its own parent.
+    /// Returns the state from which the state `id` was first reached. The initial state is its own
+    /// parent.
     pub(crate) fn parent(&self, id: StateId) -> StateId {
-        let (shard, number) = locate(id);
+        let (shard, number) = split_state_id(id);
         self.shards[shard].parent(number)
     }
 
     /// The marks of a state.
     pub(crate) fn marks(&self, id: StateId) -> &[u64] {
-        let (shard, number) = locate(id);
+        let (shard, number) = split_state_id(id);
         self.shards[shard].marks(number)
     }
 
-    /// Marks states as explored with their current marks.
-    pub(crate) fn begin(&mut self, states: &[StateId]) {
-        for (shard, number) in states.iter().map(|id| locate(*id)).filter(|_| self.words > 0) {
-            self.shards[shard].begin(number);
+    /// Records that `states` are being explored with their current marks.
+    pub(crate) fn set_explored(&mut self, states: &[StateId]) {
+        if self.words > 0 {
+            for (shard, number) in states.iter().map(|id| split_state_id(*id)) {
+                self.shards[shard].set_explored(number);
+            }
         }
     }
 
-    /// Records that only some choices of a state are taken.
-    pub(crate) fn reduce(&mut self, id: StateId) {
-        let (shard, number) = locate(id);
-        self.shards[shard].reduce(number);
+    /// Records that only an ample subset of the choices of the state `id` is taken.
+    pub(crate) fn set_reduced(&mut self, id: StateId) {
+        let (shard, number) = split_state_id(id);
+        self.shards[shard].set_reduced(number);
     }
 
     /// Whether only some choices of a state were taken.
     pub(crate) fn is_reduced(&self, id: StateId) -> bool {
-        let (shard, number) = locate(id);
+        let (shard, number) = split_state_id(id);
         self.shards[shard].is_reduced(number)
     }
 
     /// Moves on to the next depth. Returns the states that have to be explored again there.
-    pub(crate) fn deepen(&mut self) -> Vec<StateId> {
+    pub(crate) fn advance_depth(&mut self) -> Vec<StateId> {
         let all = self.shards.iter_mut().enumerate();
         let again = |(shard, states): (usize, &mut Shard)| {
-            states.deepen().into_iter().map(move |number| id(shard, number))
+            states.advance_depth().into_iter().map(move |number| state_id(shard, number))
         };
         all.flat_map(again).collect()
     }
 
-    /// Moves states to disk: in each shard, those before a number.
-    pub(crate) fn spill(&mut self, ends: &[u32; SHARDS], disk: &dyn Disk) -> io::Result<()> {
-        self.shards.iter_mut().zip(ends).try_for_each(|(shard, end)| shard.spill(*end, disk))
+    /// Moves to `disk` the states of each shard whose index is below that shard's entry in `ends`.
+    pub(crate) fn spill_to_disk(
+        &mut self,
+        ends: &[u32; SHARDS],
+        disk: &dyn Disk,
+    ) -> io::Result<()> {
+        self.shards
+            .iter_mut()
+            .zip(ends)
+            .try_for_each(|(shard, end)| shard.spill_to_disk(*end, disk))
     }
 
-    /// The memory that [`Self::spill`] would free, in bytes.
-    pub(crate) fn bytes_before(&self, ends: &[u32; SHARDS]) -> u64 {
-        self.shards.iter().zip(ends).map(|(shard, end)| shard.bytes_before(*end)).sum()
+    /// Returns how many bytes [`Self::spill_to_disk`] would free with these `ends`.
+    pub(crate) fn spillable_bytes(&self, ends: &[u32; SHARDS]) -> u64 {
+        self.shards.iter().zip(ends).map(|(shard, end)| shard.spillable_bytes(*end)).sum()
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.shards.iter().map(Shard::bytes).sum()
     }
 
     /// The memory that the table may take after `more` states are added, in bytes.
-    pub(crate) fn bytes_with(&self, more: u64) -> u64 {
+    pub(crate) fn bytes_after_adding(&self, more: u64) -> u64 {
         let state = (self.width + 1) * size_of::<u32>() + self.words * size_of::<u64>() + 1;
         let slots: u64 = self.shards.iter().map(Shard::bytes_grown).sum();
         self.bytes() + slots + more * state as u64
     }
 }
 
-/// The number of a state, from its shard and its number there.
-pub(crate) fn id(shard: usize, number: u32) -> StateId {
+/// Packs a `shard` and an index within it into a `StateId`.
+pub(crate) fn state_id(shard: usize, number: u32) -> StateId {
     number << SHARD_BITS | shard as u32
 }
 
-/// The shard of a state, and its number there.
-pub(crate) fn locate(id: StateId) -> (usize, u32) {
+/// Splits `id` into its shard and its index within that shard.
+pub(crate) fn split_state_id(id: StateId) -> (usize, u32) {
     ((id as usize) % SHARDS, id >> SHARD_BITS)
 }
 
-/// The states that were added while the shards grew from some sizes to others.
-pub(crate) fn between(from: [u32; SHARDS], to: [u32; SHARDS]) -> impl Iterator<Item = StateId> {
-    (0..SHARDS).flat_map(move |shard| (from[shard]..to[shard]).map(move |number| id(shard, number)))
+/// Returns the states that were added while the shards grew from the sizes `from` to the sizes
+/// `to`.
+pub(crate) fn states_added_between(
+    from: [u32; SHARDS],
+    to: [u32; SHARDS],
+) -> impl Iterator<Item = StateId> {
+    (0..SHARDS)
+        .flat_map(move |shard| (from[shard]..to[shard]).map(move |number| state_id(shard, number)))
 }

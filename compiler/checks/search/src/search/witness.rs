@@ -17,19 +17,20 @@ use crate::space::collapse::CollapsedStates;
 pub(crate) enum Goal {
     /// This bad transition.
     BadTransition(BadTransition),
-    /// A step that faults.
+    /// A step that fails at run time.
     Fault,
     /// An illegitimate state.
     Illegitimate,
-    /// A step that the refined specification does not allow, or that faults if that is a violation.
+    /// A step that the refined specification does not allow, or that fails at run time if such
+    /// errors are violations.
     Refusal,
 }
 
-/// A violation, and the marks that lead to it.
+/// The target of a search for a counterexample: a known violation, and the marks that lead to it.
 pub(crate) struct WitnessSearch {
     pub(crate) goal: Goal,
     marks: BTreeSet<usize>,
-    /// The marks among these that are set initially.
+    /// The members of `marks` that are set initially.
     first: Vec<usize>,
 }
 
@@ -37,13 +38,15 @@ impl WitnessSearch {
     /// The stage of a path that has changed no mark.
     pub(crate) const FIRST: u32 = 0;
 
-    /// The stage of a path that follows no mark. Each mark has a stage after this one.
+    /// The stage of a path that follows no mark. Mark `m` has the stage `UNMARKED + 1 + m`.
     const UNMARKED: u32 = 1;
 
     /// Creates the search for a violation.
     pub(crate) fn new(goal: Goal, rules: &Monitor) -> Self {
         let marks = match goal {
-            Goal::BadTransition(BadTransition { after: Some(mark), .. }) => rules.leading_to(mark),
+            Goal::BadTransition(BadTransition { after: Some(mark), .. }) => {
+                rules.marks_leading_to(mark)
+            }
             Goal::BadTransition(_) | Goal::Fault | Goal::Illegitimate | Goal::Refusal => {
                 BTreeSet::new()
             }
@@ -54,13 +57,14 @@ impl WitnessSearch {
 
     /// Appends the first stage to the row of the initial state.
     pub(crate) fn add_first_stage(row: &mut Vec<u32>, collapsed: &CollapsedStates) {
-        // If states have no component for the environment, this one is always 0.
+        // If states have no component for the environment, its column is padded with 0.
         row.resize(collapsed.witness_width() - 1, 0);
         row.push(Self::FIRST);
     }
 
-    /// The marks that a stage follows; `None` stands for the condition that always holds.
-    fn followed(&self, stage: u32) -> Vec<Option<usize>> {
+    /// Returns the marks that a path at `stage` is tracking. `None` stands for a mark that is
+    /// always set.
+    fn tracked_marks(&self, stage: u32) -> Vec<Option<usize>> {
         match stage {
             Self::FIRST => self.first.iter().copied().map(Some).chain([None]).collect(),
             Self::UNMARKED => vec![None],
@@ -68,8 +72,9 @@ impl WitnessSearch {
         }
     }
 
-    /// Whether an event at a stage is the violation.
-    pub(crate) fn is_over(
+    /// Returns whether a step with `labels` at `stage` is the violation that is sought. `faults`
+    /// says whether the step fails at run time.
+    pub(crate) fn is_goal_step(
         &self,
         stage: u32,
         labels: &[LabelId],
@@ -79,16 +84,17 @@ impl WitnessSearch {
         match self.goal {
             Goal::BadTransition(bad_transition) => {
                 labels.contains(&bad_transition.at)
-                    && self.followed(stage).contains(&bad_transition.after)
+                    && self.tracked_marks(stage).contains(&bad_transition.after)
             }
             Goal::Fault => faults,
             Goal::Illegitimate => false,
-            Goal::Refusal => rules.refined(stage, labels).is_none(),
+            Goal::Refusal => rules.stage_after(stage, labels).is_none(),
         }
     }
 
-    /// Whether steps with these labels change nothing at a stage, wherever in a run they happen.
-    pub(crate) fn ignores(&self, stage: u32, labels: &[LabelId], rules: &Monitor) -> bool {
+    /// Returns whether steps with `labels` have no effect on this search at `stage`, wherever in a
+    /// run they happen.
+    pub(crate) fn ignores_labels(&self, stage: u32, labels: &[LabelId], rules: &Monitor) -> bool {
         if let Goal::Refusal = self.goal {
             return labels.is_empty();
         }
@@ -98,20 +104,21 @@ impl WitnessSearch {
         let mut marks = self.marks.iter().map(|mark| &rules.marks()[*mark]);
         let ends = marks.any(|mark| labels.iter().any(|at| mark.until.contains(at)));
         let mut after = Vec::new();
-        self.after(stage, labels, rules, &mut after);
-        !ends && !self.is_over(stage, labels, false, rules) && after == [stage]
+        self.compute_next_stages(stage, labels, rules, &mut after);
+        !ends && !self.is_goal_step(stage, labels, false, rules) && after == [stage]
     }
 
     /// Whether a step with these labels leaves a stage as it is, and is not the violation.
-    pub(crate) fn keeps(&self, stage: u32, labels: &[LabelId], rules: &Monitor) -> bool {
+    pub(crate) fn keeps_stage(&self, stage: u32, labels: &[LabelId], rules: &Monitor) -> bool {
         match self.goal {
-            Goal::Refusal => rules.refined(stage, labels) == Some(stage),
-            _ => self.ignores(stage, labels, rules),
+            Goal::Refusal => rules.stage_after(stage, labels) == Some(stage),
+            _ => self.ignores_labels(stage, labels, rules),
         }
     }
 
-    /// Replaces `after` by the stages after an event.
-    pub(crate) fn after(
+    /// Replaces the contents of `after` by the stages that a step with `labels` can lead to from
+    /// `stage`.
+    pub(crate) fn compute_next_stages(
         &self,
         stage: u32,
         labels: &[LabelId],
@@ -120,13 +127,13 @@ impl WitnessSearch {
     ) {
         after.clear();
         if let Goal::Refusal = self.goal {
-            return after.extend(rules.refined(stage, labels));
+            return after.extend(rules.stage_after(stage, labels));
         }
         if labels.is_empty() {
             return after.push(stage);
         }
-        let followed = self.followed(stage);
-        let next = followed.iter().flat_map(|mark| rules.after(*mark, labels));
+        let followed = self.tracked_marks(stage);
+        let next = followed.iter().flat_map(|mark| rules.successor_marks(*mark, labels));
         let next: BTreeSet<_> =
             next.filter(|mark| mark.is_none_or(|mark| self.marks.contains(&mark))).collect();
         let keeps_all = followed.iter().all(|mark| next.contains(mark));

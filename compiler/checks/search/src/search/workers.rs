@@ -5,15 +5,17 @@ use std::ops::Range;
 use crate::ids::{EventId, LabelId, MessageId};
 use crate::observer::Monitor;
 use crate::property::Faults;
-use crate::reduce::saturation::saturate;
+use crate::reduce::saturation::prune_by_saturation;
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
 use crate::report::{Coverage, Violation};
 use crate::search::partition::Partition;
 use crate::search::shard::{Batch, StateId, StateSize, append_marks};
-use crate::search::visited::{SHARDS, Visited, locate};
+use crate::search::visited::{SHARDS, Visited, split_state_id};
 use crate::search::witness::{Goal, WitnessSearch};
-use crate::space::collapse::{CollapsedStates, Missing, MissingEntry, Successors, keep};
+use crate::space::collapse::{
+    CollapsedStates, Missing, MissingEntry, Successors, retain_choices_for,
+};
 
 /// A state to expand.
 #[derive(Clone, Copy)]
@@ -38,13 +40,13 @@ pub(crate) struct ExpansionContext<'a> {
     pub(crate) orbits: Option<&'a Orbits>,
     /// The transactions, if each counts as one step.
     pub(crate) transactions: Option<&'a Transactions>,
-    /// Whether steps that only add or remove messages are saturated.
+    /// Whether saturation prunes the steps that only add or remove messages.
     pub(crate) saturates: bool,
 }
 
 impl ExpansionContext<'_> {
-    /// The marks of the paths to a state.
-    pub(crate) fn view(&self, source: StateId) -> View {
+    /// Returns the marks of the state `source`, or its stage in a witness search.
+    pub(crate) fn marks_or_stage(&self, source: StateId) -> View {
         match self.witness_search {
             Some(_) => {
                 self.visited.row(source).last().map(|stage| u64::from(*stage)).into_iter().collect()
@@ -63,11 +65,12 @@ pub(crate) struct SuccessorBatch {
     from: Vec<StateId>,
     marks: Vec<u64>,
     pub(super) partition: Partition,
-    /// The states of which only some choices were taken.
+    /// The states in which only an ample subset of the choices was taken.
     pub(crate) reduced: Vec<StateId>,
     /// Whether saturation has left out a step.
     pub(crate) is_saturated: bool,
-    /// The transitions, faults and quiescent states among those explored for the first time.
+    /// The numbers of transitions, run-time errors and quiescent states, counted only for states
+    /// that are explored for the first time.
     pub(crate) tally: Coverage,
     /// The first violation: its state and event.
     pub(crate) bad_step: Option<(StateId, EventId, Violation)>,
@@ -97,7 +100,7 @@ impl SuccessorBatch {
         self.from.len()
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         // The partition has a copy of all but the events.
         let numbers = 2 * (self.found.rows.len() + self.from.len()) + self.found.events.len();
@@ -105,21 +108,21 @@ impl SuccessorBatch {
         2 * (numbers * size_of::<u32>() + 2 * size_of_val(&self.marks[..])) as u64
     }
 
-    /// The successors.
-    pub(crate) fn states(&self, StateSize { width, words }: StateSize) -> Batch<'_> {
+    /// Returns the successors as a `Batch` of rows, parents and marks.
+    pub(crate) fn as_batch(&self, StateSize { width, words }: StateSize) -> Batch<'_> {
         Batch { width, words, rows: &self.found.rows, from: &self.from, marks: &self.marks }
     }
 
     /// Groups the successors by their shards, so that threads can add them.
-    pub(crate) fn partition(&mut self, size: StateSize) {
+    pub(crate) fn group_by_shard(&mut self, size: StateSize) {
         let mut partition = std::mem::take(&mut self.partition);
-        partition.fill(self.states(size));
+        partition.fill(self.as_batch(size));
         self.partition = partition;
     }
 
-    /// Explores a state. If cache entries are missing, undoes the expansion and returns the missing
-    /// entries.
-    pub(crate) fn explore(
+    /// Appends the successors of a state to this batch, with all reductions applied. If cache
+    /// entries are missing, undoes the expansion and returns these entries.
+    pub(crate) fn expand_state(
         &mut self,
         Source { state: source, only }: Source,
         context: ExpansionContext<'_>,
@@ -128,10 +131,13 @@ impl SuccessorBatch {
         let width = row.len();
         let start = self.len();
         match context.transactions {
-            None => context.collapsed.successors(row, &mut self.found),
-            Some(known) => {
-                known.successors(context.collapsed, row, &context.view(source), &mut self.found)
-            }
+            None => context.collapsed.append_successors(row, &mut self.found),
+            Some(known) => known.append_successors(
+                context.collapsed,
+                row,
+                &context.marks_or_stage(source),
+                &mut self.found,
+            ),
         }
         if context.rules.is_lazy() && self.found.missing.is_empty() {
             self.find_missing_stages(row, start, context);
@@ -141,28 +147,31 @@ impl SuccessorBatch {
             self.found.events.truncate(start);
             return std::mem::take(&mut self.found.missing);
         }
-        let (shard, number) = locate(source);
+        let (shard, number) = split_state_id(source);
         let is_new = number >= context.level.0[shard];
         if let Some(only) = only {
-            let is_ample = |batch: &mut Self| !batch.comes_back(start, width, context, only);
+            let is_ample =
+                |batch: &mut Self| !batch.violates_cycle_proviso(start, width, context, only);
             if context.visited.is_reduced(source) || is_new && is_ample(self) {
-                keep(&mut self.found, start, width, context.collapsed, only);
+                retain_choices_for(&mut self.found, start, width, context.collapsed, only);
                 self.reduced.push(source);
             }
         }
         let quiescent = u64::from(self.found.events.len() == start);
         if context.saturates {
             let is_ignored = |labels: &[LabelId]| match context.witness_search {
-                Some(witness_search) => witness_search.keeps(row[width - 1], labels, context.rules),
-                None => context.rules.ignores(labels, context.visited.marks(source)),
+                Some(witness_search) => {
+                    witness_search.keeps_stage(row[width - 1], labels, context.rules)
+                }
+                None => context.rules.ignores_labels(labels, context.visited.marks(source)),
             };
             self.is_saturated |=
-                saturate(&mut self.found, start, row, context.collapsed, is_ignored);
+                prune_by_saturation(&mut self.found, start, row, context.collapsed, is_ignored);
         }
         match context.witness_search {
-            Some(witness_search) => self.follow(source, start, context, witness_search),
+            Some(witness_search) => self.propagate_stages(source, start, context, witness_search),
             None => {
-                let tally = self.mark(source, start, context);
+                let tally = self.propagate_marks(source, start, context);
                 if is_new {
                     self.tally.transitions += tally.transitions;
                     self.tally.faults += tally.faults;
@@ -174,17 +183,24 @@ impl SuccessorBatch {
         Vec::new()
     }
 
-    /// Passes the marks of a state on to its successors, which begin at `start`, up to a violation.
-    /// Counts the transitions and their faults.
-    fn mark(&mut self, source: StateId, start: usize, context: ExpansionContext<'_>) -> Coverage {
-        let width = context.visited.size().width;
+    /// Propagates the marks of `source` to its successors, which begin at index `start`, and stops
+    /// at the first violation. Returns the numbers of transitions and of run-time errors.
+    fn propagate_marks(
+        &mut self,
+        source: StateId,
+        start: usize,
+        context: ExpansionContext<'_>,
+    ) -> Coverage {
+        let width = context.visited.state_size().width;
         let mut tally = Coverage::default();
         let before = context.visited.marks(source);
         let events = &self.found.events[start..];
         if context.orbits.is_none() && events.iter().all(|event| context.collapsed.is_plain(*event))
         {
             self.from.extend(events.iter().map(|_| source));
-            events.iter().for_each(|_| append_marks(&mut self.marks, before));
+            for _ in events {
+                append_marks(&mut self.marks, before);
+            }
             return Coverage { transitions: events.len() as u64, ..tally };
         }
         let mut marks = std::mem::take(&mut self.followed);
@@ -194,7 +210,7 @@ impl SuccessorBatch {
             tally.transitions += 1;
             tally.faults += u64::from(event.faults);
             if event.faults && context.faults == Faults::Violations {
-                self.bad_step = Some((source, number, fault(context.collapsed, number)));
+                self.bad_step = Some((source, number, fault_violation(context.collapsed, number)));
             }
             let labels = context.collapsed.labels(event);
             if !labels.is_empty() {
@@ -208,7 +224,7 @@ impl SuccessorBatch {
                             Violation::BadTransition(bad),
                         ));
                     }
-                    context.rules.follow(*label, &mut marks);
+                    context.rules.update_marks(*label, &mut marks);
                 }
             }
             if self.bad_step.is_some() {
@@ -217,16 +233,17 @@ impl SuccessorBatch {
                 break;
             }
             let marks = if labels.is_empty() { before } else { &marks };
-            self.reach(at * width..at * width + width, source, marks, context);
+            self.record_successor(at * width..at * width + width, source, marks, context);
         }
         self.followed = marks;
         tally
     }
 
-    /// Records for which successors of a state the observer still has to compute the stage.
+    /// Reports as missing each automaton step that the successors of `row`, from index `start` on,
+    /// need and that the observer has yet to compute.
     fn find_missing_stages(&mut self, row: &[u32], start: usize, context: ExpansionContext<'_>) {
         let stage = row[row.len() - 1];
-        let Some((node, component)) = context.collapsed.nodes_of(row).next() else { return };
+        let Some((node, component)) = context.collapsed.node_components(row).next() else { return };
         for event in &self.found.events[start..] {
             for label in context.collapsed.labels(context.collapsed.event(*event)) {
                 if !context.rules.knows_step(stage, *label) {
@@ -237,9 +254,10 @@ impl SuccessorBatch {
         }
     }
 
-    /// Records a successor, or its representative if symmetry reduction is used.
+    /// Records the parent and the marks of the successor that occupies the range `row`. With
+    /// symmetry reduction, first replaces the successor by its canonical representative.
     #[inline(always)]
-    fn reach(
+    fn record_successor(
         &mut self,
         row: Range<usize>,
         from: StateId,
@@ -250,14 +268,17 @@ impl SuccessorBatch {
         let canonicalize = |orbits: &'_ Orbits| orbits.images.canonicalize(row, &mut self.buffer);
         let automorphism = context.orbits.and_then(canonicalize);
         match context.orbits.zip(automorphism) {
-            Some((orbits, automorphism)) => orbits.mark(automorphism, marks, &mut self.marks),
+            Some((orbits, automorphism)) => {
+                orbits.append_mark_images(automorphism, marks, &mut self.marks)
+            }
             None => append_marks(&mut self.marks, marks),
         }
         self.from.push(from);
     }
 
-    /// For a witness search, adds the stages to the successors.
-    fn follow(
+    /// Sets the stages of the successors from index `start` on for a witness search, with one copy
+    /// of a successor for each possible stage. Stops at the step that is the sought violation.
+    fn propagate_stages(
         &mut self,
         source: StateId,
         start: usize,
@@ -281,17 +302,17 @@ impl SuccessorBatch {
             self.tally.transitions += 1;
             self.tally.faults += u64::from(event.faults);
             let is_fault = event.faults && faults == Faults::Violations && rules.has_stages();
-            if is_fault || witness_search.is_over(stage, labels, event.faults, rules) {
+            if is_fault || witness_search.is_goal_step(stage, labels, event.faults, rules) {
                 let bad_step = match witness_search.goal {
                     Goal::BadTransition(bad_transition) => Violation::BadTransition(bad_transition),
                     Goal::Refusal if !is_fault => Violation::Refusal,
-                    Goal::Fault | Goal::Refusal => fault(collapsed, number),
+                    Goal::Fault | Goal::Refusal => fault_violation(collapsed, number),
                     Goal::Illegitimate => unreachable!("that goal is no step"),
                 };
                 self.bad_step = Some((source, number, bad_step));
                 return;
             }
-            witness_search.after(stage, labels, rules, &mut self.buffer);
+            witness_search.compute_next_stages(stage, labels, rules, &mut self.buffer);
             for index in 0..self.buffer.len() {
                 self.found.rows.extend_from_slice(row);
                 self.found.rows.push(self.buffer[index]);
@@ -301,10 +322,10 @@ impl SuccessorBatch {
         }
     }
 
-    /// Whether one of the choices for `only` leads to a state that the search has left. Then these
-    /// choices are no ample set (the cycle proviso), because the others could be postponed for
-    /// ever.
-    fn comes_back(
+    /// Returns whether a choice for the message `only` leads to a state at the current or an
+    /// earlier depth. If so, these choices are not an ample set, because the other choices could be
+    /// postponed for ever (the cycle proviso).
+    fn violates_cycle_proviso(
         &mut self,
         start: usize,
         width: usize,
@@ -319,7 +340,7 @@ impl SuccessorBatch {
                 .orbits
                 .and_then(|orbits| orbits.images.canonicalize(&mut row, &mut self.buffer));
             let (shard, number) = match context.visited.find(&row) {
-                Some(id) => locate(id),
+                Some(id) => split_state_id(id),
                 None => return false,
             };
             number < context.level.1[shard]
@@ -327,7 +348,7 @@ impl SuccessorBatch {
     }
 }
 
-/// The violation of an event that faults.
-fn fault(collapsed: &CollapsedStates, event: EventId) -> Violation {
+/// Returns the violation for `event`, whose step must have failed at run time.
+fn fault_violation(collapsed: &CollapsedStates, event: EventId) -> Violation {
     Violation::Fault(collapsed.fault(event).expect("a step that faults has a fault").clone())
 }

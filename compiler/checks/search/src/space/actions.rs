@@ -1,14 +1,14 @@
 //! Actions of processes that have no messages in flight.
 //!
-//! Where one process has the whole state of an algorithm, nearly every state of the system has a
-//! different process, which takes each of its actions only once. To store these steps for later use
-//! would only cost memory and time. So they are computed together, on any thread, and only the
-//! local transitions are stored.
+//! If one process holds the whole state of an algorithm, nearly every state of the system has a
+//! different process, which takes each of its actions only once. Caching these steps would only
+//! cost memory and time. So they are computed together, on any thread, and only the local
+//! transitions are stored.
 
 use evc_runtime::{Effects, Fault, Process};
 
 use crate::ids::{ComponentId, NodeId, NodeState, ProcessId};
-use crate::offers::offers;
+use crate::offers::offered_actions;
 use crate::space::collapse::CollapsedStates;
 use crate::space::component::LocalTransition;
 use crate::space::digest::digest;
@@ -20,15 +20,15 @@ pub(crate) struct Actions<'a, P: Process> {
     pub(crate) collapsed: &'a CollapsedStates,
 }
 
-/// The steps of all actions that a process offers, in their order, or the fault of determining
-/// them.
+/// The steps of all actions that a process offers, in order, or the run-time error that occurred
+/// while it computed its actions.
 pub(crate) type Steps<P> = Result<Vec<Step<P>>, Fault>;
 
 /// A step that an action takes.
 pub(crate) enum Step<P: Process> {
-    /// It leads to a known component, by a known event.
+    /// The step leads to a known component, by a known event.
     Known(LocalTransition),
-    /// It is new.
+    /// The step's event or resulting component has not been interned yet.
     New(Box<NewStep<P>>),
 }
 
@@ -39,22 +39,30 @@ pub(crate) struct NewStep<P: Process> {
 }
 
 impl<P: Process> Actions<'_, P> {
-    /// Computes the steps of the actions of some components.
-    pub(crate) fn of_all(&self, components: &[(NodeId, ComponentId)]) -> Vec<Steps<P>> {
+    /// Computes the steps of all offered actions for each of `components`.
+    pub(crate) fn steps_of_components(
+        &self,
+        components: &[(NodeId, ComponentId)],
+    ) -> Vec<Steps<P>> {
         let steps = |&(node, component): &(NodeId, ComponentId)| {
-            self.steps(node, NodeState::of(self.collapsed.component(node, component)).process())
+            self.steps_of_process(
+                node,
+                NodeState::from_component(self.collapsed.component(node, component)).process(),
+            )
         };
         components.iter().map(steps).collect()
     }
 
     /// Computes the steps of all actions that a process offers.
-    pub(crate) fn steps(&self, node: NodeId, process: ProcessId) -> Steps<P> {
+    pub(crate) fn steps_of_process(&self, node: NodeId, process: ProcessId) -> Steps<P> {
         let before = self.cache.process(process);
-        let actions = offers(before, self.cache.locs[node])?;
-        Ok(actions.into_iter().map(|action| self.step(node, before, action)).collect())
+        let actions = offered_actions(before, self.cache.locs[node])?;
+        Ok(actions.into_iter().map(|action| self.run_action(node, before, action)).collect())
     }
 
-    fn step(&self, node: NodeId, before: &P, action: P::Msg) -> Step<P> {
+    /// Runs `action` on a copy of the process `before`, and looks up the result among the known
+    /// transitions.
+    fn run_action(&self, node: NodeId, before: &P, action: P::Msg) -> Step<P> {
         let mut process = before.clone();
         let mut fx = Effects::new();
         let done = process.step(action.clone(), &mut fx);
@@ -63,12 +71,14 @@ impl<P: Process> Actions<'_, P> {
             let digest = digest(&Some(&process));
             Taken { process, digest, sends: fx.drain().collect() }
         });
-        let known = taken.as_ref().ok().and_then(|taken| self.known_action(node, &action, taken));
+        let known =
+            taken.as_ref().ok().and_then(|taken| self.find_known_transition(node, &action, taken));
         known.map_or_else(|| Step::New(Box::new(NewStep { action, taken })), Step::Known)
     }
 
-    /// The local transition of a step, if it leads to a known component, by a known event.
-    fn known_action(
+    /// Returns the local transition for the result `taken` of `action`, if both its event and its
+    /// resulting component are already interned.
+    fn find_known_transition(
         &self,
         node: NodeId,
         action: &Pending<P::Msg>,
@@ -77,9 +87,11 @@ impl<P: Process> Actions<'_, P> {
         let Taken { process, digest: hashed, sends } = taken;
         let message = self.cache.pending.find(action)?;
         let is_same = |known: &Sent<_>| known.0 == message && known.1 == *sends;
-        let effect = self.cache.effects.find_by(digest(&(message, sends)), is_same)?;
-        let process =
-            self.cache.processes.find_by(*hashed, |known| known.as_ref() == Some(process))?;
-        self.collapsed.known_action(node, process, effect)
+        let effect = self.cache.effects.find_by_digest(digest(&(message, sends)), is_same)?;
+        let process = self
+            .cache
+            .processes
+            .find_by_digest(*hashed, |known| known.as_ref() == Some(process))?;
+        self.collapsed.find_action_transition(node, process, effect)
     }
 }

@@ -3,11 +3,12 @@
 use crate::ids::{Id as _, MessageId, NodeId, SpanId, TickId, TimingId};
 use crate::lies::Fact;
 
-/// A change from outside. It is one number, because searches look up its result for every state.
+/// A change that a step makes to another component. It is packed into one word, because searches
+/// look up its result for every state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Addition(u32);
 
-/// The bits that give the kind of a node's change. The other bits are the number of its message,
+/// The bits that hold the kind of a change to a node. The other bits hold the ID of the message,
 /// duration, node or client.
 const KIND: u32 = 0b11 << 30;
 const TIME: u32 = 0b01 << 30;
@@ -17,11 +18,12 @@ const REQUEST: u32 = 0b11 << 30;
 /// In changes of the environment, the bit that marks a fact.
 const FACT: u32 = 1 << 31;
 
-/// The kind of a tick among the changes of the environment, and of the timing in its component.
+/// The tag of a tick in a change to the environment, and of the timing in the environment's
+/// component.
 const TIMING: u32 = 0b01 << 30;
 
-/// In changes of the environment, the bits that mark a tracked message that is sent or received. In
-/// its component, an undelivered message has the first of them.
+/// In a change to the environment, `SENT` and `RECEIVED` tag a tracked message that is sent or
+/// received. In the environment's component, `SENT` tags an undelivered message.
 const SENT: u32 = 1 << 29;
 const RECEIVED: u32 = 1 << 28;
 
@@ -38,84 +40,86 @@ pub(crate) enum Change {
 }
 
 impl Addition {
-    /// A message arrives at a node.
+    /// Encodes that `message` arrives at a node.
     pub(crate) fn message(message: MessageId) -> Self {
         Self::tagged(0, message.number())
     }
 
-    /// Time passes at a node.
+    /// Encodes that the duration `span` passes at a node.
     pub(crate) fn time(span: SpanId) -> Self {
         Self::tagged(TIME, span.number())
     }
 
-    /// Another node crashes.
+    /// Encodes that another `node` crashes.
     pub(crate) fn crash(node: NodeId) -> Self {
         Self::tagged(CRASH, node.number())
     }
 
-    /// Another node receives a request of a client.
+    /// Encodes that another node receives a request of `client`.
     pub(crate) fn request(client: u32) -> Self {
         Self::tagged(REQUEST, client)
     }
 
-    /// The environment uses one of its budgets.
+    /// Encodes that the environment uses one unit of the budget with index `budget`.
     pub(crate) fn budget(budget: u32) -> Self {
         Self(budget)
     }
 
-    /// Liars learn a fact.
+    /// Encodes that Byzantine nodes learn `fact`.
     pub(crate) fn fact(fact: Fact) -> Self {
         Self(FACT | fact)
     }
 
-    /// A tracked message becomes undelivered.
+    /// Encodes that the tracked `message` is sent, and so is undelivered.
     pub(crate) fn sent(message: MessageId) -> Self {
         assert!(message.number() < RECEIVED, "an id leaves the bits of its kind free");
         Self(SENT | message.number())
     }
 
-    /// A tracked message is received.
+    /// Encodes that the tracked `message` is received.
     pub(crate) fn received(message: MessageId) -> Self {
         Self(Self::sent(message).0 ^ SENT ^ RECEIVED)
     }
 
-    /// The message of a change of the environment, if it is received.
+    /// If this change to the environment says that a tracked message is received, returns the
+    /// message.
     pub(crate) fn as_received(self) -> Option<MessageId> {
         (self.0 & !(RECEIVED - 1) == RECEIVED).then(|| MessageId::new(self.0 ^ RECEIVED))
     }
 
-    /// The undelivered message of a number in the environment's component, if it is one.
+    /// If the word `number` of the environment's component encodes an undelivered message, returns
+    /// the message.
     pub(crate) fn as_undelivered(number: u32) -> Option<MessageId> {
         (number & !(RECEIVED - 1) == SENT).then(|| MessageId::new(number ^ SENT))
     }
 
-    /// Deadlines and timers begin or end.
+    /// Encodes that deadlines and timers begin or end as `tick` describes.
     pub(crate) fn tick(tick: TickId) -> Self {
         Self::tagged(TIMING, tick.number())
     }
 
-    /// The tick of a change of the environment, if it is one.
+    /// If this change to the environment is a tick, returns the tick.
     pub(crate) fn as_tick(self) -> Option<TickId> {
         (self.0 & KIND == TIMING).then(|| TickId::new(self.0 & !KIND))
     }
 
-    /// The number that represents a timing in the environment's component.
-    pub(crate) fn of_timing(timing: TimingId) -> u32 {
+    /// Encodes `timing` as a word of the environment's component.
+    pub(crate) fn encode_timing(timing: TimingId) -> u32 {
         Self::tagged(TIMING, timing.number()).0
     }
 
-    /// The timing of a number in the environment's component, if it is one.
+    /// If the word `number` of the environment's component encodes a timing, returns the timing.
     pub(crate) fn as_timing(number: u32) -> Option<TimingId> {
         (number & KIND == TIMING).then(|| TimingId::new(number & !KIND))
     }
 
-    /// The fact of a number in the environment's component, if it is one.
+    /// If the word `number` of the environment's component encodes a fact, returns the fact.
     pub(crate) fn as_fact(number: u32) -> Option<Fact> {
         (number & FACT != 0).then_some(number & !FACT)
     }
 
-    /// The change of a node's component.
-    pub(crate) fn change(self) -> Change {
+    /// Decodes this addition as a change to a node's component.
+    pub(crate) fn as_node_change(self) -> Change {
         let number = self.0 & !KIND;
         match self.0 & KIND {
             TIME => Change::Time(SpanId::new(number)),
@@ -125,12 +129,13 @@ impl Addition {
         }
     }
 
-    /// Its number. For a change of the environment, this is the index of the budget, or the number
-    /// that represents the fact in the environment's component.
+    /// Returns the packed word. For a change to the environment, this is the index of the budget,
+    /// or the word that encodes the fact in the environment's component.
     pub(crate) fn number(self) -> u32 {
         self.0
     }
 
+    /// Combines the tag bits `kind` with the ID `number`, which must leave these bits free.
     fn tagged(kind: u32, number: u32) -> Self {
         assert_eq!(number & KIND, 0, "an id leaves the bits of its kind free");
         Self(kind | number)

@@ -4,8 +4,9 @@
 //! A step of a process changes the component of its node and adds the messages that it sends to the
 //! components of others. Both results are cached, so computing a successor takes a few table
 //! look-ups, whatever the processes are and whichever engine runs them.
-//! [`CollapsedStates::successors`] only reads, so many threads can explore at the same time. It
-//! reports missing cache entries, which are [computed](CollapsedStates::compute) between batches.
+//! [`CollapsedStates::append_successors`] only reads, so many threads can explore at the same time.
+//! It reports missing cache entries, which are [computed](CollapsedStates::compute_missing_entry)
+//! between batches.
 
 use std::collections::BTreeMap;
 
@@ -16,16 +17,16 @@ use hashbrown::HashMap;
 
 use crate::ids::{
     ColumnId, ComponentId, EffectId, EventId, Id as _, IdVec, LabelId, MessageId, NodeId,
-    NodeState, OutcomeId, ProcessId, component_at, messages,
+    NodeState, OutcomeId, ProcessId, component_at, component_messages,
 };
 use crate::lies::Fact;
 use crate::model::{Delays, Links, Network};
 use crate::space::addition::Addition;
-use crate::space::channel::pause;
+use crate::space::channel::time_until_next_event;
 use crate::space::clock::Clock;
 use crate::space::component::{ComponentTable, LocalTransition};
 use crate::space::environment;
-use crate::space::hash_index::{append, with_width};
+use crate::space::hash_index::{append_row, with_width};
 use crate::space::kind::Kind;
 use crate::space::packed::{BUDGETS, PackedState};
 use crate::space::steps::TransitionCache;
@@ -36,22 +37,23 @@ mod lies;
 mod tests;
 mod transitions;
 
-/// A transition without the component of the node at which it happens.
+/// The part of a transition that does not depend on the component of the node at which it happens.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Event {
     /// The kind of choice.
     pub(crate) kind: Kind,
-    /// The message or action that is handled or lost; where there is none, the boot message of the
-    /// node.
+    /// The message or action that is handled or lost. An event without one uses the boot message of
+    /// its node.
     pub(crate) pending: MessageId,
-    /// Whether it faults.
+    /// Whether the step fails at run time.
     pub(crate) faults: bool,
     /// The budget bits that the transition requires.
     needs: u8,
-    /// The range of its additions to other components, and that of its labels.
+    /// The index range of the event's changes to other components. `labels` is the index range of
+    /// its labels.
     additions: (u32, u32),
     labels: (u32, u32),
-    /// The range of the facts that liars need for it.
+    /// The index range of the facts that Byzantine nodes must know for this event.
     facts: (u32, u32),
 }
 
@@ -77,9 +79,9 @@ pub(crate) struct Missing {
 /// A missing cache entry of a component.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum MissingEntry {
-    /// Its local transitions.
+    /// The component's local transitions.
     Steps,
-    /// Its transactions.
+    /// The component's transactions.
     Transactions,
     /// The component after a change from outside.
     After(Addition),
@@ -87,34 +89,34 @@ pub(crate) enum MissingEntry {
     Stage(u32, LabelId),
 }
 
-/// The successors of states, one after the other.
+/// A buffer that collects the successors of one or more states.
 #[derive(Default)]
 pub(crate) struct Successors {
-    /// Their rows of component numbers.
+    /// The rows of the successors, concatenated.
     pub(crate) rows: Vec<u32>,
     /// For each successor, the event that leads to it.
     pub(crate) events: Vec<EventId>,
     /// The missing cache entries; without them the successors are incomplete.
     pub(crate) missing: Vec<Missing>,
-    /// The facts that liars know in the state whose successors are computed.
+    /// The facts that Byzantine nodes know in the state whose successors are being computed.
     known_facts: FixedBitSet,
     /// Whether transitions after which time passes are left out.
     pub(crate) omits_waiting: bool,
-    /// The events that a deadline holds back, if they are wanted.
+    /// The events that a deadline holds back, or `None` if the caller does not collect them.
     pub(crate) held_back: Option<Vec<EventId>>,
 }
 
 /// The table of all components that a search has found.
 pub(crate) struct CollapsedStates {
-    /// The components of each node, followed by those of the environment.
+    /// The component table of each node, followed by the table of the environment.
     columns: IdVec<ColumnId, ComponentTable>,
     nodes: usize,
     width: usize,
     events: IdVec<EventId, Event>,
     numbers: HashMap<(Kind, MessageId, Cause), EventId, FixedState>,
-    /// The faults of events.
+    /// The run-time error of each event that fails.
     faults: BTreeMap<EventId, Fault>,
-    /// The facts that lies need.
+    /// The facts that Byzantine messages require. Events refer to ranges of this list.
     facts: Vec<Fact>,
     /// The events of actions that send nothing to their own node, by their effects.
     action_events: BTreeMap<EffectId, EventId>,
@@ -125,12 +127,14 @@ pub(crate) struct CollapsedStates {
     network: Network,
     /// How long each component stays unchanged, if delays are timed.
     clock: Option<Clock>,
-    /// The environment's component after a tick that may not happen, if there are deadlines.
+    /// A sentinel component of the environment, which results from a tick that a deadline forbids.
+    /// `None` without deadlines.
     refused: Option<ComponentId>,
-    /// The greatest length of a node's component in the initial state, and in any state.
+    /// The maximum length of a node's component in the initial state. `length_max` is the maximum
+    /// in any state.
     initial_length_max: usize,
     length_max: usize,
-    /// The work for long components, as a number of states.
+    /// The work spent on long components, as an equivalent number of states.
     work: u64,
     /// The number of steps of actions that the cache has not kept.
     uncached_steps: u64,
@@ -143,9 +147,9 @@ impl CollapsedStates {
         initial: &PackedState,
     ) -> (Self, Vec<u32>) {
         let network = cache.system().network;
-        let nodes = cache.nodes();
-        // Without budgets, facts for liars, deadlines and tracked messages, states need no
-        // component for the environment.
+        let nodes = cache.node_count();
+        // Without budgets, facts for Byzantine nodes, deadlines and tracked messages, states need
+        // no component for the environment.
         let remembers = network.is_harmful()
             || cache.remembers_lies()
             || cache.has_deadlines()
@@ -170,10 +174,14 @@ impl CollapsedStates {
             work: 0,
             uncached_steps: 0,
         };
-        let row = table.fold(cache, initial);
+        let row = table.encode_state(cache, initial);
         table.initial_length_max = table.length_max;
         if cache.has_deadlines() {
-            table.refused = Some(table.number(cache, table.environment(), &environment::REFUSED));
+            table.refused = Some(table.intern_component(
+                cache,
+                table.environment_column(),
+                &environment::REFUSED,
+            ));
         }
         (table, row)
     }
@@ -188,8 +196,8 @@ impl CollapsedStates {
         self.nodes + 2
     }
 
-    /// The row of a state.
-    pub(crate) fn fold<P: Process>(
+    /// Compresses `state` into a row of component IDs, and interns any new components.
+    pub(crate) fn encode_state<P: Process>(
         &mut self,
         cache: &TransitionCache<'_, P>,
         state: &PackedState,
@@ -200,49 +208,49 @@ impl CollapsedStates {
             let column = cache.destination(*flight).column();
             rows[column].extend((0..*count).map(|_| flight.number()));
         }
-        rows.push(environment::of(state));
+        rows.push(environment::encode_environment(state));
         let mut row = Vec::with_capacity(rows.len());
         for (column, component) in rows.entries() {
-            row.push(self.number(cache, column, component).number());
+            row.push(self.intern_component(cache, column, component).number());
         }
         row.truncate(self.width);
         row
     }
 
-    /// Reconstructs the state of a row.
-    pub(crate) fn unfold(&self, row: &[u32], state: &mut PackedState) {
+    /// Expands the compressed `row` into `state`.
+    pub(crate) fn decode_state(&self, row: &[u32], state: &mut PackedState) {
         state.spent = [0; BUDGETS];
         state.nodes.clear();
         state.facts.clear();
         state.flights.clear();
         for (column, collapsed) in self.columns.entries().take(self.width) {
             let component = collapsed.row(component_at(row, column));
-            if column == self.environment() {
-                environment::unfold(component, state);
+            if column == self.environment_column() {
+                environment::decode_environment(component, state);
                 continue;
             }
-            state.nodes.push(NodeState::of(component));
-            messages(component).for_each(|flight| state.push(flight));
+            state.nodes.push(NodeState::from_component(component));
+            component_messages(component).for_each(|flight| state.push_flight(flight));
         }
         if self.network.links == Links::Unordered {
             state.flights.sort_unstable_by_key(|(flight, _)| *flight);
         }
     }
 
-    /// The undelivered messages of a state, if the system tracks some.
-    pub(crate) fn undelivered(
+    /// Returns the tracked messages that are undelivered in the state `row`.
+    pub(crate) fn undelivered_messages(
         &self,
         row: &[u32],
     ) -> impl Iterator<Item = MessageId> + Clone + use<'_> {
-        let column = self.environment();
+        let column = self.environment_column();
         let component = (self.width > self.nodes).then(|| component_at(row, column));
         component
             .into_iter()
-            .flat_map(move |it| environment::undelivered(self.contents(column, it)))
+            .flat_map(move |it| environment::undelivered_messages(self.contents(column, it)))
     }
 
     /// The column of the environment's components, which is the last one.
-    fn environment(&self) -> ColumnId {
+    fn environment_column(&self) -> ColumnId {
         ColumnId::new(self.nodes as u32)
     }
 
@@ -253,7 +261,7 @@ impl CollapsedStates {
     }
 
     /// The number of components in a column.
-    pub(crate) fn count(&self, column: ColumnId) -> usize {
+    pub(crate) fn component_count(&self, column: ColumnId) -> usize {
         self.columns[column].len()
     }
 
@@ -267,52 +275,57 @@ impl CollapsedStates {
         self.contents(node.column(), component)
     }
 
-    /// The local transitions of each component of a node, all of which have been computed.
-    pub(crate) fn transitions(&self, node: NodeId) -> impl Iterator<Item = &[LocalTransition]> {
+    /// Returns the local transitions of each component of `node`. All of them must have been
+    /// computed.
+    pub(crate) fn all_local_transitions(
+        &self,
+        node: NodeId,
+    ) -> impl Iterator<Item = &[LocalTransition]> {
         let table = &self.columns[node.column()];
         let known = (0..table.len() as u32)
             .map(|component| table.local_transitions(ComponentId::new(component)));
         known.map(|steps| steps.expect("a search has explored every state"))
     }
 
-    /// The number of a component, if it is known.
-    pub(crate) fn find(&self, column: ColumnId, row: &[u32]) -> Option<ComponentId> {
+    /// Returns the ID of the component with the contents `row` in `column`, if it is interned.
+    pub(crate) fn find_component(&self, column: ColumnId, row: &[u32]) -> Option<ComponentId> {
         self.columns[column].find(row)
     }
 
-    /// Interns a component and returns its number.
-    pub(crate) fn number<P: Process>(
+    /// Interns the component `row` in `column`, and returns its ID.
+    pub(crate) fn intern_component<P: Process>(
         &mut self,
         cache: &TransitionCache<'_, P>,
         column: ColumnId,
         row: &[u32],
     ) -> ComponentId {
-        let number = self.columns[column].number(row);
-        if column == self.environment() {
+        let number = self.columns[column].intern(row);
+        if column == self.environment_column() {
             if self.open.get(number).is_none() {
-                self.open.push(environment::left(row, self.network));
+                self.open.push(environment::remaining_budgets(row, self.network));
             }
             return number;
         }
         self.length_max = self.length_max.max(row.len());
         if let Some(clock) = &mut self.clock {
             let node = NodeId::new(column.number());
-            clock.add(node, number, pause(cache, node, row));
+            clock.add_component(node, number, time_until_next_event(cache, node, row));
         }
         number
     }
 
-    /// Returns how many more messages the fullest node has in some state than in the initial one.
+    /// Returns by how many messages the longest component found so far exceeds the longest
+    /// component of the initial state.
     pub(crate) fn growth_of_components(&self) -> usize {
         self.length_max - self.initial_length_max
     }
 
-    /// The event with that number.
+    /// Returns the event whose ID is `number`.
     pub(crate) fn event(&self, number: EventId) -> &Event {
         &self.events[number]
     }
 
-    /// The fault of an event, if it faults.
+    /// Returns the run-time error of `event`, if its step fails.
     pub(crate) fn fault(&self, event: EventId) -> Option<&Fault> {
         self.faults.get(&event)
     }
@@ -323,7 +336,7 @@ impl CollapsedStates {
         &self.labels[first as usize..end as usize]
     }
 
-    /// Whether an event has neither labels nor a fault.
+    /// Returns whether `event` has no labels and does not fail at run time.
     #[inline(always)]
     pub(crate) fn is_plain(&self, event: EventId) -> bool {
         let Event { labels: (first, end), faults, .. } = self.events[event];
@@ -335,9 +348,10 @@ impl CollapsedStates {
         !self.action_events.is_empty()
     }
 
-    /// The local transition of an action after which no message is in flight to its node, if the
-    /// event and the resulting component are known.
-    pub(crate) fn known_action(
+    /// Returns the local transition of an action that has `effect` and leaves `process` at `node`
+    /// with no messages in flight. Returns `None` unless both the event and the resulting component
+    /// are known.
+    pub(crate) fn find_action_transition(
         &self,
         node: NodeId,
         process: ProcessId,
@@ -348,8 +362,9 @@ impl CollapsedStates {
         Some(LocalTransition { after, event })
     }
 
-    /// Appends the successors of a state.
-    pub(crate) fn successors(&self, row: &[u32], found: &mut Successors) {
+    /// Appends the successors of the state `row` to `found`, and reports missing cache entries
+    /// there.
+    pub(crate) fn append_successors(&self, row: &[u32], found: &mut Successors) {
         with_width(
             row.len(),
             #[inline(always)]
@@ -357,9 +372,11 @@ impl CollapsedStates {
         );
     }
 
+    /// Appends the successors of `row`: one for each local transition whose budgets and facts are
+    /// available.
     #[inline(always)]
     fn successors_with_width(&self, row: &[u32], found: &mut Successors) {
-        let open = self.left(row);
+        let open = self.remaining_budgets(row);
         self.read_facts(row, &mut found.known_facts);
         for (column, collapsed) in self.columns.entries().take(self.nodes) {
             let component = component_at(row, column);
@@ -371,31 +388,42 @@ impl CollapsedStates {
                 let event = &self.events[step.event];
                 let is_told = |fact: &Fact| found.known_facts.contains(*fact as usize);
                 let (first, end) = event.facts;
-                let can_be_told = first == end || self.needs(step.event).iter().all(is_told);
+                let can_be_told =
+                    first == end || self.required_facts(step.event).iter().all(is_told);
                 if event.needs & !open == 0 && can_be_told {
-                    self.reach(column, *step, row, found);
+                    self.append_successor(column, *step, row, found);
                 }
             }
         }
     }
 
-    /// Appends the successor of a state by a local transition that is possible there.
+    /// Appends the state that results from taking `step` in `column` of the state `row`. Nothing is
+    /// appended if a deadline forbids the step, a cache entry is missing, or time passes and
+    /// `found` omits such steps.
     #[inline(always)]
-    fn reach(&self, column: ColumnId, step: LocalTransition, row: &[u32], found: &mut Successors) {
+    fn append_successor(
+        &self,
+        column: ColumnId,
+        step: LocalTransition,
+        row: &[u32],
+        found: &mut Successors,
+    ) {
         let start = found.rows.len();
-        append(&mut found.rows, row);
+        append_row(&mut found.rows, row);
         let made = &mut found.rows[start..];
         made[column.index()] = step.after.number();
-        let passes = match (self.add(&self.events[step.event], made), &self.clock) {
-            (Ok(()), Some(clock)) => self.wait(clock, made),
+        let passes = match (self.apply_additions(&self.events[step.event], made), &self.clock) {
+            (Ok(()), Some(clock)) => self.advance_time(clock, made),
             (added, _) => added.map(|()| false),
         };
         let is_refused =
-            self.refused.is_some_and(|it| component_at(made, self.environment()) == it);
+            self.refused.is_some_and(|it| component_at(made, self.environment_column()) == it);
         match passes {
             Ok(_) if is_refused => {
                 found.rows.truncate(start);
-                found.held_back.iter_mut().for_each(|held| held.push(step.event));
+                if let Some(held) = &mut found.held_back {
+                    held.push(step.event);
+                }
             }
             Ok(true) if found.omits_waiting => found.rows.truncate(start),
             Ok(_) => found.events.push(step.event),
@@ -408,37 +436,48 @@ impl CollapsedStates {
 
     /// Applies an event's additions to the components of other nodes and of the environment.
     #[inline(always)]
-    fn add(&self, event: &Event, row: &mut [u32]) -> Result<(), Missing> {
+    fn apply_additions(&self, event: &Event, row: &mut [u32]) -> Result<(), Missing> {
         let (first, end) = event.additions;
         for (column, what) in &self.additions[first as usize..end as usize] {
-            self.put(row, *column, *what)?;
+            self.apply_addition(row, *column, *what)?;
         }
         Ok(())
     }
 
+    /// Applies the change `what` to the component in `column` of `row`. Fails if the result is not
+    /// cached yet.
     #[inline(always)]
-    fn put(&self, row: &mut [u32], column: ColumnId, what: Addition) -> Result<(), Missing> {
+    fn apply_addition(
+        &self,
+        row: &mut [u32],
+        column: ColumnId,
+        what: Addition,
+    ) -> Result<(), Missing> {
         let component = component_at(row, column);
-        let added = self.columns[column].added(component, what);
+        let added = self.columns[column].cached_addition(component, what);
         let missing = Missing { column, component, what: MissingEntry::After(what) };
         row[column.index()] = added.ok_or(missing)?.number();
         Ok(())
     }
 
-    /// If nothing can happen in a state before time passes, lets it pass. Returns whether it did.
-    fn wait(&self, clock: &Clock, row: &mut [u32]) -> Result<bool, Missing> {
-        let Some(span) = clock.span(row.iter().copied().map(ComponentId::new)) else {
+    /// Advances time in `row` if nothing can happen before then. Returns whether time passed.
+    fn advance_time(&self, clock: &Clock, row: &mut [u32]) -> Result<bool, Missing> {
+        let Some(span) = clock.next_time_jump(row.iter().copied().map(ComponentId::new)) else {
             return Ok(false);
         };
         let mut columns = self.columns.ids().take(self.nodes);
-        columns.try_for_each(|column| self.put(row, column, Addition::time(span)))?;
+        columns.try_for_each(|column| self.apply_addition(row, column, Addition::time(span)))?;
         Ok(true)
     }
 
-    /// The bits of the budgets that are left in a state.
-    fn left(&self, row: &[u32]) -> u8 {
+    /// Returns a bit mask of the budgets that are not used up in the state `row`.
+    fn remaining_budgets(&self, row: &[u32]) -> u8 {
         // A row without a component for the environment has no budgets.
-        if self.width == self.nodes { 0 } else { self.open[component_at(row, self.environment())] }
+        if self.width == self.nodes {
+            0
+        } else {
+            self.open[component_at(row, self.environment_column())]
+        }
     }
 
     /// Whether a state has any successor.
@@ -447,18 +486,20 @@ impl CollapsedStates {
         cache: &TransitionCache<'_, P>,
         row: &[u32],
     ) -> bool {
-        let is_left = |kind: Kind| kind.budget().is_some_and(|bit| self.left(row) >> bit & 1 == 1);
+        let is_left = |kind: Kind| {
+            kind.budget_index().is_some_and(|bit| self.remaining_budgets(row) >> bit & 1 == 1)
+        };
         let loses = is_left(Kind::Lose);
         let crashes = is_left(Kind::Crash);
         let is_told = cache.has_lies() && (self.network.lies == Network::ANY || is_left(Kind::Lie));
         self.node_columns().any(|(node, table)| {
             let component = table.row(component_at(row, node.column()));
-            let state = NodeState::of(component);
-            state.boots()
-                || cache.listens(state.process()) && messages(component).next().is_some()
-                || cache.act_count(node, state.process()) != Ok(0)
+            let state = NodeState::from_component(component);
+            state.awaits_boot()
+                || cache.listens(state.process()) && component_messages(component).next().is_some()
+                || cache.action_count(node, state.process()) != Ok(0)
                 || is_told && cache.listens(state.process())
-                || loses && messages(component).any(|flight| cache.can_be_lost(flight))
+                || loses && component_messages(component).any(|flight| cache.can_be_lost(flight))
                 || crashes && cache.may_crash(node)
         })
     }
@@ -468,7 +509,7 @@ impl CollapsedStates {
         self.columns.iter().all(|column| column.has_room(1 << 24))
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let columns: u64 = self.columns.iter().map(ComponentTable::bytes).sum();
         let tables = self.events.capacity() * (size_of::<Event>() + 32)
@@ -479,8 +520,9 @@ impl CollapsedStates {
     }
 }
 
-/// Removes the successors from index `start` on whose choices concern other messages than `only`.
-pub(crate) fn keep(
+/// Keeps, among the successors from index `start` on, only those whose choice concerns the message
+/// `only`.
+pub(crate) fn retain_choices_for(
     found: &mut Successors,
     start: usize,
     width: usize,

@@ -6,7 +6,7 @@
 
 use crate::ids::{ComponentId, EventId, Id as _, IdVec};
 use crate::space::addition::Addition;
-use crate::space::hash_index::{self, HashIndex, hash};
+use crate::space::hash_index::{self, HashIndex, hash_row};
 use crate::space::interner::Pairs;
 
 /// A local transition of a component.
@@ -14,25 +14,25 @@ use crate::space::interner::Pairs;
 pub(crate) struct LocalTransition {
     /// The component after the transition.
     pub(crate) after: ComponentId,
-    /// The event; many components share one.
+    /// The event of the transition. Many components share the same event.
     pub(crate) event: EventId,
 }
 
 /// Marks a component whose local transitions have not been computed.
 const UNKNOWN: (u32, u32) = (0, u32::MAX);
 
-/// The number of no component.
+/// A sentinel that is not the ID of any component.
 const NONE: u32 = u32::MAX;
 
 /// The distinct components of a node: rows of numbers of any length.
 #[derive(Default)]
 pub(crate) struct ComponentTable {
     rows: Vec<u32>,
-    /// Where each row ends.
+    /// For each component, the index in `rows` at which it ends.
     ends: IdVec<ComponentId, u32>,
     slots: HashIndex,
-    /// For each `NodeState`, its component without messages in flight; `NONE` if there is none.
-    /// Such a row is found without a search.
+    /// For each `NodeState`, the ID of its component without messages, or `NONE` if there is none.
+    /// Such components are found without hashing.
     bare: Vec<u32>,
     /// Cached results of adding something to a component.
     added: Pairs,
@@ -42,8 +42,8 @@ pub(crate) struct ComponentTable {
 }
 
 impl ComponentTable {
-    /// Interns a component and returns its number.
-    pub(crate) fn number(&mut self, row: &[u32]) -> ComponentId {
+    /// Interns the component `row`, and returns its ID.
+    pub(crate) fn intern(&mut self, row: &[u32]) -> ComponentId {
         if let Some(known) = self.find(row) {
             return known;
         }
@@ -58,24 +58,25 @@ impl ComponentTable {
         }
         let rows = &self.rows;
         let ends = &self.ends;
-        let hash_of = |number| hash_index::hash(part(rows, ends, ComponentId::new(number)));
-        self.slots.insert(hash(row), component.number(), hash_of);
+        let hash_of =
+            |number| hash_index::hash_row(component_slice(rows, ends, ComponentId::new(number)));
+        self.slots.insert(hash_row(row), component.number(), hash_of);
         component
     }
 
-    /// The number of a component, if it is known.
+    /// Returns the ID of the component `row`, if it is interned.
     pub(crate) fn find(&self, row: &[u32]) -> Option<ComponentId> {
         if let [node] = row {
             let number = self.bare.get(*node as usize).filter(|number| **number != NONE);
             return number.copied().map(ComponentId::new);
         }
         let is_it = |number| self.row(ComponentId::new(number)) == row;
-        self.slots.find(hash(row), is_it).map(ComponentId::new)
+        self.slots.find(hash_row(row), is_it).map(ComponentId::new)
     }
 
     /// The contents of a component.
     pub(crate) fn row(&self, component: ComponentId) -> &[u32] {
-        part(&self.rows, &self.ends, component)
+        component_slice(&self.rows, &self.ends, component)
     }
 
     /// The number of components.
@@ -92,12 +93,21 @@ impl ComponentTable {
     }
 
     /// The cached result of adding `what` to a component.
-    pub(crate) fn added(&self, component: ComponentId, what: Addition) -> Option<ComponentId> {
+    pub(crate) fn cached_addition(
+        &self,
+        component: ComponentId,
+        what: Addition,
+    ) -> Option<ComponentId> {
         self.added.get((component.number(), what.number())).map(ComponentId::new)
     }
 
     /// Caches the result of adding `what` to `component`.
-    pub(crate) fn add(&mut self, component: ComponentId, what: Addition, after: ComponentId) {
+    pub(crate) fn cache_addition(
+        &mut self,
+        component: ComponentId,
+        what: Addition,
+        after: ComponentId,
+    ) {
         self.added.insert((component.number(), what.number()), after.number());
     }
 
@@ -110,13 +120,17 @@ impl ComponentTable {
     }
 
     /// Caches the local transitions of `component`.
-    pub(crate) fn know(&mut self, component: ComponentId, local_transitions: &[LocalTransition]) {
+    pub(crate) fn cache_transitions(
+        &mut self,
+        component: ComponentId,
+        local_transitions: &[LocalTransition],
+    ) {
         let known = (self.local_transitions.len() as u32, local_transitions.len() as u32);
         self.local_transitions.extend_from_slice(local_transitions);
         self.cache[component] = known;
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let numbers = self.bare.capacity()
             + self.rows.capacity()
@@ -129,7 +143,12 @@ impl ComponentTable {
     }
 }
 
-fn part<'a>(rows: &'a [u32], ends: &IdVec<ComponentId, u32>, component: ComponentId) -> &'a [u32] {
+/// Returns the slice of `rows` that belongs to `component`, given where each component `ends`.
+fn component_slice<'a>(
+    rows: &'a [u32],
+    ends: &IdVec<ComponentId, u32>,
+    component: ComponentId,
+) -> &'a [u32] {
     let before = component.number().checked_sub(1).map(ComponentId::new);
     let start = before.map_or(0, |before| ends[before] as usize);
     &rows[start..ends[component] as usize]

@@ -7,11 +7,11 @@ use hashbrown::HashSet;
 use crate::bound::Bound;
 use crate::observer::StateJudge;
 use crate::space::collapse::CollapsedStates;
-use crate::space::hash_index::hash;
+use crate::space::hash_index::hash_row;
 use crate::space::legitimacy::Legitimacy;
 use crate::space::steps::TransitionCache;
 
-/// Tests states against a bound, and counts those that are cut.
+/// Tests states against a bound, and counts the states outside it (cut states).
 pub(crate) struct Cuts<P: Process> {
     bound: Bound<P>,
     judge: Box<dyn StateJudge<P>>,
@@ -22,31 +22,36 @@ pub(crate) struct Cuts<P: Process> {
 }
 
 impl<P: Process> Cuts<P> {
-    /// Returns the test for the system of a cache, if that system has a bound.
+    /// Creates the bound test for the system of `cache`. Returns `None` if the system has no bound.
     pub(crate) fn new(cache: &TransitionCache<'_, P>) -> Option<Self> {
         let bound = cache.system().bound.clone()?;
         let judge = (bound.judge)();
         Some(Self { bound, judge, legitimacy: Legitimacy::default(), hashes: HashSet::default() })
     }
 
-    /// Whether the state with a row is cut.
-    pub(crate) fn contains(
+    /// Returns whether the state `row` is outside the bound, and counts it if so.
+    pub(crate) fn is_outside_bound(
         &mut self,
         row: &[u32],
         cache: &TransitionCache<'_, P>,
         collapsed: &CollapsedStates,
     ) -> bool {
-        let components = collapsed.nodes_of(row);
-        let undelivered = collapsed.undelivered(row);
-        let refusal =
-            self.legitimacy.test(components, undelivered, cache, collapsed, &mut *self.judge);
-        if refusal.is_some() && self.hashes.insert(hash(&row[..collapsed.width()])) {
-            self.bound.cut_states.raise(self.hashes.len() as u64);
+        let components = collapsed.node_components(row);
+        let undelivered = collapsed.undelivered_messages(row);
+        let refusal = self.legitimacy.check_state(
+            components,
+            undelivered,
+            cache,
+            collapsed,
+            &mut *self.judge,
+        );
+        if refusal.is_some() && self.hashes.insert(hash_row(&row[..collapsed.width()])) {
+            self.bound.cut_states.record_count(self.hashes.len() as u64);
         }
         refusal.is_some()
     }
 
-    /// The memory that it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.legitimacy.bytes() + self.hashes.allocation_size() as u64
     }

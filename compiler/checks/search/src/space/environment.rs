@@ -1,5 +1,5 @@
-//! The component of the environment: its used budgets, followed by the undelivered messages, the
-//! timing and the facts that liars know, sorted.
+//! The component of the environment. It holds the used budgets, followed by a sorted list of the
+//! undelivered messages, the timing and the facts that Byzantine nodes know.
 
 use crate::ids::MessageId;
 use crate::lies::Fact;
@@ -7,30 +7,31 @@ use crate::model::Network;
 use crate::space::addition::Addition;
 use crate::space::packed::{BUDGETS, PackedState};
 
-/// The component in a state.
-pub(crate) fn of(state: &PackedState) -> Vec<u32> {
+/// Encodes the environment of `state` as a component.
+pub(crate) fn encode_environment(state: &PackedState) -> Vec<u32> {
     let facts = state.facts.iter().map(|fact| Addition::fact(*fact).number());
-    let timing = state.timing.map(Addition::of_timing);
+    let timing = state.timing.map(Addition::encode_timing);
     let undelivered = state.undelivered.iter().map(|message| Addition::sent(*message).number());
     state.spent.iter().copied().chain(undelivered).chain(timing).chain(facts).collect()
 }
 
-/// The component after a tick that may not happen. No state has it.
+/// A sentinel component that results from a tick that the deadlines forbid. No state contains it.
 pub(crate) const REFUSED: [u32; BUDGETS] = [u32::MAX; BUDGETS];
 
-/// Adds the contents of a component to a state.
-pub(crate) fn unfold(component: &[u32], state: &mut PackedState) {
+/// Decodes the environment's `component` into the budgets, timing, facts and undelivered messages
+/// of `state`.
+pub(crate) fn decode_environment(component: &[u32], state: &mut PackedState) {
     state.spent.copy_from_slice(&component[..BUDGETS]);
     state.timing = component[BUDGETS..].iter().copied().find_map(Addition::as_timing);
-    state.facts.extend(facts(component));
-    state.undelivered = undelivered(component).collect();
+    state.facts.extend(known_facts(component));
+    state.undelivered = undelivered_messages(component).collect();
 }
 
-/// The component after a budget is used, liars learn a fact, or a tracked message is sent or
-/// received.
-pub(crate) fn after(mut component: Vec<u32>, what: Addition) -> Vec<u32> {
+/// Returns `component` after the change `what`: a budget is used, Byzantine nodes learn a fact, or
+/// a tracked message is sent or received.
+pub(crate) fn apply_change(mut component: Vec<u32>, what: Addition) -> Vec<u32> {
     if let Some(message) = what.as_received() {
-        // A duplicate or a lie may arrive although no copy is undelivered.
+        // A duplicate or a Byzantine message may arrive although no copy is undelivered.
         if let Ok(at) = component[BUDGETS..].binary_search(&Addition::sent(message).number()) {
             component.remove(BUDGETS + at);
         }
@@ -49,25 +50,25 @@ pub(crate) fn after(mut component: Vec<u32>, what: Addition) -> Vec<u32> {
     component
 }
 
-/// The undelivered messages.
-pub(crate) fn undelivered(component: &[u32]) -> impl Iterator<Item = MessageId> + Clone {
+/// Returns the undelivered messages that `component` records.
+pub(crate) fn undelivered_messages(component: &[u32]) -> impl Iterator<Item = MessageId> + Clone {
     component[BUDGETS..].iter().map_while(|number| Addition::as_undelivered(*number))
 }
 
-/// The bits of the budgets that are left.
-pub(crate) fn left(component: &[u32], network: Network) -> u8 {
+/// Returns a bit mask of the budgets of `network` that `component` has not used up.
+pub(crate) fn remaining_budgets(component: &[u32], network: Network) -> u8 {
     let Network { drop, duplicate, crash, lies, .. } = network;
     let all = component.iter().zip([drop, duplicate, crash, lies]).enumerate();
     all.map(|(bit, (spent, all))| u8::from(*spent < all) << bit).sum()
 }
 
-/// Whether liars know these facts.
-pub(crate) fn knows(component: &[u32], needs: &[Fact]) -> bool {
+/// Returns whether `component` records that Byzantine nodes know all facts in `needs`.
+pub(crate) fn has_all_facts(component: &[u32], needs: &[Fact]) -> bool {
     let learned = &component[BUDGETS..];
     needs.iter().all(|fact| learned.binary_search(&Addition::fact(*fact).number()).is_ok())
 }
 
-/// The facts that liars know.
-pub(crate) fn facts(component: &[u32]) -> impl Iterator<Item = Fact> {
+/// Returns the facts that Byzantine nodes know according to `component`.
+pub(crate) fn known_facts(component: &[u32]) -> impl Iterator<Item = Fact> {
     component[BUDGETS..].iter().filter_map(|number| Addition::as_fact(*number))
 }

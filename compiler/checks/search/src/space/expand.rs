@@ -23,18 +23,23 @@ impl<'s, P: Process> StateExpander<'s, P> {
     /// Creates the expander, and returns it with the row of the initial state.
     pub(crate) fn new(system: &System<P>) -> (Self, Vec<u32>) {
         let (cache, initial) = TransitionCache::new(system);
-        Self::of(cache, &initial)
+        Self::from_cache(cache, &initial)
     }
 
-    /// Creates the expander from a cache that already contains the initial state, and perhaps more.
-    pub(crate) fn of(cache: TransitionCache<'s, P>, initial: &PackedState) -> (Self, Vec<u32>) {
+    /// Creates the expander from a `cache` that already contains the state `initial`, and returns
+    /// it with the row of that state.
+    pub(crate) fn from_cache(
+        cache: TransitionCache<'s, P>,
+        initial: &PackedState,
+    ) -> (Self, Vec<u32>) {
         let (collapsed, row) = CollapsedStates::new(&cache, initial);
         (Self { cuts: Cuts::new(&cache), cache, collapsed }, row)
     }
 
-    /// The successors of a state as rows, each with its event. The observer sees each process step
-    /// that is computed for the first time. A cut state has no successors.
-    pub(crate) fn successors(
+    /// Replaces the contents of `found` by the successors of the state `row`, and computes missing
+    /// cache entries. `observer` sees each process step that is computed for the first time. A
+    /// state outside the bound has no successors.
+    pub(crate) fn compute_successors(
         &mut self,
         row: &[u32],
         observer: &mut dyn Observer<P>,
@@ -47,36 +52,44 @@ impl<'s, P: Process> StateExpander<'s, P> {
             if self.is_cut(row) {
                 return;
             }
-            self.collapsed.successors(row, found);
+            self.collapsed.append_successors(row, found);
             if found.missing.is_empty() {
                 return;
             }
             for missing in std::mem::take(&mut found.missing) {
-                self.collapsed.compute(missing, &mut self.cache, observer);
+                self.collapsed.compute_missing_entry(missing, &mut self.cache, observer);
             }
         }
     }
 
     /// Whether a state is outside the bound of the system.
     pub(crate) fn is_cut(&mut self, row: &[u32]) -> bool {
-        self.cuts.as_mut().is_some_and(|cuts| cuts.contains(row, &self.cache, &self.collapsed))
+        self.cuts
+            .as_mut()
+            .is_some_and(|cuts| cuts.is_outside_bound(row, &self.cache, &self.collapsed))
     }
 
-    /// Whether a message in a state becomes deliverable only after time has passed.
-    pub(crate) fn waits(&self, row: &[u32]) -> bool {
+    /// Returns whether the state `row` has a message that becomes deliverable only after time has
+    /// passed.
+    pub(crate) fn has_delayed_message(&self, row: &[u32]) -> bool {
         let mut state = PackedState::default();
-        self.collapsed.unfold(row, &mut state);
-        let mut turns = state.flights.iter().map(|(flight, _)| self.cache.turn(*flight));
+        self.collapsed.decode_state(row, &mut state);
+        let mut turns =
+            state.flights.iter().map(|(flight, _)| self.cache.delivery_constraint(*flight));
         turns.any(|turn| matches!(turn, DeliveryConstraint::Later(_)))
     }
 
-    /// The message or action of an event, if the event must eventually happen while it stays
-    /// possible: a boot, a delivery, or a fair action.
-    pub(crate) fn due(&self, event: EventId, observer: &dyn Observer<P>) -> Option<MessageId> {
+    /// Returns the message or action of `event` if fairness requires the event to happen while it
+    /// stays enabled. That holds for boots, required deliveries and fair actions.
+    pub(crate) fn due_message(
+        &self,
+        event: EventId,
+        observer: &dyn Observer<P>,
+    ) -> Option<MessageId> {
         let event = self.collapsed.event(event);
         let is_due = match event.kind {
             Kind::Boot => true,
-            Kind::Deliver => self.cache.turn(event.pending).is_due(),
+            Kind::Deliver => self.cache.delivery_constraint(event.pending).is_due(),
             Kind::Act => observer.is_fair(&self.cache.message(event.pending)),
             Kind::Offer | Kind::Duplicate | Kind::Lose | Kind::Cut | Kind::Crash | Kind::Lie => {
                 false
@@ -85,8 +98,8 @@ impl<'s, P: Process> StateExpander<'s, P> {
         is_due.then_some(event.pending)
     }
 
-    /// The node at which an event happens.
-    pub(crate) fn node(&self, event: EventId) -> Loc {
+    /// Returns the location of the node at which `event` happens.
+    pub(crate) fn event_location(&self, event: EventId) -> Loc {
         self.cache.loc(self.cache.destination(self.collapsed.event(event).pending))
     }
 
@@ -95,15 +108,15 @@ impl<'s, P: Process> StateExpander<'s, P> {
         self.collapsed.labels(self.collapsed.event(event))
     }
 
-    /// The fault of the process step at an event, if it faulted.
+    /// Returns the run-time error of the process step of `event`, if it failed.
     pub(crate) fn fault(&self, event: EventId) -> Option<&Fault> {
         self.collapsed.fault(event)
     }
 
-    /// The choice of the environment that an event stands for.
+    /// Returns the choice of the environment that `event` represents.
     pub(crate) fn choice(&self, event: EventId) -> Choice<P::Msg> {
         let event = self.collapsed.event(event);
-        self.cache.chosen(event.kind, event.pending)
+        self.cache.choice_for(event.kind, event.pending)
     }
 
     /// Whether the tables have room for the next few thousand states.
@@ -111,7 +124,7 @@ impl<'s, P: Process> StateExpander<'s, P> {
         self.collapsed.has_room() && self.cache.has_room()
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.collapsed.bytes() + self.cache.bytes() + self.cuts.as_ref().map_or(0, Cuts::bytes)
     }

@@ -8,53 +8,58 @@
 #[cfg(test)]
 mod tests;
 
-/// The greatest number of bits of a slot that hold the number of a row.
+/// The maximum number of bits of a slot that hold the index of a row.
 const NUMBER_BITS: u32 = 26;
 
 /// The maximum number of rows.
 pub(crate) const CAPACITY: u32 = (1 << NUMBER_BITS) - 1;
 
-/// A free slot: no row has this number.
+/// The value of a free slot. No row has this index.
 const FREE: u32 = u32::MAX;
 
 const FIRST_SLOTS: usize = 16;
 
-/// How many slots a guess reads.
+/// The number of consecutive slots that `guess_row` reads.
 const GUESSED: usize = 8;
 
-/// The free slot at which a search has ended.
+/// The free slot at which an unsuccessful look-up ended, and where the row can be inserted.
 pub(crate) struct Vacancy {
     slot: usize,
     tag: u32,
 }
 
-/// An open-addressed table of row numbers.
+/// An open-addressed hash table of row indices.
 pub(crate) struct HashIndex {
     all: Vec<u32>,
     count: usize,
-    /// The bits of a slot that hold the number. No row has the number with all these bits set.
+    /// The mask of the slot bits that hold the row index. No row has the index with all these bits
+    /// set.
     numbers: u32,
 }
 
 impl Default for HashIndex {
-    /// An empty index for rows with any numbers.
+    /// Creates an empty index that accepts any row indices up to `CAPACITY`.
     fn default() -> Self {
         Self { all: vec![FREE; FIRST_SLOTS], count: 0, numbers: CAPACITY }
     }
 }
 
 impl HashIndex {
-    /// The number of the row with that hash for which `is_it` returns true.
+    /// Returns the index of the row that has this `hash` and for which `is_it` returns true.
     #[inline(always)]
     pub(crate) fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {
-        self.search(hash, is_it).ok()
+        self.find_or_vacancy(hash, is_it).ok()
     }
 
-    /// Like [`Self::find`], with the free slot for the row if it is missing.
+    /// Looks up a row like [`Self::find`], but returns the free slot for it if it is missing.
     #[inline(always)]
-    pub(crate) fn search(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Result<u32, Vacancy> {
+    pub(crate) fn find_or_vacancy(
+        &self,
+        hash: u64,
+        is_it: impl Fn(u32) -> bool,
+    ) -> Result<u32, Vacancy> {
         let tag = self.tag(hash);
-        let mut slot = self.first(hash);
+        let mut slot = self.home_slot(hash);
         loop {
             let entry = self.all[slot];
             if entry == FREE {
@@ -63,25 +68,27 @@ impl HashIndex {
             if entry ^ tag < self.numbers && is_it(entry ^ tag) {
                 return Ok(entry ^ tag);
             }
-            slot = self.after(slot);
+            slot = self.next_slot(slot);
         }
     }
 
-    /// Reads the first slot that a search for a hash will read, to prefetch it into the processor's
-    /// cache.
+    /// Reads the first slot that a look-up of `hash` will probe, to prefetch it into the
+    /// processor's cache.
     #[inline(always)]
-    pub(crate) fn touch(&self, hash: u64) -> u32 {
-        self.all[self.first(hash)]
+    pub(crate) fn prefetch_slot(&self, hash: u64) -> u32 {
+        self.all[self.home_slot(hash)]
     }
 
-    /// Guesses the number of the row with a hash from the first slots for that hash; 0 if no tag
-    /// matches. It takes no branch, so the processor overlaps the reads of several guesses.
+    /// Guesses the index of the row with `hash` from the tags in its first slots, and returns 0 if
+    /// no tag matches. The code has no branches, so the processor overlaps the reads of several
+    /// guesses.
     #[inline(always)]
-    pub(crate) fn guess(&self, hash: u64) -> u32 {
+    pub(crate) fn guess_row(&self, hash: u64) -> u32 {
         let tag = self.tag(hash);
-        let start = self.first(hash).min(self.all.len() - GUESSED);
+        let start = self.home_slot(hash).min(self.all.len() - GUESSED);
         let numbers = self.all[start..start + GUESSED].iter().map(|entry| entry ^ tag);
-        // All bits or none. In this form, the slots are compared as vectors.
+        // The mask is all ones for a match and zero otherwise. In this form, the slots are compared
+        // with vector instructions.
         let is_match = |number: u32| u32::from(number & !self.numbers == 0).wrapping_neg();
         let matches = numbers.map(|number| number & is_match(number));
         matches.fold(0, |found, number| found | number)
@@ -95,37 +102,40 @@ impl HashIndex {
             for entry in std::mem::replace(&mut self.all, larger) {
                 if entry != FREE {
                     let number = entry & self.numbers;
-                    self.insert_into_room(hash_of(number), number);
+                    self.insert_without_growing(hash_of(number), number);
                 }
             }
         }
-        self.insert_into_room(hash, number);
+        self.insert_without_growing(hash, number);
     }
 
-    /// Whether one more row would make searches take many steps.
+    /// Returns whether one more row would make the table more than three quarters full, so that
+    /// look-ups would probe many slots.
     pub(crate) fn is_full(&self) -> bool {
         (self.count + 1) * 4 > self.all.len() * 3
     }
 
     /// Adds a row that is not in the index. The index must not be full.
     #[inline]
-    pub(crate) fn insert_into_room(&mut self, hash: u64, number: u32) {
-        let mut slot = self.first(hash);
+    pub(crate) fn insert_without_growing(&mut self, hash: u64, number: u32) {
+        let mut slot = self.home_slot(hash);
         while self.all[slot] != FREE {
-            slot = self.after(slot);
+            slot = self.next_slot(slot);
         }
-        self.occupy(Vacancy { slot, tag: self.tag(hash) }, number);
+        self.fill_vacancy(Vacancy { slot, tag: self.tag(hash) }, number);
     }
 
-    /// Adds the row that the last search has missed. The index is not full.
+    /// Stores the row index `number` in the free slot that the last look-up returned. The index
+    /// must not be full.
     #[inline]
-    pub(crate) fn occupy(&mut self, Vacancy { slot, tag }: Vacancy, number: u32) {
+    pub(crate) fn fill_vacancy(&mut self, Vacancy { slot, tag }: Vacancy, number: u32) {
         assert!(number < self.numbers && !self.is_full(), "there is room for the row");
         self.count += 1;
         self.all[slot] = tag | number;
     }
 
-    /// An empty index of the next size, for rows that are numbered from 0 without gaps.
+    /// Frees this index, and returns an empty one that is half as large again. The new index
+    /// requires rows that are numbered from 0 without gaps.
     pub(crate) fn emptied_and_enlarged(self) -> Self {
         let slots = self.all.len() / 2 * 3;
         drop(self);
@@ -133,7 +143,7 @@ impl HashIndex {
         Self { all: vec![FREE; slots], count: 0, numbers }
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         (self.all.len() * size_of::<u32>()) as u64
     }
@@ -143,27 +153,29 @@ impl HashIndex {
         self.bytes() / 2
     }
 
-    /// The tag of a hash, at its place in a slot. It is independent of [`Self::first`], and of the
-    /// choice of a shard, which depends on the lowest bits. Short tags leave bits 6 to 21 to the
-    /// fingerprints of states on disk.
+    /// Returns the tag bits of `hash`, in their position within a slot. The tag is independent of
+    /// [`Self::home_slot`], and of the choice of a shard, which depends on the lowest bits. Short
+    /// tags leave bits 6 to 21 to the fingerprints of states on disk.
     fn tag(&self, hash: u64) -> u32 {
         hash as u32 & !self.numbers
     }
 
-    /// Scales the upper half of the hash to the length of the table, which need not be a power of
-    /// two.
-    fn first(&self, hash: u64) -> usize {
+    /// Returns the first slot to probe for `hash`. It scales the upper half of the hash to the
+    /// length of the table, which need not be a power of two.
+    fn home_slot(&self, hash: u64) -> usize {
         (((hash >> 32) * self.all.len() as u64) >> 32) as usize
     }
 
-    fn after(&self, slot: usize) -> usize {
+    /// Returns the slot to probe after `slot`, wrapping around at the end.
+    fn next_slot(&self, slot: usize) -> usize {
         if slot + 1 == self.all.len() { 0 } else { slot + 1 }
     }
 }
 
-/// Appends a row to others. Copies of a constant length need no call, and most rows are short.
+/// Appends `row` to `rows`. Most rows are short, and a copy of constant length needs no function
+/// call.
 #[inline(always)]
-pub(crate) fn append(rows: &mut Vec<u32>, row: &[u32]) {
+pub(crate) fn append_row(rows: &mut Vec<u32>, row: &[u32]) {
     match row.len() {
         3 => rows.extend_from_slice(&row[..3]),
         4 => rows.extend_from_slice(&row[..4]),
@@ -175,8 +187,8 @@ pub(crate) fn append(rows: &mut Vec<u32>, row: &[u32]) {
     }
 }
 
-/// Calls a function with the length of some rows. For short rows the length is a constant, so that
-/// an inlined function copies, hashes and compares them without loops.
+/// Calls `act` with the row length `width`, which is passed as a constant for short rows. An
+/// inlined `act` then copies, hashes and compares such rows without loops.
 #[inline(always)]
 pub(crate) fn with_width(width: usize, mut act: impl FnMut(usize)) {
     match width {
@@ -192,28 +204,29 @@ pub(crate) fn with_width(width: usize, mut act: impl FnMut(usize)) {
 
 /// The hash of a row. It only needs an even distribution, because rows are compared in full.
 #[inline(always)]
-pub(crate) fn hash(row: &[u32]) -> u64 {
+pub(crate) fn hash_row(row: &[u32]) -> u64 {
     let mut hash = row.len() as u64;
     let mut pairs = row.chunks_exact(2);
     for pair in &mut pairs {
         if let [low, high] = pair {
-            hash = mixed(hash ^ (u64::from(*low) | u64::from(*high) << 32));
+            hash = mix_word(hash ^ (u64::from(*low) | u64::from(*high) << 32));
         }
     }
     for last in pairs.remainder() {
-        hash = mixed(hash ^ u64::from(*last));
+        hash = mix_word(hash ^ u64::from(*last));
     }
-    finished(hash)
+    finalise_hash(hash)
 }
 
-/// Makes every bit of a hash depend on all its bits, by the last steps of S. Vigna's SplitMix64.
-pub(crate) fn finished(hash: u64) -> u64 {
+/// Finalises `hash` so that every output bit depends on all input bits, using the last steps of S.
+/// Vigna's SplitMix64.
+pub(crate) fn finalise_hash(hash: u64) -> u64 {
     let hash = (hash ^ hash >> 27).wrapping_mul(0x94d0_49bb_1331_11eb);
     hash ^ hash >> 31
 }
 
-/// The hash of a row so far, combined with its next word.
-pub(crate) fn mixed(word: u64) -> u64 {
+/// Performs one mixing round on `word`, which is the hash so far XORed with the next input word.
+pub(crate) fn mix_word(word: u64) -> u64 {
     let product = word.wrapping_mul(0xbf58_476d_1ce4_e5b9);
     product ^ product >> 32
 }

@@ -9,7 +9,8 @@ use crate::space::digest::Digest;
 use crate::space::interner::Interner;
 use crate::space::step_table::StepTable;
 
-/// An input of a node: its boot message, a message in flight, an action of its process, or a lie.
+/// An input of a node: its boot message, a message in flight, an action of its process, or a
+/// Byzantine message.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Pending<M> {
     Boot(NodeId),
@@ -29,7 +30,7 @@ pub(crate) struct Taken<P: Process> {
     pub(crate) sends: Vec<Send<P::Msg>>,
 }
 
-/// Processes, messages and effects with their numbers.
+/// A read-only view of the interned processes, messages and effects.
 pub(crate) struct Interned<'a, P: Process> {
     /// `None` stands for locations without a process.
     pub(crate) processes: &'a Interner<ProcessId, Option<P>>,
@@ -43,7 +44,8 @@ pub(crate) struct Interned<'a, P: Process> {
 }
 
 impl<P: Process> Interned<'_, P> {
-    /// A process that takes steps.
+    /// Returns the process with the ID `number`. Panics if the ID stands for a location without a
+    /// process.
     pub(crate) fn process(&self, number: ProcessId) -> &P {
         Option::as_ref(self.processes.get(number)).expect("only processes take steps")
     }

@@ -34,14 +34,14 @@ impl<I: Id, T: Eq + Hash> Interner<I, T> {
         }
     }
 
-    /// Interns a value. Returns its number and whether it is new.
-    pub(crate) fn number(&mut self, value: T) -> (I, bool) {
-        self.number_by(digest(&value), value)
+    /// Interns `value`. Returns its ID and whether it is new.
+    pub(crate) fn intern(&mut self, value: T) -> (I, bool) {
+        self.intern_with_digest(digest(&value), value)
     }
 
-    /// Interns a value with that digest.
-    pub(crate) fn number_by(&mut self, digest: Digest, value: T) -> (I, bool) {
-        if let Some(number) = self.find_by(digest, |known| *known == value) {
+    /// Interns `value`, whose `digest` is already computed. Returns its ID and whether it is new.
+    pub(crate) fn intern_with_digest(&mut self, digest: Digest, value: T) -> (I, bool) {
+        if let Some(number) = self.find_by_digest(digest, |known| *known == value) {
             return (number, false);
         }
         self.bytes += AROUND + size_of::<T>() as u64 + digest.bytes();
@@ -52,13 +52,14 @@ impl<I: Id, T: Eq + Hash> Interner<I, T> {
         (number, true)
     }
 
-    /// The number of a value, if it is interned.
+    /// Returns the ID of `value`, if it is interned.
     pub(crate) fn find(&self, value: &T) -> Option<I> {
-        self.find_by(digest(value), |known| known == value)
+        self.find_by_digest(digest(value), |known| known == value)
     }
 
-    /// The number of the value with that digest for which `is_it` returns true.
-    pub(crate) fn find_by(&self, digest: Digest, is_it: impl Fn(&T) -> bool) -> Option<I> {
+    /// Returns the ID of the interned value that has this `digest` and for which `is_it` returns
+    /// true.
+    pub(crate) fn find_by_digest(&self, digest: Digest, is_it: impl Fn(&T) -> bool) -> Option<I> {
         let is_it = |number| is_it(&self.all[I::new(number)]);
         self.slots.find(digest.hash(), is_it).map(I::new)
     }
@@ -68,23 +69,23 @@ impl<I: Id, T: Eq + Hash> Interner<I, T> {
         self.all.len() + more < hash_index::CAPACITY as usize
     }
 
-    /// The estimated memory it takes, in bytes.
+    /// Returns the estimated memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// The numbers of all values.
+    /// Returns the IDs of all interned values.
     pub(crate) fn ids(&self) -> impl ExactSizeIterator<Item = I> + use<I, T> {
         self.all.ids()
     }
 
-    /// The value with that number.
+    /// Returns the value with the ID `number`.
     pub(crate) fn get(&self, number: I) -> &Arc<T> {
         &self.all[number]
     }
 }
 
-/// A free slot: no key is a pair of two maximal numbers.
+/// The key of a free slot. No real key is a pair of two `u32::MAX`.
 const FREE: u64 = u64::MAX;
 
 const FIRST_SLOTS: usize = 1 << 10;
@@ -104,10 +105,10 @@ impl Default for Pairs {
 }
 
 impl Pairs {
-    /// The number of a pair, if the map contains it.
+    /// Returns the value stored for `pair`, if any.
     pub(crate) fn get(&self, pair: (u32, u32)) -> Option<u32> {
-        let key = key(pair);
-        let (stored, number) = self.slots[self.slot(key)];
+        let key = pack_key(pair);
+        let (stored, number) = self.slots[self.find_slot(key)];
         (stored == key).then_some(number)
     }
 
@@ -122,21 +123,22 @@ impl Pairs {
                 }
             }
         }
-        self.store(key(pair), number);
+        self.store(pack_key(pair), number);
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         (self.slots.len() * size_of::<(u64, u32)>()) as u64
     }
 
+    /// Writes `key` and `number` to their slot, without growing the table.
     fn store(&mut self, key: u64, number: u32) {
-        let slot = self.slot(key);
+        let slot = self.find_slot(key);
         self.slots[slot] = (key, number);
     }
 
     /// The slot of a key, or the free slot where it would be inserted.
-    fn slot(&self, key: u64) -> usize {
+    fn find_slot(&self, key: u64) -> usize {
         let mask = self.slots.len() - 1;
         // Fibonacci hashing: the high bits of the product depend on all bits of the key.
         let mut slot = (key.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) as usize & mask;
@@ -147,6 +149,7 @@ impl Pairs {
     }
 }
 
-fn key((one, other): (u32, u32)) -> u64 {
+/// Packs two 32-bit numbers into one 64-bit key.
+fn pack_key((one, other): (u32, u32)) -> u64 {
     u64::from(one) << 32 | u64::from(other)
 }

@@ -11,7 +11,7 @@ pub(crate) enum Kind {
     Deliver,
     /// A process takes an action that it offers.
     Act,
-    /// A process determines the actions that it offers, which faults.
+    /// A process fails at run time while it computes the actions that it offers.
     Offer,
     /// A message is delivered, and a copy stays in flight.
     Duplicate,
@@ -21,7 +21,7 @@ pub(crate) enum Kind {
     Cut,
     /// A node crashes and restarts.
     Crash,
-    /// A liar sends a message, which the node handles at once.
+    /// A Byzantine node sends a message, which the receiver handles at once.
     Lie,
 }
 
@@ -31,8 +31,8 @@ impl Kind {
         matches!(self, Self::Boot | Self::Deliver | Self::Act | Self::Duplicate | Self::Lie)
     }
 
-    /// The index of its budget, if the network limits how often it can happen.
-    pub(crate) fn budget(self) -> Option<u32> {
+    /// Returns the index of the budget that limits this kind of choice, if there is one.
+    pub(crate) fn budget_index(self) -> Option<u32> {
         match self {
             Self::Boot | Self::Deliver | Self::Act | Self::Offer | Self::Cut => None,
             Self::Lose => Some(0),

@@ -6,14 +6,15 @@ use crate::lies::Fact;
 /// The number of budgets of the environment.
 pub(crate) const BUDGETS: usize = 4;
 
-/// A state of interned numbers.
+/// A state in which processes and messages are represented by their interned IDs.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct PackedState {
-    /// The used budgets: messages lost, messages duplicated, crashes, lies.
+    /// The used budgets, in this order: lost messages, duplicated messages, crashes, Byzantine
+    /// messages.
     pub(crate) spent: [u32; BUDGETS],
     /// The nodes.
     pub(crate) nodes: IdVec<NodeId, NodeState>,
-    /// The facts that liars know, sorted.
+    /// The facts that Byzantine nodes know, sorted.
     pub(crate) facts: Vec<Fact>,
     /// The undelivered messages that the system tracks, sorted. Equal ones are repeated.
     pub(crate) undelivered: Vec<MessageId>,
@@ -26,7 +27,7 @@ pub(crate) struct PackedState {
 
 impl PackedState {
     /// Appends a message in flight.
-    pub(crate) fn push(&mut self, flight: MessageId) {
+    pub(crate) fn push_flight(&mut self, flight: MessageId) {
         match self.flights.last_mut().filter(|(last, _)| *last == flight) {
             Some((_, count)) => *count += 1,
             None => self.flights.push((flight, 1)),

@@ -1,8 +1,9 @@
-//! Patterns: the nodes that a message has as values, without its other data.
+//! Patterns: the nodes that occur as values in a message, without its other data.
 
 use crate::ids::NodeId;
 
-/// The nodes in a message, each after the number of its [place](crate::Mention::place), sorted.
+/// The nodes that occur in a message, as sorted pairs of a [position](crate::Mention::place) and a
+/// node.
 #[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Pattern(Box<[(u64, NodeId)]>);
 

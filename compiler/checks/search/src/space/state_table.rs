@@ -1,6 +1,6 @@
 //! The states of a search, numbered in the order in which they are found.
 
-use crate::space::hash_index::{self, HashIndex, hash};
+use crate::space::hash_index::{self, HashIndex, hash_row};
 
 /// Distinct rows of equal width.
 pub(crate) struct StateTable {
@@ -16,8 +16,8 @@ impl StateTable {
         Self { width, all: Vec::new(), len: 0, slots: HashIndex::default() }
     }
 
-    /// Adds a row if it is new, and returns its number.
-    pub(crate) fn number(&mut self, row: &[u32]) -> u32 {
+    /// Adds `row` if it is new, and returns its ID.
+    pub(crate) fn intern(&mut self, row: &[u32]) -> u32 {
         if let Some(number) = self.find(row) {
             return number;
         }
@@ -25,18 +25,20 @@ impl StateTable {
         self.len += 1;
         let all = &self.all;
         let width = self.width;
-        self.slots.insert(hash(row), self.len - 1, |number| hash(self::row(all, width, number)));
+        self.slots.insert(hash_row(row), self.len - 1, |number| {
+            hash_row(self::nth_row(all, width, number))
+        });
         self.len - 1
     }
 
-    /// The number of a row, if the table contains it.
+    /// Returns the ID of `row`, if the table contains it.
     pub(crate) fn find(&self, row: &[u32]) -> Option<u32> {
-        self.slots.find(hash(row), |number| self.get(number) == row)
+        self.slots.find(hash_row(row), |number| self.get(number) == row)
     }
 
-    /// The row with that number.
+    /// Returns the row with the ID `number`.
     pub(crate) fn get(&self, number: u32) -> &[u32] {
-        row(&self.all, self.width, number)
+        nth_row(&self.all, self.width, number)
     }
 
     /// The number of rows.
@@ -54,13 +56,14 @@ impl StateTable {
         self.len() + more < hash_index::CAPACITY.into()
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         (self.all.capacity() * size_of::<u32>()) as u64 + self.slots.bytes()
     }
 }
 
-fn row(all: &[u32], width: usize, number: u32) -> &[u32] {
+/// Returns the row with index `number` from `all`, which concatenates rows of length `width`.
+fn nth_row(all: &[u32], width: usize, number: u32) -> &[u32] {
     let start = number as usize * width;
     &all[start..start + width]
 }

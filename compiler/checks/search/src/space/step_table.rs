@@ -1,7 +1,7 @@
 //! A map from pairs of a process and a message to the outcomes of their steps.
 //!
-//! Searches and analyses look up all steps of one process in a row. So these are stored together,
-//! and only the first look-up has to wait for the memory.
+//! Searches and analyses look up all steps of one process in succession. So the steps of a process
+//! are stored together, and only the first look-up misses the processor's cache.
 
 use crate::ids::{IdVec, MessageId, OutcomeId, ProcessId};
 
@@ -24,12 +24,13 @@ impl StepTable {
 
     /// Adds a step that is not known.
     pub(crate) fn insert(&mut self, process: ProcessId, message: MessageId, outcome: OutcomeId) {
-        let steps = self.processes.or_default(process);
+        let steps = self.processes.get_or_default(process);
         steps.insert(steps.partition_point(|(other, _)| *other < message), (message, outcome));
         self.count += 1;
     }
 
-    /// The estimated memory it takes, in bytes. Vectors double when they grow.
+    /// Returns the estimated memory in use, in bytes. The estimate allows for vectors doubling when
+    /// they grow.
     pub(crate) fn bytes(&self) -> u64 {
         let steps = self.count * size_of::<(MessageId, OutcomeId)>();
         2 * (self.processes.len() * size_of::<Steps>() + steps) as u64

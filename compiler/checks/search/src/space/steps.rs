@@ -10,12 +10,12 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{
     EffectId, IdVec, LabelId, MessageId, NodeId, NodeState, OutcomeId, ProcessId, TickId, TimingId,
-    messages,
+    component_messages,
 };
 use crate::lies::Fact;
 use crate::model::{Delays, Links};
 use crate::observer::Observer;
-use crate::offers::offers;
+use crate::offers::offered_actions;
 use crate::space::addition::Addition;
 use crate::space::digest::{Digest, digest};
 use crate::space::interned::{Interned, Pending, Sent, Taken};
@@ -27,7 +27,7 @@ use crate::space::step_table::StepTable;
 use crate::state::{InFlight, Node, State};
 use crate::system::{Choice, System};
 use crate::timing::{Tick, Timing, Urgency};
-use ahead::{Computed, Found, Stepped, Workers, step};
+use ahead::{Computed, Found, Stepped, Workers, run_process_step};
 use distinct_lies::KnownLies;
 use idle::IdleAssumptions;
 
@@ -54,24 +54,24 @@ pub(crate) struct Outcome {
 pub(crate) struct Effect {
     /// The messages sent to nodes; equal ones are repeated.
     pub(crate) flights: Vec<MessageId>,
-    /// The facts that liars learn, sorted.
+    /// The facts that Byzantine nodes learn, sorted.
     pub(crate) facts: Vec<Fact>,
-    /// The changes of the undelivered messages that the system tracks, in their order.
+    /// The changes to the set of tracked undelivered messages, in order.
     pub(crate) traffic: Vec<Addition>,
     /// The labels of the step.
     pub(crate) labels: Vec<LabelId>,
-    /// The fault, if the step faulted; then it had no other effect.
+    /// The run-time error, if the step failed. A failed step has no other effect.
     pub(crate) fault: Option<Fault>,
 }
 
 /// The actions that a process offers.
 #[derive(Default)]
 pub(crate) struct Offers {
-    /// Their numbers, in the order of the process.
+    /// The IDs of the actions, in the order in which the process offers them.
     pub(crate) actions: Vec<MessageId>,
-    /// Their urgencies, if the system has deadlines.
+    /// The urgency of each action. Empty if the system has no deadlines.
     pub(crate) urgencies: Vec<Urgency>,
-    /// The fault of determining them, if it faults.
+    /// The run-time error, if the process failed while it computed its actions.
     pub(crate) fault: Option<Fault>,
 }
 
@@ -79,10 +79,11 @@ pub(crate) struct Offers {
 #[derive(Clone, Copy)]
 struct Route {
     to: NodeId,
-    /// Whether the node sent it to itself, so that the network cannot lose or duplicate it.
+    /// Whether the node sent the message to itself, so that the network cannot lose or duplicate
+    /// it.
     is_local: bool,
     turn: DeliveryConstraint,
-    /// Whether its link may be cut.
+    /// Whether the message's link may be cut.
     is_lossy: bool,
 }
 
@@ -97,13 +98,14 @@ impl Route {
         !self.is_local && !self.turn.is_request()
     }
 
-    /// The kind of the choice that loses the message.
-    fn loss(self) -> Kind {
+    /// Returns the kind of choice that loses the message: `Cut` on a lossy link, and otherwise
+    /// `Lose`.
+    fn loss_kind(self) -> Kind {
         if self.is_lossy { Kind::Cut } else { Kind::Lose }
     }
 
     /// The sender, if the message is on a FIFO link.
-    fn link(self) -> Option<Loc> {
+    fn link_sender(self) -> Option<Loc> {
         match self.turn {
             DeliveryConstraint::Link(from) => Some(from),
             _ => None,
@@ -111,16 +113,17 @@ impl Route {
     }
 }
 
-/// An equivalence of processes, and the messages that are idle: they no longer have an effect. It
-/// has its own numbers for processes and messages.
+/// An equivalence of processes, together with the idle messages, which no longer have any effect.
+/// It uses its own IDs for processes and messages.
 pub(crate) trait Equivalence<P: Process> {
-    /// The equivalence's number of a process, if it has one.
-    fn process(&self, process: &Option<P>) -> Option<ProcessId>;
+    /// Returns the ID that this equivalence uses for `process`, if it knows the process.
+    fn process_id(&self, process: &Option<P>) -> Option<ProcessId>;
 
-    /// The equivalence's number of a message, if it has one.
-    fn message(&self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId>;
+    /// Returns the ID that this equivalence uses for the message `pending` of `cache`, if it knows
+    /// the message.
+    fn message_id(&self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId>;
 
-    /// The representative of a process of a node.
+    /// Returns the representative of the equivalence class of `process` at `node`, if it is known.
     fn representative(&self, node: NodeId, process: ProcessId) -> Option<P>;
 
     /// Whether a message is idle for a process of a node, which then ignores it in this and all
@@ -139,7 +142,7 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     pending: Interner<MessageId, Pending<P::Msg>>,
     /// For each pending message, how it reaches its node.
     routes: IdVec<MessageId, Route>,
-    /// For each pending message, the nodes that it has as values.
+    /// For each pending message, the nodes that occur in it as values.
     patterns: IdVec<MessageId, Pattern>,
     timings: Interner<TimingId, Timing<P::Msg>>,
     ticks: Interner<TickId, Tick<P::Msg>>,
@@ -151,15 +154,15 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     origins: IdVec<NodeId, Option<NodeState>>,
     /// The estimated size of the effects of events, in bytes.
     effects_bytes: u64,
-    /// For each process, the actions that it offers, if they were determined.
+    /// For each process, the actions that it offers, if they have been computed.
     offers: IdVec<ProcessId, Option<Arc<Offers>>>,
     /// The effects of events, by the message or action and the messages that are sent.
     effects: Interner<EffectId, Sent<P::Msg>>,
-    /// For each of these, its messages in flight, facts and labels.
+    /// For each entry of `effects`, its messages in flight, facts and labels.
     done: IdVec<EffectId, Arc<Effect>>,
-    /// Whether the steps of actions are cached, because reductions or ticks follow them.
+    /// Whether the steps of actions are cached, which reductions and deadlines require.
     keeps_actions: bool,
-    /// The messages that liars can send.
+    /// The messages that Byzantine nodes can send.
     lies: KnownLies,
     /// Steps that were computed before they are needed.
     ahead: Computed<P>,
@@ -170,14 +173,16 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     idle_assumptions: Option<IdleAssumptions>,
     /// Whether idle messages stay on their FIFO links and delay those sent after them.
     keeps_idle_messages: bool,
-    /// Whether a vacant node boots only when a message waits for it.
+    /// Whether a node whose process exists only for the observer boots only when a message waits
+    /// for it.
     postpones_vacant_boots: bool,
-    /// For each process and each message, its number in the equivalence, if it has one.
+    /// For each process and each message, its ID in the equivalence, if it has one.
     quotient_ids: (IdVec<ProcessId, Option<ProcessId>>, IdVec<MessageId, Option<MessageId>>),
 }
 
 impl<'a, P: Process> TransitionCache<'a, P> {
-    /// Creates a cache with the initial state only, and returns both.
+    /// Creates a cache that contains only the initial state of `system`, and returns it with that
+    /// state in packed form.
     pub(crate) fn new(system: &System<P>) -> (Self, PackedState) {
         let state = system.initial();
         let mut known = Self {
@@ -214,43 +219,47 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let mut packed =
             PackedState { facts: state.facts.iter().copied().collect(), ..PackedState::default() };
         for node in state.nodes.iter() {
-            let process = known.process(node.process.as_deref().cloned());
+            let process = known.intern_process(node.process.as_deref().cloned());
             let initial = NodeState::new(process, node.boots);
             packed.nodes.push(initial);
             known.origins.push(node.process.is_some().then_some(initial));
         }
         for (flight, count) in state.in_flight() {
-            let to = known.node(flight.to).expect("messages are in flight to nodes");
+            let to = known.node_at(flight.to).expect("messages are in flight to nodes");
             let flight = known.intern_input(Pending::Flight(to, flight.clone()));
-            (0..count).for_each(|_| packed.push(flight));
+            for _ in 0..count {
+                packed.push_flight(flight);
+            }
         }
         known.intern_lies();
-        packed.undelivered = known.first_undelivered();
+        packed.undelivered = known.initially_undelivered();
         (known, packed)
     }
 
-    /// From now on, replaces each process by its representative.
-    pub(crate) fn reduce(&mut self, quotient: &'a dyn Equivalence<P>) {
+    /// Makes the cache replace each process by its representative in `quotient` from now on.
+    pub(crate) fn use_quotient(&mut self, quotient: &'a dyn Equivalence<P>) {
         let processes = self.processes.ids().map(|number| self.processes.get(number));
-        self.quotient_ids.0 = processes.map(|process| quotient.process(process)).collect();
+        self.quotient_ids.0 = processes.map(|process| quotient.process_id(process)).collect();
         let messages = self.pending.ids();
-        self.quotient_ids.1 = messages.map(|message| quotient.message(self, message)).collect();
+        self.quotient_ids.1 = messages.map(|message| quotient.message_id(self, message)).collect();
         self.quotient = Some(quotient);
-        self.keep_actions();
+        self.enable_action_caching();
     }
 
     /// From now on, caches the steps of actions, too.
-    pub(crate) fn keep_actions(&mut self) {
+    pub(crate) fn enable_action_caching(&mut self) {
         self.keeps_actions = true;
     }
 
-    /// Whether the steps of a component's actions are not cached. They would be used again only if
-    /// the same process had other messages in flight.
+    /// Returns whether the steps of the actions of `component` bypass the cache. This applies to
+    /// components without messages, because the steps would be reused only if the same process had
+    /// other messages in flight.
     pub(crate) fn has_uncached_actions(&self, component: &[u32]) -> bool {
-        !self.keeps_actions && messages(component).next().is_none()
+        !self.keeps_actions && component_messages(component).next().is_none()
     }
 
-    /// The process with that number; `None` for a location without a process.
+    /// Returns the process with this ID, or `None` if the ID stands for a location without a
+    /// process.
     pub(crate) fn known_process(&self, process: ProcessId) -> Option<&P> {
         Option::as_ref(self.processes.get(process))
     }
@@ -261,19 +270,20 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         Interned { processes, pending, effects, locs, steps, boot: system.boot.as_ref() }
     }
 
-    /// Interns the result of an action that is not cached.
-    pub(crate) fn enter(
+    /// Interns the resulting process and the effect of an `action` whose step is not cached, and
+    /// returns their IDs.
+    pub(crate) fn intern_action_result(
         &mut self,
         action: MessageId,
         Taken { process, digest: hashed, sends }: Taken<P>,
         observer: &mut dyn Observer<P>,
     ) -> (ProcessId, EffectId) {
-        let effect = self.effect(action, digest(&(action, &sends)), sends, observer);
-        (self.process_by(hashed, Some(process)), effect)
+        let effect = self.intern_effect(action, digest(&(action, &sends)), sends, observer);
+        (self.intern_process_with_digest(hashed, Some(process)), effect)
     }
 
-    /// The effect of an action that is not cached.
-    pub(crate) fn done(&self, effect: EffectId) -> &Effect {
+    /// Returns the interned effect with the ID `effect`.
+    pub(crate) fn effect_by_id(&self, effect: EffectId) -> &Effect {
         &self.done[effect]
     }
 
@@ -294,12 +304,13 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         self.keeps_idle_messages = true;
     }
 
-    /// Whether a message is idle for a process and nothing has to wait for its delivery.
+    /// Returns whether the quotient shows that `process` ignores `pending` for ever, and nothing
+    /// has to wait for the message's delivery.
     pub(crate) fn is_idle(&self, process: ProcessId, pending: MessageId) -> bool {
         let Some(quotient) = self.quotient else { return false };
         // Even idle messages must be delivered before time can pass.
         let is_timed = self.system.network.delays == Delays::Timed;
-        if is_timed || self.keeps_idle_messages && self.link(pending).is_some() {
+        if is_timed || self.keeps_idle_messages && self.link_sender(pending).is_some() {
             return false;
         }
         let (processes, messages) = &self.quotient_ids;
@@ -311,34 +322,38 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         })
     }
 
-    /// The representative of a process.
+    /// Returns the representative of `process` in the quotient, or `process` itself if there is
+    /// none.
     fn representative(&self, node: NodeId, process: P) -> P {
         let Some(quotient) = self.quotient else { return process };
         let process = Some(process);
-        // While an automorphism is tested, a node may get a process that it has in no run.
+        // While an automorphism is being tested, a node may have a process that occurs in no run,
+        // and so has no representative.
         let same = quotient
-            .process(&process)
+            .process_id(&process)
             .and_then(|quotient_id| quotient.representative(node, quotient_id));
         same.or(process).expect("the representative of a process is a process")
     }
 
-    /// The number of the representative of a process.
-    fn merged(&mut self, node: NodeId, found: Found<ProcessId, P>) -> ProcessId {
+    /// Interns the representative of the process `found` at `node`, and returns its ID.
+    fn intern_representative(&mut self, node: NodeId, found: Found<ProcessId, P>) -> ProcessId {
         let process = match (found, self.quotient) {
             (Found::Known(number), None) => return number,
-            (Found::New(digest, process), None) => return self.process_by(digest, Some(process)),
+            (Found::New(digest, process), None) => {
+                return self.intern_process_with_digest(digest, Some(process));
+            }
             (Found::Known(number), Some(_)) => self.interned().process(number).clone(),
             (Found::New(_, process), Some(_)) => process,
         };
-        self.process(Some(self.representative(node, process)))
+        self.intern_process(Some(self.representative(node, process)))
     }
 
     /// The number of nodes.
-    pub(crate) fn nodes(&self) -> usize {
+    pub(crate) fn node_count(&self) -> usize {
         self.locs.len()
     }
 
-    /// The estimated memory it takes, in bytes.
+    /// Returns the estimated memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let things = self.processes.bytes() + self.pending.bytes();
         let outcome = size_of::<Outcome>() + size_of::<(ProcessId, MessageId)>();
@@ -357,28 +372,29 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         self.processes.has_room(1 << 24) && self.pending.has_room(1 << 24)
     }
 
-    fn node(&self, loc: Loc) -> Option<NodeId> {
-        self.locs.find(|other| *other == loc)
+    /// Returns the ID of the node at `loc`, if there is one.
+    fn node_at(&self, loc: Loc) -> Option<NodeId> {
+        self.locs.find_id(|other| *other == loc)
     }
 
-    fn process(&mut self, process: Option<P>) -> ProcessId {
-        self.process_by(digest(&process), process)
+    fn intern_process(&mut self, process: Option<P>) -> ProcessId {
+        self.intern_process_with_digest(digest(&process), process)
     }
 
-    /// The number of a process with that digest.
-    fn process_by(&mut self, digest: Digest, process: Option<P>) -> ProcessId {
+    /// Interns `process`, whose `digest` is already computed, and returns its ID.
+    fn intern_process_with_digest(&mut self, digest: Digest, process: Option<P>) -> ProcessId {
         let listens = process.as_ref().is_some_and(|process| !process.halted());
-        let (number, is_new) = self.processes.number_by(digest, process);
+        let (number, is_new) = self.processes.intern_with_digest(digest, process);
         if is_new {
             self.listens.push(listens);
             if let Some(quotient) = self.quotient {
-                self.quotient_ids.0.push(quotient.process(self.processes.get(number)));
+                self.quotient_ids.0.push(quotient.process_id(self.processes.get(number)));
             }
         }
         number
     }
 
-    /// Interns an input of a node, and returns its number.
+    /// Interns an input of a node, and returns its ID.
     pub(crate) fn intern_input(&mut self, pending: Pending<P::Msg>) -> MessageId {
         let route = match &pending {
             Pending::Flight(to, flight) => {
@@ -388,35 +404,36 @@ impl<'a, P: Process> TransitionCache<'a, P> {
                 Route::local(*node)
             }
         };
-        let (number, is_new) = self.pending.number(pending);
+        let (number, is_new) = self.pending.intern(pending);
         if is_new {
             self.routes.push(route);
             self.patterns.push(self.find_pattern(number));
             if let Some(quotient) = self.quotient {
-                let quotient_id = quotient.message(self, number);
+                let quotient_id = quotient.message_id(self, number);
                 self.quotient_ids.1.push(quotient_id);
             }
         }
         number
     }
 
+    /// Computes which nodes occur as values in the message `pending`, and where.
     fn find_pattern(&self, pending: MessageId) -> Pattern {
         let msg = match &**self.pending.get(pending) {
             Pending::Flight(_, Flight { msg, .. }) | Pending::Act(_, msg) => msg,
             Pending::Boot(_) | Pending::Lie(..) => return Pattern::default(),
         };
         let mentions = (self.system.mentions)(msg).into_iter();
-        mentions.filter_map(|it| Some((it.place, self.node(it.loc)?))).collect()
+        mentions.filter_map(|it| Some((it.place, self.node_at(it.loc)?))).collect()
     }
 
-    /// The nodes that a pending message has as values.
+    /// Returns the nodes that occur as values in the message `pending`.
     pub(crate) fn pattern(&self, pending: MessageId) -> &Pattern {
         &self.patterns[pending]
     }
 
     /// Whether a node has booted and can handle messages.
     pub(crate) fn is_ready(&self, node: NodeState) -> bool {
-        !node.boots() && self.listens(node.process())
+        !node.awaits_boot() && self.listens(node.process())
     }
 
     /// Whether a process can handle messages, now or after its node has booted.
@@ -424,9 +441,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         self.listens[process]
     }
 
-    /// Whether messages to a process are kept in flight: it can handle them, or its node may crash
-    /// and restart.
-    pub(crate) fn takes(&self, process: ProcessId) -> bool {
+    /// Returns whether messages to `process` are kept in flight: it can handle them, or its node
+    /// may crash and restart with a fresh state.
+    pub(crate) fn keeps_messages_to(&self, process: ProcessId) -> bool {
         self.system.network.forgets() || self.listens(process)
     }
 
@@ -436,7 +453,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     }
 
     /// The initial state of a node, if it has a process.
-    pub(crate) fn fresh(&self, node: NodeId) -> Option<NodeState> {
+    pub(crate) fn initial_node_state(&self, node: NodeId) -> Option<NodeState> {
         self.origins[node]
     }
 
@@ -453,28 +470,33 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         pending: MessageId,
         observer: &mut dyn Observer<P>,
     ) -> Option<OutcomeId> {
-        let known = self.step_known(process, pending);
+        let known = self.cached_outcome(process, pending);
         let listens = self.listens(process);
-        known.or_else(|| listens.then(|| self.step(process, pending, observer)))
+        known.or_else(|| listens.then(|| self.compute_step(process, pending, observer)))
     }
 
-    /// The outcome, if it is cached.
-    pub(crate) fn step_known(&self, process: ProcessId, pending: MessageId) -> Option<OutcomeId> {
+    /// Returns the outcome of `process` handling `pending`, if that step is cached.
+    pub(crate) fn cached_outcome(
+        &self,
+        process: ProcessId,
+        pending: MessageId,
+    ) -> Option<OutcomeId> {
         self.steps.get(process, pending)
     }
 
-    /// The distinct messages, including boot messages.
-    pub(crate) fn messages(&self) -> impl ExactSizeIterator<Item = MessageId> + use<P> {
+    /// Returns the IDs of all interned messages, including boot messages.
+    pub(crate) fn message_ids(&self) -> impl ExactSizeIterator<Item = MessageId> + use<P> {
         self.pending.ids()
     }
 
-    /// The number of a process, if it is interned.
+    /// Returns the ID of `process`, if it is interned.
     pub(crate) fn find_process(&self, process: &Option<P>) -> Option<ProcessId> {
         self.processes.find(process)
     }
 
-    /// The number in this cache of a message of another cache.
-    pub(crate) fn same_pending(
+    /// Returns the ID in this cache of the message `pending` of the cache `elsewhere`, if it is
+    /// interned here.
+    pub(crate) fn translate_message_id(
         &self,
         elsewhere: &TransitionCache<'_, P>,
         pending: MessageId,
@@ -482,9 +504,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         self.pending.find(elsewhere.pending.get(pending))
     }
 
-    /// Repeats a process step and returns whether its result is the same, as it must be for
-    /// deterministic processes: the process after it, or the fault.
-    pub(crate) fn repeats_step(
+    /// Runs the step of `process` with `pending` again, and returns whether it yields `result`: the
+    /// same process or the same run-time error. That must hold if processes are deterministic.
+    pub(crate) fn is_step_reproducible(
         &self,
         process: ProcessId,
         pending: MessageId,
@@ -501,8 +523,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         }
     }
 
-    /// The process and the message of a step, by the number of its outcome.
-    pub(crate) fn made(&self, outcome: OutcomeId) -> (ProcessId, MessageId) {
+    /// Returns the process and the message of the step that produced `outcome`.
+    pub(crate) fn step_inputs(&self, outcome: OutcomeId) -> (ProcessId, MessageId) {
         self.made[outcome]
     }
 
@@ -516,7 +538,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         self.interned().message(pending)
     }
 
-    /// The message in flight with that number.
+    /// Returns the message in flight with the ID `pending`. Panics for other kinds of input.
     fn flight(&self, pending: MessageId) -> &Flight<P::Msg> {
         match &**self.pending.get(pending) {
             Pending::Flight(_, flight) => flight,
@@ -526,13 +548,14 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         }
     }
 
-    /// The outcome with that number.
+    /// Returns the outcome with the ID `number`.
     pub(crate) fn outcome(&self, number: OutcomeId) -> &Outcome {
         &self.outcomes[number]
     }
 
-    /// Computes a process step.
-    fn step(
+    /// Computes the step in which `process` handles `pending`, or takes its precomputed result, and
+    /// caches the outcome.
+    fn compute_step(
         &mut self,
         process: ProcessId,
         pending: MessageId,
@@ -540,13 +563,20 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     ) -> OutcomeId {
         let to = self.destination(pending);
         let computed = self.ahead.steps.remove(&(process, pending));
-        let outcome = match computed.unwrap_or_else(|| step(&self.interned(), process, pending)) {
+        let outcome = match computed
+            .unwrap_or_else(|| run_process_step(&self.interned(), process, pending))
+        {
             Ok(Stepped { process: after, effect }) => {
                 let effect = match effect {
                     Found::Known(effect) => effect,
-                    Found::New(digest, sends) => self.effect(pending, digest, sends, observer),
+                    Found::New(digest, sends) => {
+                        self.intern_effect(pending, digest, sends, observer)
+                    }
                 };
-                Outcome { process: self.merged(to, after), effect: Arc::clone(&self.done[effect]) }
+                Outcome {
+                    process: self.intern_representative(to, after),
+                    effect: Arc::clone(&self.done[effect]),
+                }
             }
             Err(fault) => {
                 let effect = Effect { fault: Some(fault), ..Effect::default() };
@@ -560,8 +590,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         number
     }
 
-    /// The effect of an event in which a process handles `pending` and sends `sends`.
-    fn effect(
+    /// Interns the effect of a step in which a process handles `pending` and sends `sends`, and
+    /// returns its ID. `observer` sees the step only if the effect is new.
+    fn intern_effect(
         &mut self,
         pending: MessageId,
         digest: Digest,
@@ -569,11 +600,11 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         observer: &mut dyn Observer<P>,
     ) -> EffectId {
         let is_it = |known: &Sent<P::Msg>| known.0 == pending && known.1 == sends;
-        if let Some(known) = self.effects.find_by(digest, is_it) {
+        if let Some(known) = self.effects.find_by_digest(digest, is_it) {
             return known;
         }
-        let (number, _) = self.effects.number_by(digest, (pending, sends.clone()));
-        let effect = self.done_by(pending, sends, observer);
+        let (number, _) = self.effects.intern_with_digest(digest, (pending, sends.clone()));
+        let effect = self.build_effect(pending, sends, observer);
         let Effect { flights, facts, traffic, labels, .. } = &effect;
         let room = flights.len() + facts.len() + traffic.len() + labels.len();
         self.effects_bytes += (size_of::<Effect>() + room * size_of::<u32>()) as u64;
@@ -581,7 +612,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         number
     }
 
-    fn done_by(
+    /// Builds the effect of a step that handles `pending` and sends `sends`: its labels from
+    /// `observer`, the facts that it reveals, and the messages that it puts in flight.
+    fn build_effect(
         &mut self,
         pending: MessageId,
         mut sends: Vec<Send<P::Msg>>,
@@ -591,27 +624,33 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let msg = self.message(pending);
         let loc = self.loc(node);
         let mut effect =
-            Effect { labels: observer.see(loc, &msg, &mut sends), ..Effect::default() };
-        effect.facts = self.learned(&sends);
-        effect.traffic = self.traffic(loc, &msg, &sends);
+            Effect { labels: observer.label_step(loc, &msg, &mut sends), ..Effect::default() };
+        effect.facts = self.facts_learned_from(&sends);
+        effect.traffic = self.tracked_message_changes(loc, &msg, &sends);
         for send in sends {
-            if self.system.lies.replace(send.to, &send.msg) {
+            if self.system.lies.replaces_flight(send.to, &send.msg) {
                 continue;
             }
-            let Some(receiver) = self.node(send.to) else { continue };
-            let flight = self.system.flight(loc, send);
+            let Some(receiver) = self.node_at(send.to) else { continue };
+            let flight = self.system.flight_from_send(loc, send);
             effect.flights.push(self.intern_input(Pending::Flight(receiver, flight)));
         }
         effect
     }
 
-    /// The actions that a process offers at its node.
-    pub(crate) fn offers(&mut self, node: NodeId, process: ProcessId) -> Arc<Offers> {
-        if let Some(offers) = self.offers.or_default(process) {
+    /// Returns the actions that `process` offers at `node`, and computes and caches them on first
+    /// use.
+    pub(crate) fn get_or_compute_offers(
+        &mut self,
+        node: NodeId,
+        process: ProcessId,
+    ) -> Arc<Offers> {
+        if let Some(offers) = self.offers.get_or_default(process) {
             return Arc::clone(offers);
         }
         let offered = self.ahead.offers.remove(&process).unwrap_or_else(|| {
-            self.known_process(process).map_or(Ok(Vec::new()), |it| offers(it, self.loc(node)))
+            self.known_process(process)
+                .map_or(Ok(Vec::new()), |it| offered_actions(it, self.loc(node)))
         });
         let offers = Arc::new(match offered {
             Ok(actions) => {
@@ -625,13 +664,13 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         offers
     }
 
-    /// The actions that a process offers, which were determined before.
-    pub(crate) fn offered(&self, process: ProcessId) -> &Offers {
+    /// Returns the actions that `process` offers. Panics unless they were computed before.
+    pub(crate) fn cached_offers(&self, process: ProcessId) -> &Offers {
         let known = self.offers.get(process).and_then(Option::as_deref);
         known.expect("the actions of the process were determined")
     }
 
-    /// The fault that occurred when a process determined its actions, if any.
+    /// Returns the run-time error that occurred when `process` computed its actions, if any.
     pub(crate) fn offer_fault(&self, process: ProcessId) -> Option<&Fault> {
         self.offers.get(process)?.as_ref()?.fault.as_ref()
     }
@@ -639,25 +678,27 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// The number of actions that a process offers.
     ///
     /// # Errors
-    /// If the process faults when it determines its actions.
-    pub(crate) fn act_count(&self, node: NodeId, process: ProcessId) -> Result<usize, Fault> {
+    /// If the process fails at run time while it computes its actions.
+    pub(crate) fn action_count(&self, node: NodeId, process: ProcessId) -> Result<usize, Fault> {
         if let Some(Some(known)) = self.offers.get(process) {
             return known.fault.clone().map_or(Ok(known.actions.len()), Err);
         }
         let process = Option::as_ref(self.processes.get(process));
-        process.map_or(Ok(0), |process| Ok(offers(process, self.loc(node))?.len()))
+        process.map_or(Ok(0), |process| Ok(offered_actions(process, self.loc(node))?.len()))
     }
 
-    /// Reconstructs a state with its processes and messages.
-    pub(crate) fn state(&self, packed: &PackedState) -> State<P> {
+    /// Converts `packed` into a full state, with its processes and messages.
+    pub(crate) fn unpack_state(&self, packed: &PackedState) -> State<P> {
         let node = |(loc, node): (&Loc, &NodeState)| {
             let process = self.known_process(node.process()).cloned().map(Arc::new);
-            Node { loc: *loc, process, boots: node.boots() }
+            Node { loc: *loc, process, boots: node.awaits_boot() }
         };
         let mut in_flight = InFlight::new();
         for (flight, count) in &packed.flights {
             let flight = self.flight(*flight);
-            (0..*count).for_each(|_| in_flight.add(flight.clone()));
+            for _ in 0..*count {
+                in_flight.add(flight.clone());
+            }
         }
         let [lost, duplicated, crashed, lied] = packed.spent;
         State {
@@ -672,8 +713,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         }
     }
 
-    /// The choice of that kind; for boots and crashes, `pending` is the boot message of the node.
-    pub(crate) fn chosen(&self, kind: Kind, pending: MessageId) -> Choice<P::Msg> {
+    /// Returns the `Choice` of this `kind` for the message or action `pending`. For boots and
+    /// crashes, `pending` is the boot message of the node.
+    pub(crate) fn choice_for(&self, kind: Kind, pending: MessageId) -> Choice<P::Msg> {
         let loc = || self.loc(self.destination(pending));
         let flight = || self.flight(pending).clone();
         match kind {

@@ -28,11 +28,11 @@ fn messages_wait_until_a_node_has_booted() {
     let system: System<Elector> = System::new(ring(&[1, 2], false, Network::RELIABLE)).unwrap();
     let boots = [Choice::Boot(loc("n0")), Choice::Boot(loc("n1"))];
     assert_eq!(system.choices(system.initial()), boots);
-    let state = system.take(system.initial(), &boots[0]).unwrap().state;
+    let state = system.take_choice(system.initial(), &boots[0]).unwrap().state;
     assert_eq!(state.in_flight().count(), 1);
     assert_eq!(system.choices(&state), boots[1..]);
-    assert!(system.take(&state, &boots[0]).is_none(), "a node boots once");
-    let state = system.take(&state, &boots[1]).unwrap().state;
+    assert!(system.take_choice(&state, &boots[0]).is_none(), "a node boots once");
+    let state = system.take_choice(&state, &boots[1]).unwrap().state;
     assert_eq!(system.choices(&state).len(), 2);
 }
 
@@ -47,15 +47,15 @@ fn budgets_run_out() {
         Choice::Lose(ball.clone()),
     ];
     assert_eq!(system.choices(system.initial()), offered);
-    let taken = system.take(system.initial(), &offered[1]).unwrap();
+    let taken = system.take_choice(system.initial(), &offered[1]).unwrap();
     assert_eq!(flights(&taken.state), [(ball.clone(), 2), (token("b", 0, false), 1)]);
     assert_eq!(taken.sends.len(), 1);
     assert_eq!(taken.state.duplicated(), 1);
-    assert!(system.take(&taken.state, &offered[1]).is_none());
-    let taken = system.take(&taken.state, &offered[2]).unwrap();
+    assert!(system.take_choice(&taken.state, &offered[1]).is_none());
+    let taken = system.take_choice(&taken.state, &offered[2]).unwrap();
     assert_eq!(flights(&taken.state), [(ball, 1), (token("b", 0, false), 1)]);
     assert_eq!(taken.state.lost(), 1);
-    assert!(system.take(&taken.state, &offered[2]).is_none());
+    assert!(system.take_choice(&taken.state, &offered[2]).is_none());
 }
 
 #[test]
@@ -68,11 +68,11 @@ fn what_a_node_sends_to_itself_passes_no_network() {
     };
     let system = own(network);
     let deliver = Choice::Deliver(token("a", 1, false));
-    let state = system.take(system.initial(), &deliver).unwrap().state;
+    let state = system.take_choice(system.initial(), &deliver).unwrap().state;
     assert_eq!(system.choices(&state), [Choice::Deliver(token("a", 0, true))]);
     // without losses and duplicates, it makes no difference
     let system = own(Network::RELIABLE);
-    let state = system.take(system.initial(), &deliver).unwrap().state;
+    let state = system.take_choice(system.initial(), &deliver).unwrap().state;
     assert_eq!(system.choices(&state), [Choice::Deliver(token("a", 0, false))]);
 }
 
@@ -84,7 +84,8 @@ fn nothing_is_in_flight_to_those_who_will_not_listen() {
     model.initial.push((loc("b"), Token { name: 0, hops: 5 }));
     let system = System::new(model).unwrap();
     assert_eq!(system.initial().in_flight().count(), 3);
-    let taken = system.take(system.initial(), &Choice::Deliver(token("a", 2, false))).unwrap();
+    let taken =
+        system.take_choice(system.initial(), &Choice::Deliver(token("a", 2, false))).unwrap();
     assert_eq!(taken.sends.len(), 1, "it was sent nonetheless");
     assert_eq!(taken.state.in_flight().count(), 0);
     assert!(system.choices(&taken.state).is_empty());
@@ -95,7 +96,8 @@ fn nothing_is_in_flight_to_those_who_will_not_listen() {
 #[test]
 fn a_fault_consumes_the_message_and_nothing_else() {
     let system = System::new(pair(Some(5), &[(0, -1)], Network::RELIABLE)).unwrap();
-    let taken = system.take(system.initial(), &Choice::Deliver(token("a", -1, false))).unwrap();
+    let taken =
+        system.take_choice(system.initial(), &Choice::Deliver(token("a", -1, false))).unwrap();
     assert!(taken.fault.is_some() && taken.sends.is_empty());
     assert_eq!(taken.state.process(loc("a")), system.initial().process(loc("a")));
     assert_eq!(taken.state.in_flight().count(), 0);
@@ -104,9 +106,9 @@ fn a_fault_consumes_the_message_and_nothing_else() {
 #[test]
 fn outputs_are_sent_but_not_in_flight() {
     let system = System::new(ring(&[7], false, Network::RELIABLE)).unwrap();
-    let state = system.take(system.initial(), &Choice::Boot(loc("n0"))).unwrap().state;
+    let state = system.take_choice(system.initial(), &Choice::Boot(loc("n0"))).unwrap().state;
     let elect = Flight::new(loc("n0"), Say::Elect(7), false, DeliveryConstraint::Free);
-    let taken = system.take(&state, &Choice::Deliver(elect)).unwrap();
+    let taken = system.take_choice(&state, &Choice::Deliver(elect)).unwrap();
     assert_eq!(taken.sends[0].to, loc("client"));
     assert_eq!(taken.sends[0].msg, Say::Leader(7));
     assert_eq!(taken.state.in_flight().count(), 0);

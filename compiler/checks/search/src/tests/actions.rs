@@ -12,8 +12,8 @@ use crate::model::{Delays, Links, Model, Network};
 use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
 use crate::property::{Faults, Invariant};
 use crate::report::{Counterexample, Progress, Report, Verdict, Violation};
-use crate::search::breadth_first::{Options, Reduction, explore, watch};
-use crate::search::strategies::{Strategy, explore_with};
+use crate::search::breadth_first::{Options, Reduction, explore, explore_with_observer};
+use crate::search::strategies::{Strategy, explore_with_strategy};
 use crate::state::State;
 use crate::system::{Choice, System};
 use crate::tests::fixtures::{count, overflow, walked};
@@ -100,7 +100,9 @@ impl Process for Registers {
 
     fn offer(&self, fx: &mut Effects<usize>) -> Result<(), Fault> {
         let open = self.all.iter().enumerate().filter(|(_, own)| **own < self.most);
-        open.for_each(|(register, _)| fx.send(self.own, register));
+        for (register, _) in open {
+            fx.send(self.own, register);
+        }
         Ok(())
     }
 
@@ -123,7 +125,7 @@ fn registers(count: usize, most: u64) -> Model<Registers> {
 struct Eye(Monitor, bool);
 
 impl Observer<Registers> for Eye {
-    fn see(&mut self, _: Loc, register: &usize, _: &mut Vec<Send<usize>>) -> Vec<LabelId> {
+    fn label_step(&mut self, _: Loc, register: &usize, _: &mut Vec<Send<usize>>) -> Vec<LabelId> {
         vec![LabelId::new(*register as u32)]
     }
 
@@ -133,7 +135,7 @@ impl Observer<Registers> for Eye {
 }
 
 impl Observer<Ticker> for Eye {
-    fn see(&mut self, _: Loc, tick: &Tick, _: &mut Vec<Send<Tick>>) -> Vec<LabelId> {
+    fn label_step(&mut self, _: Loc, tick: &Tick, _: &mut Vec<Send<Tick>>) -> Vec<LabelId> {
         match tick {
             Tick::By(_) => Vec::new(),
             Tick::Heard(number) => vec![LabelId::new(*number as u32)],
@@ -206,7 +208,8 @@ fn a_violation_by_actions_has_a_shortest_run() {
     let mut rules = Monitor::new(vec![mark]);
     rules.add_bad_transition(BadTransition { after: Some(0), at: LabelId::new(0) });
     let mut eye = Eye(rules, false);
-    let report = watch(&system, &mut eye, Reduction::NONE, &Options::SAFE, &mut on).unwrap();
+    let report =
+        explore_with_observer(&system, &mut eye, Reduction::NONE, &Options::SAFE, &mut on).unwrap();
     let Verdict::Violated(found) = report.verdict else { panic!("{:?}", report.verdict) };
     let own = Loc::new("all");
     assert_eq!(found.choices, [Choice::Act(own, 5), Choice::Act(own, 0)]);
@@ -219,7 +222,7 @@ fn every_strategy_takes_actions() {
     let states = run(&model, 1).coverage.states;
     for route in [Strategy::Depth, Strategy::Random, Strategy::Swarm] {
         let mut eye = Eye(Monitor::default(), false);
-        let found = explore_with(
+        let found = explore_with_strategy(
             &system,
             &mut eye,
             crate::Reduction::NONE,
@@ -259,7 +262,7 @@ fn only_fair_actions_happen_in_the_end() {
     let unheard = MonitorState::new(None, BTreeSet::new(), [two].into());
     let called = MonitorState::new(Some(0), [one].into(), [two].into());
     let mut promise = Monitor::new(vec![unheard, called]);
-    promise.due(1);
+    promise.add_due_mark(1);
     let violating_run = |is_fair| {
         let mut eye = Eye(Monitor::default(), is_fair);
         let mut liveness = LivenessCheck::new(&system, &mut eye, &Options::SAFE, &mut on);
@@ -285,7 +288,7 @@ fn counterexamples_with_actions_can_be_taken() {
     };
     let mut state = system.initial().clone();
     for choice in &choices {
-        state = system.take(&state, choice).expect("the choices can be made").state;
+        state = system.take_choice(&state, choice).expect("the choices can be made").state;
     }
     assert_eq!(choices.len(), 2);
     assert!(state.processes().any(|(_, own)| own.count == own.most));
@@ -295,7 +298,9 @@ fn counterexamples_with_actions_can_be_taken() {
 fn a_walk_has_the_actions_of_its_system() {
     super::walks::agree(&Tick::Heard(1), |network| {
         let mut model = tickers(2, 6, network);
-        model.nodes[1].1.iter_mut().for_each(|ticker| ticker.stuck_at = 4);
+        if let Some(ticker) = &mut model.nodes[1].1 {
+            ticker.stuck_at = 4;
+        }
         model
     });
 }

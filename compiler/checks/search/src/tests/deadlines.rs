@@ -55,9 +55,11 @@ impl Process for Table {
 
     fn offer(&self, fx: &mut Effects<u64>) -> Result<(), Fault> {
         let rng = &mut self.rng();
-        for action in ACTIONS.into_iter().filter(|_| self.history.len() < 3) {
-            if rng.below(5) < 2 {
-                fx.send_after([10, 20, 11, 30][action as usize], self.own, action);
+        if self.history.len() < 3 {
+            for action in ACTIONS {
+                if rng.below(5) < 2 {
+                    fx.send_after([10, 20, 11, 30][action as usize], self.own, action);
+                }
             }
         }
         Ok(())
@@ -98,7 +100,7 @@ fn reached(system: &System<Table>) -> Histories {
     let mut left = vec![system.initial().clone()];
     while let Some(state) = left.pop() {
         for choice in system.choices(&state) {
-            let next = system.take(&state, &choice).unwrap().state;
+            let next = system.take_choice(&state, &choice).unwrap().state;
             left.extend(seen.insert(next.clone()).then_some(next));
         }
     }

@@ -189,10 +189,14 @@ fn all_that_counts_states_counts_the_same() {
                 states(&tellers(&[2, 2], &[0, 20], network));
                 let mut model = pair(None, &[(0, 2), (1, 3)], network);
                 for (_, passer) in &mut model.nodes {
-                    passer.iter_mut().for_each(|passer| passer.delay_ms = 7);
+                    for passer in passer.iter_mut() {
+                        passer.delay_ms = 7;
+                    }
                 }
                 states(&model);
-                model.nodes[0].1.iter_mut().for_each(|passer| passer.next = Loc::new("a"));
+                if let Some(passer) = &mut model.nodes[0].1 {
+                    passer.next = Loc::new("a");
+                }
                 states(&model);
             }
         }

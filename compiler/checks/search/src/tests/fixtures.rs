@@ -239,7 +239,9 @@ impl<P: Process> Whole<P> {
             !process.halted() && process.offer(&mut fx).is_ok() && !fx.sends().is_empty()
         };
         if self.booting.is_empty() && !self.processes.values().any(acts) {
-            self.in_flight.iter_mut().for_each(|sent| sent.left_ms -= least);
+            for sent in &mut self.in_flight {
+                sent.left_ms -= least;
+            }
         }
         let (free, mut linked): (Vec<_>, Vec<_>) =
             self.in_flight.into_iter().partition(|sent| sent.link.is_none());
@@ -332,7 +334,7 @@ pub(crate) fn walked<P: Process>(model: &Model<P>) -> u64 {
     let mut open = vec![system.initial().clone()];
     while let Some(state) = open.pop() {
         for choice in system.choices(&state) {
-            let next = system.take(&state, &choice).expect("it is offered").state;
+            let next = system.take_choice(&state, &choice).expect("it is offered").state;
             if seen.insert(next.clone()) {
                 open.push(next);
             }

@@ -18,7 +18,7 @@ use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::reachability::LocalReachability;
 use crate::report::{Counterexample, Progress, Verdict};
 use crate::search::breadth_first::{Options, explore};
-use crate::search::strategies::{Strategy, explore_with};
+use crate::search::strategies::{Strategy, explore_with_strategy};
 use crate::state::State;
 use crate::system::{Choice, System};
 
@@ -79,7 +79,7 @@ fn walked(system: &System<Hearer>) -> BTreeSet<State<Hearer>> {
     let mut open = vec![system.initial().clone()];
     while let Some(state) = open.pop() {
         for choice in system.choices(&state) {
-            let next = system.take(&state, &choice).expect("it is offered").state;
+            let next = system.take_choice(&state, &choice).expect("it is offered").state;
             if seen.insert(next.clone()) {
                 open.push(next);
             }
@@ -99,7 +99,7 @@ fn searched(system: &System<Hearer>) -> BTreeSet<State<Hearer>> {
     let report = explore(system, &[collect], &Options::SAFE, &mut on).unwrap();
     assert_eq!(report.verdict, Verdict::Verified);
     let mut null_observer = Blind::new(|_, _, _| {});
-    let deep = explore_with(
+    let deep = explore_with_strategy(
         system,
         &mut null_observer,
         crate::Reduction::NONE,
@@ -226,7 +226,7 @@ fn processes_from_which_liars_learn_are_not_alike() {
     let quotient = Bisimulation::new(&reachability, &[]);
     for (node, processes) in reachability.processes.entries() {
         assert_eq!(processes.len(), 2);
-        assert!(processes.iter().all(|it| quotient.same(node, *it) == Some(*it)));
+        assert!(processes.iter().all(|it| quotient.representative_id(node, *it) == Some(*it)));
     }
 }
 
@@ -237,7 +237,7 @@ fn nothing_is_expected_of_liars() {
     let mut liveness = LivenessCheck::new(&system, &mut null_observer, &Options::SAFE, &mut on);
     // The monitor waits for an observation that only a lie can cause.
     let mut promise = Monitor::new(vec![MonitorState { is_first: true, ..Default::default() }]);
-    promise.due(0);
+    promise.add_due_mark(0);
     let violating_run =
         liveness.runs.violating_run(&promise, Keeping::Always).expect("a run ends without it");
     // The three messages of honest nodes arrive, and the liar says nothing.

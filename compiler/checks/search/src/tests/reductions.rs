@@ -20,13 +20,13 @@ use crate::observer::Visibility;
 use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
 use crate::reduce::ample::Ample;
 use crate::reduce::bisimulation::Bisimulation;
-use crate::reduce::late::{LateBudget, LateReductions, LateRules};
 use crate::reduce::precedence;
 use crate::reduce::reachability::LocalReachability;
 use crate::reduce::symmetry::Symmetry;
 use crate::report::{Counterexample, Limit, Progress, Report, Verdict, Violation};
-use crate::search::breadth_first::refinement::refine;
-use crate::search::breadth_first::{Options, Orders, Reduction, watch};
+use crate::search::breadth_first::refinement::check_refinement;
+use crate::search::breadth_first::{Options, Orders, Reduction, explore_with_observer};
+use crate::search::late::{LateBudget, LateReductions, LateRules};
 use crate::system::System;
 use crate::tests::fixtures::{freely, overflow};
 
@@ -115,8 +115,10 @@ impl Process for Random {
         if self.acts > 0 && rng.below(16) == 0 {
             return Err(overflow());
         }
-        for action in (3..6).filter(|_| self.acts > 0 && rng.below(2) == 0) {
-            fx.send(loc(self.node), Say::Act(action));
+        for action in 3..6 {
+            if self.acts > 0 && rng.below(2) == 0 {
+                fx.send(loc(self.node), Say::Act(action));
+            }
         }
         Ok(())
     }
@@ -138,7 +140,7 @@ struct Eye {
 }
 
 impl Observer<Random> for Eye {
-    fn see(&mut self, loc: Loc, _: &Say, sends: &mut Vec<Send<Say>>) -> Vec<LabelId> {
+    fn label_step(&mut self, loc: Loc, _: &Say, sends: &mut Vec<Send<Say>>) -> Vec<LabelId> {
         let node = (0..3).find(|node| self::loc(*node) == loc).expect("there are three") as u32;
         let seen = sends.extract_if(.., |send| matches!(send.msg, Say::LabelRules(_)));
         let label = |send: Send<Say>| match send.msg {
@@ -196,7 +198,8 @@ fn labels_of_few(system: &System<Random>, rng: &mut Rng, states_max: u64) -> Vec
     let mut eye = Eye::default();
     let nothing = Reduction::NONE;
     let few = Options { states_max: Some(states_max), ..Options::SAFE };
-    let report = watch(system, &mut eye, nothing, &few, &mut |_| ControlFlow::Continue(()));
+    let report =
+        explore_with_observer(system, &mut eye, nothing, &few, &mut |_| ControlFlow::Continue(()));
     if report.expect("processes do the same again").verdict != Verdict::Verified {
         return Vec::new();
     }
@@ -239,7 +242,7 @@ fn search(system: &System<Random>, rules: Monitor, mut reduction: Reduction<'_, 
         let symmetry = reduction.symmetry.as_deref_mut();
         let own = Reduction { quotient: reduction.quotient, symmetry, orders };
         let on = &mut |_: &Progress| ControlFlow::Continue(());
-        let report = watch(system, &mut eye, own, &Options::SAFE, on);
+        let report = explore_with_observer(system, &mut eye, own, &Options::SAFE, on);
         let report = report.expect("processes do the same again");
         match report.verdict {
             Verdict::Incomplete(Limit::Misled) => {}
@@ -302,9 +305,9 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
                 (0..3 * LABELS as u32).map(|label| order(LabelId::new(label))).collect();
             let quotient = Rc::new(Bisimulation::new(&reachability, &visibility));
             for (set, states) in states.iter_mut().enumerate().skip(1) {
-                let quotient = Some(&quotient).filter(|_| set & 2 == 2);
+                let quotient = (set & 2 == 2).then_some(&quotient);
                 let ample = Ample::new(&reachability, quotient.cloned(), visibility.clone());
-                let mut ample = ample.filter(|_| set & 1 == 1);
+                let mut ample = if set & 1 == 1 { ample } else { None };
                 let quotient = quotient.map(Rc::as_ref);
                 let mut symmetry = (set & 4 == 4)
                     .then(|| Symmetry::new(&system, quotient, &mut Eye::default(), &mut freely));
@@ -408,7 +411,7 @@ fn transactions_hide_no_violation() {
         let on = &mut |_: &Progress| ControlFlow::Continue(());
         let Some(mut late) = transactions(&system) else { continue };
         let reduction = Reduction { orders: Orders::Late(&mut late), ..Reduction::NONE };
-        let report = watch(&system, &mut eye, reduction, &Options::SAFE, on);
+        let report = explore_with_observer(&system, &mut eye, reduction, &Options::SAFE, on);
         let report = report.expect("processes do the same again");
         let choices = match (report.verdict, expected) {
             (Verdict::Verified, None) => {
@@ -431,7 +434,7 @@ fn transactions_hide_no_violation() {
         }
         let mut state = system.initial().clone();
         for choice in &choices {
-            state = system.take(&state, choice).expect("it can happen there").state;
+            state = system.take_choice(&state, choice).expect("it can happen there").state;
         }
     }
     assert!(violated > 50 && held > 30, "{violated} violated, {held} held");
@@ -450,11 +453,11 @@ fn refining(rng: &mut Rng) -> Monitor {
     let mut refined = Automaton::default();
     for _ in 0..3 {
         let step = |step| (rng.below(12) > 0).then(|| (step, rng.below(3) as u32));
-        refined.push((0..3 * LABELS as u32).filter_map(step));
+        refined.push_state((0..3 * LABELS as u32).filter_map(step));
     }
-    let mut rules = Monitor::refining(refined);
+    let mut rules = Monitor::for_refinement(refined);
     for label in 0..3 * LABELS as u32 {
-        rules.take(if rng.below(4) == 0 { vec![] } else { vec![Some(label)] });
+        rules.add_refinement_label(if rng.below(4) == 0 { vec![] } else { vec![Some(label)] });
     }
     rules
 }
@@ -475,10 +478,10 @@ fn transactions_hide_no_refused_step() {
         let search = |has_transactions| {
             let mut eye = Eye { rules: rules.clone(), seen: BTreeSet::new() };
             let on = &mut |_: &Progress| ControlFlow::Continue(());
-            let mut late = transactions(&system).filter(|_| has_transactions);
+            let mut late = if has_transactions { transactions(&system) } else { None };
             let orders = late.as_mut().map_or(Orders::All, Orders::Late);
             let reduction = Reduction { orders, ..Reduction::NONE };
-            let report = refine(&system, &mut eye, reduction, &Options::SAFE, on);
+            let report = check_refinement(&system, &mut eye, reduction, &Options::SAFE, on);
             report.expect("processes do the same again")
         };
         let all = search(false);
@@ -492,8 +495,11 @@ fn transactions_hide_no_refused_step() {
                 refused += 1;
                 assert!(run.choices.len() >= least.choices.len(), "system {seed}");
                 let mut state = system.initial().clone();
-                for choice in run.choices.iter().filter(|_| system.network().links != Links::Fifo) {
-                    state = system.take(&state, choice).expect("it can happen there").state;
+                if system.network().links != Links::Fifo {
+                    for choice in &run.choices {
+                        state =
+                            system.take_choice(&state, choice).expect("it can happen there").state;
+                    }
                 }
             }
             (expected, verdict) => panic!("system {seed}: {verdict:?} instead of {expected:?}"),

@@ -61,7 +61,7 @@ fn choices<P: Process>(walk: &Walk<'_, P, ()>) -> Vec<Choice<P::Msg>> {
     let transitions = transitions.chain((0..walk.system().lies().all().len()).map(Transition::Lie));
     transitions
         .filter(|transition| walk.allows(*transition))
-        .map(|transition| walk.choice(transition))
+        .map(|transition| walk.choice_for(transition))
         .collect()
 }
 
@@ -86,8 +86,8 @@ pub(super) fn follow<P: Process>(system: &System<P>, seed: u64, rng: &mut Rng) {
         let Some(choice) = expected.get(rng.below(expected.len() as u64) as usize) else {
             break;
         };
-        let taken = system.take(&state, choice).unwrap();
-        let done = walk.make(walk.transition(choice).unwrap(), &mut |_, _| {});
+        let taken = system.take_choice(&state, choice).unwrap();
+        let done = walk.take_transition(walk.transition_for(choice).unwrap(), &mut |_, _| {});
         assert_eq!(done.err(), taken.fault, "seed {seed}, step {step}");
         state = taken.state;
         let is_same = |(node, loc)| walk.process(node) == state.process(loc);

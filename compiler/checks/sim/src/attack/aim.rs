@@ -1,4 +1,4 @@
-//! Aims: the states in which the attacker keeps a run.
+//! Aims: the sets of states within which the attacker tries to keep a run.
 
 use evc_claims::Refused;
 
@@ -6,10 +6,11 @@ use super::continuation::{Continuation, HORIZON};
 use super::obligation::{Outcome, Target};
 use super::state::State;
 
-/// A set of states.
+/// A set of states within which the attacker tries to keep a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Aim {
-    /// Two continuations have different outcomes. This is the criterion of the proof.
+    /// Two continuations of the state have different outcomes. This is the criterion of the FLP
+    /// impossibility proof.
     Bivalent,
     /// No continuation has an outcome within this number of steps. This aim also finds endless runs
     /// with one possible outcome, such as those of two leaders with one proposal, but no theorem
@@ -24,11 +25,11 @@ pub(crate) enum Judgement {
     Missed(Option<Outcome>),
 }
 
-/// Judges states by an aim.
+/// Decides whether states meet an aim, by running sample continuations.
 pub(crate) struct Judge {
     pub(crate) aim: Aim,
-    /// The continuations; those that decided the latest judgements come first. The order saves most
-    /// of the work, and changes no judgement.
+    /// The continuations, with those that decided the latest judgements first. This order saves
+    /// most of the work, and does not affect any judgement.
     order: Vec<Continuation>,
 }
 
@@ -37,7 +38,9 @@ impl Judge {
         Self { aim, order: Continuation::all(nodes) }
     }
 
-    pub(crate) fn judge(
+    /// Returns whether `state` meets the aim. A state whose obligation is already fulfilled does
+    /// not.
+    pub(crate) fn judge_state(
         &mut self,
         state: &State,
         target: &mut Target,
@@ -46,21 +49,26 @@ impl Judge {
             return Ok(Judgement::Missed(Some(outcome.clone())));
         }
         match self.aim {
-            Aim::Bivalent => self.bivalent(state, target),
-            Aim::Far(steps) => self.far(state, steps, target),
+            Aim::Bivalent => self.judge_bivalence(state, target),
+            Aim::Far(steps) => self.judge_distance_to_outcome(state, steps, target),
         }
     }
 
-    fn bivalent(&mut self, state: &State, target: &mut Target) -> Result<Judgement, Refused> {
+    /// Checks whether two continuations of `state` have different outcomes.
+    fn judge_bivalence(
+        &mut self,
+        state: &State,
+        target: &mut Target,
+    ) -> Result<Judgement, Refused> {
         let mut known = None;
         for index in 0..self.order.len() {
-            let Some(outcome) = self.order[index].outcome(state, HORIZON, target)? else {
+            let Some(outcome) = self.order[index].run_to_outcome(state, HORIZON, target)? else {
                 continue;
             };
             if known.as_ref() == Some(&outcome) {
                 continue;
             }
-            self.prefer(index);
+            self.move_to_front(index);
             if known.replace(outcome).is_some() {
                 return Ok(Judgement::Met);
             }
@@ -68,23 +76,24 @@ impl Judge {
         Ok(Judgement::Missed(known))
     }
 
-    fn far(
+    /// Checks that no continuation of `state` reaches an outcome within `steps` steps.
+    fn judge_distance_to_outcome(
         &mut self,
         state: &State,
         steps: u64,
         target: &mut Target,
     ) -> Result<Judgement, Refused> {
         for index in 0..self.order.len() {
-            if let Some(outcome) = self.order[index].outcome(state, steps, target)? {
-                self.prefer(index);
+            if let Some(outcome) = self.order[index].run_to_outcome(state, steps, target)? {
+                self.move_to_front(index);
                 return Ok(Judgement::Missed(Some(outcome)));
             }
         }
         Ok(Judgement::Met)
     }
 
-    /// Moves a continuation to the front.
-    fn prefer(&mut self, index: usize) {
+    /// Moves the continuation at `index` to the front, so that it is tried first next time.
+    fn move_to_front(&mut self, index: usize) {
         self.order[..=index].rotate_right(1);
     }
 }

@@ -15,21 +15,23 @@ pub(crate) enum Continuation {
     Oldest,
     /// The newest message comes first.
     Newest,
-    /// The oldest message comes first, but those from and to a node come as late as they may;
-    /// without a clock, never.
+    /// The oldest message comes first, but messages from and to this node arrive as late as
+    /// possible, or never if there is no clock.
     Slow(usize),
-    /// The oldest message comes first, but a node receives nothing. For states without a clock.
+    /// The oldest message comes first, but this node receives nothing. This is only for states
+    /// without a clock.
     Stopped(usize),
 }
 
 impl Continuation {
-    /// The continuations by which the attacker judges the states of a system with `nodes` nodes.
+    /// Returns the continuations that the attacker uses to judge the states of a system with
+    /// `nodes` nodes.
     pub(crate) fn all(nodes: usize) -> Vec<Self> {
         [Self::Oldest].into_iter().chain((0..nodes).map(Self::Slow)).chain([Self::Newest]).collect()
     }
 
-    /// The message that comes next.
-    pub(crate) fn next(self, state: &State) -> Option<usize> {
+    /// Returns the index of the message in flight that this continuation delivers next in `state`.
+    pub(crate) fn next_message(self, state: &State) -> Option<usize> {
         let is_heard = |index: &usize| {
             let flight = &state.flights[*index];
             match self {
@@ -38,13 +40,13 @@ impl Continuation {
                 Self::Stopped(node) => flight.to != node,
             }
         };
-        let heard = || state.enabled().filter(is_heard);
+        let heard = || state.deliverable_messages().filter(is_heard);
         if state.is_timed {
             let next = match self {
                 Self::Newest => heard().max_by_key(|index| state.earliest_ms(*index)),
                 _ => heard().min_by_key(|index| state.earliest_ms(*index)),
             };
-            return next.or_else(|| state.urgent());
+            return next.or_else(|| state.most_urgent_message());
         }
         // Without a clock, a timer fires only if nothing else is left.
         let mut prompt = heard().filter(|index| !state.flights[*index].is_delayed);
@@ -52,8 +54,9 @@ impl Continuation {
         next.or_else(|| heard().next())
     }
 
-    /// The outcome to which the continuation leads within `steps` steps.
-    pub(crate) fn outcome(
+    /// Runs this continuation from `state` for at most `steps` steps, and returns the outcome that
+    /// it reaches, if any.
+    pub(crate) fn run_to_outcome(
         self,
         state: &State,
         steps: u64,
@@ -61,7 +64,10 @@ impl Continuation {
     ) -> Result<Option<Outcome>, Refused> {
         let mut state = state.clone();
         for _ in 0..steps {
-            let Some(next) = self.next(&state).filter(|_| state.outcome().is_none()) else { break };
+            if state.outcome().is_some() {
+                break;
+            }
+            let Some(next) = self.next_message(&state) else { break };
             state.deliver(next, target)?;
         }
         Ok(state.outcome().cloned())

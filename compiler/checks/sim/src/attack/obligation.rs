@@ -1,7 +1,7 @@
 //! The oldest obligation of a liveness claim, and the outcome that fulfils it.
 //!
-//! An obligation is a residual of `evc_claims` that violates the claim if nothing more happens.
-//! Colours follow the causes of events, so that `before` is the causal order.
+//! An obligation is a residual formula of `evc_claims` that violates the claim if nothing more
+//! happens. Colours track the causes of events, so that `before` is the causal order.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -9,7 +9,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use evc_claims::{Automaton, Formula, Letter, Refused, Renaming, Samples, Seen, Statement, Truth};
-use evc_deployment::{Deployment, DeploymentError, Remembered, machines};
+use evc_deployment::{Deployment, DeploymentError, Remembered, install_interpreted};
 use evc_hir::{Direction, Selection};
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_lower::observe::Observation;
@@ -24,7 +24,8 @@ use evc_runtime::{Header, Loc, Schema, Send, Value};
 /// or whether a client does.
 #[derive(Clone, Debug)]
 pub struct Outcome {
-    /// The values, each with its text after the name of its class or message.
+    /// The observed values, each with its text for reports, which begins with the name of its class
+    /// or message.
     values: BTreeMap<Value, String>,
 }
 
@@ -37,9 +38,10 @@ impl PartialEq for Outcome {
 impl fmt::Display for Outcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let shown = self.values.values().map(|text| format!("`{text}`"));
-        match self.values.is_empty() {
-            true => f.write_str("an event without a value"),
-            false => f.write_str(&shown.collect::<Vec<_>>().join(" with ")),
+        if self.values.is_empty() {
+            f.write_str("an event without a value")
+        } else {
+            f.write_str(&shown.collect::<Vec<_>>().join(" with "))
         }
     }
 }
@@ -47,21 +49,22 @@ impl fmt::Display for Outcome {
 /// The state of the oldest obligation in a run.
 #[derive(Clone, Debug)]
 pub(crate) enum Obligation {
-    /// There is none yet. These are the residuals of the claim.
+    /// No obligation has arisen yet. Holds the residual formulas of the claim.
     Absent(Rc<[Formula]>),
-    /// It is open as long as one of these residuals is left.
+    /// The obligation stays open as long as one of these residual formulas remains.
     Open(Rc<[Formula]>),
-    /// A step has fulfilled it.
+    /// A step has fulfilled the obligation with this outcome.
     Fulfilled(Outcome),
 }
 
-/// A claim under attack, with processes that make its observations.
+/// A claim under attack, with processes that are instrumented to report what the claim observes.
 pub struct Target {
     program: Program,
-    /// The processes without observations, which tell the faults of the protocol from those of
-    /// classes that only the claim observes.
+    /// The uninstrumented processes. They distinguish run-time errors of the protocol from errors
+    /// in classes that only the claim observes.
     pub(crate) plain: BTreeMap<Loc, Option<Machine>>,
-    /// Whether a step has faulted. From then on, new runs also step the plain processes.
+    /// Whether a step has failed at run time. From then on, new runs also step the uninstrumented
+    /// processes.
     pub(crate) has_faults: bool,
     pub(crate) schema: Messages,
     remembered: Arc<Remembered>,
@@ -74,15 +77,15 @@ pub struct Target {
     headers: BTreeSet<Header>,
     external: BTreeSet<Loc>,
     letters: BTreeMap<Seen, Option<Letter>>,
-    /// For each residual, whether it is an obligation.
+    /// A cache of whether each residual formula is an obligation.
     obliges: BTreeMap<Formula, bool>,
 }
 
 impl Target {
-    /// Prepares a claim of a deployment for attacks.
+    /// Prepares `claim` of `deployment` for attacks.
     ///
     /// # Errors
-    /// Why the attacker cannot work on this claim or specification.
+    /// If the attacker does not support this claim or specification. The error gives the reason.
     pub fn new(
         deployment: &Deployment,
         reference: &Reference,
@@ -100,7 +103,8 @@ impl Target {
         }
         let schema = reference.schema();
         let inputs = deployment.inputs(&schema).map_err(Refused::new)?;
-        let inputs: Vec<Msg> = inputs.iter().map(|(_, msg)| told(msg, &schema)).collect();
+        let inputs: Vec<Msg> =
+            inputs.iter().map(|(_, msg)| to_reference_message(msg, &schema)).collect();
         let universe = Universe::new(reference, &inputs);
         let automaton = Automaton::new(reference, universe, claim, Statement::Violation, &[])?;
         if !automaton.form.is_liveness {
@@ -113,7 +117,7 @@ impl Target {
                 "its hypothesis depends on `before`: state it for single events, or use `l-before`",
             ));
         }
-        // Outcomes differ also in the fields that the claim does not read.
+        // Outcomes also differ in the fields that the claim does not read.
         let observed = automaton.observed.iter().map(|observed| Observation {
             class: &observed.class,
             before: observed.before,
@@ -125,7 +129,7 @@ impl Target {
                 Refused::at(reference, first.primary.span, &first.message)
             })?;
             let program = deployment.program(&system).map_err(Refused::new)?;
-            match machines(&program, deployment.config.internal()) {
+            match install_interpreted(&program, deployment.config.internal()) {
                 Ok(processes) => Ok((program, processes)),
                 Err(DeploymentError::Process { fault, .. }) => Err(Refused::new(fault)),
                 Err(error) => Err(Refused::new(error)),
@@ -153,20 +157,22 @@ impl Target {
         })
     }
 
-    /// The specification with the observations of the claim. [`crate::attack`] needs its processes.
+    /// Returns the program that is instrumented with the claim's observations. [`crate::attack`]
+    /// needs its processes.
     pub fn program(&self) -> &Program {
         &self.program
     }
 
-    /// The obligation before any event.
-    pub(crate) fn initial(&mut self) -> Result<Obligation, Refused> {
-        let residuals = self.automaton.initial();
-        self.first_of(residuals)
+    /// Returns the obligation before any event.
+    pub(crate) fn initial_obligation(&mut self) -> Result<Obligation, Refused> {
+        let residuals = self.automaton.initial_states();
+        self.first_obligation(residuals)
     }
 
-    /// The obligation after a step; `None` if the step makes no difference to the claim. `colours`
-    /// returns the colours of the causes of its events at each location.
-    pub(crate) fn after(
+    /// Returns the obligation after a step in which the claim observes `seen`, or `None` if the
+    /// step does not affect the claim. `colours` returns the colours of the step's causes at each
+    /// location.
+    pub(crate) fn obligation_after_step(
         &mut self,
         obligation: &Obligation,
         seen: &Seen,
@@ -175,25 +181,26 @@ impl Target {
         let (Obligation::Absent(residuals) | Obligation::Open(residuals)) = obligation else {
             return Ok(None);
         };
-        let Some(letter) = self.letter(seen)? else { return Ok(None) };
+        let Some(letter) = self.cached_letter(seen)? else { return Ok(None) };
         let mut after = Vec::new();
         for residual in residuals.iter() {
-            after.extend(self.automaton.after_coloured(*residual, letter, &colours).iter());
+            after.extend(self.automaton.coloured_successors(*residual, letter, &colours).iter());
         }
         after.sort_unstable();
         after.dedup();
         if let Obligation::Absent(_) = obligation {
-            return self.first_of(after).map(Some);
+            return self.first_obligation(after).map(Some);
         }
-        let open = self.obligations(after)?;
-        Ok(Some(match open.is_empty() {
-            true => Obligation::Fulfilled(self.outcome(seen.clone())),
-            false => Obligation::Open(open.into()),
+        let open = self.filter_obligations(after)?;
+        Ok(Some(if open.is_empty() {
+            Obligation::Fulfilled(self.outcome_from_observations(seen.clone()))
+        } else {
+            Obligation::Open(open.into())
         }))
     }
 
-    /// Gives an obligation as few colours as possible, and returns their renaming. `places` has the
-    /// colours at each location and in each message.
+    /// Renames the colours of `obligation` so that it uses as few as possible, and returns the
+    /// renaming. `places` has the colours at each location and in each message.
     pub(crate) fn recolour(
         &mut self,
         obligation: &mut Obligation,
@@ -202,15 +209,16 @@ impl Target {
         let (Obligation::Absent(residuals) | Obligation::Open(residuals)) = obligation else {
             return Ok(None);
         };
-        let recoloured = self.automaton.all_recoloured(residuals, places);
+        let recoloured = self.automaton.minimise_colours_of_all(residuals, places);
         let (recoloured, renaming) = recoloured
             .ok_or_else(|| Refused::new("it depends on the causal order of too many events"))?;
         *residuals = recoloured.into();
         Ok(Some(renaming))
     }
 
-    /// Removes the observations from the sends of a step, and returns what the claim sees of it.
-    pub(crate) fn observe(&self, loc: Loc, sends: &mut Vec<Send<Message>>) -> Seen {
+    /// Removes the observation messages from `sends`, the sends of a step at `loc`, and returns
+    /// what the claim observes of that step.
+    pub(crate) fn extract_observations(&self, loc: Loc, sends: &mut Vec<Send<Message>>) -> Seen {
         let mut values = vec![Vec::new(); self.classes.len()];
         let class = |send: &Send<Message>| (send.msg.index? as usize).checked_sub(self.declared);
         for send in sends.extract_if(.., |send| class(send).is_some()) {
@@ -219,7 +227,7 @@ impl Target {
         let output = |send: &Send<Message>| {
             self.headers.contains(self.schema.header(&send.msg)).then(|| Output {
                 to: send.to,
-                msg: told(&send.msg, &self.schema),
+                msg: to_reference_message(&send.msg, &self.schema),
                 is_delayed: send.delay_ms > 0,
             })
         };
@@ -227,25 +235,28 @@ impl Target {
         Seen { loc, values, outputs: outputs.filter_map(output).collect() }
     }
 
-    fn letter(&mut self, seen: &Seen) -> Result<Option<Letter>, Refused> {
+    /// Returns the letter that the claim's automaton reads for `seen`, if any. The result is
+    /// cached.
+    fn cached_letter(&mut self, seen: &Seen) -> Result<Option<Letter>, Refused> {
         if let Some(known) = self.letters.get(seen) {
             return Ok(*known);
         }
-        let letter = self.automaton.letter(seen)?;
+        let letter = self.automaton.letter_of_step(seen)?;
         self.letters.insert(seen.clone(), letter);
         Ok(letter)
     }
 
-    /// The first obligation among the residuals, for a run that has had no obligation so far.
-    fn first_of(&mut self, residuals: Vec<Formula>) -> Result<Obligation, Refused> {
-        Ok(match self.obligations(residuals.clone())?.first() {
+    /// Opens the first obligation among `residuals`, for a run that has had none so far. Returns
+    /// `Obligation::Absent` if there is none.
+    fn first_obligation(&mut self, residuals: Vec<Formula>) -> Result<Obligation, Refused> {
+        Ok(match self.filter_obligations(residuals.clone())?.first() {
             Some(first) => Obligation::Open([*first].into()),
             None => Obligation::Absent(residuals.into()),
         })
     }
 
-    /// The residuals that violate the claim if nothing more happens.
-    fn obligations(&mut self, mut residuals: Vec<Formula>) -> Result<Vec<Formula>, Refused> {
+    /// Returns those of `residuals` that violate the claim if nothing more happens.
+    fn filter_obligations(&mut self, mut residuals: Vec<Formula>) -> Result<Vec<Formula>, Refused> {
         for residual in &residuals {
             if !self.obliges.contains_key(residual) {
                 match self.automaton.is_true_at_end(*residual, &mut Samples::new()) {
@@ -258,12 +269,13 @@ impl Target {
         Ok(residuals)
     }
 
-    fn outcome(&self, seen: Seen) -> Outcome {
+    /// Collects the outputs and the observed values in `seen` into an outcome.
+    fn outcome_from_observations(&self, seen: Seen) -> Outcome {
         let spellings = &self.remembered.spellings;
         let mut values = BTreeMap::new();
         for Output { msg, .. } in seen.outputs {
             let body = spellings.body(&msg.header, &msg.body);
-            values.insert(msg.body.clone(), format!("{} {body}", name(&msg.header)));
+            values.insert(msg.body.clone(), format!("{} {body}", short_message_name(&msg.header)));
         }
         for (class, observed) in self.classes.iter().zip(seen.values) {
             let text = |value: &Value| format!("{class} {}", spellings.other.write(value));
@@ -273,13 +285,13 @@ impl Target {
     }
 }
 
-/// A message as the definition of the language represents it.
-fn told<S: Schema>(msg: &S::Msg, schema: &S) -> Msg {
+/// Converts `msg` to the representation that the reference interpreter uses.
+fn to_reference_message<S: Schema>(msg: &S::Msg, schema: &S) -> Msg {
     let header = schema.header(msg).clone();
     Msg { header, body: schema.body(msg), authentic: schema.authentic(msg) }
 }
 
-/// The short name of a message: the last token of its header.
-pub(crate) fn name(header: &Header) -> String {
+/// Returns the short name of a message: the last token of its `header`.
+pub(crate) fn short_message_name(header: &Header) -> String {
     header.tokens().last().map_or_else(|| header.to_string(), |last| last.as_str().to_owned())
 }

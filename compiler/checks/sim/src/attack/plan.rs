@@ -1,4 +1,4 @@
-//! The course of an attack: the steps before it, one aim after the other, and the end of the run.
+//! Runs an attack: takes the initial steps, tries one aim after another, and finishes the run.
 
 use evc_claims::Refused;
 use evc_interp::{Machine, Messages};
@@ -21,81 +21,84 @@ const FURTHER_AIMS: [Aim; 2] = [Aim::Far(7), Aim::Far(5)];
 pub struct Plan {
     /// The delays and the order of links. The attacker uses no failures of the network.
     pub network: Network,
-    /// Whether messages take the time of the network, and timers are exact. Otherwise any message
-    /// in flight may come next.
+    /// Whether messages take the network's delays, and timers are exact. Otherwise any message in
+    /// flight may arrive next.
     pub is_timed: bool,
     /// The limits that end the run.
     pub limits: Limits,
     /// The number of random steps before the attack, after the nodes have booted.
     pub random_steps: u64,
-    /// The seed of these steps.
+    /// The seed for the random steps.
     pub seed: u64,
-    /// Whether the report has the steps of the run.
+    /// Whether the report includes the steps of the run.
     pub keeps_schedule: bool,
 }
 
-/// Attacks a claim. `world` has the processes of [`Target::program`], and has taken no step.
+/// Tries to keep the claim of `target` unfulfilled by ordering the deliveries, and reports the
+/// longest run found. `world` has the processes of [`Target::program`], and has taken no step.
 ///
 /// # Errors
-/// If it is unknown whether the claim is open after some step, as after a fault in a class that
-/// only the claim observes.
+/// If it is unknown whether the claim is open after some step, for example after a run-time error
+/// in a class that only the claim observes.
 pub fn attack(
     target: &mut Target,
     world: &World<Machine, Messages>,
     plan: &Plan,
 ) -> Result<Report, Refused> {
     let had_faults = target.has_faults;
-    match attempt(target, world, plan) {
-        // Telling the two kinds of fault apart takes a second process at each node.
-        Err(_) if target.has_faults && !had_faults => attempt(target, world, plan),
+    match attempt_attack(target, world, plan) {
+        // Distinguishing errors of the protocol from errors of observations needs a second process
+        // at each node, so the attack is repeated with it.
+        Err(_) if target.has_faults && !had_faults => attempt_attack(target, world, plan),
         report => report,
     }
 }
 
-/// Attacks from the first step on.
-fn attempt(
+/// Runs one whole attack from the first step: first with the aim of bivalence, and then with the
+/// further aims.
+fn attempt_attack(
     target: &mut Target,
     world: &World<Machine, Messages>,
     plan: &Plan,
 ) -> Result<Report, Refused> {
-    let state = State::of(world, &plan.network, plan.is_timed, target)?;
+    let state = State::from_world(world, &plan.network, plan.is_timed, target)?;
     let mut start = Run::new(state, plan.limits, plan.keeps_schedule);
-    begin(&mut start, plan, target)?;
+    take_initial_steps(&mut start, plan, target)?;
     if start.is_cut || !matches!(start.state.obligation, Obligation::Open(_)) {
-        return Ok(report(start, None));
+        return Ok(report_for_run(start, None));
     }
     let mut longest = start.clone();
-    let defeat = match Attacker::new(&mut longest, target, Aim::Bivalent).hold_out()? {
-        Ok(period) => return Ok(Report { period, ..report(longest, None) }),
+    let defeat = match Attacker::new(&mut longest, target, Aim::Bivalent).attack_until_limit()? {
+        Ok(period) => return Ok(Report { period, ..report_for_run(longest, None) }),
         Err(defeat) => defeat,
     };
-    drag(&mut longest, target)?;
+    deliver_as_late_as_possible(&mut longest, target)?;
     for aim in FURTHER_AIMS {
         if longest.state.outcome().is_none() {
             break;
         }
         let mut run = start.clone();
-        if let Ok(period) = Attacker::new(&mut run, target, aim).hold_out()? {
-            return Ok(Report { period, ..report(run, None) });
+        if let Ok(period) = Attacker::new(&mut run, target, aim).attack_until_limit()? {
+            return Ok(Report { period, ..report_for_run(run, None) });
         }
-        drag(&mut run, target)?;
+        deliver_as_late_as_possible(&mut run, target)?;
         if run.state.outcome().is_none() || run.state.totals.now_ms > longest.state.totals.now_ms {
             longest = run;
         }
     }
-    let essential = essential(&start.state, target)?;
-    Ok(Report { essential, ..report(longest, Some(defeat)) })
+    let essential = essential_nodes(&start.state, target)?;
+    Ok(Report { essential, ..report_for_run(longest, Some(defeat)) })
 }
 
 /// Takes the steps before the attack: the boots, the random steps, and further steps until the
 /// claim has an obligation.
-fn begin(run: &mut Run, plan: &Plan, target: &mut Target) -> Result<(), Refused> {
+fn take_initial_steps(run: &mut Run, plan: &Plan, target: &mut Target) -> Result<(), Refused> {
     while !run.is_cut && run.state.is_booting(target) {
         run.deliver(0, target)?;
     }
     let mut rng = Rng::new(plan.seed);
     for _ in 0..plan.random_steps {
-        let enabled: Vec<usize> = run.state.enabled().collect();
+        let enabled: Vec<usize> = run.state.deliverable_messages().collect();
         if run.is_cut || enabled.is_empty() || run.state.outcome().is_some() {
             break;
         }
@@ -103,32 +106,33 @@ fn begin(run: &mut Run, plan: &Plan, target: &mut Target) -> Result<(), Refused>
     }
     while !run.is_cut
         && let Obligation::Absent(_) = run.state.obligation
-        && let Some(urgent) = run.state.urgent()
+        && let Some(urgent) = run.state.most_urgent_message()
     {
         run.deliver(urgent, target)?;
     }
     Ok(())
 }
 
-/// Delivers each message as late as it may come, until the obligation is fulfilled.
-fn drag(run: &mut Run, target: &mut Target) -> Result<(), Refused> {
+/// Delivers each message as late as the network allows, until the obligation is fulfilled.
+fn deliver_as_late_as_possible(run: &mut Run, target: &mut Target) -> Result<(), Refused> {
     while !run.is_cut
         && run.state.outcome().is_none()
-        && let Some(urgent) = run.state.urgent()
+        && let Some(urgent) = run.state.most_urgent_message()
     {
         run.deliver_at(urgent, run.state.latest_ms(), target)?;
     }
     Ok(())
 }
 
-/// The nodes without which a state has no outcome, although it has one with all nodes.
-fn essential(state: &State, target: &mut Target) -> Result<Vec<Loc>, Refused> {
+/// Returns each node that `state` needs to reach an outcome: it has no outcome if that node stops,
+/// although it has one with all nodes.
+fn essential_nodes(state: &State, target: &mut Target) -> Result<Vec<Loc>, Refused> {
     let mut state = state.clone();
     state.is_timed = false;
     let mut essential = Vec::new();
-    if Continuation::Oldest.outcome(&state, HORIZON, target)?.is_some() {
+    if Continuation::Oldest.run_to_outcome(&state, HORIZON, target)?.is_some() {
         for (node, loc) in state.locations().enumerate() {
-            if Continuation::Stopped(node).outcome(&state, HORIZON, target)?.is_none() {
+            if Continuation::Stopped(node).run_to_outcome(&state, HORIZON, target)?.is_none() {
                 essential.push(loc);
             }
         }
@@ -136,7 +140,7 @@ fn essential(state: &State, target: &mut Target) -> Result<Vec<Loc>, Refused> {
     Ok(essential)
 }
 
-fn report(Run { state, schedule, .. }: Run, defeat: Option<Defeat>) -> Report {
+fn report_for_run(Run { state, schedule, .. }: Run, defeat: Option<Defeat>) -> Report {
     let end = match &state.obligation {
         Obligation::Absent(_) => End::NoObligation,
         Obligation::Open(_) if state.flights.is_empty() => End::Violated,

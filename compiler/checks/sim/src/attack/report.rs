@@ -5,9 +5,9 @@ use std::fmt;
 use evc_runtime::Loc;
 
 use super::obligation::Outcome;
-use super::state::Delivery;
+use crate::simulation::Delivery;
 
-/// The maximum number of messages that the text of a defeat lists.
+/// The maximum number of messages that are listed to explain why the attacker gave up.
 const CHOICES_MAX: usize = 6;
 
 /// The result of an attack: the longest run that the attacker has found.
@@ -21,13 +21,13 @@ pub struct Report {
     pub time_ms: Option<u64>,
     /// The longest wait of a message: in milliseconds with a clock, otherwise in steps.
     pub longest_wait: u64,
-    /// The number of steps that have faulted.
+    /// The number of steps that have failed at run time.
     pub faults: u64,
     /// The number of steps after which the attack repeats itself, if it does so at the end.
     pub period: Option<usize>,
     /// Why the attacker has given up.
     pub defeat: Option<Defeat>,
-    /// If it has given up, the nodes without which it has seen no outcome.
+    /// If the attacker has given up, the nodes without which it has seen no outcome.
     pub essential: Vec<Loc>,
     /// The steps, if the plan keeps them.
     pub schedule: Option<Vec<Delivery>>,
@@ -38,11 +38,11 @@ pub struct Report {
 pub enum End {
     /// No step has left the claim open.
     NoObligation,
-    /// It is open, and a limit has ended the run.
+    /// The obligation is open, and a limit has ended the run.
     Open,
-    /// It is open, and nothing more can happen.
+    /// The obligation is open, and nothing more can happen.
     Violated,
-    /// The last step has fulfilled it.
+    /// The last step has fulfilled the obligation.
     Fulfilled(Outcome),
 }
 
@@ -60,7 +60,7 @@ pub enum Success {
 }
 
 impl Success {
-    /// The word for it in texts and in JSON.
+    /// Returns the word for this result in reports and in JSON.
     pub fn word(self) -> &'static str {
         match self {
             Self::NeverOpen => "never open",
@@ -72,7 +72,7 @@ impl Success {
 }
 
 impl Report {
-    /// How far the attacker has got.
+    /// Returns how successful the attack was: the kind of `end`, without its details.
     pub fn success(&self) -> Success {
         match self.end {
             End::NoObligation => Success::NeverOpen,
@@ -86,13 +86,13 @@ impl Report {
 /// Why the attacker cannot keep two outcomes possible.
 #[derive(Clone, Debug)]
 pub enum Defeat {
-    /// From the start, the continuations have only this outcome, or none.
+    /// From the start, the continuations lead to this single outcome, or to none.
     Univalent(Option<Outcome>),
     /// In some state, each of these messages may come next, and settles the outcome.
     Cornered(Vec<Settling>),
 }
 
-/// A message after which the continuations have one outcome at most.
+/// A message after whose delivery the continuations have at most one outcome.
 #[derive(Clone, Debug)]
 pub struct Settling {
     /// The name of the message.
@@ -109,23 +109,32 @@ pub struct Settling {
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let time = self.time_ms.map(|ms| format!(" and {ms} ms"));
-        let length = steps(self.steps) + time.as_deref().unwrap_or("");
+        let length = format_step_count(self.steps) + time.as_deref().unwrap_or("");
         match &self.end {
-            End::NoObligation => write!(f, "never open in {length}: there is nothing to delay")?,
+            End::NoObligation => write!(
+                f,
+                "never open in {length}: the claim never waits for an event, so there is nothing \
+                 to delay"
+            )?,
             End::Open => write!(f, "open for {length}")?,
-            End::Violated => write!(f, "violated after {length}: nothing more can happen")?,
-            End::Fulfilled(outcome) => write!(f, "fulfilled after {length} by {outcome}")?,
+            End::Violated => {
+                write!(f, "violated after {length}: the run ends without fulfilling the claim")?;
+            }
+            End::Fulfilled(outcome) => {
+                write!(f, "failed: the claim is fulfilled after {length} by {outcome}")?;
+            }
         }
         if let End::Open = self.end {
             let wait = self.longest_wait;
-            let wait = if self.time_ms.is_some() { format!("{wait} ms") } else { steps(wait) };
+            let wait =
+                if self.time_ms.is_some() { format!("{wait} ms") } else { format_step_count(wait) };
             write!(f, "\n  the longest wait of a message is {wait}")?;
         }
         if let Some(period) = self.period {
-            write!(f, "\n  the attack repeats itself after {}", steps(period as u64))?;
+            write!(f, "\n  the attack repeats itself after {}", format_step_count(period as u64))?;
         }
         if let Some(defeat) = &self.defeat {
-            write!(f, "\n  the attacker gives up: {defeat}")?;
+            write!(f, "\n  the attacker stops interfering: {defeat}")?;
         }
         if let [first, ..] = self.essential[..] {
             let names: Vec<String> = self.essential.iter().map(|loc| format!("`{loc}`")).collect();
@@ -133,11 +142,12 @@ impl fmt::Display for Report {
             let which = if self.essential.len() == 1 { "node" } else { "any one of" };
             write!(
                 f,
-                "\n  nothing is decided without {which} {names}: try `--crash-at {first}@0`"
+                "\n  a test run reaches no outcome if {which} {names} stops: try `--crash-at \
+                 {first}@0`"
             )?;
         }
         if self.faults > 0 {
-            write!(f, "\n  faults in {}: `--chart` shows them", steps(self.faults))?;
+            write!(f, "\n  faults in {}: `--chart` shows them", format_step_count(self.faults))?;
         }
         Ok(())
     }
@@ -146,9 +156,11 @@ impl fmt::Display for Report {
 impl fmt::Display for Defeat {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Univalent(None) => f.write_str("no run that it has tried fulfils the claim"),
+            Self::Univalent(None) => {
+                f.write_str("none of the continuations that it tried fulfils the claim")
+            }
             Self::Univalent(Some(only)) => {
-                write!(f, "only one outcome is possible in the runs that it has tried, {only}")
+                write!(f, "the continuations that it tried reach no outcome other than {only}")
             }
             Self::Cornered(choices) => {
                 f.write_str("it reaches a state in which every next message settles the outcome")?;
@@ -177,6 +189,7 @@ impl fmt::Display for Settling {
     }
 }
 
-fn steps(count: u64) -> String {
+/// Formats `count` as "1 step" or "N steps".
+fn format_step_count(count: u64) -> String {
     format!("{count} step{}", if count == 1 { "" } else { "s" })
 }

@@ -6,7 +6,7 @@ use std::fmt;
 use std::sync::Mutex;
 
 use evc_claims::Refused;
-use evc_deployment::machines;
+use evc_deployment::install_interpreted;
 use evc_hir::ExprKind;
 use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Reference, Verdict};
@@ -24,7 +24,7 @@ use crate::verdicts::Claims;
 /// Why an attack has no result.
 #[derive(Debug)]
 pub enum NoAttack {
-    /// The attacker does not understand the claim.
+    /// The attacker does not support the claim.
     Refused(Refused),
     /// The run cannot be simulated.
     Failed(SimError),
@@ -48,14 +48,15 @@ pub struct Attacked<'a> {
 /// The results of attacks with many seeds.
 #[derive(Clone, Debug)]
 pub struct Series {
-    /// How many runs have each kind of end.
+    /// The number of runs with each kind of result.
     pub counts: BTreeMap<Success, u64>,
     /// The seed of the run that is worst for the protocol.
     pub worst_seed: u64,
 }
 
 impl<'a> Attacked<'a> {
-    /// The claim with a name. Chance chooses the first `random_steps` steps of each run.
+    /// Prepares attacks on the claim `name`. The first `random_steps` steps of each run are chosen
+    /// at random.
     pub fn new(simulation: &'a Simulation<'a>, name: &str, random_steps: u64) -> Outcome<Self> {
         check_network(simulation)?;
         let reference = simulation.deployment.reference()?;
@@ -63,20 +64,20 @@ impl<'a> Attacked<'a> {
         Ok(Self { simulation, reference, claim, random_steps })
     }
 
-    /// Whether the claim has assumptions, which the run of an attack has to satisfy.
+    /// Returns whether the claim has assumptions, which the run of an attack has to satisfy.
     pub fn has_assumptions(&self) -> bool {
         !self.reference.assumptions(self.claim).is_empty()
     }
 
-    /// Attacks with a seed. If `keeps_schedule` holds, the report has the steps.
+    /// Runs one attack with `seed`. If `keeps_schedule` is true, the report includes the steps.
     pub fn attack(&self, seed: u64, keeps_schedule: bool) -> Result<Report, NoAttack> {
-        // The numbers of residuals depend on earlier runs, so each run has its own target.
-        let mut target = self.target()?;
+        // The IDs of residual formulas depend on earlier runs, so each run has its own target.
+        let mut target = self.new_target()?;
         let simulation = Simulation { seed, ..self.simulation.clone() };
         let settings = simulation.settings;
         let program = target.program();
-        let nodes = machines(program, simulation.places())?;
-        let Start { world, network, .. } = simulation.start(program.schema(), nodes)?;
+        let nodes = install_interpreted(program, simulation.process_locations())?;
+        let Start { world, network, .. } = simulation.initial_world(program.schema(), nodes)?;
         let plan = Plan {
             network,
             is_timed: settings.schedule == Schedule::Timed,
@@ -88,21 +89,27 @@ impl<'a> Attacked<'a> {
         attack(&mut target, &world, &plan).map_err(NoAttack::Refused)
     }
 
-    /// Attacks with consecutive seeds, from that of the simulation on.
+    /// Runs `runs` attacks with consecutive seeds, starting at the seed of the simulation, and
+    /// summarises their results.
     ///
     /// # Panics
     /// If `runs` is 0.
-    pub fn series(&self, runs: u64) -> Result<Series, NoAttack> {
+    pub fn attack_with_many_seeds(&self, runs: u64) -> Result<Series, NoAttack> {
         const UNPOISONED: &str = "a panic of a thread ends the series";
         let reports = Mutex::new(Vec::new());
         let work = |seeds: &Seeds<'_>| -> Result<(), NoAttack> {
-            while let Some(seed) = seeds.take() {
+            while let Some(seed) = seeds.take_next_seed() {
                 let report = self.attack(seed, false)?;
                 reports.lock().expect(UNPOISONED).push((seed, report));
             }
             Ok(())
         };
-        seeds::share(self.simulation.seed, runs, &self.simulation.resources, &work)?;
+        seeds::run_seeds_in_parallel(
+            self.simulation.seed,
+            runs,
+            &self.simulation.resources,
+            &work,
+        )?;
         let reports = reports.into_inner().expect(UNPOISONED);
         let mut counts = BTreeMap::new();
         for (_, report) in &reports {
@@ -118,7 +125,7 @@ impl<'a> Attacked<'a> {
     /// Checks that the run of an attack satisfies the assumptions of the claim.
     pub fn check_assumptions(&self, run: &Run) -> Result<(), NoAttack> {
         let name = self.reference.name(self.claim);
-        let claims = Claims::of(self.simulation.deployment, &[name], true)?;
+        let claims = Claims::select(self.simulation.deployment, &[name], true)?;
         let verdicts = claims.expect("a claim is named").verdicts(run)?;
         let reason = match verdicts.first().expect("the claim has a verdict") {
             Verdict::Vacuous(vacuity) => format!("in the run of the attacker, {vacuity}"),
@@ -130,8 +137,10 @@ impl<'a> Attacked<'a> {
         Err(NoAttack::Refused(Refused::new(reason)))
     }
 
-    fn target(&self) -> Result<Target, NoAttack> {
-        // The attacker does not know assumptions: a step that violates one would fulfil the claim.
+    /// Prepares a fresh attack target for the claim without its assumptions.
+    fn new_target(&self) -> Result<Target, NoAttack> {
+        // The attacker ignores assumptions: a step that violates an assumption would fulfil the
+        // claim.
         let claim = match self.reference.proposition(self.claim).map(|expr| &expr.kind) {
             Some(ExprKind::Global(id, _)) => Claim::Definition(*id),
             _ => self.claim,
@@ -158,7 +167,7 @@ fn check_network(simulation: &Simulation<'_>) -> Outcome {
     effect.map_or(Ok(()), |effect| Err(SimError::Unattackable(effect)))
 }
 
-/// Two lines: how the runs end, and the seed of the worst one.
+/// Writes two lines: how the runs end, and the seed of the worst run.
 impl fmt::Display for Series {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let runs: u64 = self.counts.values().sum();

@@ -1,7 +1,7 @@
 //! The processes, the messages in flight, and the deliveries that the network allows.
 //!
 //! Unlike the simulator's world, a state is cheap to copy: copies share each process until it takes
-//! a step. Messages have the numbers that they have in the world, so the world can repeat a run.
+//! a step. Messages have the same IDs as in the world, so the world can replay a run.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -19,16 +19,8 @@ use super::obligation::{Obligation, Outcome, Target};
 /// time last passed.
 const WAIT_MAX: u64 = 1000;
 
-/// A step of a run, for the simulator.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Delivery {
-    /// The number of the message.
-    pub message: u64,
-    /// The time. Without a clock, each step takes a millisecond.
-    pub time_ms: u64,
-}
-
-/// A label of a delivery. The same label recurs when a run repeats itself.
+/// Identifies a delivery without using message IDs, so that the same label recurs when a run
+/// repeats itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Label {
     from: Option<usize>,
@@ -44,20 +36,20 @@ pub(crate) struct Flight {
     /// The sending node; `None` if the message comes from outside.
     pub(crate) from: Option<usize>,
     pub(crate) to: usize,
-    /// Its number among the messages of its sender.
+    /// The sequence number of the message among those of its sender.
     sequence: u64,
-    /// The number of steps that were taken when it was sent.
+    /// The number of steps that had been taken when the message was sent.
     sent_step: u64,
-    /// When it enters the network.
+    /// The time at which the message enters the network.
     departs_ms: u64,
-    /// The earliest and the latest time of its arrival.
+    /// The earliest time of arrival; `due_ms` is the latest.
     ready_ms: u64,
     pub(crate) due_ms: u64,
     /// Whether it was sent with a delay, as timers are.
     pub(crate) is_delayed: bool,
-    /// Whether it must not overtake others on its link.
+    /// Whether the message must not overtake other messages on its link.
     is_ordered: bool,
-    /// The colours of the causes of its receipt.
+    /// The colours of the events that causally precede its receipt.
     colours: u64,
     pub(crate) msg: Message,
 }
@@ -66,7 +58,7 @@ pub(crate) struct Flight {
 struct Node {
     loc: Loc,
     process: Option<Rc<Machine>>,
-    /// The process without observations, if there is one and the state follows it.
+    /// The uninstrumented process, if the node has a process and this run steps both versions.
     plain: Option<Rc<Machine>>,
     /// The colours of its events so far.
     colours: u64,
@@ -88,24 +80,24 @@ pub(crate) struct Totals {
 #[derive(Clone)]
 pub(crate) struct State {
     nodes: Vec<Node>,
-    /// In the order in which they were sent.
+    /// The messages in flight, in the order in which they were sent.
     pub(crate) flights: Vec<Flight>,
     /// The colours of the outputs so far, by their locations.
     outside: BTreeMap<Loc, u64>,
     network: Rc<Network>,
-    /// Whether messages take the time of the network, and timers are exact.
+    /// Whether messages take the network's delays, and timers are exact.
     pub(crate) is_timed: bool,
     pub(crate) obligation: Obligation,
     pub(crate) totals: Totals,
-    /// The number of the next message.
+    /// The ID of the next message.
     number: u64,
-    /// The number of steps that were taken when time last passed.
+    /// The number of steps that had been taken when the clock last advanced.
     tick_step: u64,
 }
 
 impl State {
-    /// The state of a world that has taken no step.
-    pub(crate) fn of(
+    /// Creates the state of `world`, which must not have taken a step.
+    pub(crate) fn from_world(
         world: &World<Machine, Messages>,
         network: &Network,
         is_timed: bool,
@@ -114,7 +106,7 @@ impl State {
         let node = |(loc, _)| Node {
             loc,
             process: world.process(loc).cloned().map(Rc::new),
-            plain: target.plain[&loc].clone().filter(|_| target.has_faults).map(Rc::new),
+            plain: if target.has_faults { target.plain[&loc].clone().map(Rc::new) } else { None },
             colours: 0,
             sent: 0,
         };
@@ -152,24 +144,24 @@ impl State {
             outside: BTreeMap::new(),
             network: Rc::new(network.clone()),
             is_timed,
-            obligation: target.initial()?,
+            obligation: target.initial_obligation()?,
             totals: Totals::default(),
             tick_step: 0,
         })
     }
 
-    /// The locations of the nodes, in the order of their numbers.
+    /// Returns the locations of the nodes, in the order of their indices.
     pub(crate) fn locations(&self) -> impl ExactSizeIterator<Item = Loc> {
         self.nodes.iter().map(|node| node.loc)
     }
 
-    /// Whether a node has still to boot. Its boot message is then the first in flight.
+    /// Returns whether some node has not booted yet. Its boot message is then the first in flight.
     pub(crate) fn is_booting(&self, target: &Target) -> bool {
         let first = self.flights.first();
         first.is_some_and(|first| *target.schema.header(&first.msg) == Header::boot())
     }
 
-    /// The outcome, if the obligation is fulfilled.
+    /// Returns the outcome, if the obligation is fulfilled.
     pub(crate) fn outcome(&self) -> Option<&Outcome> {
         match &self.obligation {
             Obligation::Fulfilled(outcome) => Some(outcome),
@@ -177,79 +169,91 @@ impl State {
         }
     }
 
-    /// The time at which a message arrives if it comes next, as early as it can.
+    /// Returns the earliest time at which the message at `index` can arrive if it is delivered
+    /// next.
     pub(crate) fn earliest_ms(&self, index: usize) -> u64 {
-        match self.is_timed {
-            true => self.totals.now_ms.max(self.flights[index].ready_ms),
-            false => self.totals.steps,
+        if self.is_timed {
+            self.totals.now_ms.max(self.flights[index].ready_ms)
+        } else {
+            self.totals.steps
         }
     }
 
-    /// The time at which the next message arrives at the latest.
+    /// Returns the time by which the next message must be delivered.
     pub(crate) fn latest_ms(&self) -> u64 {
-        match self.urgent() {
+        match self.most_urgent_message() {
             Some(urgent) if self.is_timed => self.flights[urgent].due_ms,
             _ => self.totals.steps,
         }
     }
 
-    /// The message that is due first; without a clock, the oldest one.
-    pub(crate) fn urgent(&self) -> Option<usize> {
-        match self.is_timed {
-            true => (0..self.flights.len()).min_by_key(|index| self.flights[*index].due_ms),
-            false => (!self.flights.is_empty()).then_some(0),
+    /// Returns the index of the message that is due first, or of the oldest message if there is no
+    /// clock.
+    pub(crate) fn most_urgent_message(&self) -> Option<usize> {
+        if self.is_timed {
+            (0..self.flights.len()).min_by_key(|index| self.flights[*index].due_ms)
+        } else {
+            (!self.flights.is_empty()).then_some(0)
         }
     }
 
-    /// The messages that may come next, oldest first. After any of them, all other messages can
-    /// still arrive in time.
-    pub(crate) fn enabled(&self) -> impl DoubleEndedIterator<Item = usize> {
+    /// Returns the indices of the messages that may be delivered next, oldest first. After any of
+    /// them, all other messages can still arrive in time.
+    pub(crate) fn deliverable_messages(&self) -> impl DoubleEndedIterator<Item = usize> {
         let latest_ms = self.latest_ms();
         (0..self.flights.len()).filter(move |index| {
             self.earliest_ms(*index) <= latest_ms && !self.is_behind_on_link(*index)
         })
     }
 
-    /// Whether the attacker may deliver a message next.
-    pub(crate) fn allows(&self, index: usize) -> bool {
+    /// Returns whether the attacker may deliver the message at `index` next. After `WAIT_MAX` steps
+    /// of waiting, only the most urgent message is allowed.
+    pub(crate) fn may_deliver_next(&self, index: usize) -> bool {
         let since = if self.is_timed { self.tick_step } else { self.flights[0].sent_step };
-        match self.totals.steps - since < WAIT_MAX {
-            true => self.earliest_ms(index) <= self.latest_ms() && !self.is_behind_on_link(index),
-            false => self.urgent() == Some(index),
+        if self.totals.steps - since < WAIT_MAX {
+            self.earliest_ms(index) <= self.latest_ms() && !self.is_behind_on_link(index)
+        } else {
+            self.most_urgent_message() == Some(index)
         }
     }
 
+    /// Returns whether the message at `index` has to wait for an earlier message on an ordered
+    /// link.
     fn is_behind_on_link(&self, index: usize) -> bool {
         let flight = &self.flights[index];
         flight.is_ordered && self.flights[..index].iter().any(|other| other.shares_link(flight))
     }
 
-    /// The label of the delivery of a message.
+    /// Returns the label for delivering the message at `index`.
     pub(crate) fn label(&self, index: usize) -> Label {
         let Flight { from, to, sequence, .. } = self.flights[index];
         Label { from, age: from.map_or(sequence, |from| self.nodes[from].sent - sequence), to }
     }
 
-    /// The longest wait of a message, also of those in flight: in milliseconds with a clock,
-    /// otherwise in steps.
+    /// Returns the longest time that any message has waited, including those still in flight: in
+    /// milliseconds with a clock, otherwise in steps.
     pub(crate) fn longest_wait(&self) -> u64 {
-        self.flights.iter().map(|flight| self.wait(flight)).fold(self.totals.wait, u64::max)
+        self.flights.iter().map(|flight| self.waiting_time(flight)).fold(self.totals.wait, u64::max)
     }
 
-    fn wait(&self, flight: &Flight) -> u64 {
-        match self.is_timed {
-            true => self.totals.now_ms.saturating_sub(flight.departs_ms),
-            false => self.totals.steps - flight.sent_step,
+    /// Returns how long `flight` has been waiting: in milliseconds with a clock, otherwise in
+    /// steps.
+    fn waiting_time(&self, flight: &Flight) -> u64 {
+        if self.is_timed {
+            self.totals.now_ms.saturating_sub(flight.departs_ms)
+        } else {
+            self.totals.steps - flight.sent_step
         }
     }
 
-    /// Delivers a message as early as it can arrive.
+    /// Delivers the message at `index` as early as it can arrive.
     pub(crate) fn deliver(&mut self, index: usize, target: &mut Target) -> Result<(), Refused> {
         self.deliver_at(index, self.earliest_ms(index), target)
     }
 
-    /// Delivers a message at a time that the network allows. Fails if the step faults, unless the
-    /// fault is known to be one of the protocol.
+    /// Delivers the message at `index` at `time_ms`, a time that the network allows. Fails if the
+    /// step has a run-time error, unless the error is known to come from the protocol rather than
+    /// from an observation.
     pub(crate) fn deliver_at(
         &mut self,
         index: usize,
@@ -262,14 +266,14 @@ impl State {
         }
         self.totals.now_ms = time_ms;
         self.totals.steps += 1;
-        self.totals.wait = self.totals.wait.max(self.wait(&flight));
+        self.totals.wait = self.totals.wait.max(self.waiting_time(&flight));
         let Node { loc, process, plain, colours, .. } = &mut self.nodes[flight.to];
         let plain = plain.as_mut().filter(|plain| !plain.halted());
         let step = |plain: &mut Rc<Machine>| {
             Rc::make_mut(plain).step(flight.msg.clone(), &mut Effects::new())
         };
         if let Some(Err(_)) = plain.map(step) {
-            // A step that faults changes nothing, and is no event.
+            // A step that fails at run time changes nothing, and is not an event.
             self.totals.faults += 1;
             return Ok(());
         }
@@ -281,40 +285,47 @@ impl State {
             return Err(Refused::new(fault));
         }
         let mut sends = fx.drain().collect();
-        let seen = target.observe(*loc, &mut sends);
+        let seen = target.extract_observations(*loc, &mut sends);
         let causes = *colours | flight.colours;
         let colours_at = |loc| causes | self.outside.get(&loc).copied().unwrap_or(0);
-        let after = target.after(&self.obligation, &seen, colours_at)?;
+        let after = target.obligation_after_step(&self.obligation, &seen, colours_at)?;
         *colours = causes | u64::from(after.is_some()) << NEW_COLOUR;
         for output in &seen.outputs {
             *self.outside.entry(output.to).or_default() |= *colours;
         }
         for send in sends {
-            self.launch(flight.to, send);
+            self.put_in_flight(flight.to, send);
         }
-        after.map_or(Ok(()), |after| self.oblige(after, target))
+        after.map_or(Ok(()), |after| self.set_obligation(after, target))
     }
 
-    /// Replaces the obligation, and keeps only the colours that the new one needs.
-    fn oblige(&mut self, obligation: Obligation, target: &mut Target) -> Result<(), Refused> {
+    /// Replaces the obligation, and keeps only the colours that the new obligation needs.
+    fn set_obligation(
+        &mut self,
+        obligation: Obligation,
+        target: &mut Target,
+    ) -> Result<(), Refused> {
         self.obligation = obligation;
         let nodes = self.nodes.iter_mut().map(|node| &mut node.colours);
         let flights = self.flights.iter_mut().map(|flight| &mut flight.colours);
         let places: Vec<&mut u64> = nodes.chain(flights).chain(self.outside.values_mut()).collect();
         let colours: Vec<u64> = places.iter().map(|colours| **colours).collect();
         if let Some(renaming) = target.recolour(&mut self.obligation, &colours)? {
-            places.into_iter().for_each(|colours| *colours = renaming.apply(*colours));
+            for colours in places {
+                *colours = renaming.apply(*colours);
+            }
         }
         Ok(())
     }
 
-    /// Puts a message in flight, if it goes to a node.
-    fn launch(&mut self, from: usize, Send { delay_ms, to: loc, msg }: Send<Message>) {
+    /// Puts a message that the node `from` has sent in flight, if its destination is a node.
+    fn put_in_flight(&mut self, from: usize, Send { delay_ms, to: loc, msg }: Send<Message>) {
         let Some(to) = self.nodes.iter().position(|node| node.loc == loc) else { return };
         let departs_ms = self.totals.now_ms.saturating_add(delay_ms);
-        let transit = match from == to {
-            true => Transit::default(),
-            false => Transit::of(&self.network, self.nodes[from].loc, loc, departs_ms),
+        let transit = if from == to {
+            Transit::default()
+        } else {
+            Transit::for_message(&self.network, self.nodes[from].loc, loc, departs_ms)
         };
         let mut flight = Flight {
             number: self.number,
@@ -354,14 +365,16 @@ struct Transit {
 }
 
 impl Transit {
-    fn of(network: &Network, from: Loc, to: Loc, departs_ms: u64) -> Self {
+    /// Combines the layers of `network` that apply to a message from `from` to `to` that departs at
+    /// `departs_ms`.
+    fn for_message(network: &Network, from: Loc, to: Loc, departs_ms: u64) -> Self {
         let mut transit = Self::default();
         let layers = network.layers().iter();
         for layer in layers.filter(|layer| layer.concerns(Some(from), to, departs_ms)) {
             match &layer.effect {
-                Effect::Delay(delay) => transit.add(delay.range()),
+                Effect::Delay(delay) => transit.add_delay(delay.range()),
                 Effect::Reordering(share, hold) if share.share() > 0.0 => {
-                    transit.add(0..=*hold.range().end());
+                    transit.add_delay(0..=*hold.range().end());
                 }
                 Effect::InOrder => transit.is_ordered = true,
                 // The attacker only delays messages.
@@ -374,7 +387,7 @@ impl Transit {
         transit
     }
 
-    fn add(&mut self, delay: RangeInclusive<u64>) {
+    fn add_delay(&mut self, delay: RangeInclusive<u64>) {
         self.least_ms = self.least_ms.saturating_add(*delay.start());
         self.most_ms = self.most_ms.saturating_add(*delay.end());
     }

@@ -1,15 +1,16 @@
 //! Finds the partitions that took place during a run.
 //!
 //! A partition is not a step: it only determines which messages are lost. So traces do not contain
-//! partitions, and charts get them from the network.
+//! partitions, and charts derive them from the network.
 
 use evc_deployment::history::{Deed, Incident};
 use evc_runtime::Loc;
 use evc_runtime::sim::{Effect, Network};
 use evc_runtime::trace::Trace;
 
-/// The start and end of each partition that began during a run.
-pub fn partitions(network: &Network, trace: &Trace) -> Vec<Incident> {
+/// Returns an incident for the start and for the healing of each partition of `network` that began
+/// during `trace`.
+pub fn partition_incidents(network: &Network, trace: &Trace) -> Vec<Incident> {
     let events = trace.records().iter().map(|record| (record.step, record.time_ms));
     let incidents = trace.incidents().iter().map(|incident| (incident.step, incident.time_ms));
     let mut steps: Vec<(u64, u64)> = events.chain(incidents).collect();

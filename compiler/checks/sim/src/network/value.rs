@@ -12,23 +12,26 @@ use smol_str::SmolStr;
 use super::Reader;
 
 impl Reader<'_> {
-    /// Nodes, given as the name of a node or group, or an array of such names.
-    pub(super) fn places(&mut self, field: Field<'_>) -> Option<BTreeSet<Loc>> {
+    /// Reads a set of nodes from `field`: the name of a node or group, or an array of such names.
+    pub(super) fn read_nodes(&mut self, field: Field<'_>) -> Option<BTreeSet<Loc>> {
         let help = "write a name, \"n1\", or an array of names, [\"n1\", \"n2\"]";
         let mut all = BTreeSet::new();
         for element in field.one_or_more() {
-            let wrong = || element.wrong_form("the name of a node or group", help);
-            let name = self.found.keep(element.as_str().ok_or_else(wrong))?;
+            let wrong = || element.wrong_type_error("the name of a node or group", help);
+            let name = self.found.ok_or_report(element.as_str().ok_or_else(wrong))?;
             match self.groups.get(name) {
                 Some(group) => all.extend(group),
-                None => all.extend([self.found.keep(self.node(name, element.span))?]),
+                None => {
+                    all.extend([self.found.ok_or_report(self.find_node(name, element.span))?])
+                }
             }
         }
         Some(all)
     }
 
-    /// The node with the given name. `span` is the place of the name.
-    fn node(&self, name: &str, span: Span) -> Read<Loc> {
+    /// Returns the node called `name`. Errors are reported at `span`, the source location of the
+    /// name.
+    fn find_node(&self, name: &str, span: Span) -> Read<Loc> {
         if let Some(place) = self.config.places.iter().find(|place| place.loc.name() == name) {
             if !place.external {
                 return Ok(place.loc);
@@ -40,37 +43,38 @@ impl Reader<'_> {
         }
         let nodes = self.config.internal().map(|loc| SmolStr::new(loc.name()));
         let names: Vec<SmolStr> = nodes.chain(self.groups.keys().map(SmolStr::new)).collect();
-        let help = evc_base::alternatives(name, "node", "nodes and groups", &names);
+        let help = evc_base::unknown_name_hint(name, "node", "nodes and groups", &names);
         let message = format!("unknown location or group `{name}`");
         let unknown = Diagnostic::error(codes::UNKNOWN_LOCATION, span, message);
         Err(unknown.here("nothing has this name").help(help).into())
     }
 }
 
-/// A point in time, or a fixed duration.
-pub(super) fn milliseconds(field: Field<'_>) -> Read<u64> {
-    field.number(u64::MAX)
+/// Reads a point in time or a fixed duration, in milliseconds.
+pub(super) fn read_milliseconds(field: Field<'_>) -> Read<u64> {
+    field.read_number(u64::MAX)
 }
 
-/// A number from 0 to 1.
-pub(super) fn probability(field: Field<'_>) -> Read<Probability> {
+/// Reads a probability: a number from 0 to 1.
+pub(super) fn read_probability(field: Field<'_>) -> Read<Probability> {
     field.as_digits().and_then(|share| share.parse().ok()).ok_or_else(|| {
         let help = format!("write a probability, as in `{} = 0.05`", field.key);
-        field.invalid("not a number from 0 to 1", help)
+        field.invalid_value_error("not a number from 0 to 1", help)
     })
 }
 
-/// A duration that may depend on the seed.
-pub(super) fn delay(field: Field<'_>) -> Read<Delay> {
+/// Reads a duration that may be random: `5`, `"1..20"` or `"exponential 12"`.
+pub(super) fn read_delay(field: Field<'_>) -> Read<Delay> {
     let delay = match field.as_str() {
-        Some(text) => written_delay(text),
-        None => milliseconds(field).ok().map(Delay::Constant),
+        Some(text) => parse_delay(text),
+        None => read_milliseconds(field).ok().map(Delay::Constant),
     };
     let help = "write milliseconds: 5, \"1..20\" or \"exponential 12\"";
-    delay.ok_or_else(|| field.invalid("not a delay", help))
+    delay.ok_or_else(|| field.invalid_value_error("not a delay", help))
 }
 
-fn written_delay(text: &str) -> Option<Delay> {
+/// Parses a delay of the form `5`, `1..20` or `exponential 12`.
+fn parse_delay(text: &str) -> Option<Delay> {
     if let Some(mean) = text.strip_prefix("exponential ") {
         return mean.trim().parse().ok().map(Delay::Exponential);
     }

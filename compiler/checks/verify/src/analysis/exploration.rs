@@ -1,7 +1,8 @@
 //! The first phase of a local analysis: the steps of each process alone, within a budget.
 //!
-//! Many explorations give up, and judging claims costs far more than the steps: each new value is
-//! tried on every residual. So an observer sees the steps only after the exploration has ended.
+//! Many explorations give up, and evaluating claims costs far more than taking the steps, because
+//! each new value is tried on every residual. An observer therefore sees the steps only after the
+//! exploration has ended.
 
 use std::ops::ControlFlow;
 
@@ -27,20 +28,22 @@ const POLL_STEPS: u64 = 16;
 pub(crate) struct Effort {
     /// The number of process steps.
     pub(crate) steps: u64,
-    /// The number of steps between residuals for each claim.
+    /// The number of transitions between residuals that may be computed for each claim.
     pub(crate) work: u64,
     pub(crate) bytes: u64,
 }
 
 impl Effort {
-    /// The limits for a number of process steps and of bytes.
+    /// Creates limits of `steps` process steps and `bytes` of memory.
     pub(crate) fn new(steps: u64, bytes: u64) -> Self {
         Self { steps, work: steps.max(WORK_MIN), bytes }
     }
 }
 
-/// Says whether an analysis that only shortens a search may continue, given its memory.
-pub(crate) fn within(
+/// Returns a callback for an optional analysis. It takes the bytes in use, and stops the analysis
+/// if they exceed `bytes_max` or a quarter of the search's memory limit, or if `meter` asks to
+/// stop.
+pub(crate) fn limit_checker(
     bounds: &Bounds,
     bytes_max: u64,
     meter: &mut dyn Meter,
@@ -51,12 +54,13 @@ pub(crate) fn within(
 
 type Explored = Result<LocalReachability<DifferentialProcess>, GivenUp>;
 
-/// The messages with which an exploration steps a process.
+/// Which deliveries of messages an exploration considers for a process.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Precision {
     /// Each message arrives any number of times.
     AnyNetwork,
-    /// Initial messages and those of a node to itself arrive only as often as they were sent.
+    /// Initial messages, and messages from a node to itself, arrive only as often as they were
+    /// sent.
     Exact,
 }
 
@@ -68,7 +72,7 @@ pub(crate) struct Exploration<'a> {
     meter: &'a mut dyn Meter,
     /// The exact exploration, if it was made before an observer has asked for it.
     exact: Option<Explored>,
-    /// The least limit of steps with which the explorations so far succeed.
+    /// The smallest step limit under which the explorations so far would succeed.
     pub(crate) steps_needed: u64,
 }
 
@@ -82,10 +86,10 @@ impl<'a> Exploration<'a> {
         Self { bounds, observable, effort, meter, exact: None, steps_needed: 0 }
     }
 
-    /// Whether one of the explorations may end within the limit of steps. The exact one has fewer
-    /// steps, so it answers for both.
+    /// Runs the exact exploration and returns `false` if it hits the step limit. The other
+    /// exploration has at least as many steps, so it would hit the limit too.
     pub(crate) fn may_succeed(&mut self) -> bool {
-        let exact = self.explore(Precision::Exact);
+        let exact = self.explore_unlabelled(Precision::Exact);
         !matches!(self.exact.insert(exact), Err(GivenUp { steps }) if *steps == self.effort.steps)
     }
 
@@ -97,15 +101,16 @@ impl<'a> Exploration<'a> {
         }
     }
 
-    /// An exploration with the labels of an observer, if it stays within the limits.
-    pub(crate) fn observed(
+    /// Explores with `precision` and labels the steps with `observer`. Returns `None` if a limit is
+    /// hit.
+    pub(crate) fn explore_and_label(
         &mut self,
         precision: Precision,
         observer: &mut dyn Observer<DifferentialProcess>,
     ) -> Option<LocalReachability<DifferentialProcess>> {
         let known = self.exact.take_if(|_| precision == Precision::Exact);
-        let reachability = known.unwrap_or_else(|| self.explore(precision)).ok()?;
-        let steps = reachability.steps();
+        let reachability = known.unwrap_or_else(|| self.explore_unlabelled(precision)).ok()?;
+        let steps = reachability.step_count();
         self.steps_needed = self.steps_needed.max(reachability.steps_needed());
         reachability.relabelled(observer, &mut |_| {
             self.meter.analysis(steps);
@@ -113,9 +118,10 @@ impl<'a> Exploration<'a> {
         })
     }
 
-    fn explore(&mut self, precision: Precision) -> Explored {
+    /// Explores the steps of each process in isolation, without labelling them.
+    fn explore_unlabelled(&mut self, precision: Precision) -> Explored {
         let Observable { system, observations, step_log, .. } = self.observable;
-        let mut blind = Blind::new(|_, _, sends| observations.discard(sends));
+        let mut blind = Blind::new(|_, _, sends| observations.discard_observations(sends));
         let Effort { steps: steps_max, bytes: bytes_max, .. } = self.effort;
         let threads = self.bounds.threads;
         let mut steps: u64 = 0;
@@ -125,9 +131,9 @@ impl<'a> Exploration<'a> {
                 return ControlFlow::Continue(());
             }
             self.meter.analysis(steps);
-            within(self.bounds, bytes_max, self.meter)(bytes)
+            limit_checker(self.bounds, bytes_max, self.meter)(bytes)
         };
-        step_log.attempt(|| {
+        step_log.with_rollback(|| {
             LocalReachability::explore(
                 system,
                 &mut blind,

@@ -15,7 +15,8 @@ use crate::system::occurring::Occurring;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
 
-/// The local reachability of each process, with the observations of claims there.
+/// The states that each process can reach in isolation, and a monitor that has observed their
+/// steps.
 pub(crate) struct Local {
     pub(crate) reachability: Rc<LocalReachability<DifferentialProcess>>,
     pub(crate) monitor: ClaimMonitor,
@@ -32,17 +33,17 @@ impl Local {
         if exploration.precisions()[0] == Precision::Exact {
             let mut marked = monitor.clone();
             let exact = Self::new(bounds, exploration, Precision::Exact, monitor, &mut marked);
-            // The other analysis would prove no more.
-            if exact.is_some() && !proves_all(bounds, &marked) {
+            // The analysis for any network would prove no more than the exact one.
+            if exact.is_some() && !proves_all_claims(bounds, &marked) {
                 *monitor = marked;
                 return exact;
             }
         }
         let unmarked = &monitor.clone();
         match Self::new(bounds, exploration, Precision::AnyNetwork, unmarked, monitor) {
-            Some(local) if proves_all(bounds, monitor) => {
+            Some(local) if proves_all_claims(bounds, monitor) => {
                 monitor.is_proved = local.monitor.observations.fault.is_none()
-                    && (local.reachability.faults() == 0 || bounds.faults == Faults::Allowed);
+                    && (local.reachability.fault_count() == 0 || bounds.faults == Faults::Allowed);
                 Some(local)
             }
             // The exact analysis proves more, but only for the budgets of this network.
@@ -50,7 +51,7 @@ impl Local {
         }
     }
 
-    /// One analysis of the claims of `unmarked`. It marks those that it proves in `monitor`.
+    /// Runs one analysis of the claims of `unmarked`, and marks the proved claims in `monitor`.
     fn new(
         bounds: &Bounds,
         exploration: &mut Exploration<'_>,
@@ -58,21 +59,21 @@ impl Local {
         unmarked: &ClaimMonitor,
         monitor: &mut ClaimMonitor,
     ) -> Option<Self> {
-        let mut observer = unmarked.for_proof(exploration.effort.work);
-        let reachability = exploration.observed(precision, &mut observer)?.into();
+        let mut observer = unmarked.for_local_analysis(exploration.effort.work);
+        let reachability = exploration.explore_and_label(precision, &mut observer)?.into();
         let mut local = Self { reachability, monitor: observer };
         if bounds.reductions.contains(&ReductionKind::Proof) {
-            local.prove(monitor);
+            local.mark_proved_claims(monitor);
         }
         Some(local)
     }
 
-    /// Marks the claims that this analysis proves.
-    fn prove(&mut self, monitor: &mut ClaimMonitor) {
-        self.monitor.prepare();
+    /// Marks the claims that this analysis proves as proved in `monitor`.
+    fn mark_proved_claims(&mut self, monitor: &mut ClaimMonitor) {
+        self.monitor.rebuild_rules();
         let rules = self.monitor.rules();
-        // A bad transition after an initial mark that nothing sets again requires that one of the
-        // labels that clear the mark comes first.
+        // Suppose a transition is bad only while an initial mark is set, and nothing sets that mark
+        // again. The transition is harmless if a label that clears the mark always comes first.
         let requirement = |bad_transition: &BadTransition| {
             let mark = &rules.marks()[bad_transition.after?];
             (mark.is_first && mark.from.is_empty()).then_some((bad_transition.at, &mark.until))
@@ -103,32 +104,36 @@ impl Local {
             let is_proved = is_safe
                 && analysed.obstacle.is_none()
                 && analysed.is_read_exactly(Network::RELIABLE)
-                && !residuals.first().iter().any(|first| residuals.is_bad(first))
+                && !residuals.initial_residuals().iter().any(|first| residuals.is_bad(first))
                 && !residuals.all.iter().any(|residual| residual.recurs);
             if is_proved && !claim.is_proved {
                 claim.is_proved = true;
                 claim.violation.samples.clone_from(&residuals.samples);
             }
-            claim.postpone(analysed.needs_complete_runs());
+            claim.postpone_if_liveness(analysed.needs_complete_runs());
         }
     }
 
-    /// The values of all its steps, if the task needs all values.
-    pub(crate) fn values(&self, task: &Task<'_>) -> Option<Occurring> {
-        task.needs_all_values().then(|| self.monitor.occurring(task))
+    /// Returns the values that occur in the analysed steps, if `task` needs all occurring values.
+    pub(crate) fn occurring_values(&self, task: &Task<'_>) -> Option<Occurring> {
+        task.needs_all_values().then(|| self.monitor.occurring_values(task))
     }
 
-    /// The processes with the same future behaviour, as far as the claims of a monitor can tell.
-    pub(crate) fn quotient(&self, monitor: &ClaimMonitor) -> Bisimulation<DifferentialProcess> {
+    /// Groups the process states whose future behaviour the claims of `monitor` cannot distinguish.
+    pub(crate) fn bisimulation_quotient(
+        &self,
+        monitor: &ClaimMonitor,
+    ) -> Bisimulation<DifferentialProcess> {
         let visibility = self.monitor.visibility(&monitor.claims);
-        Bisimulation::observing(&self.reachability, &visibility, |process| {
+        Bisimulation::with_observation(&self.reachability, &visibility, |process| {
             process.valuations().map(Option::<&_>::cloned)
         })
     }
 }
 
-/// Whether proofs are enabled, and all claims of a monitor have one.
-fn proves_all(bounds: &Bounds, monitor: &ClaimMonitor) -> bool {
+/// Returns whether local proofs are enabled and prove all claims of `monitor`. Global invariants
+/// are never proved in this way.
+fn proves_all_claims(bounds: &Bounds, monitor: &ClaimMonitor) -> bool {
     bounds.reductions.contains(&ReductionKind::Proof)
         && monitor.claims.iter().all(|claim| claim.is_proved)
         && monitor.invariants.all.is_empty()

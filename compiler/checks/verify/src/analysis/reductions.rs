@@ -13,21 +13,22 @@ use evc_search::{
 };
 
 use crate::analysis::attempts::{self, Attempt};
-use crate::analysis::exploration::{BYTES_MAX, Effort, Exploration, within};
+use crate::analysis::exploration::{BYTES_MAX, Effort, Exploration, limit_checker};
 use crate::analysis::local::Local;
 use crate::analysis::symmetry_report;
-use crate::budget::{DISCARDED_PERCENT, symmetry_share};
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::monitor::ClaimMonitor;
-use crate::plan::findings::{Reduced, Remarks};
-use crate::plan::round::{Method, Question, Reason, Round};
 use crate::scope::bounds::{Bounds, ReductionKind};
+use crate::scope::budget::{DISCARDED_PERCENT, symmetry_share};
+use crate::scope::round::{Method, Question, Reason, Round};
 use crate::scope::supervisor::Meter;
 use crate::system::occurring::{Gathered, Occurring};
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, READS_EACH_STATE, Task};
+use crate::verdicts::findings::{Reduced, Remarks};
 
-/// Why reductions are missing if no attempt at the local analysis has succeeded.
+/// The reason that is reported for missing reductions if no attempt at the local analysis has
+/// succeeded.
 const UNANALYSED: &str = "the analysis of each process alone has reached a limit";
 
 /// The reductions that are enabled and sound for a system and its claims.
@@ -37,15 +38,16 @@ pub(crate) struct Reductions {
     obstacles: BTreeMap<ReductionKind, &'static str>,
     quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
     ample: Option<Ample<DifferentialProcess>>,
-    /// The values of the local analysis for these two, if the task needs all values.
+    /// The values seen by the local analysis that produced `quotient` and `ample`, if the task
+    /// needs all occurring values.
     analysed: Option<Occurring>,
     symmetry: Option<Symmetry<DifferentialProcess>>,
     late: Option<LateReductions>,
-    /// Whether the local analysis has given up each time.
+    /// Whether every attempt at the local analysis has given up.
     is_unanalysed: bool,
-    /// The next attempt at it, if there is one.
+    /// The next attempt at the local analysis, if any.
     attempt: Option<Attempt>,
-    /// The limit of states with which a search still gets the attempt that has succeeded.
+    /// The smallest state limit under which a search would still make the successful attempt.
     states_needed: u64,
 }
 
@@ -61,12 +63,14 @@ impl Reductions {
     pub(crate) fn choose(task: &Task<'_>, round: &Round, observable: &Observable) -> Self {
         let bounds = &task.bounds;
         let system = &observable.system;
-        let liars = bounds.lies.as_ref().map(|_| "there are liars");
+        let liars = bounds.lies.as_ref().map(|_| "there are Byzantine nodes");
         let route = bounds.route.map(|_| "the search is not breadth first");
-        // A crash resets a process, so its future depends on more than its class. Processes that
-        // count as one for a refinement can send different values, which liars could use.
+        // A crash resets a process, so its future depends on more than its equivalence class.
+        // Processes that are equivalent for a refinement can send different values, which Byzantine
+        // nodes could use.
         let crashes = (bounds.network.crash > 0).then_some("nodes restart");
-        let alike = crashes.or(liars.filter(|_| round.question == Question::Refinement));
+        let alike =
+            if round.question == Question::Refinement { crashes.or(liars) } else { crashes };
         let bound = task.bound.as_ref().map(|_| READS_EACH_STATE);
         let saturation = bound.or(obstacle_to_saturation(system, bounds.depth_max)).or(route);
         let obstacles = [
@@ -85,10 +89,11 @@ impl Reductions {
         let wanted = LateRules {
             saturation: reductions.allows(bounds, ReductionKind::Saturation),
             idle_messages: bounds.reductions.contains(&ReductionKind::Alike),
-            // With liars, transactions begin after the trial.
+            // With Byzantine nodes, transactions are used only after the trial round.
             transactions: bounds.reductions.contains(&ReductionKind::Order) && liars.is_none(),
         };
-        // A search that ends within its limit only with these reductions has to get them in time.
+        // If a search needs these reductions to end within its state limit, they must start well
+        // before that limit.
         let states_min = bounds.thresholds.saturation_states;
         let states_min = bounds.states_max.map_or(states_min, |max| states_min.min(max / 2));
         let budget = LateBudget { states_min, discarded_percent: DISCARDED_PERCENT };
@@ -101,15 +106,19 @@ impl Reductions {
         bounds.reductions.contains(&kind) && !self.obstacles.contains_key(&kind)
     }
 
-    /// The allowed reductions that need the local analysis. With liars, `order` stands for
-    /// transactions, which do not.
-    pub(crate) fn of_analysis(&self, bounds: &Bounds) -> impl Iterator<Item = ReductionKind> {
+    /// Returns the allowed reductions that need the local analysis. With Byzantine nodes, `order`
+    /// means transactions, which need no analysis.
+    pub(crate) fn kinds_needing_analysis(
+        &self,
+        bounds: &Bounds,
+    ) -> impl Iterator<Item = ReductionKind> {
         let order = bounds.lies.is_none().then_some(ReductionKind::Order);
         [ReductionKind::Alike].into_iter().chain(order).filter(|kind| self.allows(bounds, *kind))
     }
 
-    /// Makes the first attempt at a local analysis. If it fails, searches make further ones.
-    pub(crate) fn analyse<A>(
+    /// Makes the first attempt at the local analysis. If it fails, schedules a second attempt for
+    /// during the search.
+    pub(crate) fn try_first_analysis<A>(
         &mut self,
         bounds: &Bounds,
         round: &Round,
@@ -117,21 +126,23 @@ impl Reductions {
         meter: &mut dyn Meter,
         analyse: impl FnOnce(&mut Exploration<'_>) -> Option<A>,
     ) -> Option<A> {
-        let effort = attempts::first(bounds, observable, meter);
+        let effort = attempts::first_attempt_limits(bounds, observable, meter);
         let analysis = analyse(&mut Exploration::new(bounds, observable, effort, meter));
         self.is_unanalysed = analysis.is_none();
-        self.attempt = Attempt::second(bounds, round, observable).filter(|_| self.is_unanalysed);
+        self.attempt =
+            if self.is_unanalysed { Attempt::second(bounds, round, observable) } else { None };
         analysis
     }
 
-    /// Makes no further attempts, because a new search would forget a known violation.
+    /// Cancels further attempts at the local analysis, because restarting the search would lose a
+    /// known violation.
     pub(crate) fn stop_analysing(&mut self) {
         self.attempt = None;
     }
 
-    /// Merges processes from now on. `analysed` are the values of the local analysis, if the task
-    /// needs all values.
-    pub(crate) fn merge(
+    /// Makes later searches merge the processes that `quotient` treats as equivalent. `analysed`
+    /// has the values of the local analysis, if the task needs all occurring values.
+    pub(crate) fn merge_processes(
         &mut self,
         quotient: Bisimulation<DifferentialProcess>,
         analysed: Option<Occurring>,
@@ -140,19 +151,26 @@ impl Reductions {
         self.analysed = analysed;
     }
 
-    /// Adds the reductions that a local analysis gives to the claims of a monitor.
-    pub(crate) fn adopt(&mut self, task: &Task<'_>, local: &Local, monitor: &ClaimMonitor) {
+    /// Enables the process merging and partial-order reduction that `local` justifies for the
+    /// claims of `monitor`, where they are allowed.
+    pub(crate) fn adopt_analysis(
+        &mut self,
+        task: &Task<'_>,
+        local: &Local,
+        monitor: &ClaimMonitor,
+    ) {
         if self.allows(&task.bounds, ReductionKind::Alike) {
-            self.quotient = Some(local.quotient(monitor).into());
+            self.quotient = Some(local.bisimulation_quotient(monitor).into());
         }
         if self.allows(&task.bounds, ReductionKind::Order) {
             let visibility = local.monitor.visibility(&monitor.claims);
             self.ample = Ample::new(&local.reachability, self.quotient.clone(), visibility);
         }
-        self.analysed = local.values(task);
+        self.analysed = local.occurring_values(task);
     }
 
-    /// Looks for interchangeable nodes, if that is allowed. The observer sees the steps meanwhile.
+    /// Looks for interchangeable nodes, if symmetry reduction is allowed. `observer` sees the steps
+    /// that are taken to find them.
     pub(crate) fn find_symmetry(
         &mut self,
         bounds: &Bounds,
@@ -160,15 +178,16 @@ impl Reductions {
         observer: &mut dyn Observer<DifferentialProcess>,
         meter: &mut dyn Meter,
     ) {
-        let mut goes_on = within(bounds, BYTES_MAX, meter);
+        let mut goes_on = limit_checker(bounds, BYTES_MAX, meter);
         let quotient = self.quotient.as_deref();
         let find = || Symmetry::new(&observable.system, quotient, observer, &mut goes_on);
         let symmetry = self.allows(bounds, ReductionKind::Symmetry).then(find);
         self.symmetry = symmetry.map(|it| it.with_share(symmetry_share(&bounds.thresholds)));
     }
 
-    /// Searches once, and makes the attempts at the local analysis that become due.
-    pub(crate) fn search<A>(
+    /// Runs one search, pausing it for each attempt at the local analysis that becomes due. Ends
+    /// the search early if an attempt succeeds.
+    pub(crate) fn search_with_analysis<A>(
         &mut self,
         task: &Task<'_>,
         round: &Round,
@@ -192,7 +211,7 @@ impl Reductions {
             let effort = Effort::new(attempt.steps, bytes);
             let mut exploration = Exploration::new(bounds, observable, effort, meter);
             let analysis = exploration.may_succeed().then(|| analyse(&mut exploration))??;
-            Some((attempt.states_for(exploration.steps_needed), analysis))
+            Some((attempt.states_needed_for(exploration.steps_needed), analysis))
         };
         let mut made = None;
         let mut watch = |progress: &Progress| {
@@ -204,19 +223,22 @@ impl Reductions {
             if made.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         };
         let system = &observable.system;
-        let options = round.options(bounds);
-        let reduction = self.of(round.method);
+        let options = round.search_options(bounds);
+        let reduction = self.for_method(round.method);
         let report = match round.method {
-            Method::Strategy(strategy, seed) => Ok(evc_search::explore_with(
+            Method::Strategy(strategy, seed) => Ok(evc_search::explore_with_strategy(
                 system, observer, reduction, strategy, seed, &options, &mut watch,
             )),
             _ if round.question == Question::Refinement => {
-                evc_search::refine(system, observer, reduction, &options, &mut watch)
+                evc_search::check_refinement(system, observer, reduction, &options, &mut watch)
             }
-            _ => evc_search::watch(system, observer, reduction, &options, &mut watch),
+            _ => {
+                evc_search::explore_with_observer(system, observer, reduction, &options, &mut watch)
+            }
         };
-        let report = report.map_err(input)?;
-        // A group that does not pay in time may still bring the search within its limit of states.
+        let report = report.map_err(other_error)?;
+        // A symmetry group that costs more time than it saves may still bring the search within its
+        // state limit.
         if matches!(report.verdict, Verdict::Incomplete(Limit::States(_)))
             && round.trial.is_none()
             && !matches!(round.method, Method::Strategy(..))
@@ -228,7 +250,7 @@ impl Reductions {
         }
         if let Verdict::Incomplete(Limit::States(_) | Limit::Memory(_)) = report.verdict
             && round.trial.is_none()
-            && let Some(attempt) = next.and_then(|it| it.last(report.coverage.states))
+            && let Some(attempt) = next.and_then(|it| it.final_attempt(report.coverage.states))
         {
             next = Some(attempt.next());
             made = make(attempt, 0, meter);
@@ -242,15 +264,15 @@ impl Reductions {
         Ok(Searching::Analysed(analysis))
     }
 
-    /// Whether searches take transactions because they have liars. A search in single steps, which
-    /// would find a shorter run, is then too large.
+    /// Returns whether searches combine steps into transactions because there are Byzantine nodes.
+    /// A search in single steps, which would find a shorter run, is then too large.
     pub(crate) fn has_transactions_with_liars(&self) -> bool {
-        let rules = self.late.as_ref().map(LateReductions::rules);
+        let rules = self.late.as_ref().map(LateReductions::active_rules);
         rules.is_some_and(|rules| rules.transactions && !rules.saturation)
     }
 
-    /// Those that a search with that method uses.
-    fn of(&mut self, method: Method) -> Reduction<'_, DifferentialProcess> {
+    /// Returns the reductions that a search with `method` uses.
+    fn for_method(&mut self, method: Method) -> Reduction<'_, DifferentialProcess> {
         let orders = match (method, &mut self.late) {
             (Method::Reduced, Some(late)) if self.ample.is_none() => Orders::Late(late),
             (Method::Reduced | Method::Strategy(..), _) => Orders::Reduced(self.ample.as_mut()),
@@ -259,17 +281,18 @@ impl Reductions {
         Reduction { quotient: self.quotient.as_deref(), symmetry: self.symmetry.as_mut(), orders }
     }
 
-    /// The values of a search with these reductions. Merged processes and other orders can have
-    /// further values.
-    pub(crate) fn gather(&self, seen: Occurring) -> Gathered {
+    /// Combines the values `seen` by a search with those of the local analysis. A reduced search
+    /// can miss values that occur in merged processes or in other orders of steps.
+    pub(crate) fn gather_values(&self, seen: Occurring) -> Gathered {
         if self.quotient.is_none() && self.ample.is_none() {
             return Gathered::exact(seen);
         }
         Gathered::reduced(seen, self.analysed.as_ref())
     }
 
-    /// The report on them after a search that has visited so many states. `asymmetric` names a
-    /// claim that tells some labels from their images.
+    /// Returns a report on the reductions after a search that has visited `states` states.
+    /// `asymmetric` finds a claim that distinguishes some labels from their images under a
+    /// permutation.
     pub(crate) fn report(
         &self,
         task: &Task<'_>,
@@ -278,8 +301,9 @@ impl Reductions {
         asymmetric: &dyn Fn(&LabelImages) -> Option<Claim>,
     ) -> Reduced {
         let merges = self.quotient.is_some();
-        let describe =
-            |it| symmetry_report::describe(it, task, observable, merges, states, asymmetric);
+        let describe = |it| {
+            symmetry_report::describe_symmetry(it, task, observable, merges, states, asymmetric)
+        };
         let remarks = Remarks {
             symmetry: self.symmetry.as_ref().and_then(describe),
             is_saturated: self.late.as_ref().is_some_and(LateReductions::has_saturated),
@@ -288,10 +312,10 @@ impl Reductions {
         let mut obstacles = self.obstacles.clone();
         let bounds = &task.bounds;
         if self.is_unanalysed && bounds.local_max.is_none() {
-            obstacles.extend(self.of_analysis(bounds).map(|kind| (kind, UNANALYSED)));
+            obstacles.extend(self.kinds_needing_analysis(bounds).map(|kind| (kind, UNANALYSED)));
         }
-        // These two have a late form, which other obstacles stop.
-        let late = self.late.as_ref().map(LateReductions::rules).unwrap_or_default();
+        // `Alike` and `Order` each have a late variant, which is subject to different obstacles.
+        let late = self.late.as_ref().map(LateReductions::active_rules).unwrap_or_default();
         if late.idle_messages {
             obstacles.remove(&ReductionKind::Alike);
         }
@@ -304,7 +328,7 @@ impl Reductions {
     }
 }
 
-/// Why a search has to try all orders of steps, if it has to.
+/// Returns the reason why partial-order reduction cannot be used in `round`, if there is one.
 fn obstacle_to_order(task: &Task<'_>, round: &Round) -> Option<&'static str> {
     let bounds = &task.bounds;
     let Network { crash, delays, copies, drift, .. } = bounds.network;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use evc_base::joined;
+use evc_base::join_with_and;
 use evc_interp::{Message, Messages};
 use evc_reference::Claim;
 use evc_runtime::text::Spellings;
@@ -18,7 +18,7 @@ use crate::system::task::{Observable, Task};
 const STATES_MANY: u64 = 1_000;
 
 /// Describes the symmetry that reduced a search, or for a large search why there was none.
-pub fn describe(
+pub fn describe_symmetry(
     symmetry: &Symmetry<DifferentialProcess>,
     task: &Task<'_>,
     observable: &Observable,
@@ -27,16 +27,19 @@ pub fn describe(
     asymmetric: &dyn Fn(&LabelImages) -> Option<Claim>,
 ) -> Option<String> {
     let schema = &observable.observations.schema;
-    let locations = symmetry.locations();
+    let locations = symmetry.interchangeable_locations();
     let mut groups: Vec<Vec<String>> =
         locations.iter().map(|group| group.iter().map(ToString::to_string).collect()).collect();
     if groups.is_empty() {
-        let messages = symmetry.messages().into_iter();
-        groups.extend(messages.map(|group| group.iter().map(|msg| quoted(msg, schema)).collect()));
+        let messages = symmetry.interchangeable_messages().into_iter();
+        groups.extend(
+            messages.map(|group| group.iter().map(|msg| quote_message(msg, schema)).collect()),
+        );
     }
-    // Equal messages to different nodes read the same.
+    // Equal messages to different nodes are printed identically, so duplicates are dropped.
     let mut said = BTreeSet::new();
-    let mut groups = groups.iter().filter(|group| said.insert(*group)).map(|group| joined(group));
+    let mut groups =
+        groups.iter().filter(|group| said.insert(*group)).map(|group| join_with_and(group));
     let mut parts: Vec<String> = Vec::new();
     if let Some(first) = groups.next() {
         let others = groups.map(|group| format!(", and so are {group}"));
@@ -51,13 +54,16 @@ pub fn describe(
         if parts.is_empty() && obstacle == Some(Obstacle::Costly) {
             return Some(format!("{head}: it would cost more time than it saves"));
         }
-        parts.extend(obstacle.map(|obstacle| why(&obstacle, task, schema, asymmetric)));
+        parts.extend(
+            obstacle.map(|obstacle| describe_obstacle(&obstacle, task, schema, asymmetric)),
+        );
     }
     (!parts.is_empty()).then(|| format!("{head}: {}", parts.join("; ")))
 }
 
-/// A step that keeps the same `groups` apart if no processes are merged. Processes are merged by
-/// their future, so a difference between merged ones can show before the step that causes it.
+/// Repeats the symmetry test without merging processes, and returns the step that breaks the
+/// symmetry if the test finds the same `groups`. Processes are merged by their future behaviour, so
+/// merged processes can differ before the step that causes the difference.
 fn unmerged_obstacle(
     task: &Task<'_>,
     observable: &Observable,
@@ -65,17 +71,22 @@ fn unmerged_obstacle(
 ) -> Option<Obstacle<Message>> {
     let mut filter = observable.blind_observer();
     let bytes_max = BYTES_MAX.min(task.bounds.memory_max_bytes / 4);
-    let mut goes_on = |bytes| match bytes > bytes_max || task.supervisor.is_over() {
-        true => ControlFlow::Break(()),
-        false => ControlFlow::Continue(()),
+    let mut goes_on = |bytes| {
+        if bytes > bytes_max || task.supervisor.is_over() {
+            ControlFlow::Break(())
+        } else {
+            ControlFlow::Continue(())
+        }
     };
     let unmerged = Symmetry::new(&observable.system, None, &mut filter, &mut goes_on);
     let is_step = |obstacle: &Obstacle<_>| matches!(obstacle, Obstacle::Step { .. });
-    unmerged.obstacle().filter(|obstacle| is_step(obstacle) && unmerged.locations() == groups)
+    unmerged
+        .obstacle()
+        .filter(|obstacle| is_step(obstacle) && unmerged.interchangeable_locations() == groups)
 }
 
-/// Describes why locations are not interchangeable, with the place in the text that causes it.
-fn why(
+/// Describes why locations are not interchangeable, with the source location that causes it.
+fn describe_obstacle(
     obstacle: &Obstacle<Message>,
     task: &Task<'_>,
     schema: &Messages,
@@ -90,19 +101,20 @@ fn why(
     };
     match obstacle {
         Obstacle::Beginning(one, other) => format!(
-            "{one} and {other} start differently: with other messages or failures, or without a process"
+            "{one} and {other} differ in their initial messages or allowed failures, or one of \
+             them handles no message"
         ),
         Obstacle::Step { one: (one, msg), other: (other, image) } => {
             let place = place(*one, msg, false);
-            let msg = quoted(msg, schema);
-            let image = quoted(image, schema);
+            let msg = quote_message(msg, schema);
+            let image = quote_message(image, schema);
             if (one, &msg) == (other, &image) {
                 return format!("{one} tells locations apart when it handles {msg}{place}");
             }
             format!("{one} handles {msg} differently from how {other} handles {image}{place}")
         }
         Obstacle::Offer { one, other, actions } => {
-            let Some(action) = differing(actions) else {
+            let Some(action) = differing_action(actions) else {
                 return format!("{one} and {other} enable different actions");
             };
             let place = place(*one, action, true);
@@ -115,7 +127,10 @@ fn why(
         Obstacle::Monitor(one, other, labels) => match asymmetric(labels) {
             Some(claim) => {
                 let site = reference.site(reference.span(claim));
-                format!("{} tells {one} and {other} apart ({site})", task.name(Some(claim)))
+                format!(
+                    "{} tells {one} and {other} apart ({site})",
+                    task.describe_claim(Some(claim))
+                )
             }
             None => format!("the properties together tell {one} and {other} apart"),
         },
@@ -123,15 +138,16 @@ fn why(
             Delays::Timed => "delays are timed".to_owned(),
             Delays::Any => "a crash mixes the messages of different links".to_owned(),
         },
-        Obstacle::Stopped => "a limit of time or memory has ended its test".to_owned(),
-        Obstacle::Costly => "further exchanges would cost more time than they save".to_owned(),
+        Obstacle::Stopped => "the test for symmetry reached a time or memory limit".to_owned(),
+        Obstacle::Costly => "further permutations would cost more time than they save".to_owned(),
         Obstacle::Untested => "there are too many permutations to test them all".to_owned(),
     }
 }
 
-/// An action of a kind in which two processes differ, if their actions show that kind: they
-/// enable it a different number of times, or no other kind has values.
-fn differing([own, others]: &[Vec<Message>; 2]) -> Option<&Message> {
+/// Given the actions that two processes enable, returns an action of a kind in which they differ.
+/// That is a kind that they enable a different number of times, or else the only kind that carries
+/// values.
+fn differing_action([own, others]: &[Vec<Message>; 2]) -> Option<&Message> {
     let count =
         |all: &[Message], like: &Message| all.iter().filter(|it| it.index == like.index).count();
     let all = || own.iter().chain(others);
@@ -142,7 +158,8 @@ fn differing([own, others]: &[Vec<Message>; 2]) -> Option<&Message> {
     })
 }
 
-fn quoted(msg: &Message, schema: &Messages) -> String {
+/// Formats `msg` in backticks: its header, followed by its body unless that is the unit value.
+fn quote_message(msg: &Message, schema: &Messages) -> String {
     match schema.body(msg) {
         Value::Unit => format!("`{}`", schema.header(msg)),
         body => {

@@ -1,5 +1,5 @@
-//! Counterexamples: the simulator replays the run that a search has found, and the definition of
-//! the language confirms that it violates the claim.
+//! Counterexamples: the simulator replays the run that a search has found, and the reference
+//! interpreter confirms that it violates the claim.
 
 use std::collections::BTreeSet;
 
@@ -13,12 +13,13 @@ use evc_runtime::Loc;
 use evc_runtime::trace::{Happening, Incident, Summary, Trace};
 use evc_search::{Choice, Delays, Network, ViolatingRun};
 
-use crate::confirm::replay::{Replayed, is_needed};
-use crate::error::{Outcome, VerifyError, input};
+use crate::confirm::replay::{Replayed, is_needed_later};
+use crate::error::{Outcome, VerifyError, other_error};
 use crate::scope::fairness;
 use crate::system::task::Task;
 
-/// The maximum number of ways that a replay tries to deliver equal messages with different causes.
+/// The maximum number of orders in which a replay tries to deliver equal messages that have
+/// different causes.
 const VARIANTS_MAX: usize = 256;
 
 /// Why a claim has no verdict if all its counterexamples were due to merged messages.
@@ -28,15 +29,15 @@ pub(crate) const MERGED: &str =
 /// How a violating run continues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum End {
-    /// In any way; it remains a violation.
+    /// The run is a violation however it continues.
     Any,
-    /// It ends: no message is in flight, except to nodes that have stopped.
+    /// The run ends: no message is in flight, except to nodes that have stopped.
     Over,
     /// Its last steps repeat for ever.
     Repeated {
         /// How many steps repeat.
         steps: usize,
-        /// The number of the first of them in the trace.
+        /// The index in the trace of the first repeating step.
         first: u64,
         /// Whether other steps could fulfil the property at any time, if that is known.
         could_keep: Option<bool>,
@@ -50,8 +51,8 @@ pub enum End {
 pub enum Length {
     /// No shorter run violates anything.
     Shortest,
-    /// Without any one of its steps there is no violation, also if later steps then take messages
-    /// with other contents.
+    /// Removing any single step removes the violation, even if later steps may then receive
+    /// messages with other contents.
     Needed,
     /// There was no time to remove unnecessary steps.
     Any,
@@ -73,7 +74,8 @@ pub struct Found {
     pub end: End,
     /// The nodes that stop for good. The trace has a crash for each.
     pub stopped: Vec<Loc>,
-    /// The violated claim, with the reason; `None` if a step faults, or a lemma is false.
+    /// The violated claim, with the reason. It is `None` if a step fails at run time or a lemma is
+    /// false.
     pub claim: Option<(Claim, Violation)>,
 }
 
@@ -87,7 +89,7 @@ impl Found {
 /// A suspected violation of liveness: in a run, an obligation has stayed open long after the last
 /// failure. No state has repeated, so later steps may still fulfil it.
 pub struct Stall {
-    /// The beginning of the run, with the obligation as the violation of its claim.
+    /// The beginning of the run, in which the open obligation is reported as the violation.
     pub found: Found,
     /// The seed of the mixed run.
     pub seed: u64,
@@ -95,10 +97,10 @@ pub struct Stall {
     pub steps: u64,
 }
 
-/// A candidate counterexample, which the definition has still to confirm.
+/// A candidate counterexample that the reference interpreter has yet to confirm.
 pub(crate) struct Suspect<'c> {
     pub(crate) network: Network,
-    /// The claim that it seems to violate, unless it ends in a fault.
+    /// The claim that the run seems to violate, or `None` if it ends in a run-time error.
     pub(crate) claim: Option<Claim>,
     pub(crate) end: End,
     pub(crate) choices: &'c [Choice<Message>],
@@ -108,11 +110,11 @@ pub(crate) struct Suspect<'c> {
 
 /// Why a candidate is not a counterexample.
 pub(crate) enum Refuted {
-    /// The definition of the language does not confirm it, for this reason.
+    /// The reference interpreter does not confirm the violation, for the given reason.
     Judged(Refused),
-    /// It is infinite, but no time passes in it although messages wait for a later time.
+    /// The run is infinite, but no time passes in it although messages are due at a later time.
     Zeno,
-    /// It is complete only because the search has merged equal messages.
+    /// The run is complete only because the search has merged equal messages.
     Merged,
 }
 
@@ -120,24 +122,27 @@ impl From<Refuted> for Refused {
     fn from(refuted: Refuted) -> Self {
         match refuted {
             Refuted::Judged(reason) => reason,
-            Refuted::Zeno => Self::new("no time passes in the run that could violate it"),
+            Refuted::Zeno => {
+                Self::new("the possible counterexample is an infinite run in which no time passes")
+            }
             Refuted::Merged => Self::new(MERGED),
         }
     }
 }
 
 impl Task<'_> {
-    /// The run of a trace. As in a search, the values of the first messages occur from the start.
-    pub(crate) fn run(&self, trace: &Trace) -> Outcome<Run> {
-        let upgrade = self.upgrade.map(|upgrade| upgrade.of_trace(trace)).transpose()?;
-        let run = Run::of_upgrade(trace, &upgrade.unwrap_or_default()).map_err(input)?;
-        let run = run.among(self.deployment.config.internal()).knowing(self.messages()?);
-        Ok(run.beginning_with(self.deployment.first_messages(&self.reference)?))
+    /// Converts `trace` into a run that the reference interpreter can judge. As in a search, the
+    /// values of the initial messages count as occurring from the start.
+    pub(crate) fn run_of_trace(&self, trace: &Trace) -> Outcome<Run> {
+        let upgrade = self.upgrade.map(|upgrade| upgrade.facts_for_trace(trace)).transpose()?;
+        let run = Run::of_upgrade(trace, &upgrade.unwrap_or_default()).map_err(other_error)?;
+        let run = run.among(self.deployment.config.internal()).knowing(self.input_messages()?);
+        Ok(run.with_initial_messages(self.deployment.reference_messages(&self.reference)?))
     }
 
-    /// Why a run violates a claim, according to the definition of the language; otherwise why it
-    /// does not.
-    pub(crate) fn judge(&self, claim: Claim, run: &Run) -> Result<Violation, Refused> {
+    /// Asks the reference interpreter whether `run` violates `claim`. Returns the violation, or
+    /// else the reason why there is none.
+    pub(crate) fn judge_violation(&self, claim: Claim, run: &Run) -> Result<Violation, Refused> {
         match self.reference.judge(run, &[claim]).pop().expect("each claim gets a verdict") {
             Verdict::Violated(violation) => Ok(violation),
             Verdict::NotEvaluated(obstacle) => Err(Refused::new(obstacle)),
@@ -147,30 +152,36 @@ impl Task<'_> {
         }
     }
 
-    /// Replays and shortens a finite run that violates a claim or ends in a fault.
-    pub(crate) fn confirm(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
-        self.confirm_within(suspect, usize::MAX)
+    /// Replays, confirms and shortens a finite run that violates a claim or ends in a run-time
+    /// error.
+    pub(crate) fn confirm_suspect(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
+        self.confirm_with_length_limit(suspect, usize::MAX)
     }
 
-    /// The same, but it shortens only a run with at most `length_max` choices.
-    pub(crate) fn confirm_within(
+    /// Replays and confirms `suspect`, and shortens it only if it has at most `length_max` choices.
+    /// Keeps the supervisor informed of which claim is being judged.
+    pub(crate) fn confirm_with_length_limit(
         &self,
         suspect: &Suspect<'_>,
         length_max: usize,
     ) -> Outcome<Result<Found, Refused>> {
         let report = |claim: Option<String>| {
-            self.suspicion.iter().for_each(|it| it.judge(self.supervisor, claim.clone()));
+            if let Some(it) = &self.suspicion {
+                it.report_judged_claim(self.supervisor, claim.clone());
+            }
         };
-        report(Some(self.name(suspect.claim)));
-        let found = self.shortened(suspect, length_max)?;
+        report(Some(self.describe_claim(suspect.claim)));
+        let found = self.replay_and_shorten(suspect, length_max)?;
         if found.is_ok() {
-            self.suspect(suspect.claim);
+            self.announce_violation(suspect.claim);
         }
         report(None);
         Ok(found)
     }
 
-    fn shortened(
+    /// Replays `suspect`, has the reference interpreter confirm the violation, and removes
+    /// unnecessary choices unless there are more than `length_max`.
+    fn replay_and_shorten(
         &self,
         suspect: &Suspect<'_>,
         length_max: usize,
@@ -179,8 +190,8 @@ impl Task<'_> {
         let is_too_long = choices.len() > length_max;
         let setup = self.setup(network);
         let judged = |trace: &Trace| {
-            let run = self.run(trace)?.with_cut(trace.is_cut());
-            let judged = claim.map(|claim| Ok((claim, self.judge(claim, &run)?)));
+            let run = self.run_of_trace(trace)?.with_cut(trace.is_cut());
+            let judged = claim.map(|claim| Ok((claim, self.judge_violation(claim, &run)?)));
             Ok::<_, VerifyError>(judged.transpose())
         };
         let whole = setup.replay(choices)?.trace;
@@ -189,16 +200,16 @@ impl Task<'_> {
         }
         let is_by_prefix =
             !is_shortest && end == End::Any && judged(&whole.with_cut(true))?.is_ok();
-        // The test for shortening: it returns the possible choices, if these still violate the
-        // claim.
+        // The test for shortening: it returns those of `choices` that are possible, if they still
+        // violate the claim.
         let violates = |choices: &[Choice<Message>]| {
             if self.supervisor.is_over() {
                 return Ok(None);
             }
-            let replayed = setup.try_replay(choices, &[])?;
+            let replayed = setup.replay_possible(choices, &[])?;
             let is_wrong = match claim {
-                Some(_) if end == End::Over && !self.may_end(&replayed) => false,
-                // The definition takes a run as complete, unless it is cut.
+                Some(_) if end == End::Over && !self.can_end_by_stopping(&replayed) => false,
+                // The reference interpreter treats a run as complete, unless it is marked as cut.
                 Some(_) if is_by_prefix => judged(&replayed.trace.clone().with_cut(true))?.is_ok(),
                 Some(_) => judged(&replayed.trace)?.is_ok(),
                 None => replayed.has_fault(),
@@ -212,7 +223,7 @@ impl Task<'_> {
             if self.supervisor.is_over() {
                 return Ok(None);
             }
-            let changed = setup.with_substitutes(choices)?;
+            let changed = setup.substitute_impossible(choices)?;
             let mut rest = choices.iter();
             let has_no_substitute = changed.iter().all(|made| rest.any(|choice| choice == made));
             if has_no_substitute { Ok(None) } else { violates(&changed) }
@@ -222,7 +233,7 @@ impl Task<'_> {
         let mut choices = if is_shortest || is_too_long {
             choices.to_vec()
         } else {
-            evc_search::shorten(choices.to_vec(), violates_with_substitutes)?
+            evc_search::shorten_run(choices.to_vec(), violates_with_substitutes)?
         };
         for at in 0..choices.len() {
             let Choice::Duplicate(flight) = &choices[at] else { continue };
@@ -233,15 +244,18 @@ impl Task<'_> {
             }
         }
         let replayed = setup.replay(&choices)?;
-        let waiting = self.waiting(&replayed);
-        // The replay of a cut run shows only the violations that the definition knows to be final.
-        let prefix = self.run(&replayed.trace)?.with_cut(true);
+        let waiting = self.waiting_nodes(&replayed);
+        // Judging the run as cut shows only the violations that no continuation can undo.
+        let prefix = self.run_of_trace(&replayed.trace)?.with_cut(true);
         let goes_on = end == End::Any && !waiting.is_empty();
-        let final_violation = claim
-            .filter(|_| goes_on)
-            .and_then(|claim| Some((claim, self.judge(claim, &prefix).ok()?)));
+        let final_violation = if goes_on {
+            claim.and_then(|claim| Some((claim, self.judge_violation(claim, &prefix).ok()?)))
+        } else {
+            None
+        };
         let is_cut = goes_on && (claim.is_none() || final_violation.is_some());
-        let stopped: Vec<Loc> = waiting.into_iter().filter(|_| end == End::Over).collect();
+        let stopped: Vec<Loc> =
+            if end == End::Over { waiting.into_iter().collect() } else { Vec::new() };
         let Replayed { trace, journal, .. } = replayed;
         let length = if is_shortest {
             Length::Shortest
@@ -253,36 +267,36 @@ impl Task<'_> {
         Ok(judged(&trace)?.map(|claim| {
             // Other parts of the claim may be false only because the run is not over.
             let claim = final_violation.or(claim);
-            let trace = with_stops(&trace, &stopped, steps(&trace)).with_cut(is_cut);
+            let trace = with_stops(&trace, &stopped, step_count(&trace)).with_cut(is_cut);
             Found { network, choices, trace, journal, length, end, stopped, claim }
         }))
     }
 
-    /// Refutes a prefix that violates its claim only if the messages in flight never arrive. A
-    /// search can find one if it has taken an earlier event for a cause.
-    pub(crate) fn unless_premature(
+    /// Rejects `found` if it is a prefix that violates its claim only when the messages in flight
+    /// never arrive. A search can find such a prefix if it mistakes an earlier event for a cause.
+    pub(crate) fn reject_if_premature(
         &self,
         found: Found,
         form: Form,
     ) -> Outcome<Result<Found, Refused>> {
         let goes_on = found.end == End::Any && found.trace.summary().pending > 0;
         match found.claim {
-            Some((claim, _)) if goes_on && form.has_causes && form.may_stay_open => {
-                Ok(self.judge(claim, &self.run(&found.trace)?.with_cut(true)).map(|_| found))
-            }
+            Some((claim, _)) if goes_on && form.has_causes && form.may_stay_open => Ok(self
+                .judge_violation(claim, &self.run_of_trace(&found.trace)?.with_cut(true))
+                .map(|_| found)),
             _ => Ok(Ok(found)),
         }
     }
 
-    /// The nodes at which a choice is still due at the end of a run.
-    pub(crate) fn waiting(&self, replayed: &Replayed) -> BTreeSet<Loc> {
+    /// Returns the nodes at which fairness still requires a step at the end of `replayed`.
+    pub(crate) fn waiting_nodes(&self, replayed: &Replayed) -> BTreeSet<Loc> {
         replayed.next.iter().filter(|choice| self.is_due(choice)).map(Choice::loc).collect()
     }
 
-    /// The actions that are not fair, and that a run leaves enabled at its end. For a run with a
-    /// cycle, they do not happen in the cycle, and count only if other steps could fulfil the
-    /// claim.
-    pub(crate) fn postponed(&self, found: &Found) -> Outcome<Vec<MessageId>> {
+    /// Returns the actions without fairness that are still enabled at the end of `found`. If the
+    /// run has a cycle, an action counts only if it does not happen in the cycle and other steps
+    /// could fulfil the claim.
+    pub(crate) fn postponed_actions(&self, found: &Found) -> Outcome<Vec<MessageId>> {
         let hir = self.reference.hir();
         let steps = match found.end {
             _ if hir.enables.iter().all(|enable| hir[enable.action].is_fair()) => {
@@ -292,7 +306,7 @@ impl Task<'_> {
             End::Over => 0,
             End::Repeated { steps, .. } => steps,
         };
-        let action = |choice| fairness::action(choice, &self.reference, &self.plain);
+        let action = |choice| fairness::action_of_choice(choice, &self.reference, &self.plain);
         let taken: Vec<_> = found.choices.iter().rev().take(steps).filter_map(action).collect();
         let next = self.setup(found.network).replay(&found.choices)?.next;
         let possible = next.iter().filter(|choice| !found.stopped.contains(&choice.loc()));
@@ -300,14 +314,15 @@ impl Task<'_> {
         Ok(enabled.into_iter().filter(|id| !hir[*id].is_fair() && !taken.contains(id)).collect())
     }
 
-    /// Whether a run is complete once its waiting nodes stop, and the bounds allow these stops.
-    pub(crate) fn may_end(&self, replayed: &Replayed) -> bool {
-        self.bounds.stops.allow(&self.waiting(replayed))
+    /// Returns whether the bounds allow all nodes that still have a step due to stop, which would
+    /// make `replayed` a complete run.
+    pub(crate) fn can_end_by_stopping(&self, replayed: &Replayed) -> bool {
+        self.bounds.stops.allow(&self.waiting_nodes(replayed))
     }
 
-    /// The run with the choices `shown`, if the definition finds an open obligation of a claim
-    /// after the choices `judged`, which continue them. Some nodes stop after `stop_at` choices.
-    pub(crate) fn confirm_open(
+    /// Confirms that an obligation of `claim` is still open after the choices `judged`, and if so
+    /// returns the run of their prefix `shown`. The `stopped` nodes stop after `stop_at` choices.
+    pub(crate) fn confirm_open_obligation(
         &self,
         claim: Claim,
         network: Network,
@@ -317,15 +332,16 @@ impl Task<'_> {
         stopped: &[Loc],
     ) -> Outcome<Option<Found>> {
         let setup = self.setup(network);
-        let mut longer = self.run(&setup.try_replay(judged, &[])?.trace)?;
+        let mut longer = self.run_of_trace(&setup.replay_possible(judged, &[])?.trace)?;
         if self.reference.is_convergence(claim) {
             longer = longer.ended(stopped.iter().copied());
         }
-        let Ok(violation) = self.judge(claim, &longer) else { return Ok(None) };
-        let replayed = setup.try_replay(shown, &[])?;
+        let Ok(violation) = self.judge_violation(claim, &longer) else { return Ok(None) };
+        let replayed = setup.replay_possible(shown, &[])?;
         Ok(Some(Found {
             network,
-            trace: with_stops(&replayed.trace, stopped, replayed.step_of(stop_at)).with_cut(true),
+            trace: with_stops(&replayed.trace, stopped, replayed.first_step_of_choice(stop_at))
+                .with_cut(true),
             choices: replayed.choices,
             journal: replayed.journal,
             length: Length::Any,
@@ -335,7 +351,8 @@ impl Task<'_> {
         }))
     }
 
-    /// Confirms a run through the state graph of `network`, which may merge equal messages.
+    /// Confirms a violating run from the state graph of `network`. If that network merges equal
+    /// messages, first checks that the run is also possible without merging.
     pub(crate) fn confirm_violating_run(
         &self,
         claim: Claim,
@@ -347,16 +364,20 @@ impl Task<'_> {
         let twice = [&violating_run.choices, cycle].concat();
         let merges = network.duplicate == Network::ANY || network.copies < lossy.copies;
         if merges
-            && !self.is_real(violating_run, &self.setup(lossy).try_replay(&twice, &[])?, cycle)
+            && !self.is_possible_unmerged(
+                violating_run,
+                &self.setup(lossy).replay_possible(&twice, &[])?,
+                cycle,
+            )
         {
             return Ok(Err(Refuted::Merged));
         }
         self.replay_lasso(claim, violating_run, cycle, lossy)
     }
 
-    /// Replays a run that is possible on `network`. Its cycle has the choices `again` when it is
-    /// taken a second time. A search does not say which of several equal messages arrives, so each
-    /// is tried in turn.
+    /// Replays a run that is possible on `network`, and confirms that it violates `claim`. `again`
+    /// has the choices for a second pass through its cycle. A search does not say which of several
+    /// equal messages arrives, so each is tried in turn.
     pub(crate) fn replay_lasso(
         &self,
         claim: Claim,
@@ -370,28 +391,29 @@ impl Task<'_> {
         let mut copies = Vec::new();
         let mut first_reason = None;
         for _ in 0..VARIANTS_MAX {
-            let replayed = setup.replay_with(choices, &copies)?;
-            let cycle = replayed.step_of(choices.len() - repeated);
+            let replayed = setup.replay_with_copies(choices, &copies)?;
+            let cycle = replayed.first_step_of_choice(choices.len() - repeated);
             let Replayed { trace, journal, waits, choices: made, .. } = replayed;
-            let longer = setup.replay_with(&twice, &copies)?;
+            let longer = setup.replay_with_copies(&twice, &copies)?;
             let time = |trace: &Trace| trace.records().last().map(|record| record.time_ms);
             let is_timed = network.delays == Delays::Timed && *repeated > 0;
             if is_timed && waits && time(&longer.trace) == time(&trace) {
                 return Ok(Err(Refuted::Zeno));
             }
             let judged = if self.reference.is_convergence(claim) {
-                let run = self.run(&trace)?;
-                self.judge(claim, &run.ended(stopped.iter().copied()))
+                let run = self.run_of_trace(&trace)?;
+                self.judge_violation(claim, &run.ended(stopped.iter().copied()))
             } else {
-                self.judge_again(claim, &trace, &longer.trace)?
+                self.judge_lasso(claim, &trace, &longer.trace)?
             };
             match judged {
                 Ok(violation) => {
-                    let starved = match self.starved(violating_run, &longer.choices, network)? {
-                        Ok(starved) => starved,
-                        Err(reason) => return Ok(Err(Refuted::Judged(reason))),
-                    };
-                    self.suspect(Some(claim));
+                    let starved =
+                        match self.find_starved_action(violating_run, &longer.choices, network)? {
+                            Ok(starved) => starved,
+                            Err(reason) => return Ok(Err(Refuted::Judged(reason))),
+                        };
+                    self.announce_violation(Some(claim));
                     let could_keep = Some(*could_keep);
                     let first = cycle + stopped.len() as u64;
                     return Ok(Ok(Found {
@@ -411,15 +433,16 @@ impl Task<'_> {
                 }
                 Err(reason) => first_reason.get_or_insert(reason),
             };
-            let Some(next) = longer.next_copies() else { break };
+            let Some(next) = longer.next_copy_choices() else { break };
             copies = next;
         }
         Ok(Err(Refuted::Judged(first_reason.expect("one way was tried"))))
     }
 
-    /// A weakly fair action that starves in the cycle of a run, or the refusal of the run if a
-    /// strongly fair one does. `twice` are the choices of the run, and then of its cycle again.
-    fn starved(
+    /// Returns a weakly fair action that starves in the cycle of the run, if any. Rejects the run
+    /// if a strongly fair action starves. `twice` has the choices of the run, followed by a second
+    /// pass through its cycle.
+    fn find_starved_action(
         &self,
         violating_run: &ViolatingRun<Message>,
         twice: &[Choice<Message>],
@@ -431,10 +454,14 @@ impl Task<'_> {
         }
         let (once, again) = twice.split_at(violating_run.choices.len());
         let (stem, cycle) = once.split_at(once.len() - violating_run.repeated);
-        let (system, _) = self.setup(network).system(None)?;
-        let starved = fairness::starved(&system, stem, [cycle, again], &violating_run.stopped);
-        let fair =
-            || starved.iter().filter_map(|it| fairness::of(it, &self.reference, &self.plain));
+        let (system, _) = self.setup(network).build_system(None)?;
+        let starved =
+            fairness::starved_actions(&system, stem, [cycle, again], &violating_run.stopped);
+        let fair = || {
+            starved
+                .iter()
+                .filter_map(|it| fairness::fair_action_of_choice(it, &self.reference, &self.plain))
+        };
         Ok(match fair().find(|(_, fairness)| *fairness == Fairness::Strong) {
             Some((action, _)) => Err(Refused::new(format!(
                 "a possible counterexample postpones the strongly fair action `{}` forever",
@@ -444,9 +471,10 @@ impl Task<'_> {
         })
     }
 
-    /// Whether a run of a search that merges equal messages is also possible without merging, and
-    /// is then still complete. `replayed` has taken its choices, and then the `cycle` again.
-    fn is_real(
+    /// Returns whether a run from a search that merges equal messages is also possible, and still
+    /// complete, without merging. `replayed` is the replay of its choices followed by `cycle` once
+    /// more.
+    fn is_possible_unmerged(
         &self,
         violating_run: &ViolatingRun<Message>,
         replayed: &Replayed,
@@ -456,7 +484,7 @@ impl Task<'_> {
             Choice::Deliver(flight) => {
                 self.is_due(choice)
                     && !violating_run.stopped.contains(&flight.to)
-                    && !is_needed(flight, cycle)
+                    && !is_needed_later(flight, cycle)
             }
             _ => false,
         };
@@ -465,18 +493,19 @@ impl Task<'_> {
             && (is_prefix || !replayed.next.iter().any(is_left))
     }
 
-    /// Judges a run whose last steps repeat, given the run that takes them a second time. An
-    /// obligation that was open before the repetition, and still is, stays open forever.
-    fn judge_again(
+    /// Judges a run that ends in a cycle, given its traces with the cycle taken `once` and `twice`.
+    /// An obligation that was open before the second pass, and is still open after it, stays open
+    /// forever.
+    fn judge_lasso(
         &self,
         claim: Claim,
         once: &Trace,
         twice: &Trace,
     ) -> Outcome<Result<Violation, Refused>> {
-        let steps = steps(once);
+        let steps = step_count(once);
         let is_late =
             |(_, value): &(String, Shown)| matches!(value, Shown::Event(at) if at.step >= steps);
-        Ok(self.judge(claim, &self.run(twice)?).and_then(|violation| {
+        Ok(self.judge_violation(claim, &self.run_of_trace(twice)?).and_then(|violation| {
             if violation.variables.iter().any(is_late) {
                 Err(Refused::new(
                     "the search found a run that repeats forever, but each repetition fulfils \
@@ -490,11 +519,11 @@ impl Task<'_> {
 }
 
 /// The number of steps of a run.
-fn steps(trace: &Trace) -> u64 {
+fn step_count(trace: &Trace) -> u64 {
     (trace.records().len() + trace.incidents().len()) as u64
 }
 
-/// The run in which `nodes` crash just before the step with the number `before`. Nothing happens at
+/// Returns a copy of `trace` in which `nodes` crash just before step `before`. Nothing happens at
 /// these nodes afterwards.
 pub(crate) fn with_stops(trace: &Trace, nodes: &[Loc], before: u64) -> Trace {
     let count = nodes.len() as u64;

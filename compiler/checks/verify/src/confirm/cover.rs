@@ -1,4 +1,5 @@
-//! The steps that some nodes take in a search, so that another program can take them too.
+//! Exports the steps that some nodes take in a search, so that another program can be tested on
+//! them.
 //!
 //! The steps of a node form an automaton. Its transition cover has each transition after a shortest
 //! history of its state.
@@ -10,12 +11,12 @@ use evc_interp::{Machine, Message};
 use evc_runtime::{Effects, Loc, Process, Schema, Send};
 use evc_search::{Blind, Faults, Limit, Options, Progress, Reduction, Verdict};
 
-use crate::confirm::history::History;
-use crate::confirm::step_log::StepLog;
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::scope::bounds::Bounds;
 use crate::scope::supervisor::Supervisor;
+use crate::system::history::History;
 use crate::system::setup::Setup;
+use crate::system::step_log::StepLog;
 
 #[cfg(test)]
 mod tests;
@@ -24,7 +25,7 @@ mod tests;
 pub struct SearchedSteps {
     /// The steps of each node.
     pub covers: BTreeMap<Loc, Cover>,
-    /// For each message to these nodes that nodes send, these senders.
+    /// The nodes that send each message to one of these nodes, keyed by receiver and message.
     pub senders: BTreeMap<(Loc, Message), BTreeSet<Loc>>,
     /// The limit that has ended the search, if it is incomplete.
     pub limit: Option<Limit>,
@@ -32,7 +33,7 @@ pub struct SearchedSteps {
     pub is_sample: bool,
 }
 
-/// The steps of one node after its boot. Its states have numbers, and the first one is 0.
+/// The steps of one node after its boot. States are numbered, and the initial state is 0.
 #[derive(Default)]
 pub struct Cover {
     /// All transitions, those with shorter histories first.
@@ -43,19 +44,19 @@ pub struct Cover {
 
 /// A local transition.
 pub struct Transition {
-    /// A shortest history that ends with it.
+    /// A shortest history that ends with this transition.
     pub history: Vec<Message>,
-    /// The state to which it leads.
+    /// The index of the state after the transition.
     pub target: usize,
-    /// Whether an earlier history has led to that state.
+    /// Whether an earlier history has already reached the target state.
     pub is_merging: bool,
 }
 
 /// For each state of a process, the messages that it has handled, each with the next state.
 type Automaton<State = Machine> = BTreeMap<State, BTreeMap<Message, State>>;
 
-/// Visits all states of a system, and returns the steps of some of its nodes. Steps that fault are
-/// left out.
+/// Visits all states of a system, and returns the steps that `nodes` take. Steps that fail at run
+/// time are left out.
 ///
 /// # Errors
 /// If the configuration does not describe a system.
@@ -66,10 +67,10 @@ pub fn searched_steps(
     supervisor: &dyn Supervisor,
 ) -> Outcome<SearchedSteps> {
     let step_log = StepLog::new([]);
-    let (mut system, filter) = setup.system(None)?;
-    system.prepare(|loc, process| {
+    let (mut system, filter) = setup.build_system(None)?;
+    system.update_initial_processes(|loc, process| {
         if nodes.contains(&loc) {
-            process.record(loc, &step_log, None);
+            process.start_recording(loc, &step_log, None);
         }
     });
     let mut senders: BTreeMap<_, BTreeSet<Loc>> = BTreeMap::new();
@@ -81,9 +82,14 @@ pub fn searched_steps(
     let options = Options { faults: Faults::Allowed, ..bounds.options() };
     let mut meter = supervisor.begin();
     let mut progress = |progress: &Progress| meter.watch(progress);
-    let report =
-        evc_search::watch(&system, &mut observer, Reduction::NONE, &options, &mut progress)
-            .map_err(input)?;
+    let report = evc_search::explore_with_observer(
+        &system,
+        &mut observer,
+        Reduction::NONE,
+        &options,
+        &mut progress,
+    )
+    .map_err(other_error)?;
     let limit = match report.verdict {
         Verdict::Verified => None,
         Verdict::Incomplete(limit) => Some(meter.reason(limit)),
@@ -91,32 +97,36 @@ pub fn searched_steps(
             unreachable!("a search that allows faults and has no claims finds no violation")
         }
     };
-    filter.map_or(Ok(()), |filter| filter.check())?;
+    filter.map_or(Ok(()), |filter| filter.check_no_failure())?;
     meter.end(&report.coverage);
 
     let recorded = step_log.sample();
     let mut covers = BTreeMap::new();
-    for (node, process) in evc_deployment::machines(setup.program, nodes.iter().copied())? {
+    for (node, process) in
+        evc_deployment::install_interpreted(setup.program, nodes.iter().copied())?
+    {
         let boot = setup.deployment.config.boot.then(|| setup.program.schema().boot());
         let booted = match (process, boot) {
             (Some(process), Some(boot)) => after_step(&process, &boot),
             (process, _) => process,
         };
         let histories = recorded.iter().filter(|history| history.loc == node);
-        let cover = booted.map(|first| Cover::of(&automaton(&first, histories), &first));
+        let cover =
+            booted.map(|first| Cover::from_automaton(&build_automaton(&first, histories), &first));
         covers.insert(node, cover.unwrap_or_default());
     }
     Ok(SearchedSteps { covers, senders, limit, is_sample: !step_log.is_whole() })
 }
 
-/// Returns the process after a step; `None` if the step faults.
+/// Returns the process after it has handled `message`, or `None` if the step fails at run time.
 fn after_step(process: &Machine, message: &Message) -> Option<Machine> {
     let mut next = process.clone();
     next.step(message.clone(), &mut Effects::new()).ok().map(|()| next)
 }
 
-/// Returns the automaton that has all steps of some histories. `first` has booted already.
-fn automaton<'h>(first: &Machine, histories: impl Iterator<Item = &'h History>) -> Automaton {
+/// Builds the automaton that contains all steps of `histories`. `first` is the process just after
+/// its boot.
+fn build_automaton<'h>(first: &Machine, histories: impl Iterator<Item = &'h History>) -> Automaton {
     let mut automaton = Automaton::new();
     for history in histories {
         let mut state = first.clone();
@@ -136,8 +146,8 @@ fn automaton<'h>(first: &Machine, histories: impl Iterator<Item = &'h History>) 
 }
 
 impl Cover {
-    /// Visits the states of an automaton breadth first.
-    fn of<State: Ord>(automaton: &Automaton<State>, first: &State) -> Self {
+    /// Builds the transition cover of `automaton` by a breadth-first traversal from `first`.
+    fn from_automaton<State: Ord>(automaton: &Automaton<State>, first: &State) -> Self {
         let mut cover = Self::default();
         let mut numbers = BTreeMap::from([(first, 0)]);
         let mut waiting = VecDeque::from([(first, Vec::new())]);

@@ -1,20 +1,20 @@
 //! Replays the run of a counterexample with the simulator.
 //!
-//! The simulator has no budgets and keeps every message, even beyond the maximum number of equal
-//! ones or to a halted node. So the system that was searched is stepped, too: it determines which
-//! choices are possible and which messages are in flight.
+//! The simulator has no budgets and keeps every message, even beyond the limit on equal messages or
+//! to a halted node. The system that was searched is therefore stepped alongside it, and determines
+//! which choices are possible and which messages are in flight.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_deployment::history::Journal;
-use evc_deployment::posted;
+use evc_deployment::posted_from_message;
 use evc_interp::{Message, Messages};
 use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
 use evc_runtime::trace::{self, Happening, Posted, Trace};
 use evc_runtime::{Header, Loc, Process, Record, Schema, Send, Value};
 use evc_search::{Choice, Delays, DeliveryConstraint, Flight, Lie, Links, State, System};
 
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::system::interpreted::Interpreted;
 use crate::system::process::DifferentialProcess;
 use crate::system::setup::Setup;
@@ -27,13 +27,13 @@ pub struct Replayed {
     pub journal: Journal,
     /// The choices of the environment.
     pub choices: Vec<Choice<Message>>,
-    /// For each of them, the number of its first step in the trace.
+    /// For each choice, the index of its first step in the trace.
     first_steps: Vec<u64>,
     /// The choices that are possible at the end.
     pub(crate) next: Vec<Choice<Message>>,
     /// Whether a message waits for time to pass at the end.
     pub(crate) waits: bool,
-    /// Wherever equal messages had different causes, which of them was chosen.
+    /// Which message was chosen at each point where equal messages had different causes.
     copies: Vec<CopyChoice>,
 }
 
@@ -45,21 +45,22 @@ struct CopyChoice {
 }
 
 impl Replayed {
-    /// Whether a step faults.
+    /// Returns whether any step of the run fails at run time.
     pub(crate) fn has_fault(&self) -> bool {
         let mut records = self.trace.records().iter();
         records.any(|record| record.fault.is_some() || record.offer_fault.is_some())
     }
 
-    /// The number of the first step of the choice with an index, or of all steps if there is no
-    /// such choice.
-    pub(crate) fn step_of(&self, choice: usize) -> u64 {
+    /// Returns the index of the first trace step of the choice at index `choice`, or the total
+    /// number of steps if there is no such choice.
+    pub(crate) fn first_step_of_choice(&self, choice: usize) -> u64 {
         let steps = self.trace.records().len() + self.trace.incidents().len();
         self.first_steps.get(choice).copied().unwrap_or(steps as u64)
     }
 
-    /// The next way to choose among equal messages, if this was not the last one.
-    pub(crate) fn next_copies(&self) -> Option<Vec<usize>> {
+    /// Returns the next combination of choices among equal messages to try, or `None` if this
+    /// replay used the last.
+    pub(crate) fn next_copy_choices(&self) -> Option<Vec<usize>> {
         let last = self.copies.iter().rposition(|copies| copies.chosen + 1 < copies.count)?;
         let mut next: Vec<usize> =
             self.copies[..=last].iter().map(|copies| copies.chosen).collect();
@@ -69,57 +70,62 @@ impl Replayed {
 }
 
 impl Setup<'_> {
-    /// The run with these choices of the environment.
+    /// Replays `choices` of the environment in the simulator.
     ///
     /// # Errors
     /// If some of the choices are impossible.
     pub fn replay(&self, choices: &[Choice<Message>]) -> Outcome<Replayed> {
-        self.replay_with(choices, &[])
+        self.replay_with_copies(choices, &[])
     }
 
-    /// The run with these choices. Wherever equal messages have different causes, `copies` says
-    /// which of them is meant. Once `copies` is used up, the oldest message is taken.
-    pub(crate) fn replay_with(
+    /// Replays `choices`, and fails if one is impossible. Wherever equal messages have different
+    /// causes, `copies` says which message is meant. Once `copies` is used up, the oldest message
+    /// is taken.
+    pub(crate) fn replay_with_copies(
         &self,
         choices: &[Choice<Message>],
         copies: &[usize],
     ) -> Outcome<Replayed> {
-        let replayed = self.try_replay(choices, copies)?;
+        let replayed = self.replay_possible(choices, copies)?;
         match choices.get(replayed.choices.len()) {
             None => Ok(replayed),
-            Some(_) => Err(input(
+            Some(_) => Err(other_error(
                 "a run that the search found cannot be replayed; this is a bug in evc: please \
                  report it",
             )),
         }
     }
 
-    /// The run with those of the choices that are possible.
-    pub(crate) fn try_replay(
+    /// Replays `choices`, skipping those that are impossible.
+    pub(crate) fn replay_possible(
         &self,
         choices: &[Choice<Message>],
         copies: &[usize],
     ) -> Outcome<Replayed> {
         let mut simulation = GuidedSimulation::new(self, copies)?;
-        choices.iter().for_each(|choice| simulation.reserve(choice));
+        for choice in choices {
+            simulation.reserve_request(choice);
+        }
         let mut journal = Journal::new(simulation.world.states(), self.deployment.remembered());
         let is_timed = self.network.delays == Delays::Timed;
         let mut made = Vec::new();
         let mut first_steps = Vec::new();
         for (at, choice) in choices.iter().enumerate() {
-            let choice = &simulation.unmerged(choice);
-            let Some(first) = simulation.make(choice, &choices[at + 1..])? else { continue };
+            let choice = &simulation.unmerged_choice(choice);
+            let Some(first) = simulation.apply_choice(choice, &choices[at + 1..])? else {
+                continue;
+            };
             made.push(choice.clone());
             first_steps.push(first as u64);
             for step in &simulation.steps[first..] {
                 match step {
                     Step::Event(record) => {
                         let time_ms = is_timed.then_some(record.time_ms);
-                        journal.enter(record.loc, simulation.variables(record.loc), time_ms);
+                        journal.enter(record.loc, simulation.state_variables(record.loc), time_ms);
                     }
                     Step::Incident(incident) => {
                         if let Happening::Recovered(loc, _) = incident.happening {
-                            journal.begin_anew(loc, simulation.variables(loc));
+                            journal.begin_anew(loc, simulation.state_variables(loc));
                         }
                     }
                 }
@@ -127,11 +133,11 @@ impl Setup<'_> {
         }
         let turns: Vec<_> = simulation.state.in_flight().map(|(flight, _)| flight.turn).collect();
         Ok(Replayed {
-            trace: simulation.trace(),
+            trace: simulation.take_trace(),
             journal,
             choices: made,
             first_steps,
-            next: simulation.choices(),
+            next: simulation.possible_choices(),
             waits: turns.iter().any(|turn| matches!(turn, DeliveryConstraint::Later(_))),
             copies: simulation.copies,
         })
@@ -142,7 +148,7 @@ impl Setup<'_> {
 /// possible.
 pub(crate) struct GuidedSimulation<'a> {
     setup: Setup<'a>,
-    /// The messages that processes have sent, if there are lies.
+    /// The messages that processes have sent. They are recorded only if there are Byzantine nodes.
     sent_messages: BTreeSet<Message>,
     system: System<DifferentialProcess>,
     state: State<DifferentialProcess>,
@@ -152,26 +158,26 @@ pub(crate) struct GuidedSimulation<'a> {
     /// The time in the system, in milliseconds. The simulator advances its time only when a message
     /// arrives.
     now_ms: u128,
-    /// The times at which messages are due, if the simulator's clock ends before them, by the
-    /// event that sends each and its index there.
+    /// The due times that are too late for the simulator's clock to represent, keyed by the sending
+    /// event and the index of the send.
     late: BTreeMap<(u64, usize), u128>,
     /// The messages that are in flight in the simulator but not in the system.
     gone: BTreeSet<u64>,
     /// The requests of clients that were posted to the simulator.
     posted: Vec<Posted>,
-    /// The posted requests that have not arrived, each with its number.
+    /// The posted requests that have not arrived, each with its message ID in the simulator.
     reserved: Vec<(Flight<Message>, u64)>,
-    /// The choices among equal messages that are asked for, and those that were made.
+    /// The requested choices among equal messages. `copies` has the choices that were made.
     wanted: &'a [usize],
     copies: Vec<CopyChoice>,
 }
 
 impl<'a> GuidedSimulation<'a> {
-    /// The simulation before any step. `copies` is as for [`Setup::replay_with`].
+    /// The simulation before any step. `copies` is as for [`Setup::replay_with_copies`].
     pub(crate) fn new(setup: &Setup<'a>, copies: &'a [usize]) -> Outcome<Self> {
         let Setup { deployment, program, network, .. } = *setup;
         let config = &deployment.config;
-        let nodes = setup.installed()?;
+        let nodes = setup.install_plain_processes()?;
         let schema = program.schema();
         let external = config.external().collect();
         let schedule = match network.delays {
@@ -183,7 +189,7 @@ impl<'a> GuidedSimulation<'a> {
         for (to, msg, delay_ms) in setup.first_messages()? {
             world.post_after(delay_ms, to, msg);
         }
-        let (system, _) = setup.system(None)?;
+        let (system, _) = setup.build_system(None)?;
         let mut simulation = Self {
             setup: *setup,
             sent_messages: BTreeSet::new(),
@@ -199,23 +205,25 @@ impl<'a> GuidedSimulation<'a> {
             wanted: copies,
             copies: Vec::new(),
         };
-        simulation.compare();
+        simulation.sync_with_system();
         Ok(simulation)
     }
 
-    /// The choices that are possible next, without the actions that have just faulted.
-    pub(crate) fn choices(&self) -> Vec<Choice<Message>> {
+    /// Returns the choices that are possible next, except for actions that have just failed at run
+    /// time.
+    pub(crate) fn possible_choices(&self) -> Vec<Choice<Message>> {
         let mut choices = self.system.choices(&self.state);
         choices.retain(|choice| match choice {
-            Choice::Act(loc, action) => self.offered(*loc, action).is_some(),
+            Choice::Act(loc, action) => self.offer_index(*loc, action).is_some(),
             _ => true,
         });
         choices
     }
 
-    /// The index of an action among those that a node offers in the simulator; `None` if it has
-    /// faulted in this state. The system goes on offering such an action, which has no effect.
-    fn offered(&self, loc: Loc, action: &Message) -> Option<usize> {
+    /// Returns the index of `action` among the actions that `loc` offers in the simulator, or
+    /// `None` if it has failed at run time in this state. The searched system keeps offering such
+    /// an action, which has no effect.
+    fn offer_index(&self, loc: Loc, action: &Message) -> Option<usize> {
         let schema = self.world.schema();
         let header = schema.header(action);
         let body = schema.body(action);
@@ -225,12 +233,14 @@ impl<'a> GuidedSimulation<'a> {
         offer.map(|offer| offer.place)
     }
 
-    /// The choice here that corresponds to a choice of a search. A search that merges equal
-    /// messages may treat a message as delivered before, although a copy is still due here.
-    fn unmerged(&self, choice: &Choice<Message>) -> Choice<Message> {
+    /// Translates a `choice` of a search into the corresponding choice in this simulation. A search
+    /// that merges equal messages may treat a message as already delivered, although a copy is
+    /// still due here.
+    fn unmerged_choice(&self, choice: &Choice<Message>) -> Choice<Message> {
         let due = |flight: &Flight<Message>| {
             let due = Flight { turn: DeliveryConstraint::Free, ..flight.clone() };
-            let is_due = flight.turn == DeliveryConstraint::Again && self.count(&due) > 0;
+            let is_due =
+                flight.turn == DeliveryConstraint::Again && self.copies_in_flight(&due) > 0;
             if is_due { due } else { flight.clone() }
         };
         match choice {
@@ -241,34 +251,35 @@ impl<'a> GuidedSimulation<'a> {
     }
 
     /// The number of copies of a message that are in flight in the system.
-    fn count(&self, flight: &Flight<Message>) -> u64 {
+    fn copies_in_flight(&self, flight: &Flight<Message>) -> u64 {
         self.state.in_flight().filter(|(other, _)| *other == flight).map(|(_, count)| count).sum()
     }
 
-    /// Posts the message of a choice to the simulator, if it is a request of a client. A trace can
-    /// be replayed if all its requests were posted before its first step.
-    fn reserve(&mut self, choice: &Choice<Message>) {
+    /// If `choice` delivers a client request, posts that request to the simulator. A trace can be
+    /// replayed if all its requests were posted before its first step.
+    fn reserve_request(&mut self, choice: &Choice<Message>) {
         let Choice::Deliver(flight) = choice else { return };
         if flight.turn.is_request() {
-            self.posted.push(posted(self.world.schema(), flight.to, &flight.msg));
+            self.posted.push(posted_from_message(self.world.schema(), flight.to, &flight.msg));
             self.world.post(flight.to, flight.msg.clone());
             let number = self.world.pending().last().expect("it was posted").message;
             self.reserved.push((flight.clone(), number));
         }
     }
 
-    /// The number of a request in the simulator. Posts the request if it was not reserved.
-    fn request(&mut self, flight: &Flight<Message>) -> u64 {
+    /// Removes the request `flight` from the reserved requests, and returns its message ID in the
+    /// simulator. Posts the request first if it was not reserved.
+    fn take_request_id(&mut self, flight: &Flight<Message>) -> u64 {
         let place =
             self.reserved.iter().position(|(other, _)| other == flight).unwrap_or_else(|| {
-                self.reserve(&Choice::Deliver(flight.clone()));
+                self.reserve_request(&Choice::Deliver(flight.clone()));
                 self.reserved.len() - 1
             });
         self.reserved.remove(place).1
     }
 
-    /// Takes the run so far.
-    pub(crate) fn trace(&mut self) -> Trace {
+    /// Removes the steps recorded so far, and returns them as a trace.
+    pub(crate) fn take_trace(&mut self) -> Trace {
         let mut records = Vec::new();
         let mut incidents = Vec::new();
         for step in self.steps.drain(..) {
@@ -281,30 +292,30 @@ impl<'a> GuidedSimulation<'a> {
         trace.with_liars(self.setup.deployment.liars.clone()).with_posted(self.posted.clone())
     }
 
-    /// The state variables at a location; without a process, it has none.
-    fn variables(&self, loc: Loc) -> Vec<(String, Value)> {
+    /// Returns the state variables at `loc`, or an empty list if it has no process.
+    fn state_variables(&self, loc: Loc) -> Vec<(String, Value)> {
         self.world.process(loc).map(Process::state).unwrap_or_default()
     }
 
-    /// Takes a choice, if it is possible, and returns the index of its first step. `later` are the
-    /// choices after it.
-    pub(crate) fn make(
+    /// Applies `choice` to the system and the simulator, and returns the index of its first step,
+    /// or `None` if it is impossible. `later` has the choices that will follow.
+    pub(crate) fn apply_choice(
         &mut self,
         choice: &Choice<Message>,
         later: &[Choice<Message>],
     ) -> Outcome<Option<usize>> {
-        let Some(taken) = self.system.take(&self.state, choice) else { return Ok(None) };
+        let Some(taken) = self.system.take_choice(&self.state, choice) else { return Ok(None) };
         let mut steps = Vec::new();
         if let Choice::Lie(lie) = choice {
             steps.push(self.send_lie(lie)?);
         }
         for choice in self.simulator_choices(choice, later) {
-            steps.push(self.world.choose(choice).map_err(input)?);
+            steps.push(self.world.choose(choice).map_err(other_error)?);
         }
         for step in &steps {
             if let Step::Event(record) = step {
-                self.leave_out(record.event, &taken.sends);
-                self.note_late(record);
+                self.mark_excluded_sends(record.event, &taken.sends);
+                self.record_late_due_times(record);
             }
         }
         if let Choice::Act(..) = choice {
@@ -315,19 +326,21 @@ impl<'a> GuidedSimulation<'a> {
             self.sent_messages.extend(taken.sends.into_iter().map(|send| send.msg));
         }
         self.state = taken.state;
-        self.compare();
+        self.sync_with_system();
         let first = self.steps.len();
         self.steps.extend(steps);
         Ok(Some(first))
     }
 
-    /// Sends a lie. A lie can represent several messages, and perhaps only one of them is possible
-    /// in this run: liars cannot forge signatures, so they can only replay signed messages.
+    /// Delivers the Byzantine message `lie` in the simulator. It can represent several messages, of
+    /// which perhaps only one is possible in this run: Byzantine nodes cannot forge signatures, so
+    /// they can only replay signed messages.
     fn send_lie(&mut self, lie: &Lie<Message>) -> Outcome<Step> {
         let is_meant =
             |msg: &&Message| self.setup.lies.is_some_and(|lies| lies.stands_for(lie, msg));
         let heard: Vec<Message> = self.sent_messages.iter().filter(is_meant).cloned().collect();
-        let sent = heard.iter().chain([&lie.msg]).find_map(|msg| self.sent(lie.to, msg));
+        let sent =
+            heard.iter().chain([&lie.msg]).find_map(|msg| self.find_honest_copy(lie.to, msg));
         let step = match sent {
             Some(honest) => self.world.choose(trace::Choice::Deliver(honest)),
             None => {
@@ -335,10 +348,10 @@ impl<'a> GuidedSimulation<'a> {
                 self.world.lie(lie.by, lie.to, msg)
             }
         };
-        step.map_err(input)
+        step.map_err(other_error)
     }
 
-    /// The simulator's choices for a choice of the system.
+    /// Translates a `choice` of the searched system into choices of the simulator.
     fn simulator_choices(
         &mut self,
         choice: &Choice<Message>,
@@ -346,10 +359,11 @@ impl<'a> GuidedSimulation<'a> {
     ) -> Vec<trace::Choice> {
         // In the simulator, a message that stays in flight is duplicated if it is needed again.
         let network = self.system.network();
-        let stays = |it| network.keeps(it) && self.count(it) == 1 && is_needed(it, later);
+        let stays =
+            |it| network.keeps(it) && self.copies_in_flight(it) == 1 && is_needed_later(it, later);
         match choice {
             Choice::Deliver(flight) if flight.turn.is_request() => {
-                vec![trace::Choice::Deliver(self.request(flight))]
+                vec![trace::Choice::Deliver(self.take_request_id(flight))]
             }
             Choice::Boot(loc) => {
                 let pending = self.world.pending().into_iter().rev();
@@ -358,21 +372,21 @@ impl<'a> GuidedSimulation<'a> {
                 vec![trace::Choice::Deliver(boot.message)]
             }
             Choice::Deliver(flight) if !stays(flight) => {
-                vec![trace::Choice::Deliver(self.find(flight))]
+                vec![trace::Choice::Deliver(self.find_message_id(flight))]
             }
             Choice::Act(loc, action) => {
-                let place = self.offered(*loc, action);
+                let place = self.offer_index(*loc, action);
                 place.map(|place| trace::Choice::Act(*loc, place)).into_iter().collect()
             }
             // The simulator determines the actions after each event, and records the fault there.
             Choice::Offer(_) => Vec::new(),
-            // It is not in flight, so there is nothing to choose.
+            // A Byzantine message is not in flight, so the simulator has nothing to choose.
             Choice::Lie(_) => Vec::new(),
             Choice::Deliver(flight) | Choice::Duplicate(flight) => {
-                let message = self.find(flight);
+                let message = self.find_message_id(flight);
                 vec![trace::Choice::Duplicate(message), trace::Choice::Deliver(message)]
             }
-            Choice::Lose(flight) => vec![trace::Choice::Lose(self.find(flight))],
+            Choice::Lose(flight) => vec![trace::Choice::Lose(self.find_message_id(flight))],
             Choice::Crash(loc) => {
                 let recovery = self.system.recovery(*loc);
                 vec![trace::Choice::Crash(*loc), trace::Choice::Recover(*loc, recovery)]
@@ -380,32 +394,34 @@ impl<'a> GuidedSimulation<'a> {
         }
     }
 
-    /// The number of a message that a process or a client has sent, if liars replace it in the
-    /// system. The liars need not send it again.
-    fn sent(&self, to: Loc, msg: &Message) -> Option<u64> {
+    /// Returns the simulator's ID of `msg` if a process or a client has sent it to `to`, but the
+    /// searched system leaves it to the Byzantine nodes. They need not send it again.
+    fn find_honest_copy(&self, to: Loc, msg: &Message) -> Option<u64> {
         let schema = self.world.schema();
         // A node that restarts forgets its messages to itself.
         let is_meant = |pending: &Pending| {
-            pending.to == to && pending.from != Some(to) && is(schema, msg, pending)
+            pending.to == to && pending.from != Some(to) && has_same_content(schema, msg, pending)
         };
-        self.gone().find(is_meant).map(|pending| pending.message)
+        self.simulator_only_messages().find(is_meant).map(|pending| pending.message)
     }
 
     /// The messages that are in flight only in the simulator.
-    fn gone(&self) -> impl Iterator<Item = Pending> {
+    fn simulator_only_messages(&self) -> impl Iterator<Item = Pending> {
         self.world.pending().into_iter().filter(|pending| self.gone.contains(&pending.message))
     }
 
-    /// The number of a message in flight.
-    fn find(&mut self, flight: &Flight<Message>) -> u64 {
-        let mut all = self.pending();
+    /// Returns the simulator's ID of the message `flight`. If equal messages have different causes,
+    /// picks the requested copy and records the choice.
+    fn find_message_id(&mut self, flight: &Flight<Message>) -> u64 {
+        let mut all = self.pending_messages();
         // If a message stays in flight, the system has only one copy, however often it was sent.
         if self.system.network().keeps(flight) {
-            all.extend(self.gone());
+            all.extend(self.simulator_only_messages());
         }
         let mut causes = BTreeSet::new();
         all.retain(|pending| {
-            self.is_same(flight, pending) && causes.insert(pending.cause.map(|cause| cause.event))
+            self.is_same_message(flight, pending)
+                && causes.insert(pending.cause.map(|cause| cause.event))
         });
         let mut chosen = 0;
         if all.len() > 1 && !matches!(flight.turn, DeliveryConstraint::Link(_)) {
@@ -420,26 +436,29 @@ impl<'a> GuidedSimulation<'a> {
             .message
     }
 
-    /// Records the messages of an event that only the simulator has sent, because `[verify.only]`
-    /// excludes them.
-    fn leave_out(&mut self, event: u64, sends: &[Send<Message>]) {
+    /// Marks the messages that `event` sends in the simulator but that are missing from `sends`,
+    /// because `[verify.only]` excludes them.
+    fn mark_excluded_sends(&mut self, event: u64, sends: &[Send<Message>]) {
         let schema = self.world.schema();
         let is_sent = |pending: &Pending| {
-            sends.iter().any(|send| send.to == pending.to && is(schema, &send.msg, pending))
+            sends
+                .iter()
+                .any(|send| send.to == pending.to && has_same_content(schema, &send.msg, pending))
         };
-        let mut sent = self.pending();
+        let mut sent = self.pending_messages();
         sent.retain(|pending| {
             pending.cause.is_some_and(|cause| cause.event == event) && !is_sent(pending)
         });
         self.gone.extend(sent.iter().map(|pending| pending.message));
     }
 
-    /// Records when the messages of an event are due, if that is beyond the simulator's clock.
-    fn note_late(&mut self, record: &Record) {
+    /// Records the due times of the messages that `record` sends, where they are too late for the
+    /// simulator's clock to represent.
+    fn record_late_due_times(&mut self, record: &Record) {
         if self.system.network().delays != Delays::Timed {
             return;
         }
-        for pending in self.pending().iter().filter(|pending| pending.due_ms == u64::MAX) {
+        for pending in self.pending_messages().iter().filter(|pending| pending.due_ms == u64::MAX) {
             if let Some(cause) = pending.cause.filter(|cause| cause.event == record.event) {
                 let delay_ms = record.sends[cause.send].delay_ms;
                 self.late.insert((cause.event, cause.send), self.now_ms + u128::from(delay_ms));
@@ -453,14 +472,15 @@ impl<'a> GuidedSimulation<'a> {
         late.copied().unwrap_or(pending.due_ms.into())
     }
 
-    /// Advances the time as in the system, and records which messages are not in flight there.
-    fn compare(&mut self) {
-        let boots = self.state.processes().any(|(loc, _)| self.state.boots(loc));
+    /// Advances the time as the searched system does, and marks the simulator's messages that are
+    /// not in flight in that system.
+    fn sync_with_system(&mut self) {
+        let boots = self.state.processes().any(|(loc, _)| self.state.awaits_boot(loc));
         if self.system.network().delays == Delays::Timed && !boots {
             let listens = |pending: &Pending| {
                 self.state.process(pending.to).is_some_and(|process| !process.halted())
             };
-            let pending = self.pending().into_iter();
+            let pending = self.pending_messages().into_iter();
             let next_ms = pending.filter(listens).map(|pending| self.due_ms(&pending)).min();
             // If no message is in flight, no time passes.
             self.now_ms = self.now_ms.max(next_ms.unwrap_or(self.now_ms));
@@ -469,9 +489,10 @@ impl<'a> GuidedSimulation<'a> {
         let mut in_flight: Vec<_> =
             in_flight.filter(|(flight, _)| !flight.turn.is_request()).collect();
         let mut gone = Vec::new();
-        for pending in self.pending() {
+        for pending in self.pending_messages() {
             let mut same = in_flight.iter_mut();
-            match same.find(|(flight, count)| *count > 0 && self.is_same(flight, &pending)) {
+            match same.find(|(flight, count)| *count > 0 && self.is_same_message(flight, &pending))
+            {
                 Some((_, count)) => *count -= 1,
                 None => gone.push(pending.message),
             }
@@ -483,7 +504,7 @@ impl<'a> GuidedSimulation<'a> {
     }
 
     /// The messages in flight, without boot messages and requests.
-    fn pending(&self) -> Vec<Pending> {
+    fn pending_messages(&self) -> Vec<Pending> {
         let mut pending = self.world.pending();
         let is_request =
             |pending: &Pending| self.reserved.iter().any(|(_, it)| *it == pending.message);
@@ -493,8 +514,9 @@ impl<'a> GuidedSimulation<'a> {
         pending
     }
 
-    /// Whether a message of the simulator corresponds to one of the system.
-    fn is_same(&self, flight: &Flight<Message>, pending: &Pending) -> bool {
+    /// Returns whether the simulator's message `pending` corresponds to the searched system's
+    /// message `flight`.
+    fn is_same_message(&self, flight: &Flight<Message>, pending: &Pending) -> bool {
         let network = self.system.network();
         let is_local = pending.from == Some(pending.to) && network.is_harmful();
         let wait_ms = self.due_ms(pending).saturating_sub(self.now_ms);
@@ -514,12 +536,14 @@ impl<'a> GuidedSimulation<'a> {
         };
         let is_there = (flight.to, flight.local, own_turn) == (pending.to, is_local, turn);
         let is_lossy = pending.from.is_some_and(|from| self.system.may_cut(from, pending.to));
-        is_there && flight.lossy == is_lossy && is(self.world.schema(), &flight.msg, pending)
+        is_there
+            && flight.lossy == is_lossy
+            && has_same_content(self.world.schema(), &flight.msg, pending)
     }
 }
 
-/// Whether one of the choices needs a copy of the same message.
-pub(crate) fn is_needed(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
+/// Returns whether one of the `later` choices needs a copy of the message `flight`.
+pub(crate) fn is_needed_later(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
     later.iter().any(|choice| match choice {
         Choice::Deliver(other) | Choice::Duplicate(other) | Choice::Lose(other) => {
             (other.to, other.local, &other.msg) == (flight.to, flight.local, &flight.msg)
@@ -530,15 +554,15 @@ pub(crate) fn is_needed(flight: &Flight<Message>, later: &[Choice<Message>]) -> 
     })
 }
 
-/// Whether a pending message has this content.
-fn is(schema: &Messages, msg: &Message, pending: &Pending) -> bool {
+/// Returns whether `pending` has the same header, body and signature as `msg`.
+fn has_same_content(schema: &Messages, msg: &Message, pending: &Pending) -> bool {
     let is_signed = schema.authentic(msg) == pending.signed;
     is_signed && *schema.header(msg) == pending.header && schema.body(msg) == pending.value
 }
 
-/// Whether a pending message is that of a boot or a restart.
+/// Returns whether `pending` is a boot message or a restart message.
 fn is_boot(pending: &Pending) -> bool {
-    // A message of the configuration has no sender, and that of a process has a cause.
+    // A message from the configuration has no sender, and a message from a process has a cause.
     let is_restart =
         pending.header.is_restarted() && pending.from.is_some() && pending.cause.is_none();
     is_restart || pending.header == Header::boot() && pending.value == Value::Unit

@@ -13,40 +13,46 @@ use crate::system::setup::Setup;
 #[cfg(test)]
 mod tests;
 
-/// The distance of two locations. A message has no sender, but often names it, and a message of
-/// another sender is a worse substitute than one with other numbers.
+/// The distance between two different locations. A message has no sender field, but its body often
+/// names the sender, and a message from another sender is a worse substitute than a message with
+/// other numbers.
 const LOCATION_DISTANCE: u64 = 10_000;
 
-/// The distance of two constructors. They often stand for kinds of messages under one header.
+/// The distance between two different constructors. They often distinguish kinds of messages under
+/// one header.
 const CONSTRUCTOR_DISTANCE: u64 = LOCATION_DISTANCE;
 
-/// The distance of two other values that differ. Two numbers have it plus their difference, up to
-/// twice as much, because a removed step changes an index or a stamp only a little.
+/// The distance between any other two values that differ. For integers, their difference is added,
+/// up to twice this distance in all, because removing a step changes an index or a stamp only a
+/// little.
 const PART_DISTANCE: u64 = 10;
 
 impl Setup<'_> {
-    /// The possible ones of some choices, with substitutes for the others where there are any.
-    pub(crate) fn with_substitutes(
+    /// Follows `choices` from the initial state, and returns the choices that were made. An
+    /// impossible choice is replaced by a similar possible choice, or dropped if there is none.
+    pub(crate) fn substitute_impossible(
         &self,
         choices: &[Choice<Message>],
     ) -> Outcome<Vec<Choice<Message>>> {
-        let (system, _) = self.system(None)?;
+        let (system, _) = self.build_system(None)?;
         let mut state = system.initial().clone();
         let mut made = Vec::new();
         for wanted in choices {
             let possible = system.choices(&state);
             let exact = possible.iter().find(|choice| *choice == wanted);
-            let Some(choice) = exact.or_else(|| substitute(wanted, &possible)) else { continue };
-            state = system.take(&state, choice).expect("the choice is possible").state;
+            let Some(choice) = exact.or_else(|| closest_substitute(wanted, &possible)) else {
+                continue;
+            };
+            state = system.take_choice(&state, choice).expect("the choice is possible").state;
             made.push(choice.clone());
         }
         Ok(made)
     }
 }
 
-/// The possible choice that is most like `wanted`, among those that differ from it only in the body
-/// of a message or an action. A request of a client has no substitute, because no step changes it.
-pub(crate) fn substitute<'c>(
+/// Returns the `possible` choice that is closest to `wanted` and differs from it only in the body
+/// of a message or an action. A client request has no substitute, because no step changes it.
+pub(crate) fn closest_substitute<'c>(
     wanted: &Choice<Message>,
     possible: &'c [Choice<Message>],
 ) -> Option<&'c Choice<Message>> {
@@ -68,14 +74,14 @@ pub(crate) fn substitute<'c>(
             (Choice::Act(at, one), Choice::Act(loc, other)) if at == loc => (one, other),
             _ => return None,
         };
-        (one.index == other.index).then(|| (distance(&one.body, &other.body), choice))
+        (one.index == other.index).then(|| (value_distance(&one.body, &other.body), choice))
     };
     let nearest = possible.iter().filter_map(rated).min_by_key(|(distance, _)| *distance);
     nearest.map(|(_, choice)| choice)
 }
 
-/// How much two values of one type differ: mostly, the number of their different fields.
-fn distance(one: &Value, other: &Value) -> u64 {
+/// Measures how much two values of the same type differ, mainly by the number of differing fields.
+fn value_distance(one: &Value, other: &Value) -> u64 {
     match (one, other) {
         _ if one == other => 0,
         (Value::Loc(_), Value::Loc(_)) => LOCATION_DISTANCE,
@@ -85,10 +91,10 @@ fn distance(one: &Value, other: &Value) -> u64 {
         (Value::Data(this, _), Value::Data(that, _)) if this != that => CONSTRUCTOR_DISTANCE,
         (Value::Inl(_), Value::Inr(_)) | (Value::Inr(_), Value::Inl(_)) => CONSTRUCTOR_DISTANCE,
         _ => {
-            let these = parts(one);
-            let those = parts(other);
+            let these = child_values(one);
+            let those = child_values(other);
             let shared: u64 =
-                these.iter().zip(&those).map(|(this, that)| distance(this, that)).sum();
+                these.iter().zip(&those).map(|(this, that)| value_distance(this, that)).sum();
             let surplus = these.len().abs_diff(those.len()) as u64;
             // Two different values without parts, such as strings, have some distance too.
             (shared + surplus * PART_DISTANCE).max(PART_DISTANCE)
@@ -97,7 +103,7 @@ fn distance(one: &Value, other: &Value) -> u64 {
 }
 
 /// Returns the values that are directly inside a value.
-fn parts(value: &Value) -> Vec<Value> {
+fn child_values(value: &Value) -> Vec<Value> {
     let mut all = Vec::new();
     value.each_inside(&mut |part| all.push(part.clone()));
     all

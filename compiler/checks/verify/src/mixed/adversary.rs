@@ -1,8 +1,8 @@
-//! The adversary: the choice of lies in a run.
+//! The adversary, which chooses the Byzantine messages (lies) in a run.
 //!
-//! Most lies have no effect, and a header with certificates has far more lies than the others. So
-//! the adversary first draws a header, and then tries some of its lies on copies of their
-//! receivers. A *burst* has further lies with that header, as an equivocation needs them.
+//! Most lies have no effect, and a header with certificates has far more lies than the other
+//! headers. So the adversary first picks a random header, and then tries some of its lies on copies
+//! of their receivers. A *burst* sends further lies with the same header, as equivocation requires.
 
 use std::ops::Range;
 
@@ -12,33 +12,34 @@ use evc_search::Transition;
 use super::policy::{Policy, Tactic};
 use super::runner::{Reaction, Runner};
 
-/// The number of lies that are drawn for each one that is tried. Most need a signature that the
-/// liars have not yet seen.
+/// The number of Byzantine messages that are sampled for each message that is tried. Most need a
+/// signature that the Byzantine nodes have not yet seen.
 const DRAWS_FOR_TRY: usize = 8;
 
-/// The number of lies of a header that are tried: one in [`LIES_FOR_TRY`], within this range.
+/// The range for the number of Byzantine messages of a header that are tried. Within it, one in
+/// [`LIES_FOR_TRY`] is tried.
 const TRIES: Range<usize> = 4..64;
 const LIES_FOR_TRY: usize = 8;
 
-/// The liars of one run.
+/// The Byzantine nodes of one run.
 pub(super) struct Adversary {
-    /// The indices of the lies, for each header that they use in this run.
+    /// The index range of the Byzantine messages for each header that is used in this run.
     groups: Vec<Range<usize>>,
-    /// The index of the group of the last lie.
+    /// The index in `groups` of the header that was picked last.
     group: usize,
-    /// The number of lies that follow it at once.
+    /// The number of messages that remain in the current burst.
     burst: u64,
     pub(super) tactic: Tactic,
 }
 
 impl Adversary {
-    /// The adversary of a run; `None` if it has no lies.
+    /// Creates the adversary of a run. Returns `None` if it would have no messages to send.
     pub(super) fn new(runner: &Runner<'_>, policy: &Policy, rng: &mut Rng) -> Option<Self> {
         let lies = runner.walk.system().lies().all();
         if lies.is_empty() {
             return None;
         }
-        let tactic = policy.tactic.unwrap_or_else(|| Tactic::draw(rng));
+        let tactic = policy.tactic.unwrap_or_else(|| Tactic::random(rng));
         let mut groups = Vec::new();
         let mut start = 0;
         for group in lies.chunk_by(|(one, _), (other, _)| one.msg.index == other.msg.index) {
@@ -50,40 +51,50 @@ impl Adversary {
         (!groups.is_empty()).then_some(Self { groups, group: 0, burst: 0, tactic })
     }
 
-    /// A lie with a random header and at least the `least` reaction, if some tries find one. It may
-    /// begin a burst.
-    pub(super) fn lie(
+    /// Picks a random header, and tries to find a Byzantine message with that header whose receiver
+    /// reacts at least as strongly as `least`. The message may start a burst.
+    pub(super) fn pick_lie(
         &mut self,
         runner: &Runner<'_>,
         rng: &mut Rng,
         least: Reaction,
     ) -> Option<Transition> {
         self.group = rng.below(self.groups.len() as u64) as usize;
-        let lie = self.strongest(runner, rng, least)?;
+        let lie = self.most_effective_lie(runner, rng, least)?;
         self.burst = if self.tactic.has_bursts { rng.below(runner.locs().len() as u64) } else { 0 };
         Some(lie)
     }
 
-    /// The next lie of the current burst, if it has one.
-    pub(super) fn go_on(&mut self, runner: &Runner<'_>, rng: &mut Rng) -> Option<Transition> {
+    /// Returns the next Byzantine message of the current burst, if there is one.
+    pub(super) fn continue_burst(
+        &mut self,
+        runner: &Runner<'_>,
+        rng: &mut Rng,
+    ) -> Option<Transition> {
         let left = std::mem::take(&mut self.burst).checked_sub(1)?;
-        let lie = self.strongest(runner, rng, Reaction::Change)?;
+        let lie = self.most_effective_lie(runner, rng, Reaction::Change)?;
         self.burst = left;
         Some(lie)
     }
 
-    /// Among some possible lies of the current group, one with the strongest reaction. If no
-    /// reaction is needed, it is the first one.
-    fn strongest(&self, runner: &Runner<'_>, rng: &mut Rng, least: Reaction) -> Option<Transition> {
+    /// Tries some possible Byzantine messages of the current group, and returns one with the
+    /// strongest reaction, provided that this is at least `least`. If no reaction is required,
+    /// returns the first possible message.
+    fn most_effective_lie(
+        &self,
+        runner: &Runner<'_>,
+        rng: &mut Rng,
+        least: Reaction,
+    ) -> Option<Transition> {
         let group = &self.groups[self.group];
         let tries = (group.len() / LIES_FOR_TRY).clamp(TRIES.start, TRIES.end);
         let possible = (0..tries * DRAWS_FOR_TRY).filter_map(|_| {
             let index = group.start + rng.below(group.len() as u64) as usize;
             let (lie, _) = &runner.walk.system().lies().all()[index];
-            let node = runner.walk.node(lie.to).expect("lies go to nodes");
+            let node = runner.walk.node_index(lie.to).expect("lies go to nodes");
             let transition = Transition::Lie(index);
             (runner.walk.allows(transition) && !runner.stopped.contains(&node))
-                .then(|| (transition, runner.reaction(node, &lie.msg)))
+                .then(|| (transition, runner.probe_reaction(node, &lie.msg)))
         });
         let mut weaker = None;
         for (transition, reaction) in possible.take(tries) {

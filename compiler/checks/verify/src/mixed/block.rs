@@ -12,35 +12,35 @@ use evc_search::Choice;
 
 use super::corpus::Corpus;
 use super::guide::Extent;
-use super::instrumented::{Instrumented, network};
+use super::instrumented::{Instrumented, mixed_run_network};
 use super::policy::Headers;
 use super::reaching::Reaching;
 use super::refutation::Refutation;
 use super::runner::Alarm;
 use super::triage::Finding;
 use super::worker::{Ended, RunKind, Worker};
-use crate::budget::EXPRESSIONS_OF_RUN_FOR_STATE;
 use crate::error::Outcome;
+use crate::scope::budget::EXPRESSIONS_OF_RUN_FOR_STATE;
 use crate::scope::mixing::{Mixing, Origin, RunCounts};
 use crate::system::task::Task;
 
-/// The budget of the definition in a block: an initial amount, and an amount for each step, in
-/// evaluated expressions. Judging then takes about as long as the steps themselves.
+/// The budget of the reference interpreter in a block, in evaluated expressions: an initial amount,
+/// plus an amount for each step. Judging then takes about as long as the steps themselves.
 const FIRST_WORK: u64 = 1_000_000;
 const WORK_FOR_STEP: u64 = 80;
 
 /// The work of replaying one step in the simulator.
 const REPLAY_WORK: u64 = 600;
 
-/// The numbers of independent and of resumed runs of a block on which lemmas are checked, and the
-/// number of their steps that count. Resumed runs have more new features, but make less progress.
-/// The check of one run takes as long as a hundred runs.
+/// How many independent runs and how many resumed runs of a block are checked for false lemmas.
+/// Only the first `LEMMA_STEPS` steps count. Resumed runs have more new features, but make less
+/// progress. Checking one run takes as long as making a hundred.
 const LEMMA_RUNS: [usize; 2] = [3, 1];
 const LEMMA_STEPS: usize = 400;
 
 /// A run on which lemmas may be checked.
 struct Candidate {
-    /// The number of features that it has added to the corpus, in `LEMMA_STEPS` steps.
+    /// The number of features that the run has added to the corpus, per `LEMMA_STEPS` steps.
     novelty: usize,
     choices: Vec<Choice<Message>>,
 }
@@ -48,11 +48,11 @@ struct Candidate {
 /// The result of judging a claim on runs that do not violate it. Later variants take precedence.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Judged {
-    /// No run has decided it, for this reason.
+    /// No run has decided the claim, for the given reason.
     Never(String),
-    /// Some run has decided it.
+    /// At least one run has decided the claim.
     Sometimes,
-    /// On some run it faults, or takes too much work.
+    /// On some run, evaluating the claim fails or takes too much work.
     Failed(String),
 }
 
@@ -61,7 +61,7 @@ pub(super) enum Judged {
 pub(super) struct Block {
     pub(super) counts: RunCounts,
     pub(super) reached: Reached,
-    /// The result for each claim that a monitor or the definition has tried.
+    /// The result for each claim that a monitor or the reference interpreter has tried to decide.
     pub(super) judged: BTreeMap<Claim, Judged>,
     /// The finding that has ended the block, with the origin of its run.
     pub(super) finding: Option<(Origin, Finding)>,
@@ -71,12 +71,13 @@ pub(super) struct Block {
     pub(super) corpus: Corpus,
     /// All work for its runs, as a number of states.
     pub(super) work: u64,
-    /// The expressions that the definition has evaluated so far.
+    /// The number of expressions that the reference interpreter has evaluated so far.
     judge_work: u64,
 }
 
 impl Block {
-    /// Makes the runs with some numbers, until one has a finding or `is_wanted` is false.
+    /// Makes the runs with the indices `numbers`, until a run has a finding or `is_wanted` returns
+    /// `false`.
     pub(super) fn new(
         task: &Task<'_>,
         instrumented: &Instrumented,
@@ -87,7 +88,7 @@ impl Block {
         is_wanted: &dyn Fn() -> bool,
     ) -> Outcome<Self> {
         let mut block = Self { corpus: corpus.clone(), ..Self::default() };
-        // A prefix has a meaning only for the program that has made it.
+        // A prefix in the corpus is meaningful only for the program that produced it.
         let mut has_first_program = true;
         let mut worker = Worker::new(task, instrumented, mixing.calm_steps)?;
         let counted = instrumented.counted.as_ref();
@@ -99,8 +100,9 @@ impl Block {
             let learns =
                 has_first_program && extent.is_none() && number >= mixing.first_learning_run();
             let without_corpus = || extent.map_or(RunKind::Independent(None), RunKind::Guided);
-            let is_resumed = learns && worker.resumes(number);
-            // A guided run also depends on its number, so only its series repeats it.
+            let is_resumed = learns && worker.is_resumed_run(number);
+            // A guided run also depends on its index, so only repeating the whole series reproduces
+            // it.
             let own_origin = if extent.is_some() { Origin::Corpus } else { Origin::Seed(seed) };
             let mut origin = if is_resumed { Origin::Corpus } else { own_origin };
             let known = block.corpus.len();
@@ -110,32 +112,32 @@ impl Block {
                 Origin::Seed(_) => RunKind::Independent(Some(&mut block.corpus)),
             };
             if learns {
-                worker.monitors.ration(block.counts.steps);
+                worker.monitors.pause_costly_monitors(block.counts.steps);
             }
-            // A simulation answers for each run, and only a monitor detects that a run repeats.
+            // A simulation reports on every run, and only a monitor can detect that a run repeats.
             if mixing.is_simulation() {
-                worker.monitors.revive();
+                worker.monitors.enable_all();
             }
-            let mut run = worker.run(seed, headers, kind);
+            let mut run = worker.make_run(seed, headers, kind);
             let mut finding = None;
             while let Some(alarm) = run.alarm {
-                finding = worker.triage(&run)?;
+                finding = worker.triage_alarm(&run)?;
                 match alarm.claim() {
                     _ if finding.is_some() || !is_wanted() => break,
-                    Some(claim) => worker.monitors.give_up(claim),
-                    // Only a class that claims observe has faulted.
+                    Some(claim) => worker.monitors.disable_monitor(claim),
+                    // The run-time error is in a class that only claims observe.
                     None if worker.observes() => {
-                        worker = Worker::new(task, &instrumented.unmonitored(), 0)?;
+                        worker = Worker::new(task, &instrumented.without_monitors(), 0)?;
                         has_first_program = false;
                     }
                     None => panic!("the simulator replays each fault of a walk"),
                 }
                 origin = own_origin;
-                run = worker.run(seed, headers, without_corpus());
+                run = worker.make_run(seed, headers, without_corpus());
             }
-            block.count(&worker, instrumented, &run);
+            block.count_run(&worker, instrumented, &run);
             if let Some(reaching) = &mut reaching {
-                reaching.count(&run.choices);
+                reaching.count_run(&run.choices);
             }
             if learns && task.lemmas.is_some() {
                 let choices = run.choices.iter().take(LEMMA_STEPS).cloned().collect();
@@ -147,14 +149,14 @@ impl Block {
                 candidates.truncate(LEMMA_RUNS[usize::from(is_resumed)]);
             }
             if finding.is_none() {
-                finding = block.judge(&mut worker, instrumented, run)?;
+                finding = block.judge_unmonitored_claims(&mut worker, instrumented, run)?;
             }
             block.finding = finding.map(|finding| (origin, finding));
             if block.finding.is_some() {
                 break;
             }
         }
-        worker.check()?;
+        worker.check_evaluation_errors()?;
         block.reached = reaching.map(Reaching::into_reached).unwrap_or_default();
         block.work += worker.work_for_program() + worker.monitors.work();
         block.work += block.judge_work / EXPRESSIONS_OF_RUN_FOR_STATE;
@@ -165,6 +167,8 @@ impl Block {
         Ok(block)
     }
 
+    /// Evaluates the lemmas on `candidates`, and stores the first refutation as the block's
+    /// finding, after shortening it.
     fn check_lemmas(
         &mut self,
         task: &Task<'_>,
@@ -175,44 +179,51 @@ impl Block {
         let Some(judge) = lemmas.judge(None) else { return Ok(()) };
         for Candidate { choices, .. } in candidates.iter().take_while(|_| is_wanted()) {
             self.lemma_runs += 1;
-            if let Some(refutation) = Refutation::find(task, &judge, choices)? {
-                self.finding = Some((Origin::Corpus, refutation.shortened(task, lemmas)?));
+            if let Some(refutation) = Refutation::find_in_run(task, &judge, choices)? {
+                self.finding =
+                    Some((Origin::Corpus, refutation.into_shortened_finding(task, lemmas)?));
                 break;
             }
         }
         Ok(())
     }
 
-    /// Records that a claim was judged, or why it was not.
-    pub(super) fn note(&mut self, claim: Claim, judged: Judged) {
+    /// Records the result of judging `claim`, unless a result with higher precedence is already
+    /// recorded.
+    pub(super) fn record_judgement(&mut self, claim: Claim, judged: Judged) {
         if self.judged.get(&claim).is_none_or(|known| *known < judged) {
             self.judged.insert(claim, judged);
         }
     }
 
-    fn count(&mut self, worker: &Worker<'_>, instrumented: &Instrumented, run: &Ended) {
+    /// Adds `run` to the block's counts and work, and records which claims the monitors have
+    /// decided on it.
+    fn count_run(&mut self, worker: &Worker<'_>, instrumented: &Instrumented, run: &Ended) {
         let calm = run.calm_from.is_some();
         self.work += (run.choices.len() as u64 + run.tries) * worker.work_for_message();
         self.counts +=
             RunCounts { runs: 1, steps: run.choices.len() as u64, calm: calm.into(), judged: 0 };
-        for claim in instrumented.claims.iter().filter(|claim| worker.monitors.decide(**claim)) {
+        for claim in instrumented.claims.iter().filter(|claim| worker.monitors.can_decide(**claim))
+        {
             if calm || !worker.monitors.is_liveness(*claim) {
-                self.note(*claim, Judged::Sometimes);
+                self.record_judgement(*claim, Judged::Sometimes);
             }
         }
     }
 
-    /// Lets the definition judge the claims that no monitor decides, if the budget allows that. A
-    /// simulation has no budget, because its answer is about each of its runs.
-    fn judge(
+    /// Has the reference interpreter judge `run` for the claims that no monitor decides, if the
+    /// budget allows. A simulation has no budget, because it reports on every run.
+    fn judge_unmonitored_claims(
         &mut self,
         worker: &mut Worker<'_>,
         instrumented: &Instrumented,
         run: Ended,
     ) -> Outcome<Option<Finding>> {
         let task = worker.task;
-        let undecided = instrumented.claims.iter().filter(|claim| !worker.monitors.decide(**claim));
-        // Only a calm run is complete, and a convergence says nothing about other runs.
+        let undecided =
+            instrumented.claims.iter().filter(|claim| !worker.monitors.can_decide(**claim));
+        // Only a run with a calm phase is complete, and a convergence claim says nothing about
+        // incomplete runs.
         let is_convergence = |claim: Claim| task.reference.is_convergence(claim);
         let applies = |claim: &Claim| run.calm_from.is_some() || !is_convergence(*claim);
         let claims: Vec<Claim> = undecided.copied().filter(applies).collect();
@@ -220,27 +231,29 @@ impl Block {
         if claims.is_empty() || is_spent && !task.bounds.mixing.is_simulation() {
             return Ok(None);
         }
-        let replayed = task.setup(network(task)).try_replay(&run.choices, &[])?;
-        let prefix = task.run(&replayed.trace)?.with_cut(true);
+        let replayed = task.setup(mixed_run_network(task)).replay_possible(&run.choices, &[])?;
+        let prefix = task.run_of_trace(&replayed.trace)?.with_cut(true);
         let judgement = task.reference.judge_measured(&prefix, &claims);
         self.judge_work += judgement.work + REPLAY_WORK * run.choices.len() as u64;
         self.counts.judged += 1;
         let mut violated = None;
         for (claim, verdict) in claims.into_iter().zip(judgement.verdicts) {
             match verdict {
-                Verdict::Held(_) | Verdict::Vacuous(_) => self.note(claim, Judged::Sometimes),
+                Verdict::Held(_) | Verdict::Vacuous(_) => {
+                    self.record_judgement(claim, Judged::Sometimes)
+                }
                 Verdict::NotEvaluated(reason @ (Obstacle::Fault(_) | Obstacle::TooMuchWork)) => {
-                    self.note(claim, Judged::Failed(reason.to_string()));
+                    self.record_judgement(claim, Judged::Failed(reason.to_string()));
                 }
                 Verdict::NotEvaluated(reason) => {
-                    self.note(claim, Judged::Never(reason.to_string()))
+                    self.record_judgement(claim, Judged::Never(reason.to_string()))
                 }
                 Verdict::Violated(_) => violated = violated.or(Some(claim)),
             }
         }
         let Some(claim) = violated else { return Ok(None) };
-        worker.monitors.wake(claim);
+        worker.monitors.unpause_monitor(claim);
         let alarm = if is_convergence(claim) { Alarm::End(claim) } else { Alarm::Violation(claim) };
-        worker.triage(&Ended { alarm: Some(alarm), ..run })
+        worker.triage_alarm(&Ended { alarm: Some(alarm), ..run })
     }
 }

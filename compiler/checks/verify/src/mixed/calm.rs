@@ -1,9 +1,9 @@
 //! The calm phase of a run: nothing fails any more, and every message arrives in virtual time.
 //!
-//! A correct protocol now serves its open requests. In the first half, messages take random times,
-//! as in `evc sim`, so that nodes do not disturb each other in lockstep for ever. In the second
-//! half, they all take the same time. The run then depends on its state alone, so it is infinite
-//! and fair if that state repeats. Brent's algorithm detects this with one stored state.
+//! A correct protocol now serves its open requests. In the first half of the phase, messages take
+//! random times, as in `evc sim`, so that nodes do not disturb each other in lockstep for ever. In
+//! the second half, they all take the same time. The run then depends on its state alone, so it is
+//! infinite and fair if that state repeats. Brent's algorithm detects this with one stored state.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +17,7 @@ use evc_search::{Transition, Walk, Work};
 use super::runner::{Alarm, Job, Runner, Tag};
 use crate::system::process::DifferentialProcess;
 
-/// The greatest time that a message takes, in milliseconds.
+/// The maximum latency of a message, in milliseconds.
 const LATENCY_MS_MAX: u64 = 20;
 
 /// The number of steps without an open obligation after which the run ends.
@@ -26,9 +26,9 @@ const SERVED_STEPS: u32 = 50;
 /// The latency of messages.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Latency {
-    /// In the first half, they are random.
+    /// Latencies are random in the first half of the phase.
     Random,
-    /// They are equal from the start.
+    /// Latencies are equal from the start.
     Equal,
 }
 
@@ -47,20 +47,24 @@ pub(super) struct Calm<'a> {
 struct Snapshot<'r> {
     walk: Walk<'r, DifferentialProcess, Tag>,
     now_ms: u64,
-    /// The number of choices before it.
+    /// The number of choices that were made before this state.
     steps: usize,
     /// The claim with the oldest open obligation, and its residuals.
     claim: Claim,
     residuals: Vec<Formula>,
-    /// The undelivered messages that claims read. With losses, they grow although the rest recurs.
+    /// The undelivered messages that claims read. With losses, they can grow although the rest of
+    /// the state recurs.
     undelivered: Vec<(Loc, Message)>,
-    /// The fair actions that were offered since, and those that were taken, each with its node.
+    /// The fair actions that were offered since the snapshot, each with its node. `taken` has those
+    /// that were taken.
     offered: BTreeSet<(usize, Message)>,
     taken: BTreeSet<(usize, Message)>,
 }
 
 impl Calm<'_> {
-    /// Goes on with a run until its obligations are fulfilled.
+    /// Continues the run of `runner` without failures until its obligations are fulfilled or the
+    /// steps are used up. Returns an alarm if the run ends, repeats or stalls with an open
+    /// obligation.
     pub(super) fn run<'r>(self, runner: &mut Runner<'r>) -> Result<(), Alarm> {
         let mut rng = (self.latency == Latency::Random).then(|| Rng::new(!self.seed));
         // An obligation that arises later has too little time to count as a stall.
@@ -71,13 +75,14 @@ impl Calm<'_> {
         let mut now_ms = 0;
         for step in 0..self.steps {
             rng.take_if(|_| step >= self.steps / 2);
-            self.schedule(runner, now_ms, rng.as_mut());
-            let is_held = self.admit(runner, now_ms, step >= self.steps / 8);
-            // A convergence is also violated if it is only false again and again.
-            let open = runner.oldest_open().map(|(since, claim)| {
+            self.schedule_new_jobs(runner, now_ms, rng.as_mut());
+            let is_held = self.admit_next_request(runner, now_ms, step >= self.steps / 8);
+            // A convergence claim is also violated if the state merely keeps returning to an
+            // illegitimate one.
+            let open = runner.oldest_open_obligation().map(|(since, claim)| {
                 (if runner.monitors.is_convergence(claim) { 0 } else { since }, claim)
             });
-            let Some((due_ms, index)) = next(runner, now_ms) else {
+            let Some((due_ms, index)) = earliest_job(runner, now_ms) else {
                 return open.map_or(Ok(()), |(_, claim)| Err(Alarm::End(claim)));
             };
             let is_admitted = |job: &Job| job.from.is_none() && job.tag.due_ms.is_some();
@@ -87,8 +92,12 @@ impl Calm<'_> {
             if served_steps > SERVED_STEPS || open.is_some_and(|(since, _)| since > latest) {
                 return Ok(());
             }
-            if let Some((since, claim)) = open.filter(|_| rng.is_none() && !is_held) {
-                if let Some(earlier) = snapshot.as_ref().filter(|it| it.recurs(runner, now_ms))
+            if rng.is_none()
+                && !is_held
+                && let Some((since, claim)) = open
+            {
+                if let Some(earlier) =
+                    snapshot.as_ref().filter(|it| it.has_recurred(runner, now_ms))
                     && earlier.claim == claim
                     && since <= earlier.steps
                 {
@@ -100,35 +109,40 @@ impl Calm<'_> {
                     snapshot = Some(Snapshot::new(runner, now_ms, claim));
                 }
             }
-            snapshot.iter_mut().for_each(|snapshot| snapshot.note(runner.walk.pending(), index));
+            if let Some(snapshot) = &mut snapshot {
+                snapshot.record_fair_actions(runner.walk.pending(), index);
+            }
             now_ms = due_ms;
-            runner.make(Transition::Take(index))?;
+            runner.take_transition(Transition::Take(index))?;
         }
-        let open = runner.oldest_open().filter(|(since, _)| *since <= latest);
+        let open = runner.oldest_open_obligation().filter(|(since, _)| *since <= latest);
         open.map_or(Ok(()), |(since, claim)| Err(Alarm::Stall { claim, since }))
     }
 
-    /// Lets the next message from outside arrive if only timers are in flight, or `is_urgent`. So
-    /// requests usually come one after the other. Returns whether some are still held back.
-    fn admit(self, runner: &mut Runner<'_>, now_ms: u64, is_urgent: bool) -> bool {
+    /// Schedules the next message from outside if only timers are in flight or `is_urgent` is set,
+    /// so that requests usually arrive one at a time. Returns whether any are still held back.
+    fn admit_next_request(self, runner: &mut Runner<'_>, now_ms: u64, is_urgent: bool) -> bool {
         let jobs = runner.walk.pending();
         let is_held =
             |job: &Job| job.from.is_none() && job.tag.due_ms.is_none() && self.is_due(job);
         let is_busy =
             |job: &Job| job.tag.due_ms.is_some() && job.delay_ms == 0 && runner.walk.is_ready(job);
         let is_next = |job: &Job| is_held(job) && runner.walk.is_ready(job);
-        let next = jobs.iter().position(is_next).filter(|_| is_urgent || !jobs.iter().any(is_busy));
-        next.into_iter().for_each(|index| runner.walk.tag(index).due_ms = Some(now_ms));
+        if let Some(index) = jobs.iter().position(is_next)
+            && (is_urgent || !jobs.iter().any(is_busy))
+        {
+            runner.walk.tag_mut(index).due_ms = Some(now_ms);
+        }
         runner.walk.pending().iter().any(|job| is_held(job) && runner.walk.is_ready(job))
     }
 
-    /// Gives a time to each new job of the nodes that has to be done, and forgets the jobs of nodes
-    /// that have stopped.
-    fn schedule(self, runner: &mut Runner<'_>, now_ms: u64, mut rng: Option<&mut Rng>) {
+    /// Assigns a due time to each new job from a node that fairness requires, and drops the jobs of
+    /// stopped nodes.
+    fn schedule_new_jobs(self, runner: &mut Runner<'_>, now_ms: u64, mut rng: Option<&mut Rng>) {
         let mut index = 0;
         while let Some(job) = runner.walk.pending().get(index) {
             if runner.stopped.contains(&job.to) {
-                runner.walk.forget(index);
+                runner.walk.forget_message(index);
                 continue;
             }
             if job.tag.due_ms.is_none() && job.from.is_some() && self.is_due(job) {
@@ -140,13 +154,13 @@ impl Calm<'_> {
                 };
                 let waits = [job.delay_ms, jitter_ms, latency_ms];
                 let due_ms = waits.into_iter().fold(now_ms, u64::saturating_add);
-                runner.walk.tag(index).due_ms = Some(due_ms);
+                runner.walk.tag_mut(index).due_ms = Some(due_ms);
             }
             index += 1;
         }
     }
 
-    /// Whether a complete run has to do a job.
+    /// Returns whether fairness requires a complete run to do `job`.
     fn is_due(self, job: &Job) -> bool {
         match &job.work {
             Work::Boot => true,
@@ -157,8 +171,8 @@ impl Calm<'_> {
     }
 }
 
-/// The time and the index of the job that is done next.
-fn next(runner: &Runner<'_>, now_ms: u64) -> Option<(u64, usize)> {
+/// Returns the due time and the index of the earliest ready job.
+fn earliest_job(runner: &Runner<'_>, now_ms: u64) -> Option<(u64, usize)> {
     let ready = runner.walk.pending().iter().enumerate().filter(|it| runner.walk.is_ready(it.1));
     ready.filter_map(|(index, job)| Some((job.tag.due_ms?.max(now_ms), index))).min()
 }
@@ -170,15 +184,16 @@ impl<'r> Snapshot<'r> {
             now_ms,
             steps: runner.choices.len(),
             claim,
-            residuals: runner.monitors.formulas(claim),
+            residuals: runner.monitors.residual_formulas(claim),
             undelivered: runner.monitors.undelivered().to_vec(),
             offered: BTreeSet::new(),
             taken: BTreeSet::new(),
         }
     }
 
-    /// Records the fair actions among some jobs, of which the one with an index is done next.
-    fn note(&mut self, jobs: &[Job], next: usize) {
+    /// Records the fair actions among `jobs`: the job at index `next` as taken, and the others as
+    /// offered.
+    fn record_fair_actions(&mut self, jobs: &[Job], next: usize) {
         for (index, job) in jobs.iter().enumerate().filter(|(_, job)| job.tag.due_ms.is_some()) {
             let Work::Action(action) = &job.work else { continue };
             let actions = if index == next { &mut self.taken } else { &mut self.offered };
@@ -186,15 +201,16 @@ impl<'r> Snapshot<'r> {
         }
     }
 
-    /// Whether a run is in this state again, and has done all that is due in between.
-    fn recurs(&self, runner: &Runner<'r>, now_ms: u64) -> bool {
+    /// Returns whether `runner` is back in the state of this snapshot, and has taken every fair
+    /// action that was offered in between.
+    fn has_recurred(&self, runner: &Runner<'r>, now_ms: u64) -> bool {
         let left = |job: &Job, now_ms: u64| job.tag.due_ms.map(|due| due.saturating_sub(now_ms));
         let then = self.walk.pending().iter().map(|job| left(job, self.now_ms));
         now_ms > self.now_ms
             && then.eq(runner.walk.pending().iter().map(|job| left(job, now_ms)))
-            && self.walk.is_like(&runner.walk)
+            && self.walk.has_same_state(&runner.walk)
             && self.offered.is_subset(&self.taken)
-            && self.residuals == runner.monitors.formulas(self.claim)
+            && self.residuals == runner.monitors.residual_formulas(self.claim)
             && self.undelivered == runner.monitors.undelivered()
     }
 }

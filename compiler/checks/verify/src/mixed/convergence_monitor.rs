@@ -1,4 +1,5 @@
-//! The monitor of a convergence in the calm phase of a run: is the current state legitimate?
+//! Monitors a convergence claim in the calm phase of a run, by testing whether the current state is
+//! legitimate.
 
 use std::collections::BTreeMap;
 
@@ -10,18 +11,19 @@ use evc_search::{Observation, StateJudge};
 use crate::rounds::convergence::States;
 use crate::system::process::DifferentialProcess;
 
-/// Follows the values that the class of a convergence has at the nodes.
+/// Tracks the values that the class of a convergence claim has at the nodes.
 pub(super) struct ConvergenceMonitor {
     pub(super) judge: States,
-    /// The judge's observation of each node that has taken no step since.
+    /// The cached observation of each node, which is valid until the node takes a step.
     pub(super) current: BTreeMap<Loc, Option<u32>>,
     /// The step since which the state is illegitimate.
     pub(super) open_since: Option<usize>,
 }
 
 impl ConvergenceMonitor {
-    /// Tests the processes that go on, after a number of steps.
-    pub(super) fn test<'p>(
+    /// Tests whether the running `processes` are in a legitimate state after `step` steps, and
+    /// updates `open_since`.
+    pub(super) fn check_legitimacy<'p>(
         &mut self,
         processes: impl Iterator<Item = (Loc, &'p DifferentialProcess)>,
         undelivered: &[(Loc, Message)],

@@ -1,10 +1,10 @@
 //! Finds out why a search does not end: what keeps growing in long runs.
 //!
-//! A search sees only short runs, in which all values are small. So this module measures a few long
-//! mixed runs. Each holds some kinds of messages back, because a fair run often ends, while a run
-//! that keeps a message waiting goes on. A part of the state grows if it is greater each time that
-//! the length of the run has doubled. That is evidence, not a proof: a bound may lie beyond the end
-//! of the run.
+//! A search sees only short runs, in which all values are small, so this module measures a few long
+//! mixed runs. Each run holds back some kinds of messages, because a fair run often ends, while a
+//! run that keeps a message waiting goes on. A part of the state counts as growing if it is larger
+//! each time the length of the run has doubled. That is evidence, not a proof: a bound may lie
+//! beyond the end of the run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -15,7 +15,7 @@ use evc_runtime::{Header, Loc, Process, Schema, Value};
 use evc_search::{Faults, Network, Pending, Walk};
 use evc_spec::Forgotten;
 
-use super::instrumented::network;
+use super::instrumented::mixed_run_network;
 use super::monitors::Monitors;
 use super::policy::Policy;
 use super::runner::{Runner, Tag};
@@ -54,7 +54,7 @@ enum Part {
 /// How large a part is.
 #[derive(Clone, Copy, Debug, Default)]
 struct Size {
-    /// The greatest magnitude of a number in it.
+    /// The largest absolute value of an integer in the part.
     number: u64,
     /// The number of values in it.
     parts: u64,
@@ -65,11 +65,13 @@ struct Size {
 type Sizes = BTreeMap<Part, Size>;
 
 impl Size {
-    /// The size of a value, whose parts are counted up to just above [`PARTS_MAX`].
-    fn of(value: &Value) -> Self {
+    /// Measures `value`. Counting stops just above [`PARTS_MAX`] parts.
+    fn of_value(value: &Value) -> Self {
         let mut size = Self::default();
         let mut left = vec![value];
-        while let Some(value) = left.pop().filter(|_| size.parts <= PARTS_MAX) {
+        while size.parts <= PARTS_MAX
+            && let Some(value) = left.pop()
+        {
             size.parts += 1;
             match value {
                 Value::Int(number) => size.number = size.number.max(number.unsigned_abs()),
@@ -109,20 +111,24 @@ impl Size {
 struct Grown {
     size: Size,
     steps: u32,
-    /// Whether it has got more parts, and not only greater numbers.
+    /// Whether the part contains more values than before, and not only larger numbers.
     is_longer: bool,
 }
 
-/// The parts that grow in long runs, and their bounds: a sentence for each part.
-pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String>> {
-    // These runs would show the growth that the bound has already ended.
+/// Finds the parts of the state that grow in long runs. Returns one sentence for each, which also
+/// says how to bound it.
+pub(crate) fn describe_growing_parts(
+    task: &Task<'_>,
+    meter: &mut dyn Meter,
+) -> Outcome<Vec<String>> {
+    // These runs would report growth that the bound on states already stops.
     if task.bound.is_some() {
         return Ok(Vec::new());
     }
     let mut all = BTreeMap::new();
     let mut with_growth = 0;
     for seed in 0..RUNS {
-        let grown = measure(task, seed, meter)?;
+        let grown = measure_run(task, seed, meter)?;
         with_growth += usize::from(!grown.is_empty());
         all.extend(grown);
         if with_growth == RUNS_WITH_GROWTH {
@@ -131,29 +137,36 @@ pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String
     }
     let mut all: Vec<(Part, Grown)> = all.into_iter().collect();
     all.retain(|(part, _)| !is_forgotten(task, part));
-    // One node stands for all nodes at which the same part grows.
+    // If the same part grows at several nodes, only one of them is reported.
     all.dedup_by(|(one, _), (other, _)| match (one, other) {
         (Part::Pile(one, _), Part::Pile(other, _)) => one == other,
         (Part::Variable(one, _), Part::Variable(other, _)) => one == other,
         _ => false,
     });
-    Ok(all.iter().take(REPORTED_MAX).map(|(part, grown)| sentence(task, part, grown)).collect())
+    Ok(all
+        .iter()
+        .take(REPORTED_MAX)
+        .map(|(part, grown)| describe_growth(task, part, grown))
+        .collect())
 }
 
-/// The parts that grow in a run under a [steady policy](Policy::steady).
-fn measure(task: &Task<'_>, seed: u64, meter: &mut dyn Meter) -> Outcome<Vec<(Part, Grown)>> {
-    let (system, _) = task.setup(network(task)).walked_system()?;
+/// Makes one run under a [steady policy](Policy::random_steady), and returns the parts that grow in
+/// it.
+fn measure_run(task: &Task<'_>, seed: u64, meter: &mut dyn Meter) -> Outcome<Vec<(Part, Grown)>> {
+    let (system, _) = task.setup(mixed_run_network(task)).build_uncached_system()?;
     let declared = task.deployment.analysis.hir.messages.len();
     let mut monitors =
         Monitors::new(Vec::new(), task.plain.schema(), declared, Vec::new(), Vec::new(), None);
     let mut runner = Runner::new(&system, &mut monitors, Faults::Allowed);
     let rng = &mut Rng::new(seed);
-    let policy = Policy::steady(rng, system.network());
+    let policy = Policy::random_steady(rng, system.network());
     let mut scheduler = Scheduler::new(&mut runner, rng, &policy, Continuation::Nothing, None);
     let mut trend = Trend::default();
     let mut steps = 0;
     while scheduler.runner().choices.len() >= steps as usize && meter.may_linger() {
-        if let ControlFlow::Break(grown) = trend.add(sizes(task, &scheduler.runner().walk), steps) {
+        if let ControlFlow::Break(grown) =
+            trend.add_measurement(part_sizes(task, &scheduler.runner().walk), steps)
+        {
             return Ok(grown);
         }
         steps += CHECK_STEPS;
@@ -163,7 +176,7 @@ fn measure(task: &Task<'_>, seed: u64, meter: &mut dyn Meter) -> Outcome<Vec<(Pa
     Ok(Vec::new())
 }
 
-/// Whether `[verify.forget]` is about a part, so that it may grow.
+/// Returns whether `[verify.forget]` covers `part`, in which case it is allowed to grow.
 fn is_forgotten(task: &Task<'_>, part: &Part) -> bool {
     task.deployment.configuration.forget.iter().any(|(forgotten, _)| match (forgotten, part) {
         (Forgotten::Message(id), Part::Body(header)) => {
@@ -184,9 +197,9 @@ struct Trend {
 }
 
 impl Trend {
-    /// Adds the sizes after a number of steps. Ends the run with the parts that grow, once they are
-    /// known.
-    fn add(&mut self, mut sizes: Sizes, steps: u32) -> ControlFlow<Vec<(Part, Grown)>> {
+    /// Records the `sizes` after `steps` steps. Returns `Break` with the growing parts once they
+    /// are known.
+    fn add_measurement(&mut self, mut sizes: Sizes, steps: u32) -> ControlFlow<Vec<(Part, Grown)>> {
         if steps == 0 {
             self.initial = sizes;
             return ControlFlow::Continue(());
@@ -217,8 +230,8 @@ impl Trend {
     }
 }
 
-/// The sizes of the parts of the last state of a run.
-fn sizes(task: &Task<'_>, run: &Walk<'_, DifferentialProcess, Tag>) -> Sizes {
+/// Measures each part of the current state of `run`.
+fn part_sizes(task: &Task<'_>, run: &Walk<'_, DifferentialProcess, Tag>) -> Sizes {
     let mut sizes = Sizes::new();
     let mut add = |part, size: Size| {
         let known = sizes.entry(part).or_default();
@@ -228,7 +241,7 @@ fn sizes(task: &Task<'_>, run: &Walk<'_, DifferentialProcess, Tag>) -> Sizes {
     for (index, node) in run.locs().enumerate() {
         let Some(process) = run.process(index) else { continue };
         for (name, value) in remembered.shown(node, process.state()) {
-            add(Part::Variable(name, node), Size::of(&value));
+            add(Part::Variable(name, node), Size::of_value(&value));
         }
     }
     let network = task.bounds.network;
@@ -244,13 +257,17 @@ fn sizes(task: &Task<'_>, run: &Walk<'_, DifferentialProcess, Tag>) -> Sizes {
     for ((to, message), count) in copies {
         let header = schema.header(message);
         add(Part::Pile(header.clone(), to), Size { number: count.into(), ..Size::default() });
-        add(Part::Body(header.clone()), Size::of(&schema.body(message)));
+        add(Part::Body(header.clone()), Size::of_value(&schema.body(message)));
     }
     sizes
 }
 
-/// Says what grows, and what bounds it.
-fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Grown) -> String {
+/// Returns a sentence that says how `part` grows and how the user can bound it.
+fn describe_growth(
+    task: &Task<'_>,
+    part: &Part,
+    Grown { size, steps, is_longer }: &Grown,
+) -> String {
     let run = format!("in a run of {steps} steps");
     let reached = if *is_longer {
         format!("to {} values {run}", size.parts)
@@ -260,12 +277,12 @@ fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Gro
     let deployment = &task.deployment;
     match part {
         Part::Pile(header, to) => format!(
-            "equal messages `{header}` to `{to}` pile up, {} {run}: `--copies 1` bounds them",
+            "equal messages `{header}` to `{to}` pile up ({} {run}): `--copies 1` bounds them",
             size.number
         ),
         Part::Body(header) => format!(
-            "messages `{header}` grow, {reached}: bound them in `[verify.only]`, or forget their \
-             rounds in `[verify.forget]`"
+            "the contents of `{header}` messages grow {reached}: bound them in `[verify.only]`, or \
+             forget their rounds in `[verify.forget]`"
         ),
         Part::Variable(name, node) => {
             let sources = &deployment.analysis.sources;
@@ -289,7 +306,7 @@ fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Gro
             } else {
                 format!("bound it in the specification{inputs}, or name it in `[verify.forget]`")
             };
-            format!("`{name}` at `{node}`{place} grows, {reached}: {bound}")
+            format!("`{name}` at `{node}`{place} grows {reached}: {bound}")
         }
     }
 }

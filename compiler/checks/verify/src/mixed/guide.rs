@@ -1,4 +1,5 @@
-//! The guide: the steps of a trace that are possible in the scope, as a run that others resume.
+//! The guide: a run made of those steps of a recorded trace (the advice) that are possible in the
+//! scope. Other runs resume it.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ use super::runner::Operation;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
 
-/// A run that has followed some advice.
+/// A run that follows the steps of a recorded trace, as far as they are possible.
 pub(super) struct Guide {
     operations: Vec<Operation>,
     /// The indices of the nodes that stop for good, as far as the bounds allow that.
@@ -32,15 +33,16 @@ pub(super) enum Extent {
 }
 
 impl Extent {
-    /// The extent for the run with a number. The first run has the whole guide, so that the old
-    /// mistake is reported before any other.
+    /// Returns the extent for the run with index `number`. The first run uses the whole guide, so
+    /// that the recorded bug is reported before any other.
     pub(super) fn of_run(number: u64) -> Self {
         if number.is_multiple_of(2) { Self::Whole } else { Self::RandomPrefix }
     }
 }
 
 impl Guide {
-    /// Follows some advice in the system of a worker, whose monitors see nothing of that.
+    /// Builds a guide by following `advice` in a worker's `system`. The `monitors` do not see these
+    /// steps.
     pub(super) fn new(
         task: &Task<'_>,
         advice: &Advice,
@@ -58,16 +60,17 @@ impl Guide {
         };
         let mut followed = Followed::new(advice);
         while let Some(step) = follower.later.split_off_first() {
-            followed.count(follower.take(&step.kind).is_some());
+            followed.record_step(follower.follow_step(&step.kind).is_some());
         }
         let stops = &task.bounds.stops;
         let stopped = follower.down.keys().filter(|node| stops.includes(**node));
-        let stopped = stopped.filter_map(|node| follower.walk.node(*node));
+        let stopped = stopped.filter_map(|node| follower.walk.node_index(*node));
         let stopped = stopped.take(stops.count as usize).collect();
         Self { operations: follower.operations, stopped, followed }
     }
 
-    /// The first operations of a run that has at most `depth_max` steps.
+    /// Returns the operations with which a run starts: the whole guide or a random prefix of it,
+    /// limited to `depth_max` steps.
     pub(super) fn prefix(
         &self,
         extent: Extent,
@@ -83,7 +86,8 @@ impl Guide {
     }
 }
 
-/// The lies of the advice of a task that its liars can tell, if they have the signatures.
+/// Returns the Byzantine messages of the task's advice that its Byzantine nodes can send, provided
+/// that they have the signatures.
 pub(super) fn advised_lies(task: &Task<'_>) -> Vec<Lie<Message>> {
     let schema = task.plain.schema();
     let mut lies = Vec::new();
@@ -95,9 +99,10 @@ pub(super) fn advised_lies(task: &Task<'_>) -> Vec<Lie<Message>> {
     lies
 }
 
-/// A lie of a trace; `None` if it is no message, or its sender is honest in this scope.
+/// Converts a Byzantine message of a trace into a typed message. Returns `None` if it is not a
+/// valid message, or if its sender `by` is honest in this scope.
 fn typed_lie(task: &Task<'_>, by: Loc, lie: &Posted, schema: &Messages) -> Option<Lie<Message>> {
-    let msg = advice::message(lie, &task.deployment.config, schema)?;
+    let msg = advice::message_from_posted(lie, &task.deployment.config, schema)?;
     task.deployment.liars.contains(&by).then_some(Lie { by, to: lie.to, msg })
 }
 
@@ -105,7 +110,8 @@ fn typed_lie(task: &Task<'_>, by: Loc, lie: &Posted, schema: &Messages) -> Optio
 /// walk makes a duplicate only when the message arrives.
 type Copies = u32;
 
-/// A walk along some advice. A method that takes a step returns `None` if that is not possible.
+/// A walk that follows the steps of a recorded trace. A method that takes a step returns `None` if
+/// the step is impossible.
 struct Follower<'a> {
     task: &'a Task<'a>,
     walk: Walk<'a, DifferentialProcess, Copies>,
@@ -115,55 +121,62 @@ struct Follower<'a> {
     /// The steps of the advice after the current one.
     later: &'a [AdvisedStep],
     /// The nodes that are down in the trace, each with the messages that have reached it since.
-    /// These are lost if the node recovers, because a restart of a walk takes no time.
+    /// These messages are lost if the node recovers, because a restart in a walk takes no time.
     down: BTreeMap<Loc, Vec<&'a RecordedMessage>>,
 }
 
 impl<'a> Follower<'a> {
-    fn take(&mut self, kind: &'a StepKind) -> Option<()> {
+    /// Takes the recorded step `kind` in the walk. Returns `None` if it is impossible.
+    fn follow_step(&mut self, kind: &'a StepKind) -> Option<()> {
         match kind {
-            StepKind::Deliver(message) => self.deliver(message),
-            StepKind::Act { at, content, .. } => self.act(*at, content),
-            StepKind::Lie(by, lie) => self.tell(*by, lie),
+            StepKind::Deliver(message) => self.follow_delivery(message),
+            StepKind::Act { at, content, .. } => self.follow_action(*at, content),
+            StepKind::Lie(by, lie) => self.follow_lie(*by, lie),
             // A node loses its messages to itself only in a restart, which has removed them.
             StepKind::Lose(message) if message.from == Some(message.to) => Some(()),
-            StepKind::Lose(message) => self.lose(message),
+            StepKind::Lose(message) => self.follow_loss(message),
             StepKind::Duplicate(message) => {
-                let index = self.find(message, |_| true)?;
+                let index = self.find_pending_match(message, |_| true)?;
                 let may_duplicate = self.walk.system().network().duplicate > 0;
-                may_duplicate.then(|| *self.walk.tag(index) += 1)
+                may_duplicate.then(|| *self.walk.tag_mut(index) += 1)
             }
             // A node that takes no more steps is only slow, which any scope allows.
             StepKind::Crash(node) => self.down.insert(*node, Vec::new()).is_none().then_some(()),
-            StepKind::Recover(node, _) => self.restart(*node),
+            StepKind::Recover(node, _) => self.follow_restart(*node),
         }
     }
 
-    fn deliver(&mut self, message: &'a RecordedMessage) -> Option<()> {
+    /// Delivers the pending message that matches the recorded `message`, or sets it aside if its
+    /// receiver is down.
+    fn follow_delivery(&mut self, message: &'a RecordedMessage) -> Option<()> {
         if let Some(missed) = self.down.get_mut(&message.to) {
             missed.push(message);
             return Some(());
         }
-        let node = self.walk.node(message.to)?;
+        let node = self.walk.node_index(message.to)?;
         // A walk keeps no messages for a node that handles none.
         if self.walk.process(node).is_none_or(Process::halted) {
             return Some(());
         }
-        let has_begun = self.begin(node);
-        if message.from.is_none() && message.content.as_ref().is_some_and(Content::begins_node) {
+        let has_begun = self.boot_node(node);
+        if message.from.is_none()
+            && message.content.as_ref().is_some_and(Content::is_boot_or_restart)
+        {
             return has_begun;
         }
-        let index = self.find(message, |index| self.walk.allows(Transition::Take(index)))?;
-        if *self.walk.tag(index) > 0 && self.walk.allows(Transition::Duplicate(index)) {
-            *self.walk.tag(index) -= 1;
-            return self.make(Transition::Duplicate(index));
+        let index =
+            self.find_pending_match(message, |index| self.walk.allows(Transition::Take(index)))?;
+        if *self.walk.tag_mut(index) > 0 && self.walk.allows(Transition::Duplicate(index)) {
+            *self.walk.tag_mut(index) -= 1;
+            return self.take_transition(Transition::Duplicate(index));
         }
-        self.make(Transition::Take(index))
+        self.take_transition(Transition::Take(index))
     }
 
-    fn act(&mut self, at: Loc, content: &Content) -> Option<()> {
-        let node = self.walk.node(at)?;
-        self.begin(node);
+    /// Takes the enabled action at node `at` that matches `content`.
+    fn follow_action(&mut self, at: Loc, content: &Content) -> Option<()> {
+        let node = self.walk.node_index(at)?;
+        self.boot_node(node);
         let is_meant = |job: &Pending<Message, Copies>| {
             let Work::Action(action) = &job.work else { return false };
             job.to == node
@@ -171,15 +184,16 @@ impl<'a> Follower<'a> {
                 && content.has_body(&action.body)
         };
         let index = self.walk.pending().iter().position(is_meant)?;
-        self.make(Transition::Take(index))
+        self.take_transition(Transition::Take(index))
     }
 
-    fn tell(&mut self, by: Loc, lie: &Posted) -> Option<()> {
+    /// Delivers an allowed Byzantine message that represents the recorded `lie` of node `by`.
+    fn follow_lie(&mut self, by: Loc, lie: &Posted) -> Option<()> {
         let Lie { to, msg, .. } = typed_lie(self.task, by, lie, &self.schema)?;
         if self.down.contains_key(&to) {
             return Some(());
         }
-        self.begin(self.walk.node(to)?);
+        self.boot_node(self.walk.node_index(to)?);
         let lies = self.walk.system().lies();
         let is_meant = |index: &usize| {
             let (told, _) = &lies.all()[*index];
@@ -187,13 +201,14 @@ impl<'a> Follower<'a> {
         };
         let mut transitions = (0..lies.all().len()).filter(is_meant).map(Transition::Lie);
         let transition = transitions.find(|transition| self.walk.allows(*transition))?;
-        self.make(transition)
+        self.take_transition(transition)
     }
 
-    fn lose(&mut self, message: &RecordedMessage) -> Option<()> {
-        let index = self.find(message, |_| true)?;
-        if *self.walk.tag(index) > 0 {
-            *self.walk.tag(index) -= 1;
+    /// Loses the pending message that matches the recorded `message`, or one of its duplicates.
+    fn follow_loss(&mut self, message: &RecordedMessage) -> Option<()> {
+        let index = self.find_pending_match(message, |_| true)?;
+        if *self.walk.tag_mut(index) > 0 {
+            *self.walk.tag_mut(index) -= 1;
             return Some(());
         }
         // A request that never arrives is one that its client has not sent.
@@ -201,18 +216,18 @@ impl<'a> Follower<'a> {
             return Some(());
         }
         if self.walk.system().network().waits() {
-            return self.make(Transition::Lose(index));
+            return self.take_transition(Transition::Lose(index));
         }
         self.operations.push(Operation::Forget(index));
-        self.walk.forget(index);
+        self.walk.forget_message(index);
         Some(())
     }
 
     /// Restarts a node that is down, with the state that the scope gives it.
-    fn restart(&mut self, loc: Loc) -> Option<()> {
+    fn follow_restart(&mut self, loc: Loc) -> Option<()> {
         for message in self.down.remove(&loc)? {
             // If the network cannot lose the message, it is late instead.
-            self.lose(message);
+            self.follow_loss(message);
         }
         let network = self.walk.system().network();
         let environment = &self.task.deployment.environment;
@@ -220,27 +235,31 @@ impl<'a> Follower<'a> {
         let is_delay = network.crash == 0
             && environment.crashes.count > 0
             && environment.crashes.includes(loc);
-        if is_delay { Some(()) } else { self.make(Transition::Crash(self.walk.node(loc)?)) }
+        if is_delay {
+            Some(())
+        } else {
+            self.take_transition(Transition::Crash(self.walk.node_index(loc)?))
+        }
     }
 
-    /// Lets a node handle the message of its boot or its restart, if it has one.
-    fn begin(&mut self, node: usize) -> Option<()> {
+    /// Lets `node` handle its pending boot or restart message, if it has one.
+    fn boot_node(&mut self, node: usize) -> Option<()> {
         let is_boot = |job: &Pending<Message, Copies>| job.to == node && job.work == Work::Boot;
         let index = self.walk.pending().iter().position(is_boot)?;
-        self.make(Transition::Take(index))
+        self.take_transition(Transition::Take(index))
     }
 
-    /// The index of the oldest possible message with the sender, the receiver and the header of a
-    /// recorded one. One with an equal body comes first.
-    fn find(
+    /// Returns the index of the oldest possible pending message with the same sender, receiver and
+    /// header as `recorded`. A message that also has the same body is preferred.
+    fn find_pending_match(
         &self,
         recorded: &RecordedMessage,
         is_possible: impl Fn(usize) -> bool,
     ) -> Option<usize> {
         let Some(content) = &recorded.content else { return self.find_unneeded(recorded.to) };
-        let to = self.walk.node(recorded.to)?;
+        let to = self.walk.node_index(recorded.to)?;
         let from = match recorded.from {
-            Some(sender) => Some(self.walk.node(sender)?),
+            Some(sender) => Some(self.walk.node_index(sender)?),
             None => None,
         };
         let mut oldest = None;
@@ -248,7 +267,7 @@ impl<'a> Follower<'a> {
             let Some(flight) = job.flight() else { continue };
             let has_header = *self.schema.header(&flight.msg) == content.header;
             if job.to == to && job.from == from && has_header && is_possible(index) {
-                if content.is_equal(&flight.msg.body, flight.msg.authentic) {
+                if content.matches_body_and_signing(&flight.msg.body, flight.msg.authentic) {
                     return Some(index);
                 }
                 oldest = oldest.or(Some(index));
@@ -257,8 +276,8 @@ impl<'a> Follower<'a> {
         oldest
     }
 
-    /// The index of a first message to a node that no later step delivers. A trace does not record
-    /// the content of such a message.
+    /// Returns the index of an initial message to `to` that no later step delivers. A trace does
+    /// not record the content of such a message.
     fn find_unneeded(&self, to: Loc) -> Option<usize> {
         let is_first = |job: &Pending<Message, Copies>| {
             job.from.is_none()
@@ -266,10 +285,13 @@ impl<'a> Follower<'a> {
         };
         let pending = self.walk.pending();
         pending.iter().position(|job| {
-            let Some(msg) = job.msg().filter(|_| is_first(job)) else { return false };
+            if !is_first(job) {
+                return false;
+            }
+            let Some(msg) = job.msg() else { return false };
             let is_equal = |content: &Content| {
                 content.header == *self.schema.header(msg)
-                    && content.is_equal(&msg.body, msg.authentic)
+                    && content.matches_body_and_signing(&msg.body, msg.authentic)
             };
             let delivers = |step: &&AdvisedStep| {
                 let StepKind::Deliver(it) = &step.kind else { return false };
@@ -280,14 +302,16 @@ impl<'a> Follower<'a> {
         })
     }
 
-    fn make(&mut self, transition: Transition) -> Option<()> {
+    /// Takes `transition` and records it as an operation. Returns `None` if it is not allowed.
+    fn take_transition(&mut self, transition: Transition) -> Option<()> {
         if !self.walk.allows(transition) {
             return None;
         }
         self.operations.push(Operation::Make(transition));
         let monitors = self.monitors;
-        // The runs that resume the guide meet a fault again, and report it.
-        let _fault = self.walk.make(transition, &mut |_, sends| {
+        // A run-time error is ignored here: the runs that resume the guide hit it again and report
+        // it.
+        let _fault = self.walk.take_transition(transition, &mut |_, sends| {
             sends.retain(|send| !monitors.is_observation(&send.msg));
         });
         Some(())

@@ -7,17 +7,17 @@ use super::monitors::Monitor;
 use crate::error::Outcome;
 use crate::system::task::{Lowered, Task};
 
-/// The number of duplicates and of lies in a run, if the scope allows any number.
+/// The limit on duplicates and on Byzantine messages in a run, if the scope allows any number.
 const REPETITIONS_MAX: u32 = 1_000;
 
 /// The claims of mixed runs, and the specification with the observations of their monitors.
 pub(super) struct Instrumented {
     /// All claims that runs can violate.
     pub(super) claims: Vec<Claim>,
-    /// Those that have monitors.
+    /// The claims that have monitors.
     pub(super) monitored: Vec<Claim>,
     pub(super) lowered: Option<Lowered>,
-    /// The input for counting what the runs reach, if that is counted.
+    /// The input for counting the conditions and handlers that the runs reach, if they are counted.
     pub(super) counted: Option<Counted>,
 }
 
@@ -38,7 +38,7 @@ impl Counted {
 impl Instrumented {
     /// Instruments the specification for as many claims as possible.
     pub(super) fn new(task: &Task<'_>, claims: &[Claim]) -> Outcome<Self> {
-        let messages = task.messages()?;
+        let messages = task.input_messages()?;
         let has_automaton = |claim: &&Claim| !matches!(claim, Claim::Refinement(_));
         let monitor = |claim: &Claim| {
             Some((*claim, Monitor::new(task, &task.reference, &messages, *claim).ok()?))
@@ -46,28 +46,35 @@ impl Instrumented {
         let mut all: Vec<_> = claims.iter().filter(has_automaton).filter_map(monitor).collect();
         let lower = |all: &[(Claim, Monitor)]| {
             let observed: Vec<_> = all.iter().flat_map(|(_, it)| it.observed().to_vec()).collect();
-            let lowered = task.lower(&observed).ok()?;
+            let lowered = task.lower_observed(&observed).ok()?;
             // An observed class may have no initial state.
             let program = task.deployment.program(&lowered.system).ok()?;
-            task.walked(&lowered, &program, network(task)).is_ok().then_some(lowered)
+            task.system_for_walks(&lowered, &program, mixed_run_network(task))
+                .is_ok()
+                .then_some(lowered)
         };
         let mut lowered = lower(&all);
         if lowered.is_none() {
             all.retain(|one| lower(std::slice::from_ref(one)).is_some());
             lowered = lower(&all);
         }
-        let monitored = all.iter().map(|(claim, _)| *claim).filter(|_| lowered.is_some()).collect();
+        let monitored = if lowered.is_some() {
+            all.iter().map(|(claim, _)| *claim).collect()
+        } else {
+            Vec::new()
+        };
         Ok(Self { claims: claims.to_vec(), monitored, lowered, counted: None })
     }
 
-    /// The same claims without monitors.
-    pub(super) fn unmonitored(&self) -> Self {
+    /// Returns a copy with the same claims but no monitors.
+    pub(super) fn without_monitors(&self) -> Self {
         Self { claims: self.claims.clone(), monitored: Vec::new(), lowered: None, counted: None }
     }
 }
 
-/// The network of mixed runs. All its runs are in the scope, and so are its complete runs.
-pub(super) fn network(task: &Task<'_>) -> Network {
+/// Returns the network for mixed runs. Every run on it is also a run of the scope, and every
+/// complete run is also complete there.
+pub(super) fn mixed_run_network(task: &Task<'_>) -> Network {
     let given = task.bounds.given;
     Network {
         duplicate: given.duplicate.min(REPETITIONS_MAX),

@@ -1,8 +1,9 @@
 //! The monitors of all claims along single runs.
 //!
-//! A monitor only raises alarms, which the definition of the language confirms or refutes. A
-//! monitor that fails is disabled for the rest of the run, and one with a false alarm for all
-//! further runs. A costly one pauses. The definition then judges its claim on a sample of the runs.
+//! A monitor only raises alarms, which the reference interpreter confirms or refutes. A monitor
+//! that fails is disabled for the rest of the run, a monitor with a false alarm is disabled for all
+//! further runs, and a costly monitor is paused. The reference interpreter then judges its claim on
+//! a sample of the runs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,10 +21,10 @@ use super::convergence_monitor::ConvergenceMonitor;
 use super::residual_monitor::ResidualMonitor;
 use crate::rounds::convergence::States;
 use crate::system::bound::{BoundJudge, StateBound};
-use crate::system::observations::output;
+use crate::system::observations::reference_output;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
-use crate::system::traffic::{Undelivered, addressed};
+use crate::system::traffic::{Undelivered, to_reference_messages};
 use crate::system::valuation::{ObservedInvariants, Valuation};
 
 /// The budget of a monitor: an initial amount, and an amount for each step, in rewritten formulas.
@@ -34,17 +35,18 @@ const WORK_FOR_STEP: u64 = 8;
 pub(super) struct Monitor {
     claim: Claim,
     automaton: Kind,
-    /// Whether it follows the current run.
+    /// Whether the monitor is active in the current run.
     follows: bool,
     /// Whether it has raised an alarm in the current run.
     is_violated: bool,
-    /// Whether the definition has refuted it, so that it follows no further run.
+    /// Whether the reference interpreter has refuted one of its alarms, which disables it for
+    /// further runs.
     is_given_up: bool,
-    /// Whether it is over its budget.
+    /// Whether the monitor is paused because it has exceeded its budget.
     pauses: bool,
     /// The headers of the outputs that the claim observes.
     headers: BTreeSet<Header>,
-    /// Its part of the current step.
+    /// What the claim observes of the current step.
     seen: Seen,
 }
 
@@ -54,20 +56,21 @@ enum Kind {
     Residuals(Box<ResidualMonitor>),
     /// The automaton of the histories of calls, and its current state.
     Calls(Box<Linearizable>, u32),
-    /// A global invariant, its body, and the numbers of the current values of the nodes.
+    /// A global invariant, its body, and the ID of each node's current values.
     States(GlobalInvariant, Box<StatePredicate>, Vec<(Loc, u32)>),
     Convergence(Box<ConvergenceMonitor>),
 }
 
 impl Monitor {
-    /// The monitor of a claim, or why there is none. `messages` occur before any step.
+    /// Creates the monitor of `claim`, or returns why the claim cannot be monitored. `messages`
+    /// count as occurring before the first step.
     pub(super) fn new(
         task: &Task<'_>,
         reference: &Reference,
         messages: &[Msg],
         claim: Claim,
     ) -> Result<Self, Refused> {
-        let automaton = if Linearizable::is(reference, claim) {
+        let automaton = if Linearizable::is_linearizability_claim(reference, claim) {
             Kind::Calls(Linearizable::new(reference, claim)?.into(), 0)
         } else if reference.is_global_invariant(claim) {
             let predicate = StatePredicate::new(reference, claim, messages.to_vec());
@@ -112,7 +115,7 @@ impl Monitor {
     }
 
     /// The body of the claim, if it is about states.
-    fn predicate(&self) -> Option<&StatePredicate> {
+    fn state_predicate(&self) -> Option<&StatePredicate> {
         match &self.automaton {
             Kind::States(_, predicate, _) => Some(predicate),
             Kind::Convergence(convergence) => Some(&convergence.judge.predicate),
@@ -120,13 +123,13 @@ impl Monitor {
         }
     }
 
-    /// The residuals of the claim, if it has some and is still followed.
-    fn residuals(&self) -> Option<&ResidualMonitor> {
+    /// Returns the residual monitor, if the claim has one and it is still active.
+    fn active_residuals(&self) -> Option<&ResidualMonitor> {
         let Kind::Residuals(residuals) = &self.automaton else { return None };
         self.follows.then_some(residuals)
     }
 
-    /// Whether it detects each prefix of a run that violates the claim.
+    /// Returns whether the monitor detects every prefix of a run that violates the claim.
     fn is_exact(&self) -> bool {
         self.follows
             && match &self.automaton {
@@ -138,22 +141,25 @@ impl Monitor {
             }
     }
 
-    fn begin(&mut self, nodes: &[Loc], undelivered: &[Addressed]) -> Result<Effect, Refused> {
+    /// Resets the monitor for a new run, and checks the initial state.
+    fn begin_run(&mut self, nodes: &[Loc], undelivered: &[Addressed]) -> Result<Effect, Refused> {
         match &mut self.automaton {
             Kind::Rules(joins, last) => {
-                joins.begin();
+                joins.begin_run();
                 *last = vec![None; nodes.len()];
                 Ok(Effect::Nothing)
             }
-            Kind::Residuals(residuals) => residuals.begin().map(effect),
+            Kind::Residuals(residuals) => residuals.begin_run().map(effect_of_verdict),
             Kind::Calls(_, state) => {
                 *state = 0;
                 Ok(Effect::Nothing)
             }
             Kind::States(invariant, predicate, state) => {
-                let first = |node: &Loc| (*node, predicate.number(&invariant.first(*node)));
+                let first = |node: &Loc| {
+                    (*node, predicate.intern_node_values(&invariant.initial_values(*node)))
+                };
                 *state = nodes.iter().map(first).collect();
-                test(predicate, state, undelivered, None)
+                evaluate_invariant(predicate, state, undelivered, None)
             }
             Kind::Convergence(convergence) => {
                 convergence.current.clear();
@@ -163,9 +169,9 @@ impl Monitor {
         }
     }
 
-    /// Tests a global invariant after a node has changed. `have_changed` says whether the same step
-    /// has changed the undelivered messages.
-    fn read(
+    /// Tests a global invariant after `node` has changed to `valuation`. `have_changed` says
+    /// whether the same step has changed the undelivered messages.
+    fn check_invariant(
         &mut self,
         node: usize,
         valuation: &Valuation,
@@ -175,18 +181,19 @@ impl Monitor {
         let Kind::States(_, predicate, state) = &mut self.automaton else {
             return Ok(Effect::Nothing);
         };
-        let number = predicate.number(valuation.of(self.claim));
+        let number = predicate.intern_node_values(valuation.values_for(self.claim));
         let has_new_messages = have_changed && !predicate.undelivered_headers().is_empty();
         if std::mem::replace(&mut state[node].1, number) == number && !has_new_messages {
             return Ok(Effect::Nothing);
         }
-        test(predicate, state, undelivered, Some(node))
+        evaluate_invariant(predicate, state, undelivered, Some(node))
     }
 
-    fn see(&mut self, node: usize, step: usize) -> Result<Effect, Refused> {
+    /// Advances the monitor by the step in `self.seen`, which `node` has taken.
+    fn observe_step(&mut self, node: usize, step: usize) -> Result<Effect, Refused> {
         let Self { automaton, seen, .. } = self;
         match automaton {
-            Kind::Residuals(residuals) => residuals.see(seen, step).map(effect),
+            Kind::Residuals(residuals) => residuals.observe_step(seen, step).map(effect_of_verdict),
             Kind::States(..) => Ok(Effect::Nothing),
             Kind::Convergence(convergence) => {
                 convergence.current.remove(&seen.loc);
@@ -197,12 +204,14 @@ impl Monitor {
             }
             Kind::Rules(joins, last) => {
                 // Most steps leave most values of a state as they are.
-                let effect = joins.see(seen, last[node].as_ref())?;
+                let effect = joins.observe_step(seen, last[node].as_ref())?;
                 std::mem::swap(last[node].get_or_insert_with(|| seen.clone()), seen);
                 Ok(effect)
             }
             Kind::Calls(calls, state) => {
-                let Some(after) = calls.after(*state, seen)? else { return Ok(Effect::Violation) };
+                let Some(after) = calls.successor(*state, seen)? else {
+                    return Ok(Effect::Violation);
+                };
                 *state = after;
                 Ok(Effect::Nothing)
             }
@@ -210,8 +219,8 @@ impl Monitor {
     }
 }
 
-/// The effect of a new state on a global invariant.
-fn test(
+/// Evaluates a global invariant in a new `state`, and returns the resulting effect.
+fn evaluate_invariant(
     predicate: &mut StatePredicate,
     state: &[(Loc, u32)],
     undelivered: &[Addressed],
@@ -224,7 +233,7 @@ fn test(
     }
 }
 
-fn effect(is_violated: bool) -> Effect {
+fn effect_of_verdict(is_violated: bool) -> Effect {
     if is_violated { Effect::Violation } else { Effect::Nothing }
 }
 
@@ -237,13 +246,14 @@ pub(super) struct Effects {
     pub(super) has_facts: bool,
 }
 
-/// Gives each monitor its part of each step.
+/// The monitors of all claims. Each step is split up, and each monitor receives the part that it
+/// observes.
 pub(super) struct Monitors {
     all: Vec<Monitor>,
-    /// For each observed class, the index of its monitor and its index there.
+    /// For each observed class, the index of its monitor and its index within that monitor.
     classes: Vec<(usize, usize)>,
     schema: Messages,
-    /// The number of declared messages. Messages with greater numbers are observations.
+    /// The number of declared messages. Messages with higher indices are observations.
     declared: usize,
     /// The locations at which messages are outputs.
     external: Vec<Loc>,
@@ -254,7 +264,7 @@ pub(super) struct Monitors {
 }
 
 impl Monitors {
-    /// Monitors for a program that observes their classes, in order.
+    /// Combines the monitors `all` for a program that observes their classes in the same order.
     pub(super) fn new(
         mut all: Vec<Monitor>,
         schema: Messages,
@@ -270,7 +280,7 @@ impl Monitors {
             }
             classes.extend((0..monitor.observed().len()).map(|class| (index, class)));
         }
-        let headers = all.iter().filter_map(Monitor::predicate);
+        let headers = all.iter().filter_map(Monitor::state_predicate);
         let headers = headers.map(StatePredicate::undelivered_headers);
         let headers = headers.chain(bound.map(StateBound::undelivered_headers));
         let headers = headers.flatten().cloned().collect();
@@ -283,12 +293,13 @@ impl Monitors {
             external,
             undelivered,
             have_messages_changed: false,
-            bound: bound.map(StateBound::judge),
+            bound: bound.map(StateBound::new_judge),
         }
     }
 
-    /// The global invariants and the convergences `on all`, with the numbers of their observations.
-    pub(super) fn invariants(&self) -> ObservedInvariants {
+    /// Returns the global invariants and the `on all` convergence claims, each with the message
+    /// index of its first observation.
+    pub(super) fn observed_invariants(&self) -> ObservedInvariants {
         let mut invariants = Vec::new();
         let mut number = self.declared;
         for monitor in &self.all {
@@ -312,7 +323,7 @@ impl Monitors {
         &self.undelivered.messages
     }
 
-    /// Whether there are none.
+    /// Returns whether there are no monitors.
     pub(super) fn is_empty(&self) -> bool {
         self.all.is_empty()
     }
@@ -322,13 +333,13 @@ impl Monitors {
         msg.index.is_some_and(|index| index as usize >= self.declared)
     }
 
-    /// Whether a monitor detects each prefix of a run that violates a claim.
-    pub(super) fn decide(&self, claim: Claim) -> bool {
+    /// Returns whether a monitor detects every prefix of a run that violates `claim`.
+    pub(super) fn can_decide(&self, claim: Claim) -> bool {
         self.all.iter().any(|monitor| monitor.claim == claim && monitor.is_exact())
     }
 
-    /// Whether the monitor of a claim has raised an alarm in the current run; `None` if the claim
-    /// has no monitor, or if that has failed before any alarm.
+    /// Returns whether the monitor of `claim` has raised an alarm in the current run. Returns
+    /// `None` if the claim has no monitor, or if the monitor failed before any alarm.
     pub(super) fn is_violated(&self, claim: Claim) -> Option<bool> {
         let monitor = self.all.iter().find(|monitor| monitor.claim == claim)?;
         (monitor.is_violated || monitor.follows).then_some(monitor.is_violated)
@@ -339,54 +350,62 @@ impl Monitors {
         self.all.iter().all(|monitor| monitor.is_violated)
     }
 
-    /// Whether a monitor follows a claim that only complete runs violate.
+    /// Returns whether `claim` has an active monitor and only complete runs can violate it.
     pub(super) fn is_liveness(&self, claim: Claim) -> bool {
         self.is_convergence(claim) || self.form(claim).is_some_and(|form| form.is_liveness)
     }
 
-    /// Whether a monitor follows a claim that is a convergence.
+    /// Returns whether `claim` is a convergence claim with an active monitor.
     pub(super) fn is_convergence(&self, claim: Claim) -> bool {
-        self.convergences().any(|(other, _)| other == claim)
+        self.active_convergences().any(|(other, _)| other == claim)
     }
 
-    /// The form of a claim, if a monitor follows its residuals.
+    /// Returns the form of `claim`, if an active monitor tracks its residuals.
     pub(super) fn form(&self, claim: Claim) -> Option<Form> {
-        self.followed().find(|(other, _)| *other == claim).map(|(_, residuals)| residuals.form())
+        self.active_residual_monitors()
+            .find(|(other, _)| *other == claim)
+            .map(|(_, residuals)| residuals.form())
     }
 
     /// Whether some claim can have an open obligation.
     pub(super) fn may_stay_open(&self) -> bool {
-        self.followed().any(|(_, residuals)| residuals.form().may_stay_open)
-            || self.convergences().next().is_some()
+        self.active_residual_monitors().any(|(_, residuals)| residuals.form().may_stay_open)
+            || self.active_convergences().next().is_some()
     }
 
-    /// The step since which the oldest obligation is open, and its claim.
-    pub(super) fn oldest_open(&self) -> Option<(usize, Claim)> {
-        let open = self.followed().filter(|(_, residuals)| residuals.form().may_stay_open);
+    /// Returns the step at which the oldest open obligation arose, and its claim.
+    pub(super) fn oldest_open_obligation(&self) -> Option<(usize, Claim)> {
+        let open =
+            self.active_residual_monitors().filter(|(_, residuals)| residuals.form().may_stay_open);
         let open = open.map(|(claim, residuals)| (claim, residuals.open_since()));
-        let illegitimate = self.convergences().map(|(claim, it)| (claim, it.open_since));
+        let illegitimate = self.active_convergences().map(|(claim, it)| (claim, it.open_since));
         open.chain(illegitimate).filter_map(|(claim, since)| Some((since?, claim))).min()
     }
 
     /// The residuals of a claim.
-    pub(super) fn formulas(&self, claim: Claim) -> Vec<Formula> {
-        let own = self.followed().filter(|(other, _)| *other == claim);
+    pub(super) fn residual_formulas(&self, claim: Claim) -> Vec<Formula> {
+        let own = self.active_residual_monitors().filter(|(other, _)| *other == claim);
         own.flat_map(|(_, residuals)| residuals.formulas()).collect()
     }
 
-    /// Stops following a claim.
-    pub(super) fn give_up(&mut self, claim: Claim) {
-        self.all.iter_mut().for_each(|monitor| monitor.is_given_up |= monitor.claim == claim);
+    /// Disables the monitor of `claim` for further runs.
+    pub(super) fn disable_monitor(&mut self, claim: Claim) {
+        for monitor in &mut self.all {
+            monitor.is_given_up |= monitor.claim == claim;
+        }
     }
 
-    /// Follows all claims again.
-    pub(super) fn revive(&mut self) {
-        self.all.iter_mut().for_each(|monitor| monitor.is_given_up = false);
+    /// Enables all disabled monitors again.
+    pub(super) fn enable_all(&mut self) {
+        for monitor in &mut self.all {
+            monitor.is_given_up = false;
+        }
     }
 
-    /// Lets the monitors pause that have exceeded the budget for some steps, so that one claim
-    /// does not slow down the search for all others. A calm phase needs those of its obligations.
-    pub(super) fn ration(&mut self, steps: u64) {
+    /// Pauses the monitors that have exceeded their budget for `steps` steps, so that one claim
+    /// does not slow down the runs for all others. Monitors of obligations never pause, because a
+    /// calm phase needs them.
+    pub(super) fn pause_costly_monitors(&mut self, steps: u64) {
         if self.all.len() == 1 {
             return;
         }
@@ -396,7 +415,8 @@ impl Monitors {
         }
     }
 
-    /// The number of formulas that the monitors have rewritten. Each takes as long as a state.
+    /// Returns the number of formulas that the monitors have rewritten. Each takes as long as
+    /// visiting a state.
     pub(super) fn work(&self) -> u64 {
         let work = |monitor: &Monitor| match &monitor.automaton {
             Kind::Residuals(residuals) => residuals.work(),
@@ -405,25 +425,27 @@ impl Monitors {
         self.all.iter().map(work).sum()
     }
 
-    /// Ends the pause of the monitor of a claim.
-    pub(super) fn wake(&mut self, claim: Claim) {
-        self.all.iter_mut().for_each(|monitor| monitor.pauses &= monitor.claim != claim);
+    /// Resumes the monitor of `claim` if it is paused.
+    pub(super) fn unpause_monitor(&mut self, claim: Claim) {
+        for monitor in &mut self.all {
+            monitor.pauses &= monitor.claim != claim;
+        }
     }
 
-    /// Begins a run of some nodes.
-    pub(super) fn begin(&mut self, nodes: &[Loc]) -> Effects {
+    /// Resets all monitors for a new run of `nodes`, and checks the initial state.
+    pub(super) fn begin_run(&mut self, nodes: &[Loc]) -> Effects {
         for monitor in &mut self.all {
             monitor.follows = !monitor.is_given_up && !monitor.pauses;
             monitor.is_violated = false;
         }
-        self.undelivered.begin(nodes);
-        let undelivered = addressed(self.undelivered(), &self.schema);
-        self.each(|monitor| monitor.begin(nodes, &undelivered))
+        self.undelivered.begin_run(nodes);
+        let undelivered = to_reference_messages(self.undelivered(), &self.schema);
+        self.apply_to_active(|monitor| monitor.begin_run(nodes, &undelivered))
     }
 
-    /// Follows the step with a number, and removes the observations from its messages. `received`
-    /// is the message of the step, if it is [tracked](Self::tracks).
-    pub(super) fn see(
+    /// Passes step number `step` of `node` to the monitors, and removes the observations from
+    /// `sends`. `received` is the message that the step handles, if it is [tracked](Self::tracks).
+    pub(super) fn observe_step(
         &mut self,
         node: usize,
         loc: Loc,
@@ -445,30 +467,34 @@ impl Monitors {
         for send in sends.iter().filter(|send| self.external.contains(&send.to)) {
             let header = self.schema.header(&send.msg);
             for monitor in self.all.iter_mut().filter(|monitor| monitor.headers.contains(header)) {
-                monitor.seen.outputs.push(output(send, &self.schema));
+                monitor.seen.outputs.push(reference_output(send, &self.schema));
             }
         }
-        self.have_messages_changed = self.undelivered.follow(loc, received, sends);
-        self.each(|monitor| monitor.see(node, step))
+        self.have_messages_changed = self.undelivered.track_step(loc, received, sends);
+        self.apply_to_active(|monitor| monitor.observe_step(node, step))
     }
 
     /// Tests the global invariants after a step or a restart of a node.
-    pub(super) fn read(&mut self, node: usize, valuation: &Valuation) -> Effects {
+    pub(super) fn check_invariants(&mut self, node: usize, valuation: &Valuation) -> Effects {
         let have_changed = std::mem::take(&mut self.have_messages_changed);
-        let undelivered = addressed(self.undelivered(), &self.schema);
-        self.each(|monitor| monitor.read(node, valuation, &undelivered, have_changed))
+        let undelivered = to_reference_messages(self.undelivered(), &self.schema);
+        self.apply_to_active(|monitor| {
+            monitor.check_invariant(node, valuation, &undelivered, have_changed)
+        })
     }
 
-    /// Whether the current state, which has these processes, is outside the bound.
-    pub(super) fn cuts<'p>(
+    /// Returns whether the current state, which has `processes`, is outside the bound on states.
+    pub(super) fn is_outside_bound<'p>(
         &mut self,
         processes: impl Iterator<Item = (Loc, &'p DifferentialProcess)>,
     ) -> bool {
-        self.bound.as_mut().is_some_and(|bound| bound.cuts(processes, &self.undelivered.messages))
+        self.bound
+            .as_mut()
+            .is_some_and(|bound| bound.is_outside_bound(processes, &self.undelivered.messages))
     }
 
-    /// Tests the convergences on the processes that go on, after a number of steps.
-    pub(super) fn settle<'p>(
+    /// Tests the convergence claims on the running `processes` after `step` steps.
+    pub(super) fn check_convergences<'p>(
         &mut self,
         processes: impl Iterator<Item = (Loc, &'p DifferentialProcess)> + Clone,
         step: usize,
@@ -476,22 +502,28 @@ impl Monitors {
         for monitor in self.all.iter_mut().filter(|monitor| monitor.follows) {
             let Kind::Convergence(convergence) = &mut monitor.automaton else { continue };
             let undelivered = &self.undelivered.messages;
-            monitor.follows = convergence.test(processes.clone(), undelivered, step).is_ok();
+            monitor.follows =
+                convergence.check_legitimacy(processes.clone(), undelivered, step).is_ok();
         }
     }
 
-    fn convergences(&self) -> impl Iterator<Item = (Claim, &ConvergenceMonitor)> {
+    fn active_convergences(&self) -> impl Iterator<Item = (Claim, &ConvergenceMonitor)> {
         self.all.iter().filter_map(|monitor| match &monitor.automaton {
             Kind::Convergence(it) if monitor.follows => Some((monitor.claim, &**it)),
             _ => None,
         })
     }
 
-    fn followed(&self) -> impl Iterator<Item = (Claim, &ResidualMonitor)> {
-        self.all.iter().filter_map(|monitor| Some((monitor.claim, monitor.residuals()?)))
+    fn active_residual_monitors(&self) -> impl Iterator<Item = (Claim, &ResidualMonitor)> {
+        self.all.iter().filter_map(|monitor| Some((monitor.claim, monitor.active_residuals()?)))
     }
 
-    fn each(&mut self, mut act: impl FnMut(&mut Monitor) -> Result<Effect, Refused>) -> Effects {
+    /// Applies `act` to each active monitor, and combines the effects. A monitor that fails is
+    /// disabled for the rest of the run.
+    fn apply_to_active(
+        &mut self,
+        mut act: impl FnMut(&mut Monitor) -> Result<Effect, Refused>,
+    ) -> Effects {
         let mut effects = Effects::default();
         for monitor in self.all.iter_mut().filter(|monitor| monitor.follows) {
             match act(monitor) {
@@ -501,8 +533,8 @@ impl Monitors {
                     monitor.is_violated = true;
                     effects.violated = effects.violated.or(Some(monitor.claim))
                 }
-                // The definition judges the claim on this run instead, and reports its own error if
-                // it fails too.
+                // The reference interpreter judges the claim on this run instead, and reports its
+                // own error if it fails too.
                 Err(_) => monitor.follows = false,
             }
         }

@@ -14,7 +14,7 @@ use super::worker::Worker;
 use crate::error::Outcome;
 use crate::system::task::Task;
 
-/// The counts of the runs of one block.
+/// Counts the conditions and handlers that the runs of one block reach.
 pub(super) struct Reaching<'a> {
     conditions: &'a [Claim],
     /// The worker with the monitors of the conditions, if there are conditions.
@@ -39,8 +39,8 @@ impl<'a> Reaching<'a> {
         })
     }
 
-    /// Counts the run with some choices.
-    pub(super) fn count(&mut self, choices: &[Choice<Message>]) {
+    /// Counts the conditions and handlers that the run with `choices` reaches.
+    pub(super) fn count_run(&mut self, choices: &[Choice<Message>]) {
         let Self { conditions, worker, counter, schema, kept } = self;
         let reached = worker.as_mut().map(|worker| worker.find_violated(conditions, choices));
         let boot = &Header::boot();
@@ -62,7 +62,7 @@ impl<'a> Reaching<'a> {
             };
             Some((choice.loc(), header))
         });
-        counter.count(events, &reached.unwrap_or_default());
+        counter.count_run(events, &reached.unwrap_or_default());
     }
 
     pub(super) fn into_reached(self) -> Reached {

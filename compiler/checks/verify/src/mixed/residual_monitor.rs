@@ -1,4 +1,4 @@
-//! The monitor of one claim along single runs: the residuals to which the run so far leads.
+//! Monitors one claim along single runs, by tracking the residuals to which the run so far leads.
 //!
 //! The monitor of an exhaustive search tries each step after each residual in advance. Long runs
 //! have too many values for that, so this one computes residuals on demand, and caches them.
@@ -14,8 +14,8 @@ const RESIDUALS_MAX: usize = 5_000;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Residual {
     formula: Formula,
-    /// The step since which the run would violate the claim if it ended, by this residual or those
-    /// that have led to it.
+    /// The step since which the run would violate the claim if it ended, according to this residual
+    /// or its predecessors.
     open_since: Option<usize>,
 }
 
@@ -34,7 +34,8 @@ pub(super) struct ResidualMonitor {
     residuals: Vec<Residual>,
     /// A number that changes whenever the residuals do.
     version: u64,
-    /// Each letter, with the last version that it is known not to change.
+    /// Each letter, with the last `version` of the residuals that the letter is known to leave
+    /// unchanged.
     letters: IndexMap<Letter, u64, FixedState>,
     /// The index of the letter of each step.
     of_steps: IndexMap<Seen, Option<usize>, FixedState>,
@@ -46,7 +47,7 @@ pub(super) struct ResidualMonitor {
 impl ResidualMonitor {
     pub(super) fn new(mut automaton: Automaton) -> Self {
         Self {
-            initial: automaton.initial(),
+            initial: automaton.initial_states(),
             automaton,
             residuals: Vec::new(),
             version: 0,
@@ -67,12 +68,12 @@ impl ResidualMonitor {
         self.automaton.form
     }
 
-    /// The [work](Automaton::work) in all runs so far.
+    /// The [work](Automaton::work_done) in all runs so far.
     pub(super) fn work(&self) -> u64 {
-        self.automaton.work()
+        self.automaton.work_done()
     }
 
-    /// Whether a verdict has depended on which values occur.
+    /// Returns whether a verdict has tried only a sample of the values of some type.
     pub(super) fn is_sampled(&self) -> bool {
         !self.samples.is_empty()
     }
@@ -87,25 +88,27 @@ impl ResidualMonitor {
         self.residuals.iter().map(|residual| residual.formula)
     }
 
-    /// Begins a run. Returns whether the run without steps violates the claim.
-    pub(super) fn begin(&mut self) -> Result<bool, Refused> {
+    /// Resets the residuals for a new run. Returns whether the empty run already violates the
+    /// claim.
+    pub(super) fn begin_run(&mut self) -> Result<bool, Refused> {
         self.version += 1;
         self.residuals.clear();
         let mut is_any_violated = false;
         for formula in self.initial.clone() {
-            let Verdicts { is_violated, is_open } = self.verdicts(formula)?;
+            let Verdicts { is_violated, is_open } = self.judge_residual(formula)?;
             self.residuals.push(Residual { formula, open_since: is_open.then_some(0) });
             is_any_violated |= is_violated;
         }
         Ok(is_any_violated)
     }
 
-    /// The index of the letter of a step; `None` if the step makes no difference.
-    fn letter(&mut self, seen: &Seen) -> Result<Option<usize>, Refused> {
+    /// Returns the index of the letter for the step `seen`, or `None` if the step is irrelevant to
+    /// the claim.
+    fn letter_index(&mut self, seen: &Seen) -> Result<Option<usize>, Refused> {
         if let Some(index) = self.of_steps.get(seen) {
             return Ok(*index);
         }
-        let index = self.automaton.letter(seen)?.map(|letter| {
+        let index = self.automaton.letter_of_step(seen)?.map(|letter| {
             let entry = self.letters.entry(letter);
             let index = entry.index();
             entry.or_insert(0);
@@ -115,10 +118,10 @@ impl ResidualMonitor {
         Ok(index)
     }
 
-    /// Replaces the residuals by those after the step with a number. Returns whether the run now
+    /// Advances the residuals by `seen`, the step with index `step`. Returns whether the run now
     /// violates the claim, whatever follows.
-    pub(super) fn see(&mut self, seen: &Seen, step: usize) -> Result<bool, Refused> {
-        let Some(index) = self.letter(seen)? else { return Ok(false) };
+    pub(super) fn observe_step(&mut self, seen: &Seen, step: usize) -> Result<bool, Refused> {
+        let Some(index) = self.letter_index(seen)? else { return Ok(false) };
         let (&letter, &unchanged) = self.letters.get_index(index).expect("letters stay");
         if unchanged == self.version {
             return Ok(false);
@@ -126,13 +129,13 @@ impl ResidualMonitor {
         let mut next = Vec::with_capacity(self.residuals.len() + 4);
         for at in 0..self.residuals.len() {
             let residual = self.residuals[at];
-            let after = self.automaton.after(residual.formula, letter);
+            let after = self.automaton.successors(residual.formula, letter);
             for &formula in after.iter() {
                 if formula == residual.formula {
                     next.push(residual);
                     continue;
                 }
-                let Verdicts { is_violated, is_open } = self.verdicts(formula)?;
+                let Verdicts { is_violated, is_open } = self.judge_residual(formula)?;
                 if is_violated {
                     return Ok(true);
                 }
@@ -154,7 +157,9 @@ impl ResidualMonitor {
         Ok(false)
     }
 
-    fn verdicts(&mut self, formula: Formula) -> Result<Verdicts, Refused> {
+    /// Returns whether `formula` is a violation now, and whether it would be one if the run ended.
+    /// The result is cached.
+    fn judge_residual(&mut self, formula: Formula) -> Result<Verdicts, Refused> {
         if let Some(verdicts) = self.verdicts.get(&formula) {
             return Ok(*verdicts);
         }

@@ -1,4 +1,5 @@
-//! Runners: a walk with its choices, which monitors judge step by step.
+//! The runner: it takes the steps of one run and records its choices, while monitors judge each
+//! step.
 
 use std::cell::Cell;
 
@@ -9,17 +10,17 @@ use evc_search::{Choice, Faults, Pending, System, Transition, Walk, Work};
 
 use super::features::{Extractor, Spent};
 use super::monitors::Monitors;
-use super::policy::{Mode, Slowdown, header};
-use crate::confirm::substitutes::substitute;
+use super::policy::{Mode, Slowdown, header_id};
+use crate::confirm::substitutes::closest_substitute;
 use crate::system::process::DifferentialProcess;
 
-/// The reason why a run ends early. Most are suspected violations, which the definition of the
-/// language has to confirm.
+/// The reason why a run ends early. Most alarms are suspected violations, which the reference
+/// interpreter has to confirm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Alarm {
     /// The last state is outside the bound. That violates nothing, so a worker drops this alarm.
     Cut,
-    /// The last step faults.
+    /// The last step fails at run time.
     Fault,
     /// The run violates a claim, whatever follows.
     Violation(Claim),
@@ -32,7 +33,7 @@ pub(super) enum Alarm {
 }
 
 impl Alarm {
-    /// The claim, if it is about one.
+    /// Returns the claim that the alarm is about, if any.
     pub(super) fn claim(self) -> Option<Claim> {
         match self {
             Self::Cut | Self::Fault => None,
@@ -50,14 +51,14 @@ pub(super) enum Reaction {
     Nothing,
     /// Only its state changes.
     Change,
-    /// It sends something, or faults.
+    /// The receiver sends something, or fails at run time.
     Answer,
 }
 
 /// The data that the schedulers keep for some pending work.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Tag {
-    /// The number of the message in this run, once it has one.
+    /// The ID of the message in this run, once it has been assigned.
     pub(super) number: Option<usize>,
     pub(super) slowdown: Slowdown,
     /// Whether it is a message that was held back in the prefix that the run resumes.
@@ -76,7 +77,8 @@ pub(super) fn is_spontaneous(job: &Job) -> bool {
     job.from.is_none() || job.delay_ms > 0 || matches!(job.work, Work::Action(_) | Work::Offer(_))
 }
 
-/// A change of a walk. Unlike a choice it is small, but has a meaning only at its place in a run.
+/// A change to a walk. It is smaller than a choice, but is meaningful only at its position in a
+/// run.
 #[derive(Clone, Copy)]
 pub(super) enum Operation {
     Make(Transition),
@@ -88,7 +90,7 @@ pub(super) enum Operation {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Impossible {
     Skip,
-    /// It takes a [`substitute`], if there is one.
+    /// The replay takes a [`closest_substitute`] instead, if there is one.
     Substitute,
 }
 
@@ -104,7 +106,7 @@ pub(super) struct Runner<'a> {
     pub(super) stopped: Vec<usize>,
     /// Whether the last step has given a claim a new value to compare.
     pub(super) has_facts: bool,
-    /// The number of messages that nodes have handled only to show their [`Reaction`].
+    /// The number of trial deliveries that were made only to find out a node's [`Reaction`].
     pub(super) tries: Cell<u64>,
     spent: Spent,
     locs: Vec<Loc>,
@@ -135,9 +137,9 @@ impl<'a> Runner<'a> {
         }
     }
 
-    /// Begins the run for the monitors.
-    pub(super) fn begin(&mut self) -> Result<(), Alarm> {
-        self.monitors.begin(&self.locs).violated.map(Alarm::Violation).map_or(Ok(()), Err)
+    /// Resets the monitors for this run, and raises an alarm if the initial state violates a claim.
+    pub(super) fn begin_run(&mut self) -> Result<(), Alarm> {
+        self.monitors.begin_run(&self.locs).violated.map(Alarm::Violation).map_or(Ok(()), Err)
     }
 
     /// The locations of the nodes, by index.
@@ -145,22 +147,23 @@ impl<'a> Runner<'a> {
         &self.locs
     }
 
-    /// Takes a transition that is possible.
-    pub(super) fn make(&mut self, transition: Transition) -> Result<(), Alarm> {
+    /// Takes `transition`, which must be possible, and passes the step to the monitors and the
+    /// feature extractor. Returns an alarm if the run has to end.
+    pub(super) fn take_transition(&mut self, transition: Transition) -> Result<(), Alarm> {
         let Self { walk, monitors, choices, operations, extractor, spent, locs, .. } = self;
         let received = match transition {
             Transition::Take(index) | Transition::Duplicate(index) => walk.pending()[index].msg(),
             Transition::Lie(index) => Some(&walk.system().lies().all()[index].0.msg),
             Transition::Lose(_) | Transition::Crash(_) => None,
         };
-        let header = header(received);
+        let header = header_id(received);
         let received = received.filter(|msg| monitors.tracks(msg)).cloned();
         if let Transition::Take(index) = transition {
             let job = &walk.pending()[index];
             spent.requests += u32::from(job.from.is_none());
             spent.timers += u32::from(job.from.is_some() && is_spontaneous(job));
         }
-        choices.push(walk.choice(transition));
+        choices.push(walk.choice_for(transition));
         operations.push(Operation::Make(transition));
         if let Some(extractor) = extractor {
             // The scheduler may have tried other steps.
@@ -168,55 +171,64 @@ impl<'a> Runner<'a> {
         }
         let mut effects = None;
         let mut stepped = None;
-        let done = walk.make(transition, &mut |node, sends| {
+        let done = walk.take_transition(transition, &mut |node, sends| {
             stepped = Some(node);
-            effects = Some(monitors.see(node, locs[node], choices.len(), received.as_ref(), sends));
+            effects = Some(monitors.observe_step(
+                node,
+                locs[node],
+                choices.len(),
+                received.as_ref(),
+                sends,
+            ));
         });
         if let Some((extractor, node)) = extractor.as_mut().zip(stepped) {
-            extractor.read(node, walk.process(node).map_or(&[], DifferentialProcess::variables));
-            extractor.extract(header, operations.len() as u32, *spent);
+            extractor.read_variables(
+                node,
+                walk.process(node).map_or(&[], DifferentialProcess::variables),
+            );
+            extractor.extract_features(header, operations.len() as u32, *spent);
         }
         let changed = if let Transition::Crash(node) = transition { Some(node) } else { stepped };
-        let read = |node| Some(monitors.read(node, walk.process(node)?.valuation()?));
+        let read = |node| Some(monitors.check_invariants(node, walk.process(node)?.valuation()?));
         let effects = [effects, changed.and_then(read)];
         self.has_facts = effects.iter().flatten().any(|effects| effects.has_facts);
         let processes = (0..locs.len()).filter_map(|node| Some((locs[node], walk.process(node)?)));
         match effects.iter().flatten().find_map(|effects| effects.violated) {
             Some(claim) => Err(Alarm::Violation(claim)),
             None if done.is_err() && self.faults == Faults::Violations => Err(Alarm::Fault),
-            None if monitors.cuts(processes) => Err(Alarm::Cut),
+            None if monitors.is_outside_bound(processes) => Err(Alarm::Cut),
             None => Ok(()),
         }
     }
 
-    /// The step since which the oldest obligation is open, and its claim. A convergence is open
-    /// while the state of the nodes that have not stopped is illegitimate.
-    pub(super) fn oldest_open(&mut self) -> Option<(usize, Claim)> {
+    /// Returns the step at which the oldest open obligation arose, and its claim. A convergence
+    /// claim is open while the state of the running nodes is illegitimate.
+    pub(super) fn oldest_open_obligation(&mut self) -> Option<(usize, Claim)> {
         let nodes = (0..self.locs.len()).filter(|node| !self.stopped.contains(node));
         let processes = nodes.filter_map(|node| Some((self.locs[node], self.walk.process(node)?)));
-        self.monitors.settle(processes, self.choices.len());
-        self.monitors.oldest_open()
+        self.monitors.check_convergences(processes, self.choices.len());
+        self.monitors.oldest_open_obligation()
     }
 
     /// Removes a message that will never be delivered.
-    pub(super) fn forget(&mut self, index: usize) {
+    pub(super) fn forget_message(&mut self, index: usize) {
         self.operations.push(Operation::Forget(index));
-        self.walk.forget(index);
+        self.walk.forget_message(index);
     }
 
-    /// Extracts the features of all further steps.
+    /// Starts extracting features from all further steps.
     pub(super) fn extract_features(&mut self, branches: Option<Branches>, mode: Mode) {
         let extractor = self.extractor.insert(Extractor::new(branches, self.locs.len(), mode));
         for node in 0..self.locs.len() {
             let process = self.walk.process(node);
-            extractor.read(node, process.map_or(&[], DifferentialProcess::variables));
+            extractor.read_variables(node, process.map_or(&[], DifferentialProcess::variables));
         }
     }
 
-    /// Repeats a prefix of another run, up to the first operation that is not possible. Messages
-    /// from before its `recent` last operations become stale. A run that has to be complete loses
-    /// the forgotten messages, within the budget of the network.
-    pub(super) fn resume(
+    /// Repeats `prefix` from another run, up to the first impossible operation. Messages that were
+    /// sent before its last `recent` operations become stale. If the run has to be complete,
+    /// forgotten messages are lost instead, within the budget of the network.
+    pub(super) fn resume_prefix(
         &mut self,
         prefix: &[Operation],
         recent: usize,
@@ -228,31 +240,33 @@ impl<'a> Runner<'a> {
                 Operation::Forget(index) => Transition::Lose(index),
             };
             match *operation {
-                Operation::Forget(index) if !is_complete => self.forget(index),
-                _ if self.walk.allows(transition) => self.make(transition)?,
+                Operation::Forget(index) if !is_complete => self.forget_message(index),
+                _ if self.walk.allows(transition) => self.take_transition(transition)?,
                 _ => break,
             }
             for index in (0..self.walk.pending().len()).take_while(|_| later == recent) {
-                self.walk.tag(index).is_stale = self.walk.pending()[index].is_between_nodes();
+                self.walk.tag_mut(index).is_stale = self.walk.pending()[index].is_between_nodes();
             }
         }
         Ok(())
     }
 
-    /// Takes those of some choices that are possible.
-    pub(super) fn replay(
+    /// Takes each of `choices` that is possible. `impossible` says whether the others are skipped
+    /// or substituted.
+    pub(super) fn replay_choices(
         &mut self,
         choices: &[Choice<Message>],
         impossible: Impossible,
     ) -> Result<(), Alarm> {
         for choice in choices {
-            let mut transition = self.walk.transition(choice);
+            let mut transition = self.walk.transition_for(choice);
             if transition.is_none() && impossible == Impossible::Substitute {
                 let possible = self.choices_with_work_at(choice.loc());
-                transition = substitute(choice, &possible).and_then(|it| self.walk.transition(it));
+                transition = closest_substitute(choice, &possible)
+                    .and_then(|it| self.walk.transition_for(it));
             }
             if let Some(transition) = transition {
-                self.make(transition)?;
+                self.take_transition(transition)?;
             }
         }
         Ok(())
@@ -265,11 +279,11 @@ impl<'a> Runner<'a> {
         let transitions = own.flat_map(|index| {
             [Transition::Take(index), Transition::Duplicate(index), Transition::Lose(index)]
         });
-        transitions.filter(|it| self.walk.allows(*it)).map(|it| self.walk.choice(it)).collect()
+        transitions.filter(|it| self.walk.allows(*it)).map(|it| self.walk.choice_for(it)).collect()
     }
 
-    /// The reaction of a node if it handled a message now.
-    pub(super) fn reaction(&self, node: usize, msg: &Message) -> Reaction {
+    /// Delivers `msg` to a copy of `node`, and returns how the node would react.
+    pub(super) fn probe_reaction(&self, node: usize, msg: &Message) -> Reaction {
         let before = self.walk.process(node).expect("only processes get messages");
         self.tries.set(self.tries.get() + 1);
         let mut after = before.clone();

@@ -1,4 +1,5 @@
-//! Series of mixed runs: blocks on all threads, added up in their order.
+//! Series of mixed runs: blocks of runs are made on all threads, and their results are combined in
+//! order.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
@@ -15,27 +16,27 @@ use evc_search::{Choice, Coverage, Lies, Limit};
 use super::block::{Block, Judged};
 use super::corpus::Corpus;
 use super::guide::advised_lies;
-use super::instrumented::{Counted, Instrumented, network};
+use super::instrumented::{Counted, Instrumented, mixed_run_network};
 use super::policy::Headers;
 use super::triage::Finding;
 use super::worker::{RunKind, Worker};
-use crate::budget;
 use crate::confirm::counterexample::{Found, Stall, with_stops};
 use crate::error::Outcome;
-use crate::mixed::lemmas::FalseLemma;
 use crate::parallel;
-use crate::plan::findings::{Findings, Status};
+use crate::scope::budget;
 use crate::scope::mixing::{Mixing, Origin, Share, SingleRun};
 use crate::scope::supervisor::Meter;
+use crate::system::lemmas::FalseLemma;
 use crate::system::observations::reference_message;
 use crate::system::task::Task;
+use crate::verdicts::findings::{Findings, Status};
 
 /// The number of runs that find out which headers and values there are. Their seeds are fixed, so
 /// that the later runs do not depend on each other.
 const PILOT_RUNS: u64 = 24;
 
-/// The number of times that the pilot runs are repeated with the values that liars have learned
-/// from them.
+/// The number of times that the pilot runs are repeated with the values that Byzantine nodes have
+/// learned from them.
 const PILOTS_FOR_LIARS: usize = 2;
 
 /// The numbers of runs of the first block, and of the largest. The size doubles after every second
@@ -43,20 +44,22 @@ const PILOTS_FOR_LIARS: usize = 2;
 const FIRST_BLOCK: u64 = 32;
 const LARGEST_BLOCK: u64 = 512;
 
-/// The least number of runs of a generation: the blocks that begin with the same corpus, and so
-/// can run at once. Later generations are longer, and keep more threads busy.
+/// The minimum number of runs in a generation. A generation consists of the blocks that start with
+/// the same corpus, and so can run in parallel. Later generations are longer, and keep more threads
+/// busy.
 const GENERATION_MIN: u64 = 2 * LARGEST_BLOCK;
 
 /// Why a liveness property is not evaluated.
-const INCOMPLETE_RUNS: &str = "no mixed run went on without failures";
+const INCOMPLETE_RUNS: &str = "no mixed run had a final phase without failures";
 
-/// The same with a bound on states.
-const CUT_RUNS: &str = "no mixed run went on without failures and stayed inside the bound";
+/// Why a liveness property is not evaluated if there is a bound on states.
+const CUT_RUNS: &str =
+    "no mixed run both had a final phase without failures and stayed inside the bound";
 
-/// Why a claim is not evaluated if a limit comes early.
+/// Why a claim is not evaluated if a limit is hit before the first run.
 const NO_RUN: &str = "no mixed run was made";
 
-/// How far a series goes: until its runs have at least so many steps and so much work in all.
+/// The total steps and the total work that the runs of a series must both reach before it pauses.
 #[derive(Clone, Copy)]
 pub(super) struct Allowance {
     pub(super) steps: u64,
@@ -71,19 +74,19 @@ impl Allowance {
 pub(super) struct Series {
     instrumented: Instrumented,
     headers: Headers,
-    /// The messages of the pilot runs, if there are liars.
+    /// The messages that were delivered in the pilot runs, if there are Byzantine nodes.
     heard: BTreeSet<Msg>,
     /// The steps of the advice that are possible, if there is advice.
     followed: Option<Followed>,
     mixing: Mixing,
     /// The number of the next run.
     next: u64,
-    /// The finished blocks from there on, each with the number after its last run. A block counts
-    /// only when it is due, so that the result is that of one thread.
+    /// The blocks that are finished but not yet counted, each with the index after its last run. A
+    /// block is counted only when it is due, so that the result is the same as on one thread.
     ahead: VecDeque<(u64, Outcome<Block>)>,
     /// The corpus at the beginning of the current generation.
     corpus: Corpus,
-    /// The lies with which these blocks and the corpus were made.
+    /// The Byzantine messages with which the blocks in `ahead` and the corpus were made.
     lies: Option<Arc<Lies<Message>>>,
     /// The mean number of steps of the pilot runs, rounded up.
     steps_for_run: u64,
@@ -99,7 +102,7 @@ pub(super) struct Series {
 }
 
 impl Series {
-    /// Makes the pilot runs.
+    /// Creates a series for `claims`, and makes its pilot runs.
     pub(super) fn new(task: &Task<'_>, claims: &[Claim]) -> Outcome<Self> {
         let instrumented = Instrumented::new(task, claims)?;
         let mut worker = Worker::new(task, &instrumented, 0)?;
@@ -108,11 +111,13 @@ impl Series {
         let mut heard = BTreeSet::new();
         let mut steps = 0;
         for seed in (0..PILOT_RUNS).take_while(|_| !task.supervisor.is_over()) {
-            let run = worker.run(!seed, &Headers::default(), RunKind::Pilot(&mut headers));
+            let run = worker.make_run(!seed, &Headers::default(), RunKind::Pilot(&mut headers));
             steps += run.choices.len() as u64;
-            for choice in run.choices.iter().filter(|_| task.bounds.lies.is_some()) {
-                if let Choice::Deliver(flight) = choice {
-                    heard.insert(reference_message(&flight.msg, &schema));
+            if task.bounds.lies.is_some() {
+                for choice in &run.choices {
+                    if let Choice::Deliver(flight) = choice {
+                        heard.insert(reference_message(&flight.msg, &schema));
+                    }
                 }
             }
         }
@@ -139,24 +144,25 @@ impl Series {
     }
 
     /// Whether a run has a violation.
-    pub(super) fn has_found(&self) -> bool {
+    pub(super) fn has_counterexample(&self) -> bool {
         self.found.is_some()
     }
 
-    /// Returns the run with a violation or a fault, if one was found.
+    /// Returns the run with a violation or a run-time error, if one was found.
     pub(super) fn counterexample(&self) -> Option<&Found> {
         self.found.as_ref().map(|(_, found)| found)
     }
 
-    /// Makes runs until they have used an allowance, or the series is over.
-    pub(super) fn go_on(
+    /// Makes runs until `allowance` is used up or the series is over.
+    pub(super) fn run_within(
         &mut self,
         task: &Task<'_>,
         allowance: Allowance,
         meter: &mut dyn Meter,
     ) -> Outcome {
         let is_due = |series: &Self| {
-            let is_over = series.has_found() || series.stall.is_some() && series.mixing.is_alone();
+            let is_over =
+                series.has_counterexample() || series.stall.is_some() && series.mixing.is_alone();
             !is_over && series.missing_steps(allowance) > 0
         };
         let lies = &task.bounds.lies;
@@ -167,14 +173,14 @@ impl Series {
             self.ahead.clear();
         }
         let share = if self.mixing.is_alone() { budget::CORPUS_ALONE } else { budget::CORPUS };
-        let bytes_max = share.of(task.bounds.memory_max_bytes);
+        let bytes_max = share.allowance_for(task.bounds.memory_max_bytes);
         let bytes_max = usize::try_from(bytes_max).unwrap_or(usize::MAX);
         while is_due(self) {
             if self.ahead.is_empty() && meter.poll().is_continue() {
                 // Each block of a wave has a clone of the corpus.
                 let clones = bytes_max / self.corpus.bytes_of_clone().max(1);
-                let wave = self.wave(task.bounds.threads.min(clones.max(1)), allowance);
-                let blocks = self.blocks(task, &wave);
+                let wave = self.plan_wave(task.bounds.threads.min(clones.max(1)), allowance);
+                let blocks = self.run_blocks(task, &wave);
                 self.ahead = wave.iter().map(|numbers| numbers.end).zip(blocks).collect();
             }
             let Some((end, block)) = self.ahead.pop_front() else { break };
@@ -186,15 +192,17 @@ impl Series {
             }
             self.next = end;
             self.sum.counts += block.counts;
-            self.sum.reached.join(block.reached);
+            self.sum.reached.merge(block.reached);
             self.sum.work += block.work;
             self.sum.lemma_runs += block.lemma_runs;
-            block.judged.into_iter().for_each(|(claim, judged)| self.sum.note(claim, judged));
+            for (claim, judged) in block.judged {
+                self.sum.record_judgement(claim, judged);
+            }
             if let Some((origin, finding)) = block.finding {
                 if matches!(finding, Finding::Stall(_)) && !self.mixing.is_alone() {
                     meter.stalls();
                 }
-                self.keep(origin, finding);
+                self.store_finding(origin, finding);
                 // The later blocks may have ended early.
                 self.ahead.clear();
             }
@@ -217,7 +225,8 @@ impl Series {
         (first - first % length).saturating_add(length)
     }
 
-    fn keep(&mut self, origin: Origin, finding: Finding) {
+    /// Stores `finding` together with the seed that reproduces it.
+    fn store_finding(&mut self, origin: Origin, finding: Finding) {
         self.origin = Some(origin);
         let seed = match origin {
             Origin::Seed(seed) => seed,
@@ -231,20 +240,20 @@ impl Series {
             }
             Finding::Stall(stall) => {
                 self.stall = Some(Stall { seed, ..*stall });
-                // One suspicion is enough.
+                // One suspected stall is enough, so later runs have no calm phase.
                 self.mixing.calm_steps = 0;
             }
         }
     }
 
-    /// The numbers of the runs of the next blocks, at most one for each thread. The search may
-    /// end before later turns, so no block begins far beyond the allowance.
-    fn wave(&self, threads: usize, allowance: Allowance) -> Vec<Range<u64>> {
+    /// Returns the ranges of run indices for the next blocks, at most one per thread. The search
+    /// may end before later turns, so no block starts far beyond `allowance`.
+    fn plan_wave(&self, threads: usize, allowance: Allowance) -> Vec<Range<u64>> {
         let missing = self.missing_steps(allowance);
         let missing = missing.saturating_add(missing.saturating_add(self.sum.counts.steps) / 2);
         let last_start = self.next.saturating_add(missing / self.steps_for_run);
-        let end = self.mixing.runs.filter(|_| self.mixing.is_alone()).unwrap_or(u64::MAX);
-        let end = end.min(self.generation_end());
+        let runs = if self.mixing.is_alone() { self.mixing.runs } else { None };
+        let end = runs.unwrap_or(u64::MAX).min(self.generation_end());
         let block = |first: u64| {
             let size = ((first + 1).next_power_of_two() / 4).clamp(FIRST_BLOCK, LARGEST_BLOCK);
             (first < end && first <= last_start).then(|| first..end.min(first + size))
@@ -252,8 +261,9 @@ impl Series {
         std::iter::successors(block(self.next), |last| block(last.end)).take(threads).collect()
     }
 
-    /// Makes some blocks at once. Those after the first with a finding may end early.
-    fn blocks(&self, task: &Task<'_>, wave: &[Range<u64>]) -> Vec<Outcome<Block>> {
+    /// Runs the blocks of `wave` in parallel. Blocks after the first one with a finding may end
+    /// early.
+    fn run_blocks(&self, task: &Task<'_>, wave: &[Range<u64>]) -> Vec<Outcome<Block>> {
         let Self { instrumented, headers, mixing, corpus, .. } = self;
         let first_finding = AtomicUsize::new(usize::MAX);
         let make = |index: usize| {
@@ -276,32 +286,33 @@ impl Series {
         parallel::map(task.bounds.threads, 0..wave.len(), make)
     }
 
-    /// Adds the results to the findings of other searches.
-    pub(super) fn report(self, findings: &mut Findings) {
+    /// Adds the results of the series to `findings`.
+    pub(super) fn add_to_findings(self, findings: &mut Findings) {
         findings.is_resumed = self.origin == Some(Origin::Corpus);
         findings.followed = self.followed;
         findings.reached = self.sum.reached;
         findings.lemma_runs = self.sum.lemma_runs;
-        findings.false_lemma = self.false_lemma.filter(|_| findings.found.is_none());
+        findings.false_lemma = if findings.found.is_none() { self.false_lemma } else { None };
         findings.record_mixed(self.sum.counts, self.found, self.stall);
     }
 
-    /// The first run, as the simulator replays it.
-    fn single(&self, task: &Task<'_>) -> Outcome<SingleRun> {
+    /// Makes the first run of the series, and returns its replay in the simulator.
+    fn replay_first_run(&self, task: &Task<'_>) -> Outcome<SingleRun> {
         let mut worker = Worker::new(task, &self.instrumented, self.mixing.calm_steps)?;
-        let run = worker.run(self.mixing.seed, &self.headers, RunKind::Independent(None));
-        worker.check()?;
-        let replayed = task.setup(network(task)).try_replay(&run.choices, &[])?;
-        let is_complete = run.calm_from.is_some() && task.may_end(&replayed);
-        let is_cut = !is_complete && !task.waiting(&replayed).is_empty();
-        let calm_step = replayed.step_of(run.calm_from.unwrap_or(usize::MAX));
+        let run = worker.make_run(self.mixing.seed, &self.headers, RunKind::Independent(None));
+        worker.check_evaluation_errors()?;
+        let replayed = task.setup(mixed_run_network(task)).replay_possible(&run.choices, &[])?;
+        let is_complete = run.calm_from.is_some() && task.can_end_by_stopping(&replayed);
+        let is_cut = !is_complete && !task.waiting_nodes(&replayed).is_empty();
+        let calm_step = replayed.first_step_of_choice(run.calm_from.unwrap_or(usize::MAX));
         let trace = with_stops(&replayed.trace, &run.stopped, calm_step).with_cut(is_cut);
         Ok(SingleRun { trace, journal: replayed.journal })
     }
 }
 
-/// The findings of mixed runs without another search. The task gets the lies of the liars.
-pub(crate) fn without_search(
+/// Checks `claims` with mixed runs only, without an exhaustive search. Stores the messages that the
+/// Byzantine nodes can send in `task`.
+pub(crate) fn check_with_mixed_runs_only(
     task: &mut Task<'_>,
     mut liars: Option<Liars<'_>>,
     claims: &[Claim],
@@ -311,29 +322,29 @@ pub(crate) fn without_search(
     let mut series = Series::new(task, claims)?;
     for _ in 0..PILOTS_FOR_LIARS {
         let Some(liars) = &mut liars else { break };
-        liars.hear(&series.heard)?;
-        liars.try_more();
+        liars.add_observed_messages(&series.heard)?;
+        liars.use_all_known_lies();
         task.bounds.lies = Some(liars.lies_with(&advised_lies(task)));
         series = Series::new(task, claims)?;
     }
-    // The versions of an upgrade have other handlers.
+    // The two versions of an upgrade have different handlers, so these are not counted.
     if series.mixing.share == Share::All && task.upgrade.is_none() {
         series.instrumented.counted = Some(Counted::new(task)?);
     }
     let mut findings = Findings::new(claims);
     if series.mixing.share == Share::Single {
-        findings.single_run = Some(series.single(task)?);
+        findings.single_run = Some(series.replay_first_run(task)?);
     } else {
         let usual = (!task.supervisor.has_deadline()).then_some(Mixing::RUNS);
         series.mixing.runs = series.mixing.runs.or(usual);
-        series.go_on(task, Allowance::UNLIMITED, meter)?;
+        series.run_within(task, Allowance::UNLIMITED, meter)?;
     }
     for claim in claims {
-        *findings.status(*claim) = match series.sum.judged.get(claim) {
+        *findings.status_mut(*claim) = match series.sum.judged.get(claim) {
             Some(Judged::Sometimes) => Status::Covered,
             Some(Judged::Never(why) | Judged::Failed(why)) => Status::NotEvaluated(why.clone()),
             None if series.sum.counts.runs == 0 => Status::NotEvaluated(NO_RUN.into()),
-            None if series.has_found() => Status::Unasked,
+            None if series.has_counterexample() => Status::Unasked,
             None if task.bound.is_some() => Status::NotEvaluated(CUT_RUNS.into()),
             None => Status::NotEvaluated(INCOMPLETE_RUNS.into()),
         };
@@ -342,9 +353,9 @@ pub(crate) fn without_search(
     let is_cut = meter.poll().is_break() && series.mixing.runs != Some(runs);
     let limit = if is_cut { meter.reason(Limit::Stopped) } else { Limit::Runs(runs) };
     meter.end(&Coverage::default());
-    findings.limit.hit(Some(limit), Coverage::default());
-    findings.lying = liars.map(|liars| liars.lying());
+    findings.limit.record_hit(Some(limit), Coverage::default());
+    findings.lying = liars.map(|liars| liars.summary());
     findings.lies.clone_from(&task.bounds.lies);
-    series.report(&mut findings);
+    series.add_to_findings(&mut findings);
     Ok(findings)
 }

@@ -1,7 +1,7 @@
 //! Triage of the runs in which a monitor has raised an alarm.
 //!
 //! First the run is shortened with the monitors as the test, which is fast. Then the simulator
-//! replays it, and the definition of the language decides whether it is a counterexample.
+//! replays it, and the reference interpreter decides whether it is a counterexample.
 
 use std::convert::Infallible;
 use std::mem::discriminant;
@@ -11,24 +11,24 @@ use evc_reference::Claim;
 use evc_search::{Choice, ViolatingRun};
 
 use super::calm::Latency;
-use super::instrumented::network;
+use super::instrumented::mixed_run_network;
 use super::runner::{Alarm, Impossible};
 use super::worker::{Ended, Worker};
 use crate::confirm::counterexample::{End, Found, Length, Stall, Suspect};
 use crate::error::Outcome;
-use crate::mixed::lemmas::FalseLemma;
+use crate::system::lemmas::FalseLemma;
 
 /// The number of calm steps of a stall that are shown.
 const SHOWN_STEPS: usize = 12;
 
-/// The number of calm steps of a stall that the definition judges.
+/// The number of calm steps of a stall that the reference interpreter judges.
 const JUDGED_STEPS: usize = 500;
 
 /// The number of calm steps in each of the many runs that shorten a stall.
 const BRIEF_CALM_STEPS: u32 = 1_500;
 
-/// The length up to which the definition shortens a run after the monitors. It rarely removes a
-/// step, and its time grows with the cube of the length.
+/// The maximum length of a run that is shortened again with the reference interpreter, after the
+/// monitors. That rarely removes a step, and its time grows with the cube of the length.
 const SHORTENED_AGAIN_MAX: usize = 48;
 
 /// A run that ends a block: a confirmed alarm, or the refutation of a lemma.
@@ -39,22 +39,29 @@ pub(super) enum Finding {
 }
 
 impl Worker<'_> {
-    /// The finding of a run with an alarm; `None` if the definition refutes it.
-    pub(super) fn triage(&mut self, suspect: &Ended) -> Outcome<Option<Finding>> {
-        // The monitors may accept a shorter run for which the definition has another verdict.
-        let shorter = self.shortened_stall(suspect).or_else(|| self.shortened(suspect));
-        match shorter.map(|run| self.confirm(&run, SHORTENED_AGAIN_MAX)).transpose()?.flatten() {
+    /// Shortens and confirms `suspect`, a run with an alarm. Returns `None` if the reference
+    /// interpreter refutes the alarm.
+    pub(super) fn triage_alarm(&mut self, suspect: &Ended) -> Outcome<Option<Finding>> {
+        // The monitors may accept a shorter run on which the reference interpreter has a different
+        // verdict.
+        let shorter = self.shorten_stall(suspect).or_else(|| self.shorten_run(suspect));
+        match shorter
+            .map(|run| self.confirm_alarm(&run, SHORTENED_AGAIN_MAX))
+            .transpose()?
+            .flatten()
+        {
             Some(finding) => Ok(Some(finding)),
-            None => self.confirm(suspect, usize::MAX),
+            None => self.confirm_alarm(suspect, usize::MAX),
         }
     }
 
-    /// A stall that is shortened with brief calm phases, if it also stalls with a whole one.
-    fn shortened_stall(&mut self, suspect: &Ended) -> Option<Ended> {
+    /// If `suspect` is a stall, shortens it using brief calm phases. Returns the shorter run if it
+    /// also raises an alarm with a calm phase of full length.
+    fn shorten_stall(&mut self, suspect: &Ended) -> Option<Ended> {
         let Some(Alarm::Stall { .. }) = suspect.alarm else { return None };
         let whole = self.calm_steps;
         self.calm_steps = whole.min(BRIEF_CALM_STEPS);
-        let shorter = self.shortened(suspect);
+        let shorter = self.shorten_run(suspect);
         self.calm_steps = whole;
         let Ended { seed, choices, calm_from, stopped, .. } = shorter?;
         let choices = &choices[..calm_from?];
@@ -62,8 +69,8 @@ impl Worker<'_> {
         run.alarm.is_some().then_some(run)
     }
 
-    /// A run with an alarm of the same kind, without the choices and stops that it does not need.
-    fn shortened(&mut self, suspect: &Ended) -> Option<Ended> {
+    /// Removes the choices and stops that `suspect` does not need to raise the same kind of alarm.
+    fn shorten_run(&mut self, suspect: &Ended) -> Option<Ended> {
         let alarm = suspect.alarm.expect("the run has an alarm");
         let is_alike = |run: &Ended| {
             let kind = |alarm: Alarm| (discriminant(&alarm), alarm.claim());
@@ -74,9 +81,9 @@ impl Worker<'_> {
             Alarm::End(_) | Alarm::Cycle { .. } => Some(Latency::Equal),
             Alarm::Stall { .. } => Some(Latency::Random),
         };
-        let first_phase = |run: &Ended| match run.calm_from.filter(|_| calm.is_some()) {
-            Some(length) => run.choices[..length].to_vec(),
-            None => run.choices.clone(),
+        let first_phase = |run: &Ended| match run.calm_from {
+            Some(length) if calm.is_some() => run.choices[..length].to_vec(),
+            _ => run.choices.clone(),
         };
         let mut rerun = |choices: &[Choice<Message>], impossible, stopped: &[_]| {
             let is_over = self.task.supervisor.is_over();
@@ -90,10 +97,10 @@ impl Worker<'_> {
         let mut lengths = std::iter::successors(Some(first), longer);
         let mut best = lengths
             .find_map(|it| rerun(&suspect.choices[..it], Impossible::Skip, &suspect.stopped))?;
-        // Substitutes come second, because in a long run they revive the steps that should vanish
-        // with a removed one.
+        // Substitutes are tried second, because in a long run they bring back the steps that should
+        // vanish together with a removed step.
         for impossible in [Impossible::Skip, Impossible::Substitute] {
-            let Ok(_) = evc_search::shorten::<_, Infallible>(first_phase(&best), |choices| {
+            let Ok(_) = evc_search::shorten_run::<_, Infallible>(first_phase(&best), |choices| {
                 let Some(run) = rerun(choices, impossible, &suspect.stopped) else {
                     return Ok(None);
                 };
@@ -108,33 +115,38 @@ impl Worker<'_> {
         Some(best)
     }
 
-    /// Lets the definition judge a run, and shorten one with at most `length_max` choices.
-    fn confirm(&self, run: &Ended, length_max: usize) -> Outcome<Option<Finding>> {
+    /// Has the reference interpreter confirm the alarm of `run`, and returns the resulting finding.
+    /// A finite counterexample with at most `length_max` choices is shortened further.
+    fn confirm_alarm(&self, run: &Ended, length_max: usize) -> Outcome<Option<Finding>> {
         let task = self.task;
-        let network = network(task);
+        let network = mixed_run_network(task);
         let alarm = run.alarm.expect("the run has an alarm");
         let found = match alarm {
             Alarm::Cut => unreachable!("a worker drops this alarm"),
-            // A last state stays for ever, like one to which the run returns.
+            // A final state lasts for ever, so it is treated as an empty cycle.
             Alarm::End(claim) if task.reference.is_convergence(claim) => {
                 self.confirm_cycle(run, claim, 0)?
             }
             Alarm::Fault | Alarm::Violation(_) | Alarm::End(_) => {
-                // After a fault in an observed class, the program without it may take other steps.
-                let replayed = task.setup(network).try_replay(&run.choices, &[])?;
+                // After a run-time error in an observed class, the program without that class may
+                // take other steps.
+                let replayed = task.setup(network).replay_possible(&run.choices, &[])?;
                 let is_end = matches!(alarm, Alarm::End(_));
                 let is_real = match alarm {
                     Alarm::Fault => replayed.has_fault(),
-                    _ => !is_end || task.may_end(&replayed),
+                    _ => !is_end || task.can_end_by_stopping(&replayed),
                 };
                 let end = if is_end { End::Over } else { End::Any };
                 let choices = &replayed.choices;
                 let candidate =
                     Suspect { network, claim: alarm.claim(), end, choices, is_shortest: false };
-                let found =
-                    if is_real { task.confirm_within(&candidate, length_max)?.ok() } else { None };
+                let found = if is_real {
+                    task.confirm_with_length_limit(&candidate, length_max)?.ok()
+                } else {
+                    None
+                };
                 match (found, alarm.claim().and_then(|claim| self.monitors.form(claim))) {
-                    (Some(found), Some(form)) => task.unless_premature(found, form)?.ok(),
+                    (Some(found), Some(form)) => task.reject_if_premature(found, form)?.ok(),
                     (found, _) => found,
                 }
             }
@@ -143,9 +155,10 @@ impl Worker<'_> {
                 let calm_from = run.calm_from.expect("a stall has a calm part");
                 let from = since.max(calm_from);
                 let until = |steps: usize| &run.choices[..run.choices.len().min(from + steps)];
-                // A convergence is false in one state, which has to be the last one that is shown.
+                // A convergence claim is false in one particular state, which has to be the last
+                // state shown.
                 let is_convergence = task.reference.is_convergence(claim);
-                let found = task.confirm_open(
+                let found = task.confirm_open_obligation(
                     claim,
                     network,
                     until(SHOWN_STEPS),
@@ -161,12 +174,15 @@ impl Worker<'_> {
         Ok(found.map(|found| Finding::Violation(found.into())))
     }
 
+    /// Confirms that `run` violates `claim` if its last `steps` steps repeat for ever. With 0
+    /// steps, the run has to be complete.
     fn confirm_cycle(&self, run: &Ended, claim: Claim, steps: usize) -> Outcome<Option<Found>> {
-        let network = network(self.task);
+        let network = mixed_run_network(self.task);
         let cycle = &run.choices[run.choices.len() - steps..];
         let twice = [&run.choices, cycle].concat();
-        let replayed = self.task.setup(network).try_replay(&twice, &[])?;
-        let is_over = || self.task.waiting(&replayed).iter().all(|it| run.stopped.contains(it));
+        let replayed = self.task.setup(network).replay_possible(&twice, &[])?;
+        let is_over =
+            || self.task.waiting_nodes(&replayed).iter().all(|it| run.stopped.contains(it));
         if replayed.choices.len() < twice.len() || steps == 0 && !is_over() {
             return Ok(None);
         }

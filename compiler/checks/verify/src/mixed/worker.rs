@@ -13,14 +13,14 @@ use evc_search::{Choice, Keeping, System};
 use super::calm::{Calm, Latency};
 use super::corpus::Corpus;
 use super::guide::{Extent, Guide};
-use super::instrumented::{Instrumented, network};
+use super::instrumented::{Instrumented, mixed_run_network};
 use super::monitors::{Monitor, Monitors};
 use super::policy::patience::is_patient;
-use super::policy::{Headers, Mode, Policy, any};
+use super::policy::{Headers, Mode, Policy, pick_one};
 use super::runner::{Alarm, Impossible, Operation, Runner};
 use super::scheduler::{Continuation, Scheduler};
-use crate::budget::{BRANCHES_FOR_STATE, STATES_FOR_COMPILED_BRANCH, STATES_FOR_MIXED_STEP};
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
+use crate::scope::budget::{BRANCHES_FOR_STATE, STATES_FOR_COMPILED_BRANCH, STATES_FOR_MIXED_STEP};
 use crate::scope::fairness;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
@@ -28,12 +28,12 @@ use crate::system::task::Task;
 /// The lengths of the random phase of a run that ends calmly.
 const LENGTHS_BEFORE_CALM: [u32; 4] = [25, 100, 200, 400];
 
-/// The numbers of operations at the end of a prefix whose messages do not become stale.
+/// The possible numbers of operations at the end of a prefix whose messages do not become stale.
 const RECENT_OPERATIONS: [usize; 4] = [0, 0, 4, 16];
 
-/// The relation of a run to the others.
+/// How a run relates to other runs.
 pub(super) enum RunKind<'a> {
-    /// It collects headers for their policies.
+    /// The run collects headers for the policies of later runs.
     Pilot(&'a mut Headers),
     /// It depends only on its seed. A corpus may learn from it.
     Independent(Option<&'a mut Corpus>),
@@ -52,7 +52,7 @@ pub(super) struct Ended {
     /// The nodes that have stopped for good.
     pub(super) stopped: Vec<Loc>,
     pub(super) alarm: Option<Alarm>,
-    /// The number of messages that nodes have handled only to show their reaction.
+    /// The number of trial deliveries that were made only to find out a node's reaction.
     pub(super) tries: u64,
 }
 
@@ -85,8 +85,8 @@ impl<'a> Worker<'a> {
         calm_steps: u32,
     ) -> Outcome<Self> {
         let Task { deployment, bounds, .. } = task;
-        let reference: Reference = deployment.reference().map_err(input)?;
-        let messages = task.messages()?;
+        let reference: Reference = deployment.reference().map_err(other_error)?;
+        let messages = task.input_messages()?;
         let monitor = |claim: &Claim| {
             Monitor::new(task, &reference, &messages, *claim).expect("it has had a monitor before")
         };
@@ -96,9 +96,9 @@ impl<'a> Worker<'a> {
             Some(lowered) => {
                 let program = deployment.counting_program(&lowered.system)?;
                 branches = program.branches().cloned();
-                task.walked(lowered, &program, network(task))?
+                task.system_for_walks(lowered, &program, mixed_run_network(task))?
             }
-            None => task.setup(network(task)).walked_system()?,
+            None => task.setup(mixed_run_network(task)).build_uncached_system()?,
         };
         let schema = task.plain.schema();
         let declared = deployment.analysis.hir.messages.len();
@@ -112,15 +112,17 @@ impl<'a> Worker<'a> {
             first,
             task.bound.as_ref(),
         );
-        let invariants = monitors.invariants();
-        system.prepare(|loc, process| process.observe(&invariants, loc));
+        let invariants = monitors.observed_invariants();
+        system.update_initial_processes(|loc, process| {
+            process.track_invariant_values(&invariants, loc)
+        });
         // One run cannot show that no continuation fulfils a property.
         let has_calm_runs = bounds.keeping == Keeping::Always
             && bounds.mixing.calm_steps > 0
             && monitors.may_stay_open()
             && bounds.depth_max.is_none()
-            && task.cuts_runs().is_none();
-        let fair = fairness::actions(&reference);
+            && task.obstacle_to_liveness().is_none();
+        let fair = fairness::fair_action_headers(&reference);
         let guide = task.advice.map(|advice| Guide::new(task, advice, &system, &monitors));
         let has_bound = task.bound.is_some() && instrumented.lowered.is_some();
         Ok(Self {
@@ -143,34 +145,34 @@ impl<'a> Worker<'a> {
         self.observes
     }
 
-    /// Whether the run with a number resumes another. Most do, because they are short, unless a
-    /// calm phase follows.
-    pub(super) fn resumes(&self, number: u64) -> bool {
+    /// Returns whether the run with index `number` resumes another run. Three in four do, because
+    /// resumed runs are short. If runs can have a calm phase, only half do.
+    pub(super) fn is_resumed_run(&self, number: u64) -> bool {
         !number.is_multiple_of(if self.has_calm_runs { 2 } else { 4 })
     }
 
-    /// The work of a node that handles one message, as a number of states.
+    /// Returns the cost of handling one message, in units of one visited state.
     pub(super) fn work_for_message(&self) -> u64 {
         STATES_FOR_MIXED_STEP + self.program_size() / BRANCHES_FOR_STATE
     }
 
-    /// The work of compiling its program, as a number of states.
+    /// Returns the cost of compiling the worker's program, in units of one visited state.
     pub(super) fn work_for_program(&self) -> u64 {
         self.program_size() * STATES_FOR_COMPILED_BRANCH
     }
 
     fn program_size(&self) -> u64 {
-        self.branches.as_ref().map_or(0, Branches::total)
+        self.branches.as_ref().map_or(0, Branches::total_count)
     }
 
-    /// Checks that the bound, and each condition of `[verify.only]`, had a value.
-    pub(super) fn check(&self) -> Outcome {
-        self.task.bound.iter().try_for_each(|bound| bound.check())?;
-        Ok(self.filter.iter().try_for_each(|filter| filter.check())?)
+    /// Returns an error if evaluating the bound, or a condition of `[verify.only]`, has failed.
+    pub(super) fn check_evaluation_errors(&self) -> Outcome {
+        self.task.bound.iter().try_for_each(|bound| bound.check_evaluation_errors())?;
+        Ok(self.filter.iter().try_for_each(|filter| filter.check_no_failure())?)
     }
 
-    /// Makes the run with a seed. `known` are the headers that its policy may slow down.
-    pub(super) fn run(&mut self, seed: u64, known: &Headers, kind: RunKind<'_>) -> Ended {
+    /// Makes the mixed run for `seed`. `known` has the headers that its policy may slow down.
+    pub(super) fn make_run(&mut self, seed: u64, known: &Headers, kind: RunKind<'_>) -> Ended {
         let bounds = &self.task.bounds;
         let rng = &mut Rng::new(seed);
         let is_calm = rng.below(2) == 0 && self.has_calm_runs;
@@ -196,14 +198,14 @@ impl<'a> Worker<'a> {
                 (None, Some(guide.prefix(extent, bounds.depth_max, rng)), None)
             }
         };
-        let draw = if prefix.is_some() { Policy::resuming } else { Policy::draw };
+        let draw = if prefix.is_some() { Policy::random_for_resumed_run } else { Policy::random };
         let policy = draw(rng, known, mode);
         let (continuation, length) = match bounds.depth_max {
             Some(depth) => (Continuation::Nothing, depth),
             None if !is_calm => (Continuation::Drain, policy.length),
             None if prefix.is_some() => (Continuation::Calm(&bounds.stops), policy.length),
             None => {
-                let most = any(&LENGTHS_BEFORE_CALM, rng);
+                let most = pick_one(&LENGTHS_BEFORE_CALM, rng);
                 // An outage can come at any step, also before a short protocol has ended.
                 let length = policy.outage.map_or(most, |_| rng.within(1, most.into()) as u32);
                 (Continuation::Calm(&bounds.stops), length)
@@ -212,7 +214,7 @@ impl<'a> Worker<'a> {
         let branches = self.branches.clone();
         let first_phase = |runner: &mut Runner<'_>| {
             if let Some(prefix) = prefix {
-                runner.resume(&prefix, any(&RECENT_OPERATIONS, rng), is_calm)?;
+                runner.resume_prefix(&prefix, pick_one(&RECENT_OPERATIONS, rng), is_calm)?;
                 runner.stopped = stopped;
             }
             if corpus.is_some() {
@@ -224,11 +226,11 @@ impl<'a> Worker<'a> {
             }
             Ok(())
         };
-        self.make(seed, first_phase, is_calm.then_some(Latency::Random))
+        self.run_phases(seed, first_phase, is_calm.then_some(Latency::Random))
     }
 
-    /// Makes the run with those of some choices that are possible, and then stops some nodes.
-    /// `calm` is the latency in its calm phase, if it has one.
+    /// Replays those of `choices` that are possible, and then stops the nodes `stopped`. `calm` is
+    /// the latency of the calm phase that follows, if there is one.
     pub(super) fn rerun(
         &mut self,
         seed: u64,
@@ -238,34 +240,37 @@ impl<'a> Worker<'a> {
         calm: Option<Latency>,
     ) -> Ended {
         let replay = |runner: &mut Runner<'_>| {
-            runner.replay(choices, impossible)?;
-            runner.stopped = stopped.iter().filter_map(|loc| runner.walk.node(*loc)).collect();
+            runner.replay_choices(choices, impossible)?;
+            runner.stopped =
+                stopped.iter().filter_map(|loc| runner.walk.node_index(*loc)).collect();
             Ok(())
         };
-        self.make(seed, replay, calm)
+        self.run_phases(seed, replay, calm)
     }
 
-    /// Repeats the choices of a run in spite of all alarms. Returns for each of some claims whether
-    /// its monitor has seen a violation, or `None` if no monitor has followed the whole run.
+    /// Replays `choices` without stopping at alarms. Returns, for each of `claims`, whether its
+    /// monitor has seen a violation, or `None` if no monitor has followed the whole run.
     pub(super) fn find_violated(
         &mut self,
         claims: &[Claim],
         choices: &[Choice<Message>],
     ) -> Vec<Option<bool>> {
         let mut runner = Runner::new(&self.system, &mut self.monitors, self.task.bounds.faults);
-        let mut alarm = runner.begin().err();
+        let mut alarm = runner.begin_run().err();
         let mut is_whole = true;
         for choice in choices {
             if runner.monitors.are_all_violated() {
                 break;
             }
-            // A fault ends a run. If the run goes on, only an observed class has faulted.
-            let transition = runner.walk.transition(choice).filter(|_| alarm != Some(Alarm::Fault));
+            // A run-time error ends a run. If the original run went on, the error is only in an
+            // observed class.
+            let transition =
+                if alarm == Some(Alarm::Fault) { None } else { runner.walk.transition_for(choice) };
             let Some(transition) = transition else {
                 is_whole = false;
                 break;
             };
-            alarm = runner.make(transition).err();
+            alarm = runner.take_transition(transition).err();
         }
         let is_violated = |claim: &Claim| {
             self.monitors.is_violated(*claim).filter(|is_violated| *is_violated || is_whole)
@@ -273,16 +278,21 @@ impl<'a> Worker<'a> {
         claims.iter().map(is_violated).collect()
     }
 
-    fn make(
+    /// Makes a run that consists of `first_phase` and, if `calm` is set and no alarm was raised, a
+    /// calm phase.
+    fn run_phases(
         &mut self,
         seed: u64,
         first_phase: impl FnOnce(&mut Runner<'_>) -> Result<(), Alarm>,
         calm: Option<Latency>,
     ) -> Ended {
         let mut runner = Runner::new(&self.system, &mut self.monitors, self.task.bounds.faults);
-        let mut alarm = runner.begin().and_then(|()| first_phase(&mut runner)).err();
+        let mut alarm = runner.begin_run().and_then(|()| first_phase(&mut runner)).err();
         let mut calm_from = None;
-        if let Some(latency) = calm.filter(|_| alarm.is_none() && self.calm_steps > 0) {
+        if alarm.is_none()
+            && self.calm_steps > 0
+            && let Some(latency) = calm
+        {
             calm_from = Some(runner.choices.len());
             let is_fair = &|action: &Message| self.fair.contains(self.schema.header(action));
             alarm = Calm { steps: self.calm_steps, latency, seed, is_fair }.run(&mut runner).err();

@@ -12,10 +12,11 @@ use crate::error::Outcome;
 use crate::system::observations::Observations;
 use crate::system::task::{Observable, Task};
 
-/// The maximum number of steps between residuals that are computed for a claim.
+/// The maximum number of transitions between residuals that are computed for a claim.
 const WORK_MAX: u64 = 20_000_000;
 
-/// The maximum number of such steps that are computed to find out whether a claim is vacuous.
+/// The maximum number of transitions between residuals that are computed to find out whether a
+/// claim is vacuous.
 const APPLICATION_WORK_MAX: u64 = 200_000;
 
 /// A claim with its observations.
@@ -31,7 +32,8 @@ pub(crate) struct MonitoredClaim {
     applies: bool,
     /// Whether it is known to apply to a run.
     pub(super) is_witnessed: bool,
-    /// Whether some run has each step that it sees, so that one step can be a witness.
+    /// Whether every step that the claim sees occurs in some run, so that a single step can be a
+    /// witness.
     sees_real_steps: bool,
     /// The classes that it observes.
     pub(crate) observed: Vec<Observed>,
@@ -43,29 +45,30 @@ pub(crate) struct MonitoredClaim {
     known: BTreeMap<Seen, Option<LabelId>>,
     /// The labels by the letters of both automata.
     labels: BTreeMap<[Option<Letter>; 2], LabelId>,
-    /// Whether the analysis of single processes has proved it, so that a search only has to find
-    /// out whether it is vacuous.
+    /// Whether the local analysis has proved the claim, so that a search only has to find out
+    /// whether it is vacuous.
     pub(crate) is_proved: bool,
     /// Whether it is a liveness property that is left to the search for complete runs.
     pub(crate) is_postponed: bool,
     /// Whether some labels are bad transitions after some residuals.
     has_bad_transitions: bool,
-    /// The reason, if its marks cannot decide it.
+    /// The reason why marks cannot decide the claim, if there is one.
     pub(crate) obstacle: Option<Refused>,
 }
 
 /// The question whether a claim applies to some run.
 pub(crate) struct Application {
-    /// The claim with `false` as its conclusion: it is violated by the runs that are looked for.
+    /// The claim with `false` as its conclusion, so that exactly the runs to which the claim
+    /// applies violate it.
     pub(crate) claim: MonitoredClaim,
     /// The processes that make its observations.
     pub(crate) observable: Observable,
 }
 
 impl MonitoredClaim {
-    /// A claim for a search with that goal, or why no search can judge it.
+    /// Prepares `claim` for a search with `goal`, or returns why no search can judge it.
     pub(crate) fn new(task: &Task<'_>, claim: Claim, goal: Goal) -> Outcome<Result<Self, Refused>> {
-        let universe = task.universe()?;
+        let universe = task.initial_universe()?;
         let automaton = |statement, observed: &[Observed]| {
             Automaton::new(&task.reference, universe.clone(), claim, statement, observed)
         };
@@ -78,7 +81,7 @@ impl MonitoredClaim {
                 application: Residuals::new(application, Goal::Complete, APPLICATION_WORK_MAX),
                 applies: false,
                 is_witnessed: false,
-                sees_real_steps: task.takes_computed_steps(),
+                sees_real_steps: task.computed_steps_occur(),
                 first: 0,
                 headers: task.reference.observed_headers(claim),
                 known: BTreeMap::new(),
@@ -88,20 +91,20 @@ impl MonitoredClaim {
                 has_bad_transitions: false,
                 obstacle: None,
             };
-            monitored.inspect(Ok(()));
+            monitored.update_status(Ok(()));
             Ok(monitored)
         }))
     }
 
-    /// The same claim for the analysis of single processes, which computes at most `work` steps
-    /// between residuals. `self` must not have observed anything.
-    pub(super) fn for_proof(&self, work: u64) -> Self {
+    /// Returns a copy of the claim for the local analysis, which computes at most `work`
+    /// transitions between residuals. `self` must not have observed anything.
+    pub(super) fn for_local_analysis(&self, work: u64) -> Self {
         let violation = Residuals::new(self.violation.automaton.clone(), Goal::Prefix, work);
         Self { violation, ..self.clone() }
     }
 
-    /// Whether it may apply to a run. Otherwise it is vacuous.
-    pub(crate) fn applies(&self) -> bool {
+    /// Returns whether the claim may apply to some run. If not, it is vacuous.
+    pub(crate) fn may_apply(&self) -> bool {
         self.applies
     }
 
@@ -110,37 +113,41 @@ impl MonitoredClaim {
         self.obstacle.is_none() && !self.is_proved && !self.is_postponed
     }
 
-    /// Its part of the observations of a step.
-    pub(crate) fn part_of(&self, seen: &Seen) -> Seen {
+    /// Returns the part of the step `seen` that this claim observes.
+    pub(crate) fn observed_part(&self, seen: &Seen) -> Seen {
         let values = seen.values[self.first..][..self.observed.len()].to_vec();
         let outputs =
             seen.outputs.iter().filter(|output| self.headers.contains(&output.msg.header));
         Seen { loc: seen.loc, values, outputs: outputs.cloned().collect() }
     }
 
-    /// The label of a step, if it makes a difference. A new label is `next`.
-    pub(super) fn label(&mut self, seen: &Seen, next: LabelId) -> Option<LabelId> {
+    /// Returns the label of the step `seen`, or `None` if the step is irrelevant to the claim. If a
+    /// new label is needed, it is `next`.
+    pub(super) fn label_step(&mut self, seen: &Seen, next: LabelId) -> Option<LabelId> {
         // The bisimulation needs labels even for a claim that is decided, so that it merges no
         // processes that the claim distinguishes.
         let is_local = self.violation.goal == Goal::Prefix;
-        if !is_local && !self.is_open() && (!self.is_proved || self.applies()) {
+        if !is_local && !self.is_open() && (!self.is_proved || self.may_apply()) {
             // A search may have found a bad transition before the claim was given up. The next
             // search looks for a run to that bad transition, and needs the same labels.
-            let known = self.has_bad_transitions.then(|| self.known.get(&self.part_of(seen)));
+            let known = self.has_bad_transitions.then(|| self.known.get(&self.observed_part(seen)));
             return *known??;
         }
-        let seen = self.part_of(seen);
+        let seen = self.observed_part(seen);
         if let Some(known) = self.known.get(&seen) {
             return *known;
         }
-        let label = match self.letters(&seen) {
+        let label = match self.letters_for_step(&seen) {
             Ok([None, applied]) if applied.is_none() || !is_local => None,
             Ok([letter, applied]) => {
-                let label =
-                    *self.labels.entry([letter, applied.filter(|_| is_local)]).or_insert(next);
-                if let Some(letter) = letter.filter(|_| label == next && self.is_open()) {
-                    let added = self.violation.add(letter, label);
-                    self.inspect(added);
+                let applied = if is_local { applied } else { None };
+                let label = *self.labels.entry([letter, applied]).or_insert(next);
+                if label == next
+                    && self.is_open()
+                    && let Some(letter) = letter
+                {
+                    let added = self.violation.add_letter(letter, label);
+                    self.update_status(added);
                 }
                 Some(label)
             }
@@ -153,18 +160,21 @@ impl MonitoredClaim {
         label
     }
 
-    /// The letters of a step for its violation and for its application.
-    pub(crate) fn letters(&mut self, seen: &Seen) -> Result<[Option<Letter>; 2], Refused> {
-        let letter = self.violation.automaton.letter(seen)?;
-        // The analysis of single processes has steps that no run takes. It needs all their letters,
-        // or a step to which the claim applies would count as the same as one to which it does not.
+    /// Returns the letters of the step `seen` in the automaton for violations and in the automaton
+    /// for applications. Also updates whether the claim applies.
+    pub(crate) fn letters_for_step(&mut self, seen: &Seen) -> Result<[Option<Letter>; 2], Refused> {
+        let letter = self.violation.automaton.letter_of_step(seen)?;
+        // The local analysis has steps that no run takes. It needs all their letters, or it would
+        // treat a step to which the claim applies as equal to a step to which it does not.
         if self.applies && self.violation.goal != Goal::Prefix {
             return Ok([letter, None]);
         }
-        let applied = self.application.automaton.letter(seen)?;
-        if let Some(applied) = applied.filter(|_| !self.applies) {
+        let applied = self.application.automaton.letter_of_step(seen)?;
+        if !self.applies
+            && let Some(applied) = applied
+        {
             // If there are too many combinations, the claim is taken to apply to some of them.
-            self.applies = self.application.add(applied, LabelId::new(0)).is_err();
+            self.applies = self.application.add_letter(applied, LabelId::new(0)).is_err();
             self.check_application();
             self.is_witnessed |=
                 self.sees_real_steps && self.applies && self.application.is_satisfied_by(applied);
@@ -172,8 +182,9 @@ impl MonitoredClaim {
         Ok([letter, applied])
     }
 
-    /// The question whether it applies to a run of `observable`, if that is open.
-    pub(crate) fn application(&self, observable: &Observable) -> Option<Application> {
+    /// If the claim may apply but no witness is known, returns the input for a search of
+    /// `observable` that looks for one.
+    pub(crate) fn open_application(&self, observable: &Observable) -> Option<Application> {
         (self.applies && !self.is_witnessed).then(|| Application {
             claim: Self { violation: self.application.clone(), ..self.clone() },
             observable: observable.clone(),
@@ -182,13 +193,14 @@ impl MonitoredClaim {
 
     /// Records that the claim may apply to a run if it applies to a sequence of the known steps.
     fn check_application(&mut self) {
-        let initial = self.application.first();
+        let initial = self.application.initial_residuals();
         self.is_witnessed |= initial.iter().any(|residual| residual.at_end != Truth::False);
         self.applies |= self.application.all.iter().any(|residual| residual.at_end != Truth::False);
     }
 
-    /// Gives the claim up if it has too many residuals, or one of them cannot be judged.
-    fn inspect(&mut self, added: Result<(), Refused>) {
+    /// Updates the claim's status after its residuals have changed. Gives up on the claim if
+    /// `added` is an error, such as too many residuals, or if a residual cannot be judged.
+    fn update_status(&mut self, added: Result<(), Refused>) {
         let goal = self.violation.goal;
         let unknown = self.violation.all.iter().find_map(|residual| {
             match (&residual.now, &residual.at_end) {
@@ -200,34 +212,37 @@ impl MonitoredClaim {
         self.has_bad_transitions =
             self.violation.all.iter().any(|residual| residual.now != Truth::False);
         self.obstacle = self.obstacle.take().or(added.err()).or(unknown);
-        self.postpone(self.needs_complete_runs());
+        self.postpone_if_liveness(self.needs_complete_runs());
         self.check_application();
     }
 
-    /// Leaves it to the search for complete runs, if it is a liveness property that can be open.
-    pub(crate) fn postpone(&mut self, can_be_open: bool) {
+    /// Leaves the claim to the search for complete runs, if it is an unproved liveness property and
+    /// `can_be_open` is set.
+    pub(crate) fn postpone_if_liveness(&mut self, can_be_open: bool) {
         let is_liveness = self.violation.automaton.form.is_liveness;
         self.is_postponed |=
             can_be_open && is_liveness && !self.is_proved && self.violation.goal == Goal::BadPrefix;
     }
 
-    /// Takes into account all values that have occurred. Returns whether that changes which
-    /// residuals violate the claim.
-    pub(crate) fn refresh(&mut self, observations: &Observations) -> bool {
+    /// Re-evaluates the residuals with all values that have occurred. Returns whether that changes
+    /// which residuals violate the claim.
+    pub(crate) fn refresh_values(&mut self, observations: &Observations) -> bool {
         if self.obstacle.is_some() || !self.violation.is_sampled() {
             return false;
         }
-        observations.occurring().messages.iter().for_each(|msg| self.violation.automaton.hear(msg));
-        let is_changed = self.violation.judge_again();
-        self.inspect(Ok(()));
+        for msg in &observations.occurring_values().messages {
+            self.violation.automaton.add_message_values(msg);
+        }
+        let is_changed = self.violation.rejudge_sampled();
+        self.update_status(Ok(()));
         is_changed
     }
 
     /// Reduces the number of its residuals, as far as the known values allow.
-    pub(crate) fn refine(&mut self) {
+    pub(crate) fn refine_residuals(&mut self) {
         if self.is_open() {
             let refined = self.violation.refine();
-            self.inspect(refined);
+            self.update_status(refined);
         }
     }
 
@@ -237,7 +252,8 @@ impl MonitoredClaim {
         !self.is_proved && open.any(|residual| residual.at_end != Truth::False || residual.recurs)
     }
 
-    /// Whether "earlier in the run" finds every violation in the finite runs on a network.
+    /// Returns whether reading `before` as "earlier in the run" finds every violation in the finite
+    /// runs on `network`.
     pub(crate) fn is_read_exactly(&self, network: Network) -> bool {
         let automaton = &self.violation.automaton;
         // If steps of two nodes are exchanged, so are their outputs to one location.
@@ -250,12 +266,13 @@ impl MonitoredClaim {
         }
     }
 
-    /// The visibility of its labels: relative to which other labels their order matters.
+    /// Returns the visibility of the claim's labels, which says how far their order relative to
+    /// other labels matters.
     pub(super) fn visibility(&self) -> Visibility {
         let Residuals { all, automaton, .. } = &self.violation;
         let mut numbered = all.iter().enumerate();
         let is_ended = numbered.any(|(number, residual)| {
-            residual.after.values().any(|after| self.violation.ends(number, after))
+            residual.after.values().any(|after| self.violation.ends_residual(number, after))
         });
         match automaton.form {
             _ if is_ended || self.obstacle.is_some() => Visibility::Global,

@@ -1,4 +1,4 @@
-//! The global invariants of a search, as the judge of its states.
+//! Tests the global invariants on each state of a search.
 
 use evc_claims::{GlobalInvariant, StatePredicate};
 use evc_interp::{Message, Messages};
@@ -9,9 +9,9 @@ use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 
 use crate::system::process::DifferentialProcess;
-use crate::system::traffic::addressed;
+use crate::system::traffic::to_reference_messages;
 
-/// The number that stands for the valuation of a process after an observed fault.
+/// The ID that stands for the valuation of a process after a run-time error in an observed class.
 const UNKNOWN: u32 = u32::MAX;
 
 /// A global invariant with the results of its tests.
@@ -19,7 +19,8 @@ const UNKNOWN: u32 = u32::MAX;
 pub(crate) struct MonitoredInvariant {
     pub(crate) invariant: GlobalInvariant,
     pub(crate) predicate: StatePredicate,
-    /// Whether the definition has refuted a counterexample, so that states are tested no longer.
+    /// Whether the reference interpreter has refuted a counterexample, so that states are no longer
+    /// tested.
     pub(crate) is_given_up: bool,
 }
 
@@ -27,7 +28,7 @@ pub(crate) struct MonitoredInvariant {
 #[derive(Clone)]
 pub(crate) struct Invariants {
     pub(crate) all: Vec<MonitoredInvariant>,
-    /// The distinct valuations, as the number of the values for each invariant.
+    /// The distinct valuations. Each has the ID of its values for every invariant.
     valuations: IndexSet<Vec<u32>, FixedState>,
     schema: Messages,
     /// The first invariant that was false in the last illegitimate state.
@@ -39,14 +40,14 @@ impl Invariants {
         Self { all, valuations: IndexSet::default(), schema, last_violated: None }
     }
 
-    /// The number of the classes that they observe.
+    /// Returns the total number of classes that the invariants observe.
     pub(super) fn class_count(&self) -> usize {
         self.all.iter().map(|it| it.invariant.observed.len()).sum()
     }
 
-    /// The first invariant that is false in a state with that observation.
-    fn violated(&mut self, observation: &Observation<Message>) -> Option<Claim> {
-        let undelivered = addressed(&observation.undelivered, &self.schema);
+    /// Returns the first invariant that is false in the state described by `observation`.
+    fn first_violated(&mut self, observation: &Observation<Message>) -> Option<Claim> {
+        let undelivered = to_reference_messages(&observation.undelivered, &self.schema);
         let mut open = self.all.iter_mut().enumerate().filter(|(_, it)| !it.is_given_up);
         open.find_map(|(at, MonitoredInvariant { invariant, predicate, .. })| {
             let own = |(loc, number): &(Loc, u32)| (*loc, self.valuations[*number as usize][at]);
@@ -59,8 +60,9 @@ impl Invariants {
 impl StateJudge<DifferentialProcess> for Invariants {
     fn observe(&mut self, _: Loc, process: &DifferentialProcess) -> Option<u32> {
         let Some(valuation) = process.valuation() else { return Some(UNKNOWN) };
-        let number =
-            |it: &mut MonitoredInvariant| it.predicate.number(valuation.of(it.invariant.claim));
+        let number = |it: &mut MonitoredInvariant| {
+            it.predicate.intern_node_values(valuation.values_for(it.invariant.claim))
+        };
         let numbers: Vec<u32> = self.all.iter_mut().map(number).collect();
         Some(self.valuations.insert_full(numbers).0 as u32)
     }
@@ -69,7 +71,7 @@ impl StateJudge<DifferentialProcess> for Invariants {
         if observation.nodes.iter().any(|(_, number)| *number == UNKNOWN) {
             return true;
         }
-        let violated = self.violated(observation);
+        let violated = self.first_violated(observation);
         self.last_violated = violated.or(self.last_violated);
         violated.is_none()
     }

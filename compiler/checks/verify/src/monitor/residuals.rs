@@ -1,8 +1,8 @@
-//! The residuals of a claim that can follow each other, given the steps that were observed.
+//! The transition graph of a claim's residuals, for the steps that have been observed.
 //!
-//! Each step is tried after each residual, whether or not a run has both. So it is known before a
-//! search from which residuals a violation can follow, and only those residuals need a mark. Most
-//! claims that hold have no such residual.
+//! Each step is tried after each residual, whether or not any run combines the two. It is therefore
+//! known before a search from which residuals a violation can follow, and only those residuals need
+//! a mark. Most claims that hold have no such residual.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,22 +29,22 @@ pub(crate) struct Residual {
     pub(crate) after: BTreeMap<LabelId, Vec<usize>>,
     /// The residuals that lead here, by index.
     before: BTreeSet<usize>,
-    /// Whether it is live: a residual that the search looks for can follow.
+    /// Whether a residual that the search looks for is reachable from this residual.
     is_live: bool,
     /// Whether the verdicts depend on which values occur.
     is_sampled: bool,
-    /// How the current search follows it.
+    /// How the current search tracks this residual.
     mark: Mark,
 }
 
-/// How a search follows a residual.
+/// How a search tracks a residual.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Mark {
-    /// It does not.
+    /// The search does not track the residual.
     None,
-    /// Every state has it.
+    /// The residual is present in every state.
     Always,
-    /// By the mark with that number.
+    /// The search tracks the residual with the mark that has this index.
     At(usize),
 }
 
@@ -53,10 +53,10 @@ enum Mark {
 pub(crate) enum Goal {
     /// Bad prefixes: runs that violate the claim whatever follows.
     BadPrefix,
-    /// Also complete ones that violate it.
+    /// Bad prefixes, and complete runs that violate the claim.
     Complete,
-    /// Also runs that would violate the claim if they were complete. The analysis of single
-    /// processes does not know which runs are complete.
+    /// Bad prefixes, and runs that would violate the claim if they were complete. The local
+    /// analysis does not know which runs are complete.
     Prefix,
 }
 
@@ -70,7 +70,7 @@ pub(crate) struct Residuals {
     first: usize,
     letters: Vec<(Letter, LabelId)>,
     pub(crate) goal: Goal,
-    /// How many steps were computed, and how many may be.
+    /// The number of transitions between residuals that were computed. `steps_max` is the limit.
     pub(super) steps: u64,
     steps_max: u64,
     /// The number of residuals above which refining them is worthwhile.
@@ -94,26 +94,27 @@ impl Residuals {
             many: MANY,
             samples: Samples::new(),
         };
-        residuals.begin();
+        residuals.reset_to_initial();
         residuals
     }
 
-    fn begin(&mut self) {
+    /// Discards all residuals and adds the initial residuals.
+    fn reset_to_initial(&mut self) {
         self.all.clear();
         self.numbers.clear();
-        for formula in self.automaton.initial() {
-            self.number(formula);
+        for formula in self.automaton.initial_states() {
+            self.intern_residual(formula);
         }
         self.first = self.all.len();
     }
 
-    /// The number of residuals from which a goal can follow.
-    pub(crate) fn live(&self) -> usize {
+    /// Returns the number of residuals from which a goal is reachable.
+    pub(crate) fn live_count(&self) -> usize {
         self.all.iter().filter(|residual| residual.is_live).count()
     }
 
     /// The residuals before any event.
-    pub(crate) fn first(&self) -> &[Residual] {
+    pub(crate) fn initial_residuals(&self) -> &[Residual] {
         &self.all[..self.first]
     }
 
@@ -122,44 +123,54 @@ impl Residuals {
         self.letters.iter().map(|(_, label)| *label)
     }
 
-    /// Adds the letter of a label, and all residuals to which it leads.
-    pub(crate) fn add(&mut self, letter: Letter, label: LabelId) -> Result<(), Refused> {
-        self.close(letter, label)?;
+    /// Adds `letter` with its `label`, and all residuals that become reachable. Refines the
+    /// residuals if there are many.
+    pub(crate) fn add_letter(&mut self, letter: Letter, label: LabelId) -> Result<(), Refused> {
+        self.close_under_letter(letter, label)?;
         if self.all.len() > self.many { self.refine() } else { Ok(()) }
     }
 
-    fn close(&mut self, letter: Letter, label: LabelId) -> Result<(), Refused> {
+    /// Applies `letter` to all known residuals, and then all letters to each new residual, until no
+    /// new residual appears.
+    fn close_under_letter(&mut self, letter: Letter, label: LabelId) -> Result<(), Refused> {
         let mut number = self.all.len();
-        (0..number).try_for_each(|known| self.step(known, letter, label))?;
+        (0..number).try_for_each(|known| self.add_transition(known, letter, label))?;
         self.letters.push((letter, label));
         while number < self.all.len() {
             for (letter, label) in self.letters.clone() {
-                self.step(number, letter, label)?;
+                self.add_transition(number, letter, label)?;
             }
             number += 1;
         }
         Ok(())
     }
 
-    /// Begins again if more values are known, among which a violation can choose. Then there is a
-    /// residual for each value rather than for each set of values.
+    /// Recomputes the residuals if more values have become known among which a violation can
+    /// choose. There is then a residual for each value rather than for each set of values.
     pub(crate) fn refine(&mut self) -> Result<(), Refused> {
         while !self
             .automaton
-            .initial()
+            .initial_states()
             .iter()
-            .eq(self.first().iter().map(|residual| &residual.formula))
+            .eq(self.initial_residuals().iter().map(|residual| &residual.formula))
         {
-            self.begin();
+            self.reset_to_initial();
             for (letter, label) in std::mem::take(&mut self.letters) {
-                self.close(letter, label)?;
+                self.close_under_letter(letter, label)?;
             }
         }
         self.many = 2 * self.all.len() + MANY;
         Ok(())
     }
 
-    fn step(&mut self, number: usize, letter: Letter, label: LabelId) -> Result<(), Refused> {
+    /// Computes the successors of the residual with index `number` under `letter`, and records them
+    /// under `label`.
+    fn add_transition(
+        &mut self,
+        number: usize,
+        letter: Letter,
+        label: LabelId,
+    ) -> Result<(), Refused> {
         // No step undoes a violation.
         if self.all[number].now != Truth::False {
             return Ok(());
@@ -171,11 +182,11 @@ impl Residuals {
             ));
         }
         let formula = self.all[number].formula;
-        let after = self.automaton.after(formula, letter);
+        let after = self.automaton.successors(formula, letter);
         if after[..] == [formula] {
             return Ok(());
         }
-        let after: Vec<usize> = after.iter().map(|next| self.number(*next)).collect();
+        let after: Vec<usize> = after.iter().map(|next| self.intern_residual(*next)).collect();
         for next in &after {
             self.all[*next].before.insert(number);
             if self.all[*next].is_live {
@@ -186,28 +197,29 @@ impl Residuals {
         Ok(())
     }
 
-    /// The index of a residual, which is added if it is new.
-    fn number(&mut self, formula: Formula) -> usize {
+    /// Returns the index of the residual `formula`, adding it if it is new.
+    fn intern_residual(&mut self, formula: Formula) -> usize {
         let number = *self.numbers.entry(formula).or_insert(self.all.len());
         if number == self.all.len() {
             self.all.push(Residual {
                 formula,
                 now: Truth::False,
                 at_end: Truth::False,
-                recurs: self.automaton.recurs(formula),
+                recurs: self.automaton.needs_recurring_event(formula),
                 after: BTreeMap::new(),
                 before: BTreeSet::new(),
                 is_live: false,
                 is_sampled: false,
                 mark: Mark::None,
             });
-            self.judge(number);
+            self.judge_residual(number);
         }
         number
     }
 
-    /// Determines whether a residual is a violation. Returns whether that has changed.
-    fn judge(&mut self, number: usize) -> bool {
+    /// Evaluates whether the residual with index `number` is a violation, now or at the end of the
+    /// run. Returns whether a verdict has changed.
+    fn judge_residual(&mut self, number: usize) -> bool {
         let residual = &mut self.all[number];
         let mut samples = Samples::new();
         let now = self.automaton.is_true_now(residual.formula, &mut samples);
@@ -224,14 +236,14 @@ impl Residuals {
         is_changed
     }
 
-    /// Whether the statement is true of each run that ends in a step with this letter.
+    /// Returns whether the statement is true of every run that ends in a step with `letter`.
     pub(crate) fn is_satisfied_by(&mut self, letter: Letter) -> bool {
         let Self { automaton, all, first, .. } = self;
         // The outputs of a step are in order, but need not be causes of each other.
         !automaton.form.has_causes
             && all[..*first].iter().any(|residual| {
-                automaton.is_lasting(residual.formula)
-                    && automaton.after(residual.formula, letter).iter().any(|after| {
+                automaton.only_waits_for_events(residual.formula)
+                    && automaton.successors(residual.formula, letter).iter().any(|after| {
                         automaton.is_true_at_end(*after, &mut Samples::new()) != Truth::False
                     })
             })
@@ -244,15 +256,16 @@ impl Residuals {
 
     /// Judges again each residual whose verdicts depend on which values occur. Returns whether a
     /// verdict has changed.
-    pub(crate) fn judge_again(&mut self) -> bool {
+    pub(crate) fn rejudge_sampled(&mut self) -> bool {
         let mut is_changed = false;
         for number in 0..self.all.len() {
-            is_changed |= self.all[number].is_sampled && self.judge(number);
+            is_changed |= self.all[number].is_sampled && self.judge_residual(number);
         }
         is_changed
     }
 
-    /// Records that a goal can follow a residual, and those before it.
+    /// Records that a goal is reachable from the residual with index `number`, and from all its
+    /// predecessors.
     fn mark_live(&mut self, number: usize) {
         let mut left = vec![number];
         while let Some(number) = left.pop() {
@@ -263,13 +276,14 @@ impl Residuals {
         }
     }
 
-    /// Whether a search ends when it reaches a residual.
+    /// Returns whether reaching `residual` counts as a violation, which ends the search.
     pub(crate) fn is_bad(&self, residual: &Residual) -> bool {
         residual.now != Truth::False || self.goal == Goal::Prefix && residual.at_end != Truth::False
     }
 
-    /// Whether a label ends a residual. That does not matter if the label is a bad transition.
-    pub(crate) fn ends(&self, number: usize, after: &[usize]) -> bool {
+    /// Returns whether a transition to the residuals `after` removes the residual `number` from the
+    /// state. A transition to a violation does not count, because it is a bad transition anyway.
+    pub(crate) fn ends_residual(&self, number: usize, after: &[usize]) -> bool {
         after.iter().all(|next| *next != number && self.all[*next].now == Truth::False)
     }
 
@@ -280,9 +294,9 @@ impl Residuals {
         for number in 0..self.all.len() {
             let residual = &self.all[number];
             let is_first = number < self.first;
-            let stays = residual.after.values().all(|after| !self.ends(number, after));
+            let stays = residual.after.values().all(|after| !self.ends_residual(number, after));
             self.all[number].mark =
-                if is_first && stays && self.automaton.is_lasting(residual.formula) {
+                if is_first && stays && self.automaton.only_waits_for_events(residual.formula) {
                     Mark::Always
                 } else if residual.is_live && !self.is_bad(residual) {
                     if self.goal == Goal::Complete && residual.at_end != Truth::False {
@@ -297,8 +311,8 @@ impl Residuals {
         due
     }
 
-    /// Adds the rules of a label to a monitor. Returns whether the marks suffice to find every
-    /// violation.
+    /// Adds the rules for `label` to `rules`. Returns whether the existing marks suffice to find
+    /// every violation.
     pub(crate) fn add_rules(&self, label: LabelId, rules: &mut Monitor) -> bool {
         let mut suffice = true;
         for (number, residual) in self.all.iter().enumerate() {
@@ -313,8 +327,8 @@ impl Residuals {
             };
             let Some(after) = residual.after.get(&label) else { continue };
             match from {
-                _ if !self.ends(number, after) => {}
-                Some(mark) => rules.end(mark, label),
+                _ if !self.ends_residual(number, after) => {}
+                Some(mark) => rules.add_clearing_label(mark, label),
                 None => suffice = false,
             }
             for next in after.iter().filter(|next| **next != number).map(|next| &self.all[*next]) {
@@ -322,7 +336,7 @@ impl Residuals {
                     _ if self.is_bad(next) => {
                         rules.add_bad_transition(BadTransition { after: from, at: label })
                     }
-                    Mark::At(mark) => rules.enter(from, label, mark),
+                    Mark::At(mark) => rules.add_setting_label(from, label, mark),
                     Mark::None | Mark::Always => {}
                 }
             }
@@ -330,12 +344,14 @@ impl Residuals {
         suffice
     }
 
-    /// A monitor with all marks and rules for this claim alone.
-    pub(crate) fn monitor(&mut self) -> Monitor {
+    /// Builds a search monitor with all marks and rules for this claim alone.
+    pub(crate) fn build_monitor(&mut self) -> Monitor {
         let mut marks = Vec::new();
         let due = self.add_marks(&mut marks);
         let mut rules = Monitor::new(marks);
-        due.into_iter().for_each(|mark| rules.due(mark));
+        for mark in due {
+            rules.add_due_mark(mark);
+        }
         for label in self.labels() {
             assert!(self.add_rules(label, &mut rules), "there are marks for all that is known");
         }

@@ -1,48 +1,49 @@
 //! The restart schedule: when a round that lacks marks ends.
 //!
-//! Such a round has to be repeated. It goes on only to find further residuals, each of which could
-//! cost another round. New residuals come in bursts, so it ends once none has come for a while.
+//! Such a round has to be repeated. It continues only to find further residuals, each of which
+//! could cost another round. New residuals come in bursts, so the round ends once none has appeared
+//! for a while.
 
 use std::cell::Cell;
 
-use crate::budget::{GROWTH, LACKING_MARKS};
+use crate::scope::budget::{GROWTH, LACKING_MARKS};
 
 /// Decides when a round that lacks marks ends.
 #[derive(Clone)]
 pub(super) struct RestartSchedule {
-    /// The number of states at which it ends although new residuals still come.
+    /// The number of states at which the round ends even if new residuals keep appearing.
     most: u64,
     /// The number of residuals that need a mark.
     residuals: usize,
-    /// The number of states when this number has last grown; `None` if it has grown since the
-    /// search has last asked.
+    /// The number of states when `residuals` last grew, or `None` if it has grown since the last
+    /// call of `is_over`.
     grown_at: Cell<Option<u64>>,
 }
 
 impl RestartSchedule {
     /// The schedule of the first round.
     pub(super) fn new() -> Self {
-        Self { most: LACKING_MARKS.of(0), residuals: 0, grown_at: Cell::new(None) }
+        Self { most: LACKING_MARKS.allowance_for(0), residuals: 0, grown_at: Cell::new(None) }
     }
 
-    /// The schedule of the round after one that has lacked marks.
+    /// Returns the schedule for the next round, after this round has lacked marks.
     pub(super) fn next(&self) -> Self {
         Self { most: self.most.saturating_mul(GROWTH), ..Self::new() }
     }
 
     /// Records the number of residuals that need a mark.
-    pub(super) fn count(&mut self, residuals: usize) {
+    pub(super) fn record_residual_count(&mut self, residuals: usize) {
         if residuals > self.residuals {
             self.residuals = residuals;
             self.grown_at.set(None);
         }
     }
 
-    /// Whether the round ends after this number of states.
+    /// Returns whether the round should end after `states` states.
     pub(super) fn is_over(&self, states: u64) -> bool {
         let grown_at = self.grown_at.get().unwrap_or(states);
         self.grown_at.set(Some(grown_at));
-        states >= LACKING_MARKS.of(grown_at).min(self.most)
+        states >= LACKING_MARKS.allowance_for(grown_at).min(self.most)
     }
 }
 
@@ -54,7 +55,8 @@ mod tests {
     fn end(restart_schedule: &mut RestartSchedule, bursts: &[u64]) -> Option<u64> {
         (1..).map(|batch| batch * 1_000).filter(|states| Some(states) >= bursts.first()).find(
             |states| {
-                restart_schedule.count(bursts.iter().filter(|burst| *burst <= states).count());
+                restart_schedule
+                    .record_residual_count(bursts.iter().filter(|burst| *burst <= states).count());
                 restart_schedule.is_over(*states)
             },
         )

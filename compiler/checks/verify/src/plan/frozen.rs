@@ -1,8 +1,8 @@
-//! The second reading of a global invariant whose class has states that some nodes do not run.
+//! The second check of a global invariant that reads state classes which some nodes do not run.
 //!
-//! A search computes such a state from the messages of the node. The real node does not have it, so
-//! the invariant must also hold if the state keeps its initial value there. That takes a search of
-//! its own, in a specification in which the state ignores its inputs at these nodes.
+//! A search computes such a state from the messages of the node. The real node does not have that
+//! state, so the invariant must also hold if the state keeps its initial value there. That takes a
+//! separate search, in a specification in which the state ignores its inputs at these nodes.
 
 use std::collections::BTreeSet;
 
@@ -14,11 +14,11 @@ use evc_reference::{ForeignStates, Reference};
 use evc_runtime::{Loc, Value};
 
 use super::instances::add_parameter;
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::scope::Scope;
 
-/// Returns the scope in which the foreign states keep their initial values. There is none in an
-/// upgrade, or if that would also change a state that a node runs.
+/// Returns a copy of `scope` in which the `foreign` states keep their initial values. Returns
+/// `None` in an upgrade, or if that would also change a state that a node runs.
 pub(super) fn with_frozen_states(
     scope: &Scope,
     reference: &Reference,
@@ -30,18 +30,18 @@ pub(super) fn with_frozen_states(
     let mut frozen = scope.clone();
     for (place, nodes) in &foreign.places {
         for node in nodes {
-            if !reference.state_instances(*node, *place).map_err(input)?.is_empty() {
+            if !reference.state_instances(*node, *place).map_err(other_error)?.is_empty() {
                 return Ok(None);
             }
         }
-        freeze(&mut frozen.deployment, *place, nodes);
+        freeze_state_at(&mut frozen.deployment, *place, nodes);
     }
     Ok(Some(frozen))
 }
 
-/// Turns `State (i, t, X)` at a place into `State (i, t, X @ others)`, where `others` are all
-/// locations but `nodes`.
-fn freeze(deployment: &mut Deployment, place: Span, nodes: &BTreeSet<Loc>) {
+/// Rewrites the class `State (i, t, X)` at source location `place` into `State (i, t, X @ others)`,
+/// where `others` are all locations except `nodes`.
+fn freeze_state_at(deployment: &mut Deployment, place: Span, nodes: &BTreeSet<Loc>) {
     let all = deployment.config.internal().chain(deployment.config.external());
     let others: Vec<Value> = all.filter(|loc| !nodes.contains(loc)).map(Value::Loc).collect();
     let types = &mut deployment.analysis.hir.types;
@@ -65,6 +65,6 @@ fn freeze(deployment: &mut Deployment, place: Span, nodes: &BTreeSet<Loc>) {
         further.chain([&mut property.class])
     });
     for expr in definitions.chain(classes) {
-        expr.each_mut(&mut restrict);
+        expr.for_each_subexpr_mut(&mut restrict);
     }
 }

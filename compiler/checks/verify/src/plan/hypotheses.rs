@@ -4,27 +4,27 @@
 //! search without them has more runs, so it misses no violation. But the claim may be vacuous.
 
 use evc_claims::Automaton;
-use evc_hir::semantics::suppositions;
+use evc_hir::semantics::implicit_assumptions;
 use evc_reference::judge::Obstacle;
 use evc_reference::{Claim, Reference, Verdict};
 use evc_runtime::rng::Rng;
 
-use crate::budget::{EXPRESSIONS_FOR_STATE, HYPOTHESES};
-use crate::confirm::random_runs::{LENGTHS, random_run, repeating_less};
 use crate::error::Outcome;
-use crate::plan::findings::{Findings, Status};
+use crate::rounds::random_runs::{LENGTHS, limit_repetitions, make_random_run};
+use crate::scope::budget::{EXPRESSIONS_FOR_STATE, HYPOTHESES};
 use crate::system::task::Task;
+use crate::verdicts::findings::{Findings, Status};
 
 /// The maximum number of runs for one claim.
 const RUNS_MAX: u64 = 300;
 
-/// Takes back the verdict `held` from a claim with ignored hypotheses, unless a random run
+/// Withdraws the verdict `held` from each claim with ignored hypotheses, unless a random run
 /// satisfies them.
-pub(crate) fn require_runs(task: &Task<'_>, findings: &mut Findings) -> Outcome {
+pub(crate) fn require_witness_runs(task: &Task<'_>, findings: &mut Findings) -> Outcome {
     for judgement in &mut findings.claims {
         if matches!(judgement.status, Status::Held(_))
-            && are_ignored(&task.reference, judgement.claim)
-            && !find_run(task, judgement.claim)?
+            && has_ignored_hypotheses(&task.reference, judgement.claim)
+            && !has_witness_run(task, judgement.claim)?
         {
             let reason = "no run violates it, but it may be vacuous: evc has found no run that \
                           satisfies its assumptions, and to which it applies";
@@ -35,14 +35,14 @@ pub(crate) fn require_runs(task: &Task<'_>, findings: &mut Findings) -> Outcome 
 }
 
 /// Whether searches ignore a hypothesis of a claim.
-fn are_ignored(reference: &Reference, claim: Claim) -> bool {
+fn has_ignored_hypotheses(reference: &Reference, claim: Claim) -> bool {
     let has_assumptions = !reference.assumptions(claim).is_empty();
     match claim {
         Claim::Property(id)
             if reference.is_convergence(claim) || reference.is_global_invariant(claim) =>
         {
             let hir = reference.hir();
-            let (parameters, single) = suppositions(hir, &hir[id]);
+            let (parameters, single) = implicit_assumptions(hir, &hir[id]);
             let has_constraints = parameters.iter().any(|id| hir[*id].constraint.is_some());
             has_assumptions || has_constraints || !single.is_empty()
         }
@@ -53,12 +53,13 @@ fn are_ignored(reference: &Reference, claim: Claim) -> bool {
     }
 }
 
-/// Whether a random run satisfies the hypotheses of a claim, and the claim applies to that run.
-fn find_run(task: &Task<'_>, claim: Claim) -> Outcome<bool> {
-    let network = repeating_less(task.bounds.lossy());
+/// Tries random runs, and returns whether one satisfies the hypotheses of `claim` and is a run to
+/// which the claim applies.
+fn has_witness_run(task: &Task<'_>, claim: Claim) -> Outcome<bool> {
+    let network = limit_repetitions(task.bounds.lossy());
     let mut work = 0;
     for seed in 0..RUNS_MAX {
-        // Any run satisfies the constraints of parameters, so the first one is always tried.
+        // Any run satisfies the constraints on parameters, so the first run is always tried.
         if work > HYPOTHESES * EXPRESSIONS_FOR_STATE || seed > 0 && task.supervisor.is_over() {
             break;
         }
@@ -69,10 +70,11 @@ fn find_run(task: &Task<'_>, claim: Claim) -> Outcome<bool> {
         } else {
             seed / 16 + 1
         };
-        let run = random_run(task, network, length_max as usize, rng)?.run;
+        let run = make_random_run(task, network, length_max as usize, rng)?.run;
         let judgement = task.reference.judge_measured(&run, &[claim]);
         work += judgement.work;
-        // The judge asks for the end of a run only if the hypotheses are true so far.
+        // The reference interpreter reports an unfinished run only if the hypotheses are true so
+        // far.
         if let [Verdict::Held(_) | Verdict::NotEvaluated(Obstacle::Unfinished(_))] =
             judgement.verdicts[..]
         {

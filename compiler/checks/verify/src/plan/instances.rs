@@ -1,11 +1,11 @@
 //! Checks claims about classes with arbitrary arguments as one instance for each value.
 //!
 //! A *general* claim holds if all its instances do. The searches find out which values occur, and
-//! the plan begins again until there are no new ones.
+//! the plan restarts until no new values appear.
 
 use std::collections::BTreeMap;
 
-use evc_claims::{Arguments, BOUND_IT, Candidates, Observed, Refused, Samples, instantiate};
+use evc_claims::{Arguments, BOUND_IT, Candidates, Observed, Refused, Samples, instantiate_claim};
 use evc_deployment::Deployment;
 use evc_hir::ty::{Con, TyId};
 use evc_hir::{LocalId, Param, ParamId};
@@ -15,52 +15,55 @@ use evc_runtime::Value;
 
 use crate::confirm::counterexample::{End, Found, Length};
 use crate::error::Outcome;
-use crate::plan::findings::{Environment, Findings, Judgement, Status};
 use crate::scope::bounds::ReductionKind;
 use crate::system::occurring::{Complete, Gathered, Occurring};
 use crate::system::task::Task;
+use crate::verdicts::findings::{Environment, Findings, Judgement, Status};
 
-/// The claims of a verification, and those that the rounds judge instead.
+/// The claims of a verification, and the instances that the rounds judge in their place.
 #[derive(Default)]
 pub(crate) struct Instances {
     claims: Vec<(Claim, Arguments)>,
     instances: Vec<Instance>,
     /// The values that are tried for each general claim, or why it has no instances.
     tried: BTreeMap<Claim, Result<Candidates, Refused>>,
-    /// The general claims for which values matter that do not occur. Either a claim fails for a
+    /// The general claims that depend on values that do not occur. Either such a claim fails for a
     /// fresh key, or its keys are compared with values that a search cannot observe.
     open: Vec<Claim>,
-    /// The values that may occur, and those that certainly do.
+    /// The values that may occur. `certain` has the values that are known to occur.
     occurring: Occurring,
     certain: Occurring,
     /// Whether searches must visit states, to find out which values really occur.
     needs_states: bool,
     /// Whether some search has seen all values.
     is_closed: bool,
-    /// The evidence that the current instances are those for all values that occur.
+    /// Evidence that the current instances cover all values that occur.
     complete: Option<Complete>,
 }
 
 /// A claim that rounds judge.
 struct Instance {
     claim: Claim,
-    /// The claim of the text that it stands for.
+    /// The claim in the specification that this instance belongs to.
     of: Claim,
-    /// The variables of that claim with their values.
+    /// The variables of the original claim, with their values in this instance.
     values: Vec<(String, Value)>,
 }
 
 impl Instances {
     pub(crate) fn new(task: &Task<'_>, claims: &[Claim]) -> Self {
-        let claims: Vec<_> =
-            claims.iter().map(|claim| (*claim, Arguments::of(&task.reference, *claim))).collect();
+        let claims: Vec<_> = claims
+            .iter()
+            .map(|claim| (*claim, Arguments::of_claim(&task.reference, *claim)))
+            .collect();
         let is_hidden =
-            |compared: &[Observed]| !compared.is_empty() && task.lower(compared).is_err();
+            |compared: &[Observed]| !compared.is_empty() && task.lower_observed(compared).is_err();
         let open = claims.iter().filter(|(_, arguments)| is_hidden(&arguments.compared));
         Self { open: open.map(|(claim, _)| *claim).collect(), claims, ..Self::default() }
     }
 
-    /// Whether some claim is general.
+    /// Returns whether some claim is general, which means that it needs one instance for each value
+    /// of its arguments.
     pub(crate) fn has_general(&self) -> bool {
         self.claims.iter().any(|(_, arguments)| !arguments.general.is_empty())
     }
@@ -70,13 +73,13 @@ impl Instances {
         self.instances.iter().map(|instance| instance.claim).collect()
     }
 
-    /// The claim of the text that a claim of a round stands for.
-    pub(crate) fn claim_of_text(&self, claim: Claim) -> Claim {
+    /// Returns the claim in the specification of which `claim` is an instance.
+    pub(crate) fn original_claim(&self, claim: Claim) -> Claim {
         self.instance(claim).of
     }
 
     /// The values that are tried for each general claim, given the values in `occurring`.
-    fn candidates(
+    fn candidate_values(
         &self,
         whole: &Task<'_>,
         occurring: &Occurring,
@@ -87,20 +90,24 @@ impl Instances {
             return Ok(BTreeMap::new());
         }
         let reference = &whole.reference;
-        let mut universe = whole.universe()?;
-        occurring.messages.iter().for_each(|msg| universe.add_message(reference, msg));
+        let mut universe = whole.initial_universe()?;
+        for msg in &occurring.messages {
+            universe.add_message(reference, msg);
+        }
         for (class, value) in &occurring.produced {
             let datum = reference.produced(*class, value);
-            datum.iter().for_each(|datum| universe.add(reference, *class, datum));
+            if let Some(datum) = &datum {
+                universe.add(reference, *class, datum);
+            }
         }
         let most = whole.bounds.instances_max;
         let candidates = |(claim, arguments): &(Claim, Arguments)| {
-            let mut candidates = arguments.candidates(reference, &universe, most)?;
+            let mut candidates = arguments.candidate_values(reference, &universe, most)?;
             if self.open.contains(claim) {
                 candidates.is_open = true;
                 candidates.unused.iter_mut().for_each(Vec::clear);
             }
-            match candidates.count() {
+            match candidates.instance_count() {
                 count if count <= most => Ok(candidates),
                 count => Err(Refused::new(format!(
                     "it has {count} instances to check, and at most {most} are checked"
@@ -110,10 +117,10 @@ impl Instances {
         Ok(general.map(|entry| (entry.0, candidates(entry))).collect())
     }
 
-    /// Makes the instances for the values that occur. Returns the task with parameters for these
+    /// Creates the instances for the values that occur. Returns a task with parameters for these
     /// values, if any are needed.
     pub(crate) fn instantiate<'a>(&mut self, whole: &Task<'a>) -> Outcome<Option<Task<'a>>> {
-        self.tried = self.candidates(whole, &self.occurring)?;
+        self.tried = self.candidate_values(whole, &self.occurring)?;
         self.complete = None;
         let plain = self.claims.iter().filter(|(claim, _)| !self.tried.contains_key(claim));
         self.instances = plain
@@ -125,8 +132,10 @@ impl Instances {
         }
         let mut deployment = whole.deployment.clone();
         let loc = deployment.analysis.hir.types.atom(Con::Loc);
-        for place in whole.deployment.config.places.iter().filter(|_| needs_locations) {
-            add_parameter(&mut deployment, loc, Value::Loc(place.loc));
+        if needs_locations {
+            for place in &whole.deployment.config.places {
+                add_parameter(&mut deployment, loc, Value::Loc(place.loc));
+            }
         }
         for (of, arguments) in &self.claims {
             let Some(Ok(candidates)) = self.tried.get(of) else { continue };
@@ -151,15 +160,15 @@ impl Instances {
                     (analysis.hir[*variable].name.to_string(), values[param.0 as usize].clone())
                 };
                 let values = params.iter().map(named).collect();
-                let claim = instantiate(&mut analysis.hir, *of, &params);
+                let claim = instantiate_claim(&mut analysis.hir, *of, &params);
                 self.instances.push(Instance { claim, of: *of, values });
             }
         }
         let mut task = whole.with_instances(deployment)?;
-        // With symmetry, a value may represent another one that then does not occur.
+        // With symmetry reduction, one value may represent another, which then does not occur.
         task.bounds.reductions.remove(&ReductionKind::Symmetry);
         if self.needs_states {
-            // With these reductions, values come from the analysis of single processes.
+            // With these reductions, the values would come from the local analysis.
             task.bounds.reductions.retain(|kind| !ReductionKind::ANALYSED.contains(kind));
         }
         let keyed = self.claims.iter().filter(|(claim, _)| !self.open.contains(claim));
@@ -167,9 +176,9 @@ impl Instances {
         Ok(Some(task))
     }
 
-    /// Takes the results of all rounds into account. Returns whether the rounds have to be repeated
-    /// with other instances.
-    pub(crate) fn revise(
+    /// Updates the known values with the results of all rounds. Returns whether the rounds have to
+    /// be repeated with other instances.
+    pub(crate) fn update_after_rounds(
         &mut self,
         whole: &Task<'_>,
         findings: &Findings,
@@ -178,7 +187,7 @@ impl Instances {
         if self.tried.is_empty() {
             return Ok(false);
         }
-        // The definition of the language tries no fresh key, so a failure for such a key is not a
+        // The reference interpreter tries no fresh key, so a failure for such a key is not a
         // violation. It only shows that the claim depends on further values.
         if let Some((claim, _)) = findings.found.as_ref().and_then(|found| found.claim.as_ref())
             && let Instance { of, values, .. } = self.instance(*claim)
@@ -190,9 +199,11 @@ impl Instances {
         }
         self.is_closed |= findings.found.is_none() && findings.limit.is_none();
         self.occurring.extend(gathered.values());
-        gathered.certain().iter().for_each(|values| self.certain.extend(values));
-        let has_more = self.candidates(whole, &self.occurring)? != self.tried;
-        self.complete = gathered.complete().filter(|_| !has_more);
+        if let Some(values) = &gathered.certain_values() {
+            self.certain.extend(values);
+        }
+        let has_more = self.candidate_values(whole, &self.occurring)? != self.tried;
+        self.complete = if has_more { None } else { gathered.completeness() };
         // After a limit, the values that have occurred still have to be tried, but not if the user
         // has ended the search.
         if whole.supervisor.is_over() {
@@ -202,9 +213,9 @@ impl Instances {
             return Ok(true);
         }
         let Some(found) = &findings.found else { return Ok(false) };
-        let is_certain = self.is_certain(whole, found)?;
+        let is_certain = self.has_occurring_values(whole, found)?;
         if !is_certain {
-            // The analysis of single processes has values that may never occur.
+            // The local analysis has values that may never occur.
             assert!(!self.needs_states, "a search that visits states guesses no values");
             self.needs_states = true;
             self.is_closed = false;
@@ -213,16 +224,16 @@ impl Instances {
         Ok(!is_certain)
     }
 
-    /// Whether the values for which a counterexample violates its claim occur, in its own run or in
-    /// another one.
-    pub(crate) fn is_certain(&self, whole: &Task<'_>, found: &Found) -> Outcome<bool> {
+    /// Returns whether the values for which `found` violates its claim are known to occur, in that
+    /// run or in another.
+    pub(crate) fn has_occurring_values(&self, whole: &Task<'_>, found: &Found) -> Outcome<bool> {
         let Some((claim, _)) = &found.claim else { return Ok(true) };
         let Instance { of, values, .. } = self.instance(*claim);
         let is_finite = !matches!(found.end, End::Repeated { .. });
-        if is_finite && whole.judge(*of, &whole.run(&found.trace)?).is_ok() {
+        if is_finite && whole.judge_violation(*of, &whole.run_of_trace(&found.trace)?).is_ok() {
             return Ok(true);
         }
-        Ok(match self.candidates(whole, &self.certain)?.remove(of) {
+        Ok(match self.candidate_values(whole, &self.certain)?.remove(of) {
             Some(Ok(certain)) => {
                 let certain = certain.values.concat();
                 values.iter().all(|(_, value)| certain.contains(value))
@@ -232,14 +243,9 @@ impl Instances {
         })
     }
 
-    /// Whether some values may lack their instance.
-    pub(crate) fn are_partial(&self) -> bool {
+    /// Returns whether some values that occur may have no instance.
+    pub(crate) fn may_be_incomplete(&self) -> bool {
         !self.tried.is_empty() && self.complete.is_none()
-    }
-
-    /// The claim of the text that an instance stands for.
-    pub(crate) fn origin(&self, instance: Claim) -> Claim {
-        self.instance(instance).of
     }
 
     fn instance(&self, claim: Claim) -> &Instance {
@@ -249,8 +255,13 @@ impl Instances {
             .expect("rounds judge only instances")
     }
 
-    /// Replaces the verdicts on instances by those on the claims of the text.
-    pub(crate) fn gather(&self, whole: &Task<'_>, findings: &mut Findings) -> Outcome {
+    /// Replaces the verdicts on instances in `findings` by verdicts on the claims of the
+    /// specification.
+    pub(crate) fn merge_instance_verdicts(
+        &self,
+        whole: &Task<'_>,
+        findings: &mut Findings,
+    ) -> Outcome {
         let is_partial = findings.found.is_some() || findings.limit.is_some();
         let judgement = |(claim, _): &(Claim, Arguments)| {
             let parts =
@@ -268,7 +279,8 @@ impl Instances {
                 (None, _) if is_partial => Status::Covered,
                 (None, _) => Status::Vacuous(BTreeMap::new()),
             };
-            // Only a list in the text, or a complete search, says that no instance is missing.
+            // Only an explicit list in the specification, or a complete search, shows that no
+            // instance is missing.
             if self.complete.is_none()
                 && self.tried.get(claim).is_some_and(|it| !it.as_ref().is_ok_and(|it| it.is_listed))
             {
@@ -288,7 +300,7 @@ impl Instances {
                 }
                 if is_open {
                     status = Status::NotEvaluated(
-                        excess.unwrap_or_else(|| other_values_matter(samples)),
+                        excess.unwrap_or_else(|| explain_untried_values(samples)),
                     );
                 }
             }
@@ -310,10 +322,10 @@ impl Instances {
             // With another value, a shorter run may violate the claim.
             *length = Length::Needed;
         }
-        // Also report the values of its variables, as the definition does if they occur in this
-        // run.
+        // Also report the values of the claim's variables, as the reference interpreter does if
+        // they occur in this run.
         let is_finite = !matches!(end, End::Repeated { .. });
-        match whole.judge(instance.of, &whole.run(trace)?) {
+        match whole.judge_violation(instance.of, &whole.run_of_trace(trace)?) {
             Ok(general) if is_finite => *violation = general,
             _ => {
                 let values = instance.values.iter().cloned();
@@ -325,18 +337,19 @@ impl Instances {
     }
 }
 
-/// Why a claim is not evaluated although it holds for all values that were tried.
-fn other_values_matter(samples: &Samples) -> String {
+/// Returns the explanation for a claim that is not evaluated although it holds for all values that
+/// were tried.
+fn explain_untried_values(samples: &Samples) -> String {
     if samples.is_empty() {
-        return format!("it depends on values that do not occur: {BOUND_IT}");
+        return format!("it depends on values that occur in no run: {BOUND_IT}");
     }
     let tried = samples.iter().map(|(ty, values)| Sample { ty: ty.clone(), values: *values });
     let tried: Vec<String> = tried.map(|sample| sample.to_string()).collect();
     let occur = if samples.values().sum::<usize>() == 1 { "occurs" } else { "occur" };
-    format!("it depends on more than {} that {occur}: {BOUND_IT}", tried.join(" and "))
+    format!("it depends on values other than {} that {occur}: {BOUND_IT}", tried.join(" and "))
 }
 
-/// Adds a parameter with a value.
+/// Adds a parameter of type `ty` with `value` to `deployment`, and returns its ID.
 pub(super) fn add_parameter(deployment: &mut Deployment, ty: TyId, value: Value) -> ParamId {
     let hir = &mut deployment.analysis.hir;
     let id = ParamId(hir.params.len() as u32);

@@ -5,18 +5,19 @@ use std::ops::ControlFlow;
 
 use evc_search::{Coverage, Limit, Progress};
 
-use crate::budget::LARGE;
 use crate::error::Outcome;
 use crate::mixed::Portfolio;
 use crate::mixed::growth;
-use crate::plan::round::Round;
+use crate::scope::budget::LARGE;
+use crate::scope::round::Round;
 use crate::scope::supervisor::Meter;
 use crate::system::task::Task;
 
 /// The memory at which a search counts as large, whatever its work.
 const LARGE_BYTES: u64 = 128 << 20;
 
-/// A meter that does this work when a search reports its progress.
+/// A meter that looks for growth and runs the turns of mixed runs when a large search reports its
+/// progress.
 pub(crate) struct LargeSearchMeter<'a> {
     pub(crate) meter: &'a mut dyn Meter,
     pub(crate) task: &'a Task<'a>,
@@ -30,12 +31,14 @@ impl Meter for LargeSearchMeter<'_> {
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
         let is_large = progress.work() >= LARGE || progress.memory_bytes >= LARGE_BYTES;
         if self.growth.is_none() && (is_large || self.meter.is_slow()) {
-            let growth = self.growth.insert(growth::find(self.task, self.meter));
-            growth.iter().flatten().for_each(|sentence| self.meter.grows(sentence));
+            let growth = self.growth.insert(growth::describe_growing_parts(self.task, self.meter));
+            for sentence in growth.iter().flatten() {
+                self.meter.grows(sentence);
+            }
         }
         if let Some((portfolio, whole)) = &mut self.portfolio {
             let grows = matches!(self.growth, Some(Ok(parts)) if !parts.is_empty());
-            portfolio.turn(whole, progress, grows, self.meter)?;
+            portfolio.take_due_turns(whole, progress, grows, self.meter)?;
         }
         self.meter.watch(progress)
     }

@@ -1,5 +1,5 @@
-//! The round for a claim that marks cannot decide: it needs the causal order of events, or its
-//! residuals are too many to be computed in advance.
+//! The round for a claim that marks cannot decide, because it needs the causal order of events or
+//! has too many residuals to compute in advance.
 //!
 //! The search visits each state once for each residual with which a run reaches it, and with each
 //! colouring of its locations and messages (`evc_claims`). So `before` is the causal order, and the
@@ -21,16 +21,16 @@ use indexmap::{IndexMap, IndexSet};
 use crate::confirm::counterexample::{Length, Refuted};
 use crate::error::Outcome;
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
-use crate::plan::evidence::{Applies, Evidence};
-use crate::plan::findings::{Environment, Role, Searched};
-use crate::plan::round::Round;
-use crate::scope::supervisor::{Meter, limit};
+use crate::scope::round::Round;
+use crate::scope::supervisor::{Meter, check_search_limit};
 use crate::system::bound::BoundJudge;
-use crate::system::observed_fault::has_report;
+use crate::system::observed_fault::has_fault_report;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
 use crate::system::traffic::Undelivered;
-pub(crate) use application::without_application;
+use crate::verdicts::evidence::{Applies, Evidence};
+use crate::verdicts::findings::{Environment, Role, Searched};
+pub(crate) use application::search_vacuous_instances;
 
 mod application;
 
@@ -43,14 +43,13 @@ const AGAIN_AND_AGAIN: &str = "it says that something happens infinitely often: 
 /// The label of a step after which the run would violate the claim if it ended.
 const OPENS: LabelId = LabelId::new(0);
 
-/// The label of a step after which it no longer would.
+/// The label of a step after which ending the run would no longer violate the claim.
 const CLOSES: LabelId = LabelId::new(1);
 
 /// The label of a step that violates the claim, whatever follows.
 const VIOLATES: LabelId = LabelId::new(2);
 
-/// The label of a step that makes a difference to a residual which requires events infinitely
-/// often.
+/// The label of a step that is relevant to a residual that requires events infinitely often.
 const RECURS: LabelId = LabelId::new(3);
 
 /// A state of the search.
@@ -58,15 +57,16 @@ const RECURS: LabelId = LabelId::new(3);
 struct Node {
     state: State<DifferentialProcess>,
     residual: Formula,
-    /// The colours of each location that has some; `None` stands for the liars.
+    /// The colours of each location that has any. The key `None` stands for the Byzantine nodes.
     colours: BTreeMap<Option<Loc>, u64>,
     /// The undelivered messages that the bound reads.
     undelivered: Vec<(Loc, Message)>,
 }
 
 impl Node {
-    /// The same state without colours, from which no violation can follow.
-    fn harmless(self) -> Self {
+    /// Returns the same state with no colours and with the false residual, from which no violation
+    /// can follow.
+    fn without_residual(self) -> Self {
         Self { residual: Formula::FALSE, colours: BTreeMap::new(), ..self }
     }
 }
@@ -86,26 +86,31 @@ struct Search<'a> {
     first: Node,
     nodes: IndexSet<Node, FixedState>,
     runs: StateGraph<Message>,
-    /// The numbers of the events of the graph, by the choice and the labels.
+    /// The IDs of the events of the graph, keyed by choice and labels.
     events: IndexMap<(Choice<Message>, Vec<LabelId>), u32, FixedState>,
-    /// The numbers of the messages and actions that have to happen in the end.
+    /// The IDs of the messages and actions that fairness requires to happen eventually.
     due: IndexMap<Choice<Message>, u32, FixedState>,
     coverage: Coverage,
 }
 
-/// Takes the round.
-pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Searched> {
-    // A lie cannot replace the copy of a message here, because it has other causes.
+/// Checks the claim of `round` with `before` as the causal order.
+pub(crate) fn run_causal_round(
+    task: &Task<'_>,
+    round: &Round,
+    meter: &mut dyn Meter,
+) -> Outcome<Searched> {
+    // A Byzantine message cannot replace the copy of a message here, because it has different
+    // causes.
     let network = Network { due: round.due, ..task.bounds.lossy() };
     let (mut monitor, observable) =
         ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
     let claim = monitor.claims.pop().expect("an earlier round has observed the claim");
     let mut search = Search::new(task, observable, claim)?;
-    let explored = search.explore(meter).and_then(|()| search.judge_again());
+    let explored = search.explore(meter).and_then(|()| search.recheck_verdicts());
     let explored = explored.and_then(|()| search.look_for_application(meter));
     let explored = search.observable.observations.obstacle().map_or(explored, Err);
-    search.observable.check()?;
-    search.conclude(explored)
+    search.observable.check_stepping_errors()?;
+    search.into_result(explored)
 }
 
 impl<'a> Search<'a> {
@@ -118,7 +123,7 @@ impl<'a> Search<'a> {
             undelivered: traffic.messages.clone(),
         };
         Ok(Self {
-            bound: task.bound.as_ref().map(|bound| bound.judge()),
+            bound: task.bound.as_ref().map(|bound| bound.new_judge()),
             traffic,
             first,
             task,
@@ -136,27 +141,33 @@ impl<'a> Search<'a> {
     }
 
     /// Whether a state is outside the bound.
-    fn is_cut(&mut self, node: &Node) -> bool {
-        self.bound.as_mut().is_some_and(|it| it.cuts(node.state.processes(), &node.undelivered))
+    fn is_outside_bound(&mut self, node: &Node) -> bool {
+        self.bound
+            .as_mut()
+            .is_some_and(|it| it.is_outside_bound(node.state.processes(), &node.undelivered))
     }
 
-    /// The choices in a state; there are none outside the bound.
+    /// Returns the possible choices in the state `node`. There are none outside the bound.
     fn choices(&mut self, node: &Node) -> Vec<Choice<Message>> {
-        if self.is_cut(node) { Vec::new() } else { self.observable.system.choices(&node.state) }
+        if self.is_outside_bound(node) {
+            Vec::new()
+        } else {
+            self.observable.system.choices(&node.state)
+        }
     }
 
     /// Visits the states breadth first, up to the first step that violates the claim.
     fn explore(&mut self, meter: &mut dyn Meter) -> Result<(), Refused> {
         self.nodes.insert(self.first.clone());
         // This second state stands for all states from which no violation can follow.
-        self.nodes.insert(self.first.clone().harmless());
-        let mut is_violated = self.verdict(self.first.residual)?[0];
+        self.nodes.insert(self.first.clone().without_residual());
+        let mut is_violated = self.judge_residual(self.first.residual)?[0];
         let mut next = 0;
         let mut first_of_deepest = 0;
-        while let Some(node) = self.nodes.get_index(next).filter(|_| !is_violated).cloned() {
+        while !is_violated && let Some(node) = self.nodes.get_index(next).cloned() {
             let known = self.nodes.len();
-            self.poll(meter, known, next)?;
-            if self.is_cut(&node) {
+            self.report_progress(meter, known, next)?;
+            if self.is_outside_bound(&node) {
                 self.runs.add_cut_state();
                 next += 1;
                 continue;
@@ -166,17 +177,17 @@ impl<'a> Search<'a> {
                 for choice in &self.observable.system.choices(&node.state) {
                     let (successors, is_seen) = self.successors(&node, choice)?;
                     for after in successors {
-                        let labels = self.labels(node.residual, after.residual, is_seen)?;
+                        let labels = self.step_labels(node.residual, after.residual, is_seen)?;
                         is_violated |= labels.contains(&VIOLATES);
                         let to = match after.residual {
                             Formula::FALSE => 1,
                             _ => self.nodes.insert_full(after).0,
                         };
-                        transitions.push((self.event(choice, labels), to as u32));
+                        transitions.push((self.intern_event(choice, labels), to as u32));
                     }
                 }
-                for choice in self.observable.system.held_back(&node.state) {
-                    let event = self.event(&choice, Vec::new());
+                for choice in self.observable.system.held_back_choices(&node.state) {
+                    let event = self.intern_event(&choice, Vec::new());
                     self.runs.hold_back([event]);
                 }
             }
@@ -192,8 +203,14 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// Reports the progress, given the numbers of known and of visited states. Fails at a limit.
-    fn poll(&self, meter: &mut dyn Meter, known: usize, visited: usize) -> Result<(), Refused> {
+    /// Reports the progress, given the numbers of `known` and `visited` states. Returns an error if
+    /// a limit is hit.
+    fn report_progress(
+        &self,
+        meter: &mut dyn Meter,
+        known: usize,
+        visited: usize,
+    ) -> Result<(), Refused> {
         let states_max = self.task.bounds.unreduced_states_max;
         let progress = Progress {
             states: known as u64,
@@ -202,7 +219,7 @@ impl<'a> Search<'a> {
             ..Progress::default()
         };
         let is_due = visited.is_multiple_of(PROGRESS_STATES);
-        limit(&progress, states_max, is_due, meter).map_or(Ok(()), |limit| {
+        check_search_limit(&progress, states_max, is_due, meter).map_or(Ok(()), |limit| {
             let has_causes = self.claim.violation.automaton.form.has_causes;
             let cause =
                 if has_causes { "`before` makes this property" } else { "this property is" };
@@ -216,21 +233,23 @@ impl<'a> Search<'a> {
     /// from which no violation can follow, but the claim may apply only beyond them.
     fn look_for_application(&mut self, meter: &mut dyn Meter) -> Result<(), Refused> {
         let mut states = IndexSet::<_, FixedState>::default();
-        states.insert(self.first.clone().harmless());
+        states.insert(self.first.clone().without_residual());
         let mut next = 0;
-        while let Some(node) = states.get_index(next).filter(|_| !self.claim.applies()).cloned() {
-            self.poll(meter, states.len(), next)?;
+        while !self.claim.may_apply()
+            && let Some(node) = states.get_index(next).cloned()
+        {
+            self.report_progress(meter, states.len(), next)?;
             for choice in &self.choices(&node) {
                 let (successors, _) = self.successors(&node, choice)?;
-                states.extend(successors.into_iter().map(Node::harmless));
+                states.extend(successors.into_iter().map(Node::without_residual));
             }
             next += 1;
         }
         Ok(())
     }
 
-    /// The states after a choice: one for each alternative of the residual. Also
-    /// returns whether the step makes a difference to the claim.
+    /// Returns the states after `choice`, one for each alternative of the residual. Also returns
+    /// whether the step is relevant to the claim.
     fn successors(
         &mut self,
         node: &Node,
@@ -250,9 +269,10 @@ impl<'a> Search<'a> {
         let mut is_reported = false;
         self.traffic.messages.clone_from(&node.undelivered);
         let mut see = |loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>| {
-            is_reported = has_report(sends);
-            let part = self.claim.part_of(&observations.take(loc, msg, sends));
-            self.traffic.follow(loc, Some(msg), sends);
+            is_reported = has_fault_report(sends);
+            let part =
+                self.claim.observed_part(&observations.extract_observations(loc, msg, sends));
+            self.traffic.track_step(loc, Some(msg), sends);
             let liars = &self.task.deployment.liars;
             let tells_liars = sends.iter().any(|send| tells_liars(liars, send.to, &send.msg.body));
             let places = part.outputs.iter().map(|output| output.to).chain([loc]).map(Some);
@@ -265,7 +285,8 @@ impl<'a> Search<'a> {
         let state = system.take_coloured(&node.state, choice, &mut see);
         let undelivered = self.traffic.messages.clone();
         if is_reported {
-            // An observed class has faulted, so this run cannot be continued to a counterexample.
+            // An observed class has failed at run time, so this run cannot be continued to a
+            // counterexample.
             let node =
                 Node { state, residual: Formula::FALSE, colours: BTreeMap::new(), undelivered };
             return Ok((vec![node], false));
@@ -274,7 +295,7 @@ impl<'a> Search<'a> {
         let letter = match seen {
             Some(seen) if let Some(known) = self.letters.get(&seen) => *known,
             Some(seen) => {
-                let [letter, _] = self.claim.letters(&seen)?;
+                let [letter, _] = self.claim.letters_for_step(&seen)?;
                 *self.letters.entry(seen).or_insert(letter)
             }
             None => None,
@@ -282,7 +303,7 @@ impl<'a> Search<'a> {
         let automaton = &mut self.claim.violation.automaton;
         let residuals = match letter {
             Some(letter) => automaton
-                .after_coloured(node.residual, letter, |loc| causes | colours_at(Some(loc))),
+                .coloured_successors(node.residual, letter, |loc| causes | colours_at(Some(loc))),
             None => [node.residual].into(),
         };
         let in_flight = state.in_flight().map(|(flight, _)| flight.colours);
@@ -290,7 +311,7 @@ impl<'a> Search<'a> {
         let mut successors = Vec::new();
         // A choice that ends all residuals is still possible, which matters for fairness.
         for residual in residuals.iter().chain(residuals.is_empty().then_some(&Formula::FALSE)) {
-            let recoloured = automaton.recoloured(*residual, &places);
+            let recoloured = automaton.minimise_colours(*residual, &places);
             let (residual, renaming) = recoloured
                 .ok_or_else(|| Refused::new("it depends on the causal order of too many events"))?;
             let mut state = state.clone();
@@ -306,9 +327,9 @@ impl<'a> Search<'a> {
         Ok((successors, letter.is_some()))
     }
 
-    /// Whether a residual violates the claim whatever follows, and whether it does at the end of a
-    /// run.
-    fn verdict(&mut self, residual: Formula) -> Result<[bool; 2], Refused> {
+    /// Returns whether `residual` violates the claim whatever follows, and whether it does if the
+    /// run ends. The result is cached.
+    fn judge_residual(&mut self, residual: Formula) -> Result<[bool; 2], Refused> {
         if let Some(known) = self.verdicts.get(&residual) {
             return Ok(*known);
         }
@@ -322,16 +343,19 @@ impl<'a> Search<'a> {
         Ok(*self.verdicts.entry(residual).or_insert([now, at_end]))
     }
 
-    /// Checks that the verdicts on residuals are the same with all values that have occurred.
-    fn judge_again(&mut self) -> Result<(), Refused> {
+    /// Re-evaluates all residuals with the values that have occurred, and returns an error if a
+    /// verdict changes.
+    fn recheck_verdicts(&mut self) -> Result<(), Refused> {
         if self.samples.is_empty() {
             return Ok(());
         }
-        let messages = self.observable.observations.occurring().messages;
-        messages.iter().for_each(|msg| self.claim.violation.automaton.hear(msg));
+        let messages = self.observable.observations.occurring_values().messages;
+        for msg in &messages {
+            self.claim.violation.automaton.add_message_values(msg);
+        }
         for (residual, verdict) in self.verdicts.clone() {
             self.verdicts.remove(&residual);
-            if self.verdict(residual)? != verdict {
+            if self.judge_residual(residual)? != verdict {
                 return Err(Refused::new(format!(
                     "it depends on values that the search found too late: {BOUND_IT}"
                 )));
@@ -340,16 +364,16 @@ impl<'a> Search<'a> {
         Ok(())
     }
 
-    /// The labels of a step from one residual to another.
-    fn labels(
+    /// Returns the labels of a step from the residual `before` to the residual `after`.
+    fn step_labels(
         &mut self,
         before: Formula,
         after: Formula,
         is_seen: bool,
     ) -> Result<Vec<LabelId>, Refused> {
-        let [_, was_open] = self.verdict(before)?;
-        let [is_violated, is_open] = self.verdict(after)?;
-        let recurs = is_seen && self.claim.violation.automaton.recurs(after);
+        let [_, was_open] = self.judge_residual(before)?;
+        let [is_violated, is_open] = self.judge_residual(after)?;
+        let recurs = is_seen && self.claim.violation.automaton.needs_recurring_event(after);
         let labels = [
             (VIOLATES, is_violated),
             (OPENS, is_open && !was_open),
@@ -359,8 +383,8 @@ impl<'a> Search<'a> {
         Ok(labels.into_iter().filter_map(|(label, is_seen)| is_seen.then_some(label)).collect())
     }
 
-    /// The number of the event of a choice with these labels.
-    fn event(&mut self, choice: &Choice<Message>, labels: Vec<LabelId>) -> u32 {
+    /// Returns the ID of the graph event for `choice` with `labels`, adding the event if it is new.
+    fn intern_event(&mut self, choice: &Choice<Message>, labels: Vec<LabelId>) -> u32 {
         let task = self.task;
         *self.events.entry((choice.clone(), labels)).or_insert_with_key(|(_, labels)| {
             let next = self.due.len() as u32;
@@ -376,14 +400,15 @@ impl<'a> Search<'a> {
         })
     }
 
-    /// The result. A violation counts even if the states could not all be explored.
-    fn conclude(mut self, mut explored: Result<(), Refused>) -> Outcome<Searched> {
+    /// Looks for a violating run in the explored graph, and returns the result of the round. A
+    /// violation counts even if not all states could be explored.
+    fn into_result(mut self, mut explored: Result<(), Refused>) -> Outcome<Searched> {
         let bounds = &self.task.bounds;
         self.runs.set_strong_fairness(|choice| self.task.is_strongly_fair(choice));
         let claim = self.claim.claim;
         let first = self.verdicts.get(&self.claim.violation.automaton.formula).copied();
         let is_liveness = self.verdicts.values().any(|[now, at_end]| *at_end && !now);
-        let cut = self.task.cuts_runs().filter(|_| is_liveness);
+        let cut = if is_liveness { self.task.obstacle_to_liveness() } else { None };
         let open = MonitorState {
             is_first: first.is_some_and(|[_, at_end]| at_end),
             from: [(None, OPENS)].into(),
@@ -391,9 +416,9 @@ impl<'a> Search<'a> {
         };
         let mut rules = Monitor::new(vec![open]);
         rules.add_bad_transition(BadTransition { after: None, at: VIOLATES });
-        rules.let_stop(bounds.stops.clone());
+        rules.allow_stops(bounds.stops.clone());
         if cut.is_none() {
-            rules.due(0);
+            rules.add_due_mark(0);
         }
         let mut found = None;
         let mut needs_copies = false;
@@ -412,18 +437,20 @@ impl<'a> Search<'a> {
                 Err(refuted) => explored = Err(refuted.into()),
             }
         }
-        if self.runs.is_budget_spent() || explored.is_err() {
-            found.iter_mut().for_each(|found| found.length = Length::Any);
+        if (self.runs.is_budget_spent() || explored.is_err())
+            && let Some(found) = &mut found
+        {
+            found.length = Length::Any;
         }
         let evidence = match explored.err().or(cut) {
             _ if found.is_some() => Evidence::Violated,
             _ if needs_copies => Evidence::NeedsCopies,
             Some(reason) => Evidence::Unknown(reason),
-            None if self.runs.repeats(&[RECURS].into(), bounds.stops.count > 0) => {
+            None if self.runs.can_repeat_labels(&[RECURS].into(), bounds.stops.count > 0) => {
                 Evidence::Unknown(Refused::new(AGAIN_AND_AGAIN))
             }
             None => {
-                let applies = Applies::of(&self.claim, &self.observable);
+                let applies = Applies::from_observed_steps(&self.claim, &self.observable);
                 let has_only_cut_runs = is_liveness && self.runs.has_only_cut_runs(&bounds.stops);
                 Evidence::Unviolated { applies, samples: self.samples }
                     .unless_all_cut(has_only_cut_runs)

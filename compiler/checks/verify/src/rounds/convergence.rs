@@ -15,24 +15,28 @@ use evc_search::{
 
 use crate::confirm::counterexample::{Found, Length, Refuted};
 use crate::error::Outcome;
-use crate::plan::evidence::Evidence;
-use crate::plan::findings::{Ending, Environment, Role, Searched};
-use crate::plan::round::{Reason, Round};
+use crate::scope::round::{Reason, Round};
 use crate::scope::supervisor::Meter;
 use crate::system::observations::Observations;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
-use crate::system::traffic::addressed;
+use crate::system::traffic::to_reference_messages;
 use crate::system::valuation::ObservedInvariants;
+use crate::verdicts::evidence::Evidence;
+use crate::verdicts::findings::{Ending, Environment, Role, Searched};
 
-/// The number that stands for the values of a class that faults.
+/// The ID that stands for the values of a class that fails at run time.
 const UNKNOWN: u32 = u32::MAX;
 
-/// Takes the round.
-pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Ending> {
+/// Explores the state graph, and checks the convergence claims of `round` on its complete runs.
+pub(crate) fn run_convergence_round(
+    task: &Task<'_>,
+    round: &Round,
+    meter: &mut dyn Meter,
+) -> Outcome<Ending> {
     let bounds = &task.bounds;
     if bounds.route.is_some() {
-        let reason = "only a breadth-first search checks what holds from some time on";
+        let reason = "only a breadth-first search can check a convergence property";
         return Ok(Searched::refused(&round.claims, &Refused::new(reason)).into());
     }
     let mut searched = Searched::default();
@@ -53,17 +57,19 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         observed.extend_from_slice(&states.classes);
     }
     let network = match bounds.keeping {
-        Keeping::Always => bounds.merged(round.due),
+        Keeping::Always => bounds.merging_network(round.due),
         // A run that could settle only because messages are merged would hide a violation.
         Keeping::Possible => bounds.lossy(),
     };
-    let mut observable = match task.observe(&observed, network)? {
+    let mut observable = match task.system_observing(&observed, network)? {
         Ok(observable) => observable,
         Err(_) if claims.len() > 1 => return Ok(Ending::Again(Reason::OneClaimEach)),
         Err(reason) => return Ok(Searched::refused(claims, &reason).into()),
     };
     let global: ObservedInvariants = judges.iter().filter_map(States::numbered_invariant).collect();
-    observable.system.prepare(|loc, process| process.observe(&global, loc));
+    observable
+        .system
+        .update_initial_processes(|loc, process| process.track_invariant_values(&global, loc));
     task.track_undelivered(&mut observable, judges.iter().map(|states| states.claim))?;
     let observations = observable.observations.clone();
     let mut observer = ObservationFilter { observations, rules: Monitor::default() };
@@ -71,19 +77,19 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     let mut check =
         LivenessCheck::new(&observable.system, &mut observer, &bounds.options(), &mut progress);
     check.runs.set_strong_fairness(|choice| task.is_strongly_fair(choice));
-    observable.check()?;
+    observable.check_stepping_errors()?;
     let has_only_cut_runs = check.runs.has_only_cut_runs(&bounds.stops);
     for mut states in judges {
         let claim = states.claim;
         let is_due = meter.poll().is_continue();
         let violating_run =
-            is_due.then(|| check.divergence(&mut states, bounds.keeping, &bounds.stops));
+            is_due.then(|| check.find_divergent_run(&mut states, bounds.keeping, &bounds.stops));
         let mut violating_run = violating_run.flatten();
         if violating_run.is_none() && states.predicate.obstacle.is_some() {
             // A whole run may decide what its last state does not. If the run goes on for ever,
             // later events could change that verdict.
             states.suspects_undecided = true;
-            let suspect = check.divergence(&mut states, bounds.keeping, &bounds.stops);
+            let suspect = check.find_divergent_run(&mut states, bounds.keeping, &bounds.stops);
             violating_run = suspect.filter(|suspect| suspect.repeated == 0);
         }
         if states.has_fault {
@@ -108,8 +114,10 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         };
         searched.claims.push((claim, evidence));
     }
-    if check.runs.is_budget_spent() {
-        searched.found.iter_mut().for_each(|found| found.length = Length::Any);
+    if check.runs.is_budget_spent()
+        && let Some(found) = &mut searched.found
+    {
+        found.length = Length::Any;
     }
     let limit = check.limit().or_else(|| meter.poll().is_break().then_some(Limit::Stopped));
     Ok(Searched {
@@ -122,15 +130,21 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     .into())
 }
 
-/// An observer that gives no labels. It removes the observations, and knows the fair actions.
+/// An observer that assigns no labels. It removes the observations from the sent messages, and
+/// reports which actions are fair.
 struct ObservationFilter {
     observations: Observations,
     rules: Monitor,
 }
 
 impl Observer<DifferentialProcess> for ObservationFilter {
-    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
-        self.observations.take(loc, msg, sends);
+    fn label_step(
+        &mut self,
+        loc: Loc,
+        msg: &Message,
+        sends: &mut Vec<Send<Message>>,
+    ) -> Vec<LabelId> {
+        self.observations.extract_observations(loc, msg, sends);
         Vec::new()
     }
 
@@ -143,27 +157,27 @@ impl Observer<DifferentialProcess> for ObservationFilter {
     }
 }
 
-/// Judges states by a convergence.
+/// Decides which states are legitimate for a convergence claim.
 pub(crate) struct States {
     claim: Claim,
     pub(crate) predicate: StatePredicate,
     pub(crate) classes: Vec<Observed>,
     /// The nodes and classes of a convergence `on all`.
     global: Option<GlobalInvariant>,
-    /// The number of the message that contains a value of its first class.
+    /// The index of the observation message that carries the values of the claim's first class.
     pub(crate) observed: usize,
     schema: Messages,
     /// The locations at which processes run.
     nodes: Vec<Loc>,
     /// Whether a state counts as illegitimate if its values do not decide the claim.
     suspects_undecided: bool,
-    /// Whether a process has no observations because a class has faulted.
+    /// Whether a process has no observations because a class has failed at run time.
     has_fault: bool,
 }
 
 impl States {
-    /// The judge for a program whose first observations are the classes of the convergence, or the
-    /// reason why no search can judge it.
+    /// Creates the judge of `claim` for a program whose first observations are the classes of that
+    /// claim. Returns a reason if no search can judge the claim.
     pub(crate) fn new(
         task: &Task<'_>,
         reference: &Reference,
@@ -177,12 +191,13 @@ impl States {
         };
         let classes = match &global {
             Some(global) => global.observed.clone(),
-            None => vec![Observed::whole(task.reference.hir()[id].class.clone().into())],
+            None => vec![Observed::whole(reference, reference.hir()[id].class.clone())],
         };
-        let nodes = evc_deployment::machines(&task.plain, task.deployment.config.internal())?;
+        let nodes =
+            evc_deployment::install_interpreted(&task.plain, task.deployment.config.internal())?;
         Ok(Ok(Self {
             claim,
-            predicate: StatePredicate::new(reference, claim, task.messages()?),
+            predicate: StatePredicate::new(reference, claim, task.input_messages()?),
             classes,
             global,
             observed: task.deployment.analysis.hir.messages.len(),
@@ -193,7 +208,8 @@ impl States {
         }))
     }
 
-    /// Returns what the valuations of processes have to keep for a convergence `on all`.
+    /// For a convergence `on all`, returns the classes that the valuations of processes have to
+    /// keep, with the message index of the first.
     pub(crate) fn numbered_invariant(&self) -> Option<(GlobalInvariant, u32)> {
         Some((self.global.clone()?, self.observed as u32))
     }
@@ -205,13 +221,16 @@ impl StateJudge<DifferentialProcess> for States {
             return None;
         }
         if self.global.is_some() {
-            // A process loses its valuation when it reports a fault of an observed class.
+            // A process loses its valuation when it reports a run-time error in an observed class.
             self.has_fault |= process.valuation().is_none();
-            let values = process.valuation().map(|valuation| valuation.of(self.claim));
-            return Some(values.map_or(UNKNOWN, |values| self.predicate.number(values)));
+            let values = process.valuation().map(|valuation| valuation.values_for(self.claim));
+            return Some(
+                values.map_or(UNKNOWN, |values| self.predicate.intern_node_values(values)),
+            );
         }
         if process.machine().is_none() {
-            // Processes that observe classes are at every node, until they report a fault.
+            // Every node has a process that observes classes, until that process reports a run-time
+            // error.
             self.has_fault = true;
             return Some(UNKNOWN);
         }
@@ -227,14 +246,14 @@ impl StateJudge<DifferentialProcess> for States {
         let observed = self.observed as u32;
         let outputs = sends.into_iter().filter(|send| send.msg.index == Some(observed));
         let values: Vec<Value> = outputs.map(|send| send.msg.body).collect();
-        Some(self.predicate.number(&[values]))
+        Some(self.predicate.intern_node_values(&[values]))
     }
 
     fn is_legitimate(&mut self, Observation { nodes, undelivered }: &Observation<Message>) -> bool {
         if nodes.iter().any(|(_, number)| *number == UNKNOWN) {
             return true;
         }
-        let undelivered = addressed(undelivered, &self.schema);
+        let undelivered = to_reference_messages(undelivered, &self.schema);
         self.predicate.holds(nodes, &undelivered, None).unwrap_or(!self.suspects_undecided)
     }
 }

@@ -22,15 +22,15 @@ use evc_search::{
 use evc_search::{LabelId, StateGraph};
 
 use crate::confirm::counterexample::{End, Found, Length, Refuted, Suspect};
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::monitor::{ClaimMonitor, Goal};
-use crate::plan::evidence::Evidence;
-use crate::plan::findings::{Ending, Environment, Role, Searched};
-use crate::plan::round::Round;
 use crate::rounds::liveness;
-use crate::scope::supervisor::{Meter, limit};
+use crate::scope::round::Round;
+use crate::scope::supervisor::{Meter, check_search_limit};
 use crate::system::occurring::Gathered;
 use crate::system::task::{Observable, Task};
+use crate::verdicts::evidence::Evidence;
+use crate::verdicts::findings::{Ending, Environment, Role, Searched};
 use view::{NO_ROUND, Snapshot, View, Views};
 
 mod view;
@@ -38,8 +38,8 @@ mod view;
 /// The number of states between two progress reports.
 const PROGRESS_STATES: usize = 64;
 
-/// The number of states that the search compares, on reaching them, with the first state that has
-/// the same view.
+/// The maximum number of states that, when reached, are compared with the first state that has the
+/// same view.
 const COMPARED_MAX: usize = 1_000;
 
 /// The maximum numbers of rounds and of states in which each view is compared.
@@ -78,8 +78,7 @@ struct Graph {
     /// For each view, its first snapshot, and the state and the choices that lead there.
     snapshots: Vec<(Snapshot, Option<u32>, Vec<Choice<Message>>)>,
     runs: StateGraph<Message>,
-    /// The numbers of the events, by the view of the choice, its epoch if it has one, and the
-    /// labels.
+    /// The IDs of the events, keyed by the index in `choices` and the labels.
     events: BTreeMap<(usize, Vec<LabelId>), u32>,
     /// The views of choices with their epochs, numbered.
     choices: indexmap::IndexSet<(Choice<Message>, bool), foldhash::fast::FixedState>,
@@ -87,23 +86,29 @@ struct Graph {
     limit: Option<Limit>,
     /// The last round in which each view was compared, if rounds occur.
     tested_round: Option<i64>,
-    /// The choices of a run whose last step faults.
+    /// The choices of a run whose last step fails at run time.
     fault: Option<Vec<Choice<Message>>>,
 }
 
-/// Takes the round, for faults and all claims.
-pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Ending> {
+/// Checks for run-time errors and all claims of `round`, treating states with the same view as
+/// equal.
+pub(crate) fn run_forgetting_round(
+    task: &Task<'_>,
+    round: &Round,
+    meter: &mut dyn Meter,
+) -> Outcome<Ending> {
     let network = task.bounds.lossy();
-    let has_others =
-        !task.deployment.liars.is_empty() || task.upgrade.is_some() || task.cuts_runs().is_some();
+    let has_others = !task.deployment.liars.is_empty()
+        || task.upgrade.is_some()
+        || task.obstacle_to_liveness().is_some();
     if has_others || network.duplicate == Network::ANY || network.delays == Delays::Timed {
-        return Err(input(
-            "`[verify.forget]` cannot be combined with liars, upgrades, timed delays, \
+        return Err(other_error(
+            "`[verify.forget]` cannot be combined with Byzantine nodes, upgrades, timed delays, \
              `--dup any` or `[verify.only]`",
         ));
     }
     if task.bounds.route.is_some() {
-        return Err(input(
+        return Err(other_error(
             "a search with `[verify.forget]` is breadth first: leave out `--search`",
         ));
     }
@@ -111,33 +116,34 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     let views = Views::new(task, observable.system.initial())?;
     let mut stepper = Stepper { task, observable, monitor, views };
     let explored = stepper.explore(meter);
-    stepper.observable.check()?;
-    if let Some(faulting) = stepper.monitor.faulting(task, network)? {
+    stepper.observable.check_stepping_errors()?;
+    if let Some(faulting) = stepper.monitor.claims_with_faults(task, network)? {
         return Ok(Ending::Without(faulting));
     }
     let mut graph = match explored {
         Ok(graph) => graph,
-        Err(reason) if round.claims.is_empty() => return Err(input(reason)),
+        Err(reason) if round.claims.is_empty() => return Err(other_error(reason)),
         Err(reason) => return Ok(Searched::refused(&round.claims, &reason).into()),
     };
-    // Actions with one view may have other values each time, none of which has to happen.
+    // Actions with the same view may have different values each time, and fairness requires none of
+    // them to happen.
     graph.runs.set_strong_fairness(|choice| {
-        task.is_strongly_fair(choice) && !stepper.views.concern(choice)
+        task.is_strongly_fair(choice) && !stepper.views.is_partly_forgotten(choice)
     });
-    stepper.monitor.refresh();
+    stepper.monitor.refresh_values();
     let mut found = None;
     let mut monitor = stepper.monitor.clone();
     let observable = stepper.observable.clone();
-    let mut claims = monitor.evidence(|_| Evidence::NeedsCauses(None));
+    let mut claims = monitor.collect_evidence(|_| Evidence::NeedsCauses(None));
     if let Some(choices) = &graph.fault {
         let suspect = Suspect { network, claim: None, end: End::Any, choices, is_shortest: false };
-        found = Some(task.confirm(&suspect)?.map_err(input)?);
+        found = Some(task.confirm_suspect(&suspect)?.map_err(other_error)?);
     } else {
         for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
             let mut confirm = |claim, violating_run: &ViolatingRun<Message>| {
-                stepper.confirm(claim, violating_run)
+                stepper.confirm_viewed_run(claim, violating_run)
             };
-            *evidence = match liveness::judge(
+            *evidence = match liveness::judge_claim_on_graph(
                 task,
                 claim,
                 &observable,
@@ -159,18 +165,19 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         limit: graph.limit,
         coverage: graph.coverage,
         role: Role::Forgetting { tested_round: graph.tested_round },
-        // The verdict assumes that states with one view have the same future.
-        values: Some(Gathered::exact(monitor.occurring(task))),
+        // The verdict assumes that states with the same view have the same future.
+        values: Some(Gathered::exact(monitor.occurring_values(task))),
     }
     .into())
 }
 
 impl Stepper<'_> {
-    /// Visits the states breadth first, up to a limit or the first fault.
+    /// Visits the states breadth first, up to a limit or the first run-time error. If the search is
+    /// complete, then tests that states with the same view behave alike.
     fn explore(&mut self, meter: &mut dyn Meter) -> Result<Graph, Refused> {
-        let (first, choices) = self.first()?;
+        let (first, choices) = self.initial_snapshot()?;
         let mut graph = Graph {
-            numbers: BTreeMap::from([(self.views.of(&first)?, 0)]),
+            numbers: BTreeMap::from([(self.views.view_of_snapshot(&first)?, 0)]),
             snapshots: vec![(first, None, choices)],
             runs: StateGraph::new(self.task.deployment.config.internal().collect()),
             events: BTreeMap::new(),
@@ -183,28 +190,29 @@ impl Stepper<'_> {
         let mut compared = 0;
         let mut next = 0;
         while next < graph.snapshots.len() && graph.fault.is_none() {
-            graph.limit = self.limit(&graph, next, meter);
+            graph.limit = self.reached_limit(&graph, next, meter);
             if graph.limit.is_some() {
                 break;
             }
             let snapshot = graph.snapshots[next].0.clone();
             let mut transitions = Vec::new();
-            for step in self.steps(&snapshot)? {
+            for step in self.possible_steps(&snapshot)? {
                 if step.faults && self.task.bounds.faults == Faults::Violations {
-                    graph.fault = Some([graph.path(next as u32), step.choices].concat());
+                    graph.fault = Some([graph.path_to(next as u32), step.choices].concat());
                     break;
                 }
-                let is_relative = self.views.concern(&step.viewed);
-                let event = graph.event(&step, is_relative && snapshot.epoch, self.task);
+                let is_relative = self.views.is_partly_forgotten(&step.viewed);
+                let event = graph.intern_event(&step, is_relative && snapshot.epoch, self.task);
                 let new = graph.snapshots.len() as u32;
-                let to = *graph.numbers.entry(self.views.of(&step.after)?).or_insert(new);
+                let to =
+                    *graph.numbers.entry(self.views.view_of_snapshot(&step.after)?).or_insert(new);
                 if to == new {
                     graph.snapshots.push((step.after, Some(next as u32), step.choices));
                 } else if compared < COMPARED_MAX
                     && graph.snapshots[to as usize].0.state != step.after.state
                 {
                     compared += 1;
-                    self.compare(&step.after, &graph)?;
+                    self.compare_with_representative(&step.after, &graph)?;
                 }
                 transitions.push((event, to));
             }
@@ -214,7 +222,7 @@ impl Stepper<'_> {
         }
         graph.coverage.states = graph.snapshots.len() as u64;
         graph.coverage.unexplored = (graph.snapshots.len() - next) as u64;
-        graph.coverage.depth = graph.path(graph.snapshots.len() as u32 - 1).len() as u32;
+        graph.coverage.depth = graph.path_to(graph.snapshots.len() as u32 - 1).len() as u32;
         if graph.limit.is_none() && graph.fault.is_none() {
             self.compare_in_each_round(&mut graph, meter)?;
             (0..RUNS).try_for_each(|seed| self.compare_along_run(seed, &graph))?;
@@ -223,7 +231,12 @@ impl Stepper<'_> {
     }
 
     /// The limit that ends the search after `explored` states, if any.
-    fn limit(&self, graph: &Graph, explored: usize, meter: &mut dyn Meter) -> Option<Limit> {
+    fn reached_limit(
+        &self,
+        graph: &Graph,
+        explored: usize,
+        meter: &mut dyn Meter,
+    ) -> Option<Limit> {
         let states_max = self.task.bounds.unreduced_states_max;
         let progress = Progress {
             states: graph.snapshots.len() as u64,
@@ -231,21 +244,21 @@ impl Stepper<'_> {
             waiting: (graph.snapshots.len() - explored) as u64,
             ..Progress::default()
         };
-        let is_deep = |max: &u32| graph.path(explored as u32).len() >= *max as usize;
+        let is_deep = |max: &u32| graph.path_to(explored as u32).len() >= *max as usize;
         let depth = self.task.bounds.depth_max.filter(is_deep).map(Limit::Depth);
         let is_due = depth.is_none() && explored.is_multiple_of(PROGRESS_STATES);
-        limit(&progress, states_max, is_due, meter).or(depth)
+        check_search_limit(&progress, states_max, is_due, meter).or(depth)
     }
 
     /// The snapshot at which runs begin, and the deliveries of old messages before it.
-    fn first(&mut self) -> Result<(Snapshot, Vec<Choice<Message>>), Refused> {
+    fn initial_snapshot(&mut self) -> Result<(Snapshot, Vec<Choice<Message>>), Refused> {
         let first = self.views.snapshot(None, self.observable.system.initial().clone())?;
-        self.deliver_old(first)
+        self.deliver_old_messages(first)
     }
 
-    /// Makes a choice. Returns the next snapshot with the observations, or with
-    /// `None` if no message was handled.
-    fn take(
+    /// Applies `choice` to `snapshot`. Returns the next snapshot and the labels of the step, which
+    /// are `None` if no message was handled.
+    fn apply_choice(
         &mut self,
         snapshot: &Snapshot,
         choice: &Choice<Message>,
@@ -255,7 +268,7 @@ impl Stepper<'_> {
             &snapshot.state,
             choice,
             &mut |node, msg, sends| {
-                labels = Some(self.monitor.see(node, msg, sends));
+                labels = Some(self.monitor.label_step(node, msg, sends));
                 0
             },
         );
@@ -263,8 +276,9 @@ impl Stepper<'_> {
         Ok((self.views.snapshot(Some(snapshot), state)?, labels))
     }
 
-    /// Delivers old messages as long as there are any, and returns these choices.
-    fn deliver_old(
+    /// Delivers old messages until none is left, and returns the resulting snapshot and the
+    /// deliveries. Returns an error if an old message has an effect.
+    fn deliver_old_messages(
         &mut self,
         mut snapshot: Snapshot,
     ) -> Result<(Snapshot, Vec<Choice<Message>>), Refused> {
@@ -273,21 +287,22 @@ impl Stepper<'_> {
             let mut old = None;
             for choice in self.observable.system.choices(&snapshot.state) {
                 if matches!(choice, Choice::Deliver(_))
-                    && self.views.choice(&choice, snapshot.latest)?.is_none()
+                    && self.views.view_of_choice(&choice, snapshot.latest)?.is_none()
                 {
                     old = Some(choice);
                     break;
                 }
             }
             let Some(choice) = old else { return Ok((snapshot, delivered)) };
-            let (after, labels) = self.take(&snapshot, &choice)?;
-            let is_idle =
-                labels == Some(Vec::new()) && self.views.of(&after)? == self.views.of(&snapshot)?;
+            let (after, labels) = self.apply_choice(&snapshot, &choice)?;
+            let is_idle = labels == Some(Vec::new())
+                && self.views.view_of_snapshot(&after)?
+                    == self.views.view_of_snapshot(&snapshot)?;
             if !is_idle || delivered.len() == OLD_MAX {
                 return Err(Refused::new(format!(
-                    "`[verify.forget]` forgets too much: {} has an effect although all its rounds \
-                     are old",
-                    self.describe(&choice)
+                    "`[verify.forget]` forgets too much: {} still has an effect, although it \
+                     mentions only forgotten rounds",
+                    self.describe_choice(&choice)
                 )));
             }
             delivered.push(choice);
@@ -296,13 +311,15 @@ impl Stepper<'_> {
     }
 
     /// The steps that are possible at a snapshot.
-    fn steps(&mut self, snapshot: &Snapshot) -> Result<Vec<Step>, Refused> {
+    fn possible_steps(&mut self, snapshot: &Snapshot) -> Result<Vec<Step>, Refused> {
         let mut steps = Vec::new();
         for choice in self.observable.system.choices(&snapshot.state) {
-            let Some(viewed) = self.views.choice(&choice, snapshot.latest)? else { continue };
-            let (after, labels) = self.take(snapshot, &choice)?;
+            let Some(viewed) = self.views.view_of_choice(&choice, snapshot.latest)? else {
+                continue;
+            };
+            let (after, labels) = self.apply_choice(snapshot, &choice)?;
             let faults = labels.is_none() && !matches!(choice, Choice::Lose(_) | Choice::Crash(_));
-            let (after, old) = self.deliver_old(after)?;
+            let (after, old) = self.deliver_old_messages(after)?;
             let choices = [vec![choice], old].concat();
             steps.push(Step { viewed, choices, labels: labels.unwrap_or_default(), faults, after });
         }
@@ -311,13 +328,18 @@ impl Stepper<'_> {
 
     /// Checks that a snapshot has the same steps as the first snapshot with its view. Returns the
     /// snapshots after these steps.
-    fn compare(&mut self, snapshot: &Snapshot, graph: &Graph) -> Result<Vec<Snapshot>, Refused> {
-        let (other, ..) = &graph.snapshots[graph.number(&self.views.of(snapshot)?) as usize];
-        let steps = self.steps(snapshot)?;
-        let others = self.steps(other)?;
+    fn compare_with_representative(
+        &mut self,
+        snapshot: &Snapshot,
+        graph: &Graph,
+    ) -> Result<Vec<Snapshot>, Refused> {
+        let (other, ..) =
+            &graph.snapshots[graph.state_index(&self.views.view_of_snapshot(snapshot)?) as usize];
+        let steps = self.possible_steps(snapshot)?;
+        let others = self.possible_steps(other)?;
         let effects = |steps: &[Step]| -> Result<Vec<_>, Refused> {
             let effect = |Step { viewed, labels, faults, after, .. }: &Step| {
-                Ok((viewed.clone(), labels.clone(), *faults, self.views.of(after)?))
+                Ok((viewed.clone(), labels.clone(), *faults, self.views.view_of_snapshot(after)?))
             };
             steps.iter().map(effect).collect()
         };
@@ -328,7 +350,7 @@ impl Stepper<'_> {
             return Err(Refused::new(format!(
                 "`[verify.forget]` forgets too much: the effect of {}, or its observation by a \
                  property, depends on the forgotten data",
-                self.describe(&step.choices[0])
+                self.describe_choice(&step.choices[0])
             )));
         }
         Ok(steps.into_iter().map(|step| step.after).collect())
@@ -351,8 +373,11 @@ impl Stepper<'_> {
                 if graph.limit.is_some() || reached.len() > COMPARED_STATES_MAX {
                     return Ok(());
                 }
-                for after in self.compare(&snapshot, graph)? {
-                    if reached.insert((after.latest, graph.number(&self.views.of(&after)?))) {
+                for after in self.compare_with_representative(&snapshot, graph)? {
+                    if reached.insert((
+                        after.latest,
+                        graph.state_index(&self.views.view_of_snapshot(&after)?),
+                    )) {
                         waiting.entry(after.latest).or_default().push(after);
                     }
                 }
@@ -363,19 +388,20 @@ impl Stepper<'_> {
         Ok(())
     }
 
-    /// Compares the snapshots of a random run, in which old messages may arrive late. Every other
-    /// run prefers steps to later rounds.
+    /// Compares each snapshot of a random run with the first snapshot that has its view. Old
+    /// messages may arrive late in this run. Every other run prefers steps to later rounds.
     fn compare_along_run(&mut self, seed: u64, graph: &Graph) -> Result<(), Refused> {
         let mut rng = Rng::new(seed);
         let mut snapshot = graph.snapshots[0].0.clone();
         for _ in 0..LENGTH {
             let mut next = Vec::new();
             for choice in &self.observable.system.choices(&snapshot.state) {
-                // A failure of an old message would use a budget, which the view shows.
+                // Losing or duplicating an old message would use up a budget, which is part of the
+                // view.
                 if matches!(choice, Choice::Deliver(_))
-                    || self.views.choice(choice, snapshot.latest)?.is_some()
+                    || self.views.view_of_choice(choice, snapshot.latest)?.is_some()
                 {
-                    next.push(self.take(&snapshot, choice)?.0);
+                    next.push(self.apply_choice(&snapshot, choice)?.0);
                 }
             }
             if seed % 2 == 1
@@ -388,35 +414,36 @@ impl Stepper<'_> {
                 break;
             }
             snapshot = next.swap_remove(rng.below(next.len() as u64) as usize);
-            let (delivered, _) = self.deliver_old(snapshot.clone())?;
-            self.compare(&delivered, graph)?;
+            let (delivered, _) = self.deliver_old_messages(snapshot.clone())?;
+            self.compare_with_representative(&delivered, graph)?;
         }
         Ok(())
     }
 
-    /// Makes the run whose choices have the views of a path, and has the definition judge it.
-    fn confirm(
+    /// Turns `violating_run`, whose choices are views, into a concrete run, and has the reference
+    /// interpreter confirm that it violates `claim`.
+    fn confirm_viewed_run(
         &mut self,
         claim: Claim,
         violating_run: &ViolatingRun<Message>,
     ) -> Outcome<Result<Found, Refuted>> {
         let (before, cycle) =
             violating_run.choices.split_at(violating_run.choices.len() - violating_run.repeated);
-        let made = self.first().and_then(|(mut snapshot, first)| {
-            let before = [first, self.follow(&mut snapshot, before)?].concat();
+        let made = self.initial_snapshot().and_then(|(mut snapshot, first)| {
+            let before = [first, self.follow_viewed_path(&mut snapshot, before)?].concat();
             let waiting = self.fair_actions(&snapshot, violating_run);
-            let once = self.follow(&mut snapshot, cycle)?;
-            let again = self.follow(&mut snapshot, cycle)?;
+            let once = self.follow_viewed_path(&mut snapshot, cycle)?;
+            let again = self.follow_viewed_path(&mut snapshot, cycle)?;
             let is_starved =
                 |choice: &Choice<Message>| waiting.contains(choice) && !once.contains(choice);
             let mut still = self.fair_actions(&snapshot, violating_run).into_iter();
             match still.find(|choice| {
-                !cycle.is_empty() && self.views.concern(choice) && is_starved(choice)
+                !cycle.is_empty() && self.views.is_partly_forgotten(choice) && is_starved(choice)
             }) {
                 Some(action) => Err(Refused::new(format!(
                     "a possible counterexample postpones {} forever, and `[verify.forget]` \
                      forgets a part of that action",
-                    self.describe(&action)
+                    self.describe_choice(&action)
                 ))),
                 None => Ok([before, once, again]),
             }
@@ -452,14 +479,15 @@ impl Stepper<'_> {
 
     /// Starting at a snapshot, takes the steps whose views are in `path`, and returns their
     /// choices.
-    fn follow(
+    fn follow_viewed_path(
         &mut self,
         snapshot: &mut Snapshot,
         path: &[Choice<Message>],
     ) -> Result<Vec<Choice<Message>>, Refused> {
         let mut choices = Vec::new();
         for viewed in path {
-            let step = self.steps(snapshot)?.into_iter().find(|step| step.viewed == *viewed);
+            let step =
+                self.possible_steps(snapshot)?.into_iter().find(|step| step.viewed == *viewed);
             let step = step.ok_or_else(|| {
                 Refused::new(
                     "`[verify.forget]` forgets too much: the counterexample cannot be replayed",
@@ -471,8 +499,8 @@ impl Stepper<'_> {
         Ok(choices)
     }
 
-    /// A choice as a part of a sentence.
-    fn describe(&self, choice: &Choice<Message>) -> String {
+    /// Describes `choice` for an error message, such as "`ping 1` to `a`".
+    fn describe_choice(&self, choice: &Choice<Message>) -> String {
         let schema = &self.observable.observations.schema;
         let node = choice.loc();
         match choice {
@@ -488,14 +516,14 @@ impl Stepper<'_> {
 }
 
 impl Graph {
-    /// The number of the state with a view, in a graph that is complete or has just reached that
-    /// state.
-    fn number(&self, view: &View) -> u32 {
+    /// Returns the index of the state with `view`. The graph must be complete, or must have just
+    /// reached that state.
+    fn state_index(&self, view: &View) -> u32 {
         *self.numbers.get(view).expect("a step that was compared leads here")
     }
 
-    /// The number of the event of a step in an epoch.
-    fn event(&mut self, step: &Step, epoch: bool, task: &Task<'_>) -> u32 {
+    /// Returns the ID of the graph event for `step` in `epoch`, adding the event if it is new.
+    fn intern_event(&mut self, step: &Step, epoch: bool, task: &Task<'_>) -> u32 {
         let (choice, _) = self.choices.insert_full((step.viewed.clone(), epoch));
         *self.events.entry((choice, step.labels.clone())).or_insert_with(|| {
             let due = task.is_due(&step.viewed).then_some(choice as u32);
@@ -503,8 +531,8 @@ impl Graph {
         })
     }
 
-    /// The choices that lead to the first snapshot of the state with a number.
-    fn path(&self, number: u32) -> Vec<Choice<Message>> {
+    /// Returns the choices that lead to the first snapshot of the state with index `number`.
+    fn path_to(&self, number: u32) -> Vec<Choice<Message>> {
         let states = std::iter::successors(Some(number), |state| self.snapshots[*state as usize].1);
         let mut parts: Vec<_> = states.map(|state| &self.snapshots[state as usize].2[..]).collect();
         parts.reverse();

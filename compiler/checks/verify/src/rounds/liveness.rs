@@ -13,34 +13,38 @@ use evc_search::{Keeping, Limit, LivenessCheck, Monitor, Progress, StateGraph, V
 use crate::confirm::counterexample::{Found, Length, Refuted};
 use crate::error::Outcome;
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
-use crate::plan::evidence::Evidence;
-use crate::plan::findings::{Ending, Environment, Role, Searched};
-use crate::plan::round::Round;
 use crate::scope::bounds::Bounds;
+use crate::scope::round::Round;
 use crate::scope::supervisor::Meter;
 use crate::system::occurring::Gathered;
 use crate::system::task::{Observable, Task};
+use crate::verdicts::evidence::Evidence;
+use crate::verdicts::findings::{Ending, Environment, Role, Searched};
 
 /// Why some claims cannot be violated by runs that end.
 const AFTER_SOME_EVENT: &str =
     "every finite run satisfies this claim; use `convergence` for what holds from some time on";
 
-/// Takes a round.
-pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Ending> {
+/// Explores the state graph, and looks for a complete run that violates a claim of `round`.
+pub(crate) fn run_liveness_round(
+    task: &Task<'_>,
+    round: &Round,
+    meter: &mut dyn Meter,
+) -> Outcome<Ending> {
     let bounds = &task.bounds;
-    let network = bounds.merged(round.due);
+    let network = bounds.merging_network(round.due);
     let (mut monitor, observable) =
         ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
     let system = &observable.system;
     let mut progress = |progress: &Progress| meter.watch(progress);
     let mut check = LivenessCheck::new(system, &mut monitor, &bounds.options(), &mut progress);
     check.runs.set_strong_fairness(|choice| task.is_strongly_fair(choice));
-    observable.check()?;
-    if let Some(faulting) = monitor.faulting(task, network)? {
+    observable.check_stepping_errors()?;
+    if let Some(faulting) = monitor.claims_with_faults(task, network)? {
         return Ok(Ending::Without(faulting));
     }
-    monitor.refresh();
-    let mut claims = monitor.evidence(|_| Evidence::NeedsCauses(None));
+    monitor.refresh_values();
+    let mut claims = monitor.collect_evidence(|_| Evidence::NeedsCauses(None));
     let mut found = None;
     let has_only_cut_runs = check.runs.has_only_cut_runs(&bounds.stops);
     for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
@@ -48,12 +52,21 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
             let mut confirm = |claim, violating_run: &_| {
                 task.confirm_violating_run(claim, violating_run, network)
             };
-            *evidence = judge(task, claim, &observable, &mut check.runs, &mut confirm, &mut found)?
-                .unless_all_cut(has_only_cut_runs);
+            *evidence = judge_claim_on_graph(
+                task,
+                claim,
+                &observable,
+                &mut check.runs,
+                &mut confirm,
+                &mut found,
+            )?
+            .unless_all_cut(has_only_cut_runs);
         }
     }
-    if check.runs.is_budget_spent() {
-        found.iter_mut().for_each(|found| found.length = Length::Any);
+    if check.runs.is_budget_spent()
+        && let Some(found) = &mut found
+    {
+        found.length = Length::Any;
     }
     let limit = check.limit().or_else(|| meter.poll().is_break().then_some(Limit::Stopped));
     let searched = Searched {
@@ -63,17 +76,17 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         limit: limit.map(|limit| meter.reason(limit)),
         coverage: check.coverage(),
         role: Role::Liveness,
-        values: Some(Gathered::exact(monitor.occurring(task))),
+        values: Some(Gathered::exact(monitor.occurring_values(task))),
     };
     Ok(searched.into())
 }
 
-/// Makes a counterexample of a path through a graph that seems to violate a claim.
+/// A function that turns a suspected violating path of a graph into a confirmed counterexample.
 type Confirm<'a> = dyn FnMut(Claim, &ViolatingRun<Message>) -> Outcome<Result<Found, Refuted>> + 'a;
 
-/// The evidence of the runs of a graph about a claim. `found` is the shortest counterexample of any
-/// claim.
-pub(crate) fn judge(
+/// Looks in the graph `runs` for a run that violates `claim`, and returns the evidence. Updates
+/// `found`, the shortest counterexample of any claim.
+pub(crate) fn judge_claim_on_graph(
     task: &Task<'_>,
     claim: &mut MonitoredClaim,
     observable: &Observable,
@@ -81,19 +94,19 @@ pub(crate) fn judge(
     confirm: &mut Confirm<'_>,
     found: &mut Option<Found>,
 ) -> Outcome<Evidence> {
-    claim.refine();
+    claim.refine_residuals();
     if claim.obstacle.is_some() || claim.is_proved {
         return Ok(Evidence::unviolated(claim, observable));
     }
-    if claim.violation.first().iter().any(|first| first.now == Truth::True) {
+    if claim.violation.initial_residuals().iter().any(|first| first.now == Truth::True) {
         return Ok(Evidence::NeedsCauses(None));
     }
-    let mut rules = claim.violation.monitor();
-    rules.let_stop(task.bounds.stops.clone());
+    let mut rules = claim.violation.build_monitor();
+    rules.allow_stops(task.bounds.stops.clone());
     if let Some(violating_run) = runs.violating_run(&rules, task.bounds.keeping) {
         let form = claim.violation.automaton.form;
         let confirmed = match confirm(claim.claim, &violating_run)? {
-            Ok(found) => task.unless_premature(found, form)?.map_err(Refuted::Judged),
+            Ok(found) => task.reject_if_premature(found, form)?.map_err(Refuted::Judged),
             refuted => refuted,
         };
         return Ok(match confirmed {
@@ -113,7 +126,8 @@ pub(crate) fn judge(
     Ok(if is_exact { Evidence::unviolated(claim, observable) } else { Evidence::NeedsCauses(None) })
 }
 
-/// Whether an infinite run violates a claim only if it keeps one open residual for ever.
+/// Returns whether every infinite run that violates `claim` keeps one open residual for ever, so
+/// that the search for such runs is exact.
 fn covers_infinite_runs(
     claim: &MonitoredClaim,
     rules: &Monitor,
@@ -122,7 +136,7 @@ fn covers_infinite_runs(
 ) -> bool {
     let all = &claim.violation.all;
     let is_due = |number: &usize| all[*number].at_end == Truth::True;
-    // Every cycle of open residuals has a step to an earlier one.
+    // Every cycle of open residuals has a transition to a residual with a lower index.
     let returns = |number: usize| {
         all[number].after.values().flatten().any(|next| *next < number && is_due(next))
     };
@@ -139,5 +153,5 @@ fn covers_infinite_runs(
     } else {
         return true;
     };
-    !runs.repeats(&labels, bounds.stops.count > 0)
+    !runs.can_repeat_labels(&labels, bounds.stops.count > 0)
 }

@@ -1,14 +1,14 @@
 //! The rounds for a claim that a deterministic automaton decides: that every run is also a run of
 //! another specification, or is linearizable.
 //!
-//! A search visits the pairs of a state of the system and one of the automaton. A step that the
-//! automaton refuses is a violation. Usually the other specification is one process, whose steps
-//! are the values of classes of the refining specification. That process is explored on its own
-//! first. The states of a distributed specification and the histories of calls are computed when
-//! the search reaches them.
+//! A search visits pairs of a system state and an automaton state. A step that the automaton
+//! rejects is a violation. Usually the other specification is one process, whose steps are the
+//! values of classes of the refining specification. That process is explored on its own first. The
+//! states of a distributed specification and the histories of calls are computed when the search
+//! reaches them.
 //!
-//! The order of all observed steps matters to the automaton. So nodes are interchangeable only if
-//! their steps look the same to it.
+//! The order of all observed steps matters to the automaton, so nodes are interchangeable only if
+//! the automaton cannot distinguish their steps.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -27,17 +27,17 @@ use crate::analysis::exploration::Exploration;
 use crate::analysis::reductions::{Reductions, Searching};
 use crate::confirm::counterexample::{End, Suspect};
 use crate::error::Outcome;
-use crate::plan::evidence::{Applies, Evidence};
-use crate::plan::findings::{Ending, Role, Searched};
-use crate::plan::round::{Reason, Round};
 use crate::scope::bounds::ReductionKind;
+use crate::scope::round::{Reason, Round};
 use crate::scope::supervisor::Meter;
 use crate::system::observations::Observations;
-use crate::system::observed_fault::has_report;
+use crate::system::observed_fault::has_fault_report;
 use crate::system::process::DifferentialProcess;
 use crate::system::task::{Observable, Task};
+use crate::verdicts::evidence::{Applies, Evidence};
+use crate::verdicts::findings::{Ending, Role, Searched};
 use distributed::Distributed;
-use refined_step::{RefinedStep, taken};
+use refined_step::{RefinedStep, refined_steps_for};
 
 mod distributed;
 mod refined_step;
@@ -45,12 +45,12 @@ mod refined_step;
 /// The maximum number of states of a refined specification.
 const STATES_MAX: u64 = 4_000_000;
 
-/// The data that the rounds share.
+/// The data that the rounds for one refinement claim share.
 pub(crate) struct Refinement {
     observable: Observable,
     steps: Steps,
     reductions: Reductions,
-    /// The number of states that the search of the refined specification has visited before.
+    /// The number of states that the earlier search of the refined specification visited.
     refined_states: u64,
 }
 
@@ -61,7 +61,7 @@ struct Analysis {
 }
 
 impl Analysis {
-    /// The analysis for a claim, unless it takes too much effort.
+    /// Runs the local analysis for `claim`. Returns `None` if it takes too much effort.
     fn new(
         task: &Task<'_>,
         claim: Claim,
@@ -70,7 +70,8 @@ impl Analysis {
     ) -> Option<Self> {
         let mut steps = Steps::new(task, claim, observable.observations.clone());
         let mut precisions = exploration.precisions().into_iter();
-        let reachability = precisions.find_map(|it| exploration.observed(it, &mut steps))?.into();
+        let reachability =
+            precisions.find_map(|it| exploration.explore_and_label(it, &mut steps))?.into();
         Some(Self { steps, reachability })
     }
 }
@@ -90,22 +91,24 @@ struct Steps {
     /// The distinct steps, indexed by label, and the label of each step.
     seen: Vec<Seen>,
     labels: BTreeMap<Seen, LabelId>,
-    /// For each label, the steps that it takes in a refined specification, or why they are unknown.
+    /// For each label, the corresponding steps of the refined specification, or why they are
+    /// unknown.
     taken: Vec<Result<Vec<RefinedStep>, Refused>>,
-    /// `None` if the steps are only numbered.
+    /// The specification that the steps are checked against, or `None` if the observer only assigns
+    /// labels.
     specification: Option<Specification>,
     rules: Monitor,
     /// The error, if an automaton that is computed on demand has failed.
     obstacle: Option<Refused>,
 }
 
-/// The numbers of the actions of an automaton, with their values.
+/// The ID of each action of an automaton, keyed by the action with its value.
 type ActionNumbers = BTreeMap<Message, u32>;
 
 /// The specification of the allowed steps.
 enum Specification {
-    /// One process, whose automaton is in the monitor: the index of the refinement, and the numbers
-    /// of the actions.
+    /// A single process, whose automaton is in the monitor. The fields are the index of the
+    /// refinement and the IDs of the actions.
     Single(usize, ActionNumbers),
     /// The index of the refinement, and its processes.
     Distributed(usize, Box<Distributed>),
@@ -114,16 +117,20 @@ enum Specification {
 
 impl Refinement {
     /// The classes that a claim observes.
-    pub(crate) fn observed(reference: &Reference, claim: Claim) -> Result<Vec<Observed>, Refused> {
+    pub(crate) fn observed_classes(
+        reference: &Reference,
+        claim: Claim,
+    ) -> Result<Vec<Observed>, Refused> {
         let Claim::Refinement(at) = claim else {
             return Ok(Linearizable::new(reference, claim)?.observed.into());
         };
         let steps = reference.hir().refinements[at as usize].steps.iter();
-        Ok(steps.map(|step| Observed::whole(step.class.clone().into())).collect())
+        Ok(steps.map(|step| Observed::whole(reference, step.class.clone())).collect())
     }
 
-    /// Takes a round.
-    pub(crate) fn round(
+    /// Searches for a step that violates the refinement or linearizability claim of `round`. `kept`
+    /// holds the data that repetitions of the round share.
+    pub(crate) fn run_round(
         kept: &mut Option<Self>,
         task: &Task<'_>,
         round: &Round,
@@ -139,24 +146,25 @@ impl Refinement {
         };
         let Self { observable, steps, reductions, refined_states } = search;
         let analyse = |it: &mut Exploration<'_>| Analysis::new(task, claim, observable, it);
-        let searching = reductions.search(task, round, observable, steps, meter, analyse)?;
-        observable.check()?;
+        let searching =
+            reductions.search_with_analysis(task, round, observable, steps, meter, analyse)?;
+        observable.check_stepping_errors()?;
         let Report { verdict, coverage } = match searching {
             Searching::Ended(report) => report,
             Searching::Analysed(analysis) => {
-                steps.forget();
-                search.reduce(task, claim, Some(analysis), meter);
+                steps.clear_occurring();
+                search.set_up_reductions(task, claim, Some(analysis), meter);
                 return Ok(Ending::Again(Reason::Analysed));
             }
         };
-        let values = Some(reductions.gather(steps.observations.occurring()));
+        let values = Some(reductions.gather_values(steps.observations.occurring_values()));
         let mut searched = Searched { coverage, values, ..Searched::default() };
         let fault = steps.observations.obstacle();
         let is_complete = verdict == Verdict::Verified;
         let unviolated = Evidence::Unviolated { applies: steps.applies(), samples: Samples::new() };
         let evidence = match verdict {
             Verdict::Incomplete(Limit::Misled) => {
-                steps.forget();
+                steps.clear_occurring();
                 return Ok(Ending::Again(Reason::Corrected));
             }
             _ if let Some(obstacle) = steps.obstacle() => Evidence::Unknown(obstacle),
@@ -167,12 +175,14 @@ impl Refinement {
             {
                 Evidence::Unknown(fault.clone())
             }
-            Verdict::Verified if let Some(doubt) = steps.doubt() => Evidence::Unknown(doubt),
+            Verdict::Verified if let Some(doubt) = steps.reason_for_doubt() => {
+                Evidence::Unknown(doubt)
+            }
             Verdict::Verified => unviolated,
-            // The round for safety reports a fault without a run.
+            // A run-time error for which no run is known is reported by the round for safety.
             Verdict::Incomplete(limit) | Verdict::Unshown(Violation::Fault(_), limit) => {
                 searched.limit = Some(meter.reason(limit));
-                fault.or_else(|| steps.doubt()).map_or(unviolated, Evidence::Unknown)
+                fault.or_else(|| steps.reason_for_doubt()).map_or(unviolated, Evidence::Unknown)
             }
             Verdict::Unshown(_, limit) => {
                 searched.limit = Some(meter.reason(limit));
@@ -188,7 +198,7 @@ impl Refinement {
                     choices: &run.choices,
                     is_shortest: run.is_shortest,
                 };
-                task.confirm(&suspect)?.map_or_else(Evidence::Unknown, |found| {
+                task.confirm_suspect(&suspect)?.map_or_else(Evidence::Unknown, |found| {
                     searched.found = Some(found);
                     if is_refusal { Evidence::Violated } else { unviolated }
                 })
@@ -209,8 +219,8 @@ impl Refinement {
         meter: &mut dyn Meter,
     ) -> Outcome<Result<Self, Refused>> {
         let claim = round.claims[0];
-        let observable = match Self::observed(&task.reference, claim) {
-            Ok(observed) => task.observe(&observed, task.bounds.network)?,
+        let observable = match Self::observed_classes(&task.reference, claim) {
+            Ok(observed) => task.system_observing(&observed, task.bounds.network)?,
             Err(reason) => Err(reason),
         };
         let observable = match observable {
@@ -227,16 +237,18 @@ impl Refinement {
                     Distributed::new(task, at as usize)?
                         .map(|spec| Specification::Distributed(at as usize, spec.into()))
                 } else {
-                    explore(task, at as usize, meter)?.map(|(automaton, actions)| {
-                        refined_states = automaton.state_count() as u64;
-                        // Without merging, each state of a system that forgets something would be
-                        // paired with many equivalent states of the refined specification.
-                        let merges = task.bounds.reductions.contains(&ReductionKind::Alike);
-                        let automaton = if merges { automaton.merged() } else { automaton };
-                        steps.rules = Monitor::refining(automaton);
-                        steps.rules.await_step(true);
-                        Specification::Single(at as usize, actions)
-                    })
+                    build_refined_automaton(task, at as usize, meter)?.map(
+                        |(automaton, actions)| {
+                            refined_states = automaton.state_count() as u64;
+                            // Without merging, each state of a system that forgets something would
+                            // be paired with many equivalent states of the refined specification.
+                            let merges = task.bounds.reductions.contains(&ReductionKind::Alike);
+                            let automaton = if merges { automaton.minimised() } else { automaton };
+                            steps.rules = Monitor::for_refinement(automaton);
+                            steps.rules.await_step(true);
+                            Specification::Single(at as usize, actions)
+                        },
+                    )
                 }
             }
             _ => Linearizable::new(&task.reference, claim)
@@ -251,15 +263,16 @@ impl Refinement {
         let is_wanted = reductions.allows(&task.bounds, ReductionKind::Alike)
             && task.deployment.config.internal().nth(1).is_some();
         let analyse = |it: &mut Exploration<'_>| Analysis::new(task, claim, &observable, it);
-        let analysis =
-            is_wanted.then(|| reductions.analyse(&task.bounds, round, &observable, meter, analyse));
+        let analysis = is_wanted.then(|| {
+            reductions.try_first_analysis(&task.bounds, round, &observable, meter, analyse)
+        });
         let mut search = Self { observable, steps, reductions, refined_states };
-        search.reduce(task, claim, analysis.flatten(), meter);
+        search.set_up_reductions(task, claim, analysis.flatten(), meter);
         Ok(Ok(search))
     }
 
-    /// Merges the processes of an analysis, and looks for symmetry.
-    fn reduce(
+    /// Merges the processes that `analysis` finds equivalent, and looks for symmetry.
+    fn set_up_reductions(
         &mut self,
         task: &Task<'_>,
         claim: Claim,
@@ -268,10 +281,15 @@ impl Refinement {
     ) {
         let Self { observable, reductions, .. } = self;
         if let Some(Analysis { steps, reachability }) = analysis {
-            let quotient =
-                Bisimulation::new(&reachability, &vec![Visibility::Global; steps.seen.len()]);
-            reductions
-                .merge(quotient, task.needs_all_values().then(|| steps.observations.occurring()));
+            let visibility = vec![Visibility::Global; steps.seen.len()];
+            // Processes that take the same steps may still be on different sides of a bound.
+            let quotient = Bisimulation::with_observation(&reachability, &visibility, |process| {
+                process.bound_valuation().cloned()
+            });
+            reductions.merge_processes(
+                quotient,
+                task.needs_all_values().then(|| steps.observations.occurring_values()),
+            );
         }
         let mut steps = Steps::new(task, claim, observable.observations.clone());
         reductions.find_symmetry(&task.bounds, observable, &mut steps, meter);
@@ -299,8 +317,9 @@ impl Steps {
         }
     }
 
-    /// Forgets which steps occur. A wrong automorphism may have given steps that no run has.
-    fn forget(&mut self) {
+    /// Forgets which steps have occurred, because a wrong automorphism may have produced steps that
+    /// no run takes.
+    fn clear_occurring(&mut self) {
         self.occurring.clear();
         if let Some(Specification::Single(..)) = self.specification {
             self.has_step = false;
@@ -309,23 +328,26 @@ impl Steps {
         self.observations.fault = None;
     }
 
-    /// The steps that the occurring labels take in a refined specification.
-    fn taken(&self) -> impl Iterator<Item = &Result<Vec<RefinedStep>, Refused>> {
+    /// Returns the steps of the refined specification for each label that has occurred.
+    fn occurring_refined_steps(&self) -> impl Iterator<Item = &Result<Vec<RefinedStep>, Refused>> {
         self.occurring.iter().map(|label| &self.taken[label.index()])
     }
 
-    /// The error, if the automaton has failed.
+    /// Returns the error that has stopped the automaton, if any.
     fn obstacle(&self) -> Option<Refused> {
         match &self.specification {
-            Some(Specification::Single(..)) => {
-                self.taken().filter_map(|steps| steps.as_ref().err()).last().cloned()
-            }
+            Some(Specification::Single(..)) => self
+                .occurring_refined_steps()
+                .filter_map(|steps| steps.as_ref().err())
+                .last()
+                .cloned(),
             _ => self.obstacle.clone(),
         }
     }
 
-    /// Why a run that the automaton has not refused may still violate the claim.
-    fn doubt(&self) -> Option<Refused> {
+    /// Returns the reason, if any, why a run that the automaton accepts may still violate the
+    /// claim.
+    fn reason_for_doubt(&self) -> Option<Refused> {
         match &self.specification {
             Some(Specification::Linearizable(calls)) => calls.doubt.clone(),
             _ => None,
@@ -334,22 +356,23 @@ impl Steps {
 
     /// Whether the claim applies to the runs so far.
     fn applies(&self) -> Applies {
-        Applies::known(match &self.specification {
+        Applies::from_bool(match &self.specification {
             Some(Specification::Linearizable(calls)) => calls.has_answers,
             _ => self.has_step,
         })
     }
 
-    /// The label of a step that has none yet.
-    fn add(&mut self, seen: Seen) -> LabelId {
+    /// Assigns a new label to the step `seen`, and records the corresponding steps of the refined
+    /// specification.
+    fn add_label(&mut self, seen: Seen) -> LabelId {
         if let Some(Specification::Single(index, _) | Specification::Distributed(index, _)) =
             &self.specification
         {
-            self.taken.push(taken(&self.reference, *index, &seen));
+            self.taken.push(refined_steps_for(&self.reference, *index, &seen));
         }
         if let Some(Specification::Single(_, numbers)) = &self.specification {
             let number = |step: &RefinedStep| numbers.get(&step.msg).copied();
-            self.rules.take(match self.taken.last().expect("it was just added") {
+            self.rules.add_refinement_label(match self.taken.last().expect("it was just added") {
                 Ok(steps) => steps.iter().map(number).collect(),
                 // The search ends there, and the obstacle is reported instead of a violation.
                 Err(_) => vec![None],
@@ -363,37 +386,42 @@ impl Steps {
 }
 
 impl Observer<DifferentialProcess> for Steps {
-    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<LabelId> {
-        // The label of an observed fault takes no steps, but keeps processes apart.
-        let is_reported = has_report(sends);
-        let mut seen = self.observations.take(loc, msg, sends);
+    fn label_step(
+        &mut self,
+        loc: Loc,
+        msg: &Message,
+        sends: &mut Vec<Send<Message>>,
+    ) -> Vec<LabelId> {
+        // The label of a run-time error in an observed class takes no steps, but prevents processes
+        // from being merged.
+        let is_reported = has_fault_report(sends);
+        let mut seen = self.observations.extract_observations(loc, msg, sends);
         seen.loc = self.site.unwrap_or(loc);
         seen.outputs.retain(|output| self.headers.contains(&output.msg.header));
         if !is_reported && seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
             return Vec::new();
         }
-        let label = self.labels.get(&seen).copied().unwrap_or_else(|| self.add(seen));
+        let label = self.labels.get(&seen).copied().unwrap_or_else(|| self.add_label(seen));
         self.occurring.insert(label);
         vec![label]
     }
 
-    fn extend(&mut self, stage: u32, label: LabelId) {
+    fn extend_monitor(&mut self, stage: u32, label: LabelId) {
         let seen = &self.seen[label.index()];
         let after = match &mut self.specification {
             Some(Specification::Distributed(_, processes)) => {
                 let taken = self.taken[label.index()].as_ref().map_err(Refused::clone);
                 self.has_step |= taken.as_ref().is_ok_and(|steps| !steps.is_empty());
-                taken.and_then(|steps| processes.after(stage, steps))
+                taken.and_then(|steps| processes.state_after(stage, steps))
             }
-            Some(Specification::Linearizable(calls)) => calls.after(stage, seen),
+            Some(Specification::Linearizable(calls)) => calls.successor(stage, seen),
             Some(Specification::Single(..)) => {
                 self.has_step = true;
                 return self.rules.await_step(false);
             }
             None => panic!("no search has an observer that only numbers steps"),
         };
-        // The search ends at a step that is refused, and the obstacle is reported instead of a
-        // violation.
+        // The search ends at a rejected step, and the obstacle is reported instead of a violation.
         let after = after.unwrap_or_else(|reason| {
             self.obstacle = Some(reason);
             None
@@ -406,15 +434,15 @@ impl Observer<DifferentialProcess> for Steps {
     }
 }
 
-/// The automaton of a refined specification that is one process, and the numbers of its actions; or
-/// why it has none.
-fn explore(
+/// Explores refinement `index`, whose specification is one process. Returns its automaton and the
+/// IDs of its actions, or the reason why it has no automaton.
+fn build_refined_automaton(
     task: &Task<'_>,
     index: usize,
     meter: &mut dyn Meter,
 ) -> Outcome<Result<(Automaton, ActionNumbers), Refused>> {
     let loc = Loc::new(&task.deployment.analysis.hir.refinements[index].name);
-    let process = match task.refined(index, as_one_process, [loc].into_iter())? {
+    let process = match task.install_refined(index, as_one_process, [loc].into_iter())? {
         Ok(mut nodes) => nodes.remove(&loc).flatten().expect("its main class is everywhere"),
         Err(reason) => return Ok(Err(reason)),
     };
@@ -432,12 +460,13 @@ fn explore(
     })
 }
 
-/// A refined specification as one process, wherever its main class would place processes.
+/// Returns the refined specification with a main class that runs at every location, so that it can
+/// be installed as one process anywhere.
 fn as_one_process(refinement: &hir::Refinement) -> hir::Hir {
     let mut spec = hir::Hir::clone(&refinement.spec);
     if let Some(main) = &mut spec.main {
         let nothing = hir::Expr { kind: hir::ExprKind::Null, ..main.clone() };
-        // A class that does not halt.
+        // The replacement has to be a class that never halts.
         main.kind = hir::ExprKind::Form(hir::ClassForm::Prior, nothing.into());
     }
     spec

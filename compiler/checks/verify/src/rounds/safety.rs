@@ -1,5 +1,5 @@
-//! The rounds that look for a step that faults, or violates a claim whatever follows, and for a
-//! state that violates a global invariant.
+//! The rounds that look for a step that fails at run time or violates a claim whatever follows, and
+//! for a state that violates a global invariant.
 //!
 //! Most specifications need only one round. If a new sequence of labels violates a claim, the
 //! search may lack the marks to detect it; then it ends early, so that the next round finds the
@@ -17,21 +17,21 @@ use crate::analysis::exploration::Exploration;
 use crate::analysis::local::Local;
 use crate::analysis::reductions::{Reductions, Searching};
 use crate::confirm::counterexample::{End, Found, Length, Suspect};
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::monitor::{ClaimMonitor, Goal};
-use crate::plan::evidence::Evidence;
-use crate::plan::findings::{Ending, Environment, Role, Searched};
-use crate::plan::round::{Method, Question, Reason, Round};
 use crate::scope::bounds::ReductionKind;
+use crate::scope::round::{Method, Question, Reason, Round};
 use crate::scope::supervisor::Meter;
 use crate::system::occurring::Gathered;
 use crate::system::task::{Observable, Task};
+use crate::verdicts::evidence::Evidence;
+use crate::verdicts::findings::{Ending, Environment, Role, Searched};
 
 /// The maximum number of states visited to find out whether proved claims are vacuous. It does not
 /// depend on `--max-states`, because the result decides how many states the search needs.
 const VACUITY_STATES_MAX: u64 = 2_000;
 
-/// The data that the rounds share.
+/// The data that the repetitions of a safety round share.
 pub(crate) struct Safety {
     observable: Observable,
     monitor: ClaimMonitor,
@@ -44,14 +44,15 @@ pub(crate) struct Safety {
     /// The report of a known violation. The current round looks for a run to it, or for a shorter
     /// run.
     pending: Option<Report<Message>>,
-    /// A counterexample of a round that could not detect all violations.
+    /// The shortest counterexample from a round that could not detect all violations.
     nearest: Option<Found>,
 }
 
 impl Safety {
-    /// Takes a round. With the question of liveness, it also finds complete runs that end and
-    /// violate a claim; only a search along single runs can do that.
-    pub(crate) fn round(
+    /// Searches for a run-time error or a violation of the claims of `round`. `kept` holds the data
+    /// that repetitions of the round share. In a liveness round, it also finds finite complete runs
+    /// that violate a claim; only a search along single runs can do that.
+    pub(crate) fn run_round(
         kept: &mut Option<Self>,
         task: &Task<'_>,
         round: &Round,
@@ -62,17 +63,17 @@ impl Safety {
             None => kept.insert(Self::new(task, round, meter)?),
         };
         if std::mem::replace(&mut search.has_begun, true) {
-            return search.search(task, round, meter);
+            return search.run_search(task, round, meter);
         }
-        if let Some(found) = search.false_initially(task)? {
+        if let Some(found) = search.find_initial_violation(task)? {
             let coverage = Coverage { states: 1, ..Coverage::default() };
-            return search.done(task, coverage, None, Some(found));
+            return search.final_result(task, coverage, None, Some(found));
         }
         if let Some(coverage) = search.probe_vacuity(task, meter) {
-            return search.done(task, coverage, Some(Limit::Observer), None);
+            return search.final_result(task, coverage, Some(Limit::Observer), None);
         }
-        search.reduce(task, meter);
-        search.search(task, round, meter)
+        search.set_up_reductions(task, meter);
+        search.run_search(task, round, meter)
     }
 
     fn new(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Self> {
@@ -85,12 +86,13 @@ impl Safety {
         };
         let mut reductions = Reductions::choose(task, round, &observable);
         let proves = bounds.reductions.contains(&ReductionKind::Proof);
-        let is_wanted = !is_liveness && (proves || reductions.of_analysis(bounds).next().is_some());
+        let is_wanted =
+            !is_liveness && (proves || reductions.kinds_needing_analysis(bounds).next().is_some());
         let unused = monitor.clone();
         let analyse =
             |exploration: &mut Exploration<'_>| Local::analyse(bounds, exploration, &mut monitor);
-        let local =
-            is_wanted.then(|| reductions.analyse(bounds, round, &observable, meter, analyse));
+        let local = is_wanted
+            .then(|| reductions.try_first_analysis(bounds, round, &observable, meter, analyse));
         Ok(Self {
             observable,
             monitor,
@@ -103,27 +105,32 @@ impl Safety {
         })
     }
 
-    /// Finds the reductions, which leave out more if proved claims are known not to be vacuous.
-    fn reduce(&mut self, task: &Task<'_>, meter: &mut dyn Meter) {
+    /// Sets up the reductions. They can leave out more if proved claims are known not to be
+    /// vacuous.
+    fn set_up_reductions(&mut self, task: &Task<'_>, meter: &mut dyn Meter) {
         let bounds = &task.bounds;
         let Self { observable, monitor, local, reductions, .. } = self;
-        local.iter().for_each(|local| reductions.adopt(task, local, monitor));
+        for local in local.iter() {
+            reductions.adopt_analysis(task, local, monitor);
+        }
         // If no violation is possible, the search ends as soon as no claim is vacuous.
         if !monitor.is_proved {
-            monitor
-                .speculate(|monitor| reductions.find_symmetry(bounds, observable, monitor, meter));
+            monitor.run_speculatively(|monitor| {
+                reductions.find_symmetry(bounds, observable, monitor, meter)
+            });
         }
     }
 
-    /// Finds a claim that is violated before any event.
-    fn false_initially(&mut self, task: &Task<'_>) -> Outcome<Option<Found>> {
+    /// Returns a counterexample without steps, if a claim is violated before any event.
+    fn find_initial_violation(&mut self, task: &Task<'_>) -> Outcome<Option<Found>> {
         let network = self.observable.system.network();
         for monitored in &mut self.monitor.claims {
-            if monitored.violation.first().iter().any(|first| first.now == Truth::True) {
+            if monitored.violation.initial_residuals().iter().any(|first| first.now == Truth::True)
+            {
                 let claim = Some(monitored.claim);
                 let suspect =
                     Suspect { network, claim, end: End::Any, choices: &[], is_shortest: true };
-                match task.confirm(&suspect)? {
+                match task.confirm_suspect(&suspect)? {
                     Ok(found) => return Ok(Some(found)),
                     Err(reason) => monitored.obstacle = Some(reason),
                 }
@@ -142,7 +149,7 @@ impl Safety {
         let options = Options { states_max: Some(VACUITY_STATES_MAX), ..bounds.options() };
         let mut on = |_: &Progress| meter.poll();
         let system = &self.observable.system;
-        let report = evc_search::explore_with(
+        let report = evc_search::explore_with_strategy(
             system,
             &mut self.monitor,
             Reduction::NONE,
@@ -155,20 +162,27 @@ impl Safety {
             .then_some(report.coverage)
     }
 
-    /// Searches once.
-    fn search(&mut self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Ending> {
-        // A known violation refers to marks by their numbers, so these must not change.
+    /// Runs one search, and decides whether the round is finished or has to be repeated.
+    fn run_search(
+        &mut self,
+        task: &Task<'_>,
+        round: &Round,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Ending> {
+        // A known violation refers to marks by their indices, so the marks must not change.
         if self.pending.is_none() {
-            self.monitor.prepare();
+            self.monitor.rebuild_rules();
         }
         let Self { observable, monitor, unused, reductions, .. } = self;
-        let reduces = reductions.of_analysis(&task.bounds).next().is_some();
+        let reduces = reductions.kinds_needing_analysis(&task.bounds).next().is_some();
         let analyse = |exploration: &mut Exploration<'_>| {
             let mut marked = unused.clone();
             let local = Local::analyse(&task.bounds, exploration, &mut marked)?;
             (reduces || marked.is_proved).then_some((local, marked))
         };
-        let report = match reductions.search(task, round, observable, monitor, meter, analyse)? {
+        let report = match reductions
+            .search_with_analysis(task, round, observable, monitor, meter, analyse)?
+        {
             Searching::Ended(report) => report,
             Searching::Analysed((local, marked)) => {
                 self.local = Some(local);
@@ -179,7 +193,8 @@ impl Safety {
         };
         if self.monitor.observations.fault.is_some()
             && !self.avoids_observed_faults(&report.verdict)
-            && let Some(faulting) = self.monitor.faulting(task, self.observable.system.network())?
+            && let Some(faulting) =
+                self.monitor.claims_with_faults(task, self.observable.system.network())?
         {
             return Ok(Ending::Without(faulting));
         }
@@ -193,7 +208,7 @@ impl Safety {
                 self.keep_pending(task, report);
                 return Ok(Ending::Again(Reason::Shorter));
             }
-            _ => self.with_pending(report)?,
+            _ => self.merge_pending_report(report)?,
         };
         let is_last = matches!(round.method, Method::Strategy(..)) || round.trial.is_some();
         if matches!(report.verdict, Verdict::Unshown(..)) && !is_last && !task.supervisor.is_over()
@@ -201,10 +216,12 @@ impl Safety {
             self.keep_pending(task, report);
             return Ok(Ending::Again(Reason::AnyRun));
         }
-        self.conclude(task, report, meter)
+        self.conclude_search(task, report, meter)
     }
 
-    /// Whether a search for one global invariant has found a violation beside its observed faults.
+    /// Returns whether a search for a single global invariant can ignore the run-time errors in
+    /// observed classes: it has found a violation whose run avoids them, or it has to be repeated
+    /// anyway.
     fn avoids_observed_faults(&self, verdict: &Verdict<Message>) -> bool {
         self.monitor.has_one_invariant()
             && match verdict {
@@ -219,13 +236,13 @@ impl Safety {
         if let Verdict::Violated(Counterexample { violation, .. })
         | Verdict::Unshown(violation, _) = &report.verdict
         {
-            task.suspect(self.violated(violation));
+            task.announce_violation(self.violated_claim(violation));
         }
         self.pending = Some(report);
     }
 
-    /// The claim that a violation is about, unless it is a fault.
-    fn violated(&mut self, violation: &Violation) -> Option<Claim> {
+    /// Returns the claim that `violation` violates, or `None` for a run-time error.
+    fn violated_claim(&mut self, violation: &Violation) -> Option<Claim> {
         let monitor = &mut self.monitor;
         Some(match violation {
             Violation::BadTransition(bad) => {
@@ -242,13 +259,13 @@ impl Safety {
 
     /// Combines the report of a round with the pending report, if the round has looked for a run to
     /// a known violation.
-    fn with_pending(&mut self, report: Report<Message>) -> Outcome<Report<Message>> {
+    fn merge_pending_report(&mut self, report: Report<Message>) -> Outcome<Report<Message>> {
         let Some(Report { verdict: known, coverage }) = self.pending.take() else {
             return Ok(report);
         };
         let verdict = match (report.verdict, known) {
             (verdict @ (Verdict::Violated(_) | Verdict::Incomplete(Limit::Observer)), _) => verdict,
-            (Verdict::Verified, _) => return Err(input(evc_search::Unrepeatable)),
+            (Verdict::Verified, _) => return Err(other_error(evc_search::Unrepeatable)),
             (
                 Verdict::Incomplete(limit) | Verdict::Unshown(_, limit),
                 Verdict::Unshown(violation, Limit::Reduced),
@@ -258,16 +275,17 @@ impl Safety {
         Ok(Report { verdict, coverage })
     }
 
-    /// Confirms the violation of a report, or says whether the search has seen everything.
-    fn conclude(
+    /// Turns the report of a search into the ending of the round. A violation is confirmed first,
+    /// and the round is repeated if marks were missing.
+    fn conclude_search(
         &mut self,
         task: &Task<'_>,
         Report { verdict, coverage }: Report<Message>,
         meter: &mut dyn Meter,
     ) -> Outcome<Ending> {
-        self.monitor.refresh();
+        self.monitor.refresh_values();
         let limit = match &verdict {
-            Verdict::Violated(run) => return self.confirm(task, run, coverage),
+            Verdict::Violated(run) => return self.confirm_counterexample(task, run, coverage),
             Verdict::Unshown(_, limit) | Verdict::Incomplete(limit @ Limit::Stopped) => {
                 Some(*limit)
             }
@@ -283,16 +301,16 @@ impl Safety {
             found.length = Length::Any;
         }
         let mut ending =
-            self.done(task, coverage, limit.map(|limit| meter.reason(limit)), found)?;
+            self.final_result(task, coverage, limit.map(|limit| meter.reason(limit)), found)?;
         if let (Verdict::Unshown(violation, _), Ending::Done(searched)) = (verdict, &mut ending) {
             self.report_unshown(violation, searched);
         }
         Ok(ending)
     }
 
-    /// Adds a violation for which there is no run.
+    /// Records in `searched` a `violation` for which no run could be found.
     fn report_unshown(&mut self, violation: Violation, searched: &mut Searched) {
-        let claim = self.violated(&violation);
+        let claim = self.violated_claim(&violation);
         if let Some((_, evidence)) = searched.claims.iter_mut().find(|(it, _)| Some(*it) == claim) {
             let reason = "some run may violate it, and a limit ended the search for that run";
             *evidence = Evidence::Unknown(Refused::new(reason));
@@ -302,77 +320,82 @@ impl Safety {
         }
     }
 
-    /// Replays a candidate counterexample.
-    fn confirm(
+    /// Replays and confirms the counterexample `run`. Asks for another round if it is refuted, or
+    /// if a shorter counterexample may have been missed.
+    fn confirm_counterexample(
         &mut self,
         task: &Task<'_>,
         run: &Counterexample<Message>,
         coverage: Coverage,
     ) -> Outcome<Ending> {
         let Counterexample { violation, choices, is_shortest } = run;
-        let claim = self.violated(violation);
+        let claim = self.violated_claim(violation);
         let end = if matches!(violation, Violation::Due(_)) { End::Over } else { End::Any };
         let network = self.observable.system.network();
         let suspect = Suspect { network, claim, end, choices, is_shortest: *is_shortest };
         let monitored = self.monitor.claims.iter().find(|it| Some(it.claim) == claim);
-        let confirmed = match (task.confirm(&suspect)?, monitored) {
-            (Ok(found), Some(it)) => task.unless_premature(found, it.violation.automaton.form)?,
+        let confirmed = match (task.confirm_suspect(&suspect)?, monitored) {
+            (Ok(found), Some(it)) => {
+                task.reject_if_premature(found, it.violation.automaton.form)?
+            }
             (confirmed, _) => confirmed,
         };
         let found = match confirmed {
             Ok(found) => found,
             Err(reason) => {
-                // The search may have taken an earlier event for a cause.
-                self.monitor.give_up(claim.expect("only claims are refuted"), &reason);
+                // The search may have mistaken an earlier event for a cause.
+                self.monitor.give_up_claim(claim.expect("only claims are refuted"), &reason);
                 // The next search ignores the claim, so it shows nothing about shorter runs.
-                self.nearest.iter_mut().for_each(|found| found.length = Length::Any);
+                if let Some(found) = &mut self.nearest {
+                    found.length = Length::Any;
+                }
                 return Ok(Ending::Again(Reason::Refuted));
             }
         };
         let is_nearer =
             self.nearest.as_ref().is_none_or(|nearest| found.choices.len() < nearest.choices.len());
         if *is_shortest && self.monitor.lacks_marks && is_nearer {
-            // This round could not detect all violations, and one of them may be nearer.
+            // This round could not detect all violations, and one of them may have a shorter run.
             self.nearest = Some(found);
             self.reductions.stop_analysing();
             return Ok(Ending::Again(Reason::NewResiduals));
         }
-        self.done(task, coverage, None, Some(found))
+        self.final_result(task, coverage, None, Some(found))
     }
 
-    /// The result of the last round. With [`Limit::Observer`], it has ended because everything is
-    /// proved.
-    fn done(
+    /// Builds the result of the final round. A `limit` of [`Limit::Observer`] means that the search
+    /// ended because everything is proved.
+    fn final_result(
         &self,
         task: &Task<'_>,
         coverage: Coverage,
         limit: Option<Limit>,
         found: Option<Found>,
     ) -> Outcome<Ending> {
-        self.observable.check()?;
+        self.observable.check_stepping_errors()?;
         let is_proved = limit == Some(Limit::Observer);
         assert!(!is_proved || self.monitor.is_proved, "only a proof replaces a search");
         let network = self.observable.system.network();
         let violated = found.as_ref().and_then(|found| Some(found.claim.as_ref()?.0));
-        let mut claims = self.monitor.evidence(|claim| match claim.obstacle {
+        let mut claims = self.monitor.collect_evidence(|claim| match claim.obstacle {
             None if !network.expects && claim.needs_complete_runs() => Evidence::NeedsCompleteRuns,
             _ => Evidence::unviolated(claim, &self.observable),
         });
         if let Some((_, evidence)) = claims.iter_mut().find(|(it, _)| Some(*it) == violated) {
             *evidence = Evidence::Violated;
         }
-        let seen = self.monitor.occurring(task);
+        let seen = self.monitor.occurring_values(task);
         let values = match &self.local {
             // A proof visits hardly any state.
             Some(local) if is_proved => {
-                Gathered::reduced(seen, Some(&local.monitor.occurring(task)))
+                Gathered::reduced(seen, Some(&local.monitor.occurring_values(task)))
             }
-            _ => self.reductions.gather(seen),
+            _ => self.reductions.gather_values(seen),
         };
-        let asymmetric = |labels: &_| self.monitor.asymmetric(labels);
+        let asymmetric = |labels: &_| self.monitor.find_asymmetric_claim(labels);
         let mut reduced =
             self.reductions.report(task, &self.observable, coverage.states, &asymmetric);
-        reduced.remarks.alone = self.local.as_ref().map(|local| local.reachability.steps());
+        reduced.remarks.alone = self.local.as_ref().map(|local| local.reachability.step_count());
         let (environment, role) = if network.expects {
             (Environment::CompleteRuns, Role::Liveness)
         } else if is_proved {
@@ -380,8 +403,9 @@ impl Safety {
         } else {
             (Environment::Searched, Role::Safety(reduced))
         };
+        let limit = if is_proved { None } else { limit };
         // A search along single runs does not cover infinite runs, and ends at the first violation.
-        let limit = limit.filter(|_| !is_proved).or(network.expects.then_some(Limit::Endless));
+        let limit = limit.or(network.expects.then_some(Limit::Endless));
         let values = Some(values);
         let searched = Searched { claims, environment, found, limit, coverage, role, values };
         Ok(searched.into())

@@ -13,12 +13,13 @@ use crate::scope::mixing::Mixing;
 pub struct Bounds {
     /// The failures that the environment may cause.
     pub network: Network,
-    /// The failures that the user has asked for. `network` has more if liars can imitate them.
+    /// The failures that the user has asked for. `network` has more if Byzantine nodes can imitate
+    /// them.
     pub given: Network,
     /// The maximum number of visited states.
     pub states_max: Option<u64>,
-    /// The same for the searches without reductions: those for the causal order, and those with
-    /// `[verify.forget]`.
+    /// The maximum number of visited states in the searches without reductions, which are those for
+    /// the causal order and those with `[verify.forget]`.
     pub unreduced_states_max: u64,
     /// The maximum number of choices in a run.
     pub depth_max: Option<u32>,
@@ -35,13 +36,13 @@ pub struct Bounds {
     pub disk: Option<Arc<dyn Disk>>,
     /// The number of threads.
     pub threads: usize,
-    /// How steps that fault are judged.
+    /// How steps that fail at run time are judged.
     pub faults: Faults,
     /// The reductions that the search may use.
     pub reductions: BTreeSet<ReductionKind>,
     /// The maximum number of lost messages in runs that must fulfil liveness properties.
     pub drop: u32,
-    /// The nodes that may stop for good in such runs.
+    /// The nodes that may stop for good in runs that must fulfil liveness properties.
     pub stops: Stops,
     /// When liveness properties count as fulfilled.
     pub keeping: Keeping,
@@ -53,28 +54,30 @@ pub struct Bounds {
     pub runs: u32,
     /// The maximum number of instances of a claim.
     pub instances_max: usize,
-    /// The distance from the latest round beyond which a search that forgets counts rounds as old.
+    /// With `[verify.forget]`, how far a round may be behind the latest round before it counts as
+    /// old.
     pub lag: u32,
-    /// How often liars get new values from each source: trials, whole searches, and runs without
-    /// liars. If there are more, the result is incomplete.
+    /// How often Byzantine nodes may receive new values from each source: trials, full searches,
+    /// and runs without Byzantine nodes. If more are needed, the result is incomplete.
     pub new_lies_max: usize,
     /// The maximum number of states, and of local transitions, in the search for the messages that
-    /// the nodes of liars send when they are honest. If it needs more, the result is incomplete.
+    /// Byzantine nodes would send if they were honest. If it needs more, the result is incomplete.
     pub honest_states_max: u64,
-    /// The greatest number of equal messages that have to arrive in a search, if duplicates or lies
-    /// make them pile up. A claim that depends on more is not evaluated.
+    /// The maximum number of equal messages that have to arrive in a search, if duplicates or
+    /// Byzantine messages make them pile up. A claim that depends on more is not evaluated.
     pub due_max: u32,
-    /// The maximum number of bodies that liars try for each header.
+    /// The maximum number of message bodies that Byzantine nodes try for each header.
     pub bodies: usize,
-    /// The messages that liars send, if there are any and this is known.
+    /// The messages that Byzantine nodes can send, once they are known.
     pub lies: Option<Arc<Lies<Message>>>,
 }
 
 impl Bounds {
     /// The network for runs that must fulfil liveness properties.
     pub fn lossy(&self) -> Network {
-        // A lie can replace a duplicate, with two exceptions: `--promises possible` must not count
-        // on lies, and on an ordered link the original message still blocks later ones.
+        // A Byzantine message can replace a duplicate, with two exceptions: `--promises possible`
+        // must not count on Byzantine messages, and on an ordered link the original message still
+        // blocks later messages.
         let is_imitated = self.keeping == Keeping::Always && self.given.links == Links::Unordered;
         let network = if is_imitated { self.network } else { self.given };
         Network {
@@ -86,10 +89,11 @@ impl Bounds {
         }
     }
 
-    /// A network with all runs of [`Self::lossy`], on which duplicates and lies do not make equal
-    /// messages pile up: at most `due` of them have to arrive, and duplicates or lies stand for the
-    /// others. It has further runs, so a counterexample has to be replayed on the lossy network.
-    pub(crate) fn merged(&self, due: u32) -> Network {
+    /// Returns a network that has all runs of [`Self::lossy`], but on which equal messages do not
+    /// pile up: at most `due` of them have to arrive, and duplicates or Byzantine messages stand in
+    /// for the rest. It has additional runs, so a counterexample has to be replayed on the lossy
+    /// network.
+    pub(crate) fn merging_network(&self, due: u32) -> Network {
         let lossy = self.lossy();
         let is_free = self.lies.is_some() && lossy.lies == Network::ANY;
         let copies = if is_free { lossy.copies.min(due) } else { lossy.copies };
@@ -117,7 +121,8 @@ pub struct Thresholds {
     pub local_steps: u64,
     /// The work of a search at which that analysis is first tried again.
     pub reanalysis_states: u64,
-    /// The number of local transitions that a refinement tries at least when it reaches a limit.
+    /// In a refinement, the minimum number of local transitions that the analysis tries when the
+    /// search hits a limit.
     pub refinement_steps: u64,
     /// The number of visited states at which a search begins again with saturation.
     pub saturation_states: u64,
@@ -126,12 +131,13 @@ pub struct Thresholds {
 /// The reductions by which a search avoids visiting every state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ReductionKind {
-    /// Claims that each process proves on its own, whatever messages arrive.
+    /// Proving claims for each process in isolation, whatever messages arrive.
     Proof,
     /// Merging processes with the same future behaviour, and ignoring messages without further
     /// effect.
     Alike,
-    /// Partial-order reduction: messages whose order does not matter. With liars, transactions.
+    /// Partial-order reduction, for messages whose order does not matter. With Byzantine nodes, it
+    /// combines steps into transactions.
     Order,
     /// Interchangeable locations.
     Symmetry,

@@ -9,19 +9,21 @@ use evc_runtime::{Header, Loc, Process, Schema};
 use evc_search::{Choice, System};
 
 /// The headers of the fair actions.
-pub(crate) fn actions(reference: &Reference) -> BTreeSet<Header> {
+pub(crate) fn fair_action_headers(reference: &Reference) -> BTreeSet<Header> {
     let declared = reference.hir().messages.iter();
     let fair = declared.zip(reference.headers()).filter(|(message, _)| message.is_fair());
     fair.map(|(_, header)| header.clone()).collect()
 }
 
-/// Whether a choice has to be made in the end if it stays possible. A run is complete if no such
-/// choice is left.
+/// Returns whether fairness requires `choice` to be made eventually if it stays possible. A run is
+/// complete if no such choice is left.
 pub fn is_due(choice: &Choice<Message>, reference: &Reference, program: &Program) -> bool {
     match choice {
         Choice::Boot(_) => true,
         Choice::Deliver(flight) => flight.turn.is_due(),
-        Choice::Act(_, action) => actions(reference).contains(program.schema().header(action)),
+        Choice::Act(_, action) => {
+            fair_action_headers(reference).contains(program.schema().header(action))
+        }
         Choice::Offer(_)
         | Choice::Duplicate(_)
         | Choice::Lose(_)
@@ -30,8 +32,8 @@ pub fn is_due(choice: &Choice<Message>, reference: &Reference, program: &Program
     }
 }
 
-/// The action that a choice takes, if it takes one.
-pub(crate) fn action(
+/// If `choice` takes an action, returns the ID of that action.
+pub(crate) fn action_of_choice(
     choice: &Choice<Message>,
     reference: &Reference,
     program: &Program,
@@ -42,25 +44,26 @@ pub(crate) fn action(
     Some(MessageId(index as u32))
 }
 
-/// The action that a choice takes, with its fairness, if it is fair.
-pub(crate) fn of(
+/// If `choice` takes a fair action, returns the ID of that action and its fairness.
+pub(crate) fn fair_action_of_choice(
     choice: &Choice<Message>,
     reference: &Reference,
     program: &Program,
 ) -> Option<(MessageId, Fairness)> {
-    let id = action(choice, reference, program)?;
+    let id = action_of_choice(choice, reference, program)?;
     Some((id, reference.hir()[id].fairness?))
 }
 
-/// The actions that starve in a run that takes its cycle twice after the `stem`: they are enabled
-/// in each cycle, at a node that has not `stopped`, but do not happen there.
-pub(crate) fn starved<P: Process<Msg = Message>>(
+/// Follows `stem` and then both `cycles`, and returns the actions that starve: they are enabled in
+/// each cycle at a node that has not `stopped`, but are not taken in it.
+pub(crate) fn starved_actions<P: Process<Msg = Message>>(
     system: &System<P>,
     stem: &[Choice<Message>],
     cycles: [&[Choice<Message>]; 2],
     stopped: &[Loc],
 ) -> Vec<Choice<Message>> {
-    let take = |state: &_, choice| system.take(state, choice).expect("it was replayed").state;
+    let take =
+        |state: &_, choice| system.take_choice(state, choice).expect("it was replayed").state;
     let mut state = system.initial().clone();
     for choice in stem {
         state = take(&state, choice);

@@ -6,12 +6,12 @@ use evc_runtime::trace::Trace;
 /// The share of mixed runs in a verification.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Share {
-    /// They take turns with a breadth-first search, once that is no longer small.
+    /// Mixed runs alternate with a breadth-first search, once that search is no longer small.
     #[default]
     Part,
-    /// There are none.
+    /// No mixed runs are made.
     Nothing,
-    /// There is no other search.
+    /// Only mixed runs are made, with no exhaustive search.
     All,
     /// There is one run, and the findings have its trace instead of verdicts.
     Single,
@@ -41,7 +41,7 @@ impl Mixing {
     /// The default number of steps without failures.
     pub const CALM_STEPS: u32 = 10_000;
 
-    /// Whether there is no other search.
+    /// Returns whether mixed runs are made without an exhaustive search.
     pub fn is_alone(&self) -> bool {
         matches!(self.share, Share::All | Share::Single)
     }
@@ -51,8 +51,8 @@ impl Mixing {
         self.seed_gap == 1
     }
 
-    /// The number of the first run from which a corpus learns. Most mistakes are found earlier,
-    /// and one seed then repeats them.
+    /// Returns the index of the first run from which the corpus learns. Most bugs are found before
+    /// it, and a single seed then reproduces them.
     pub(crate) fn first_learning_run(&self) -> u64 {
         if self.is_simulation() { u64::MAX } else { 512 }
     }
@@ -69,9 +69,10 @@ impl Default for Mixing {
 /// The origin of a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Origin {
-    /// It depends only on this seed.
+    /// The run depends only on this seed.
     Seed(u64),
-    /// It has resumed another run, or was chosen for its features. Only its series repeats it.
+    /// The run has resumed another run, or was chosen for its features. Only repeating its series
+    /// reproduces it.
     Corpus,
 }
 
@@ -82,9 +83,10 @@ pub struct RunCounts {
     pub runs: u64,
     /// The number of their steps.
     pub steps: u64,
-    /// The number of runs that went on without failures.
+    /// The number of runs that had a calm phase, in which nothing fails.
     pub calm: u64,
-    /// The number of runs on which the definition has judged the claims that no monitor decides.
+    /// The number of runs on which the reference interpreter has judged the claims that no monitor
+    /// decides.
     pub judged: u64,
 }
 

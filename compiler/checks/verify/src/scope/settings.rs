@@ -1,7 +1,7 @@
 //! Settings, and the rules that resolve them into the [`Scope`] of a verification.
 //!
-//! An option takes precedence over `[verify]`, which takes precedence over `[environment]`, and
-//! that over the defaults on this page.
+//! An option takes precedence over `[verify]`, then comes `[environment]`, and last the defaults in
+//! this file.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,22 +12,22 @@ use evc_liars::BODIES;
 use evc_runtime::sim::Recovery;
 use evc_search::{Delays, Disk, Faults, Keeping, Links, Network, Stops, Strategy};
 
-use crate::budget::THRESHOLDS;
 use crate::error::{Conflict, Outcome};
 use crate::scope::Scope;
 use crate::scope::bounds::{Bounds, ReductionKind};
+use crate::scope::budget::THRESHOLDS;
 use crate::scope::mixing::Mixing;
 
-/// How often liars get new values from each source.
+/// How often Byzantine nodes may receive new values from each source.
 const NEW_LIES: usize = 3;
 
-/// The number of states of the search for the messages that liars have to imitate.
+/// The state limit of the search for the honest messages that Byzantine nodes have to imitate.
 const HONEST_STATES: u64 = 100_000;
 
-/// The number of equal messages that a search counts if they pile up.
+/// The maximum number of equal messages that a search counts if they pile up.
 const DUE: u32 = 16;
 
-/// The number of instances of a claim.
+/// The maximum number of instances of a claim.
 const INSTANCES: usize = 64;
 
 /// The number of states of a search that has no reductions, because it follows the causal order or
@@ -47,13 +47,13 @@ pub struct Settings {
     pub failures: Failures,
     /// The meaning of delays.
     pub delays: Option<Delays>,
-    /// The nodes that lie.
+    /// The nodes that may be Byzantine.
     pub byzantine: Option<Byzantine>,
-    /// The numbers of copies and lies, and the limits of the searches.
+    /// The bounds on copies and Byzantine messages, and the limits of the searches.
     pub limits: Limits,
     /// The maximum number of visited states if the configuration has none either.
     pub states_default: Option<u64>,
-    /// Whether a step may fault. It has no effect then.
+    /// Whether a step may fail at run time. Such a step then has no effect.
     pub allows_faults: bool,
     /// When liveness properties count as fulfilled.
     pub keeping: Option<Keeping>,
@@ -72,19 +72,20 @@ pub struct Settings {
 pub struct Resources<'a> {
     /// The number of threads.
     pub threads: usize,
-    /// Returns the bytes of memory that a search gets, if it asks for some number or for none.
+    /// Returns the bytes of memory that a search gets, given the amount that was requested, if any.
     pub memory: &'a dyn Fn(Option<u64>) -> u64,
     /// Where visited states go if memory runs out.
     pub disk: Option<Arc<dyn Disk>>,
 }
 
 impl Settings {
-    /// The scope of a verification of a deployment.
+    /// Resolves these settings and the configuration of `deployment` into the scope of a
+    /// verification.
     ///
     /// # Errors
     /// If the settings name a location that is not a node, or exclude each other.
     pub fn resolve(self, mut deployment: Deployment, resources: Resources<'_>) -> Outcome<Scope> {
-        let settings = self.or(&deployment.configuration.verify);
+        let settings = self.with_defaults_from(&deployment.configuration.verify);
         deployment.allow(settings.failures.clone())?;
         let liars = match &settings.byzantine {
             Some(byzantine) => deployment.liars_of(byzantine)?,
@@ -147,8 +148,8 @@ impl Settings {
         Ok(scope)
     }
 
-    /// These settings, where each open choice is that of the table `[verify]`.
-    fn or(self, table: &Verify) -> Self {
+    /// Fills in each unset choice from `table`, the `[verify]` section of the configuration.
+    fn with_defaults_from(self, table: &Verify) -> Self {
         Self {
             failures: self.failures.or(&table.failures),
             delays: self.delays.or(table.is_timed.then_some(Delays::Timed)),
@@ -158,7 +159,7 @@ impl Settings {
         }
     }
 
-    /// The network that has all runs with the failures of a deployment.
+    /// Returns the network that allows all the failures of `deployment`.
     fn network(&self, deployment: &Deployment) -> Network {
         let failures = &deployment.environment;
         let links = if failures.is_ordered { Links::Fifo } else { Links::Unordered };

@@ -7,12 +7,12 @@ use std::ops::ControlFlow;
 
 use evc_search::{Coverage, Limit, Progress};
 
-use crate::plan::round::Round;
 use crate::scope::mixing::RunCounts;
+use crate::scope::round::Round;
 
 /// Supervises all searches for a verdict.
 pub trait Supervisor: Sync {
-    /// Begins the supervision of the searches.
+    /// Starts supervising the searches, and returns the meter that receives their progress.
     fn begin(&self) -> Box<dyn Meter + '_>;
 
     /// Whether there is no time left for anything optional.
@@ -31,7 +31,7 @@ pub trait Supervisor: Sync {
     /// Stops the clock, while a program is built or a result is shown.
     fn pause(&self) {}
 
-    /// Continues the clock, unless it runs.
+    /// Restarts the clock if it is paused.
     fn resume(&self) {}
 }
 
@@ -49,10 +49,10 @@ pub trait Meter {
     /// Receives the progress of mixed runs.
     fn runs(&mut self, _counts: &RunCounts) {}
 
-    /// Receives the news that a mixed run seems to stall. The search goes on.
+    /// Receives notice that a mixed run seems to stall. The search continues.
     fn stalls(&mut self) {}
 
-    /// Whether analyses that only shorten the search may continue.
+    /// Returns whether optional analyses, which only shorten the search, may continue.
     fn poll(&mut self) -> ControlFlow<()>;
 
     /// Replaces the limit that ended a search by the actual reason, such as the time.
@@ -61,7 +61,7 @@ pub trait Meter {
     /// Receives the coverage of the last round for a question.
     fn end(&mut self, coverage: &Coverage);
 
-    /// Whether a person has been watching the progress for some time.
+    /// Returns whether the search has run long enough that a person has been watching its progress.
     fn is_slow(&self) -> bool;
 
     /// Whether there is time for the report on growth, although the search may have reached a
@@ -72,9 +72,9 @@ pub trait Meter {
     fn grows(&mut self, sentence: &str);
 }
 
-/// The limit that ends a search without reductions: that of its states, or the decision of the
-/// meter, which is asked only if a report `is_due`.
-pub(crate) fn limit(
+/// Returns the limit that ends a search without reductions, if any: either `states_max` is
+/// exceeded, or `meter` decides to stop. The meter is consulted only if a report `is_due`.
+pub(crate) fn check_search_limit(
     progress: &Progress,
     states_max: u64,
     is_due: bool,

@@ -1,8 +1,8 @@
 //! The bound of a verification: the condition that `bound` in `[verify]` names.
 //!
-//! A state is inside the bound if the condition holds there as an invariant would. Each process
-//! keeps the values that the condition reads, and sends no observations for them. So the observers
-//! of claims do not notice a bound.
+//! A state is inside the bound if the condition holds there, evaluated like an invariant. Each
+//! process keeps the values that the condition reads, and sends no observations for them, so the
+//! observers of claims do not notice a bound.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, OnceLock};
@@ -16,11 +16,11 @@ use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc};
 use evc_search::{Bound, CutStates, Observation, StateJudge, System};
 
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::system::process::DifferentialProcess;
-use crate::system::traffic::addressed;
+use crate::system::traffic::to_reference_messages;
 
-/// The number that stands for the values of a process after an observed fault.
+/// The ID that stands for the values of a process after a run-time error in an observed class.
 const UNKNOWN: u32 = u32::MAX;
 
 /// The condition that bounds the states of all searches.
@@ -36,8 +36,8 @@ pub(crate) struct StateBound {
 }
 
 impl StateBound {
-    /// Returns the bound with a name, or why no search can test it. `messages` occur before any
-    /// step.
+    /// Creates the bound for the condition `name`, or returns why no search can test it. `messages`
+    /// count as occurring before the first step.
     pub(crate) fn new(
         name: &str,
         deployment: &Deployment,
@@ -46,16 +46,18 @@ impl StateBound {
     ) -> Outcome<Result<Self, Refused>> {
         let mut changed = deployment.clone();
         let hir = &mut changed.analysis.hir;
-        let id = hir.condition(name).ok_or_else(|| input(format!("`{name}` is no condition")))?;
+        let id = hir
+            .find_condition(name)
+            .ok_or_else(|| other_error(format!("`{name}` is no condition")))?;
         hir.properties[id.0 as usize].kind = PropertyKind::MapInvariant;
         let claim = Claim::Property(id);
-        let reference = changed.reference().map_err(input)?;
+        let reference = changed.reference().map_err(other_error)?;
         Ok(reference.at_ease(|reference| {
             let nodes: Vec<Loc> = deployment.config.internal().collect();
             let liars = &deployment.liars;
             let foreign = reference.foreign_states(claim, &nodes, liars).map_err(Refused::new)?;
             if let Some(foreign) = foreign {
-                return Err(Refused::new(foreign.refusal()));
+                return Err(Refused::new(foreign.rejection_reason()));
             }
             let invariant = GlobalInvariant::new(reference, claim, nodes.into_iter(), liars)?;
             let predicate = StatePredicate::new(reference, claim, messages);
@@ -70,7 +72,7 @@ impl StateBound {
     }
 
     /// Returns the classes that the condition reads.
-    pub(crate) fn observed(&self) -> &[Observed] {
+    pub(crate) fn observed_classes(&self) -> &[Observed] {
         &self.invariant.observed
     }
 
@@ -79,59 +81,65 @@ impl StateBound {
         self.judge.predicate.undelivered_headers()
     }
 
-    /// Returns a judge whose legitimate states are inside the bound.
-    pub(crate) fn judge(&self) -> BoundJudge {
+    /// Returns a new judge, which treats exactly the states inside the bound as legitimate.
+    pub(crate) fn new_judge(&self) -> BoundJudge {
         self.judge.clone()
     }
 
-    /// Bounds a system. Its program has so many messages, of which the last ones are the
-    /// observations of the [classes](Self::observed) of the condition.
-    pub(crate) fn restrict(
+    /// Restricts `system` to the states inside the bound. Its program has `message_count` messages,
+    /// the last of which are the observations of the [classes](Self::observed_classes) of the
+    /// condition.
+    pub(crate) fn restrict_system(
         &self,
         mut system: System<DifferentialProcess>,
         message_count: usize,
     ) -> System<DifferentialProcess> {
-        let first_number = (message_count - self.observed().len()) as u32;
+        let first_number = (message_count - self.observed_classes().len()) as u32;
         let numbered = vec![(self.invariant.clone(), first_number)];
-        system.prepare(|loc, process| process.observe_bound(&numbered, loc));
-        let judge = self.judge();
+        system.update_initial_processes(|loc, process| process.track_bound_values(&numbered, loc));
+        let judge = self.new_judge();
         system.with_bound(Bound {
             judge: Arc::new(move || Box::new(judge.clone())),
             cut_states: self.cut_states.clone(),
         })
     }
 
-    /// Whether the definition of the language finds each moment of a run inside the bound.
-    pub(crate) fn contains(&self, run: &Run) -> bool {
+    /// Returns whether, according to the reference interpreter, `run` stays inside the bound
+    /// throughout.
+    pub(crate) fn contains_run(&self, run: &Run) -> bool {
         let verdicts =
             self.reference.at_ease(|reference| reference.judge(run, &[self.invariant.claim]));
         matches!(verdicts[..], [Verdict::Held(_) | Verdict::Vacuous(_)])
     }
 
-    /// Checks that the condition has had a value in each state so far.
-    pub(crate) fn check(&self) -> Outcome {
-        self.judge.obstacle.get().map_or(Ok(()), |reason| Err(input(self.failure(reason))))
+    /// Returns an error if the condition could not be evaluated in some state so far.
+    pub(crate) fn check_evaluation_errors(&self) -> Outcome {
+        self.judge
+            .obstacle
+            .get()
+            .map_or(Ok(()), |reason| Err(other_error(self.failure_message(reason))))
     }
 
-    /// Says that the condition has no value in some state, for a reason.
-    pub(crate) fn failure(&self, reason: &Refused) -> String {
+    /// Formats the error message that the bound cannot be evaluated, for `reason`.
+    pub(crate) fn failure_message(&self, reason: &Refused) -> String {
         format!("the bound `{}` cannot be evaluated: {reason}", self.name)
     }
 }
 
-/// Tests states against a bound. A state in which the condition has no value counts as inside.
+/// Tests states against a bound. A state in which the condition cannot be evaluated counts as
+/// inside.
 #[derive(Clone)]
 pub(crate) struct BoundJudge {
     claim: Claim,
     predicate: StatePredicate,
     schema: Messages,
-    /// The first reason why the condition has had no value, in any search.
+    /// The first reason why the condition could not be evaluated, in any search.
     obstacle: Arc<OnceLock<Refused>>,
 }
 
 impl BoundJudge {
     /// Whether the state with these processes and undelivered messages is outside the bound.
-    pub(crate) fn cuts<'p>(
+    pub(crate) fn is_outside_bound<'p>(
         &mut self,
         processes: impl Iterator<Item = (Loc, &'p DifferentialProcess)>,
         undelivered: &[(Loc, Message)],
@@ -144,15 +152,16 @@ impl BoundJudge {
 
 impl StateJudge<DifferentialProcess> for BoundJudge {
     fn observe(&mut self, _: Loc, process: &DifferentialProcess) -> Option<u32> {
-        let values = process.bound_valuation().map(|valuation| valuation.of(self.claim));
-        Some(values.map_or(UNKNOWN, |values| self.predicate.number(values)))
+        let values = process.bound_valuation().map(|valuation| valuation.values_for(self.claim));
+        Some(values.map_or(UNKNOWN, |values| self.predicate.intern_node_values(values)))
     }
 
     fn is_legitimate(&mut self, Observation { nodes, undelivered }: &Observation<Message>) -> bool {
         if nodes.iter().any(|(_, number)| *number == UNKNOWN) {
             return true;
         }
-        let truth = self.predicate.holds(nodes, &addressed(undelivered, &self.schema), None);
+        let truth =
+            self.predicate.holds(nodes, &to_reference_messages(undelivered, &self.schema), None);
         if let Some(reason) = &self.predicate.obstacle {
             self.obstacle.get_or_init(|| reason.clone());
         }

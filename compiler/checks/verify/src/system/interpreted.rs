@@ -3,7 +3,7 @@
 use evc_interp::{Machine, Memoized, Message};
 use evc_runtime::{Effects, Fault, Process, Value};
 
-use crate::system::upgrade::UpgradingNode;
+use crate::upgrade::UpgradingNode;
 
 /// An interpreted process, whose steps may be memoized.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -17,15 +17,16 @@ pub(crate) enum Interpreted {
 }
 
 impl Interpreted {
-    /// The process of a search. If its steps are compared with those of a generated process, it is
-    /// a plain machine.
+    /// Wraps `machine` for a search, memoizing its steps if possible. If `is_compared` is set, it
+    /// is compared with a generated process and stays a plain machine.
     pub(crate) fn new(machine: Machine, is_compared: bool) -> Self {
         let memoized = if is_compared { None } else { Memoized::new(&machine) };
         memoized.map_or_else(|| Self::Machine(machine.into()), Self::Memoized)
     }
 
-    /// Takes a step, and returns whether that was an event. A takeover need not be one.
-    pub(crate) fn handle(
+    /// Handles `msg`, and returns whether that counts as an event. The takeover by the new version
+    /// in an upgrade need not be an event.
+    pub(crate) fn handle_message(
         &mut self,
         msg: Message,
         fx: &mut Effects<Message>,
@@ -42,7 +43,7 @@ impl Process for Interpreted {
     type Msg = Message;
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        self.handle(msg, fx).map(drop)
+        self.handle_message(msg, fx).map(drop)
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {

@@ -12,9 +12,9 @@ use evc_reference::Output;
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Schema, Send};
 
-use crate::confirm::sent::content;
-use crate::system::observed_fault::{FaultClassifier, ObservedFault, has_report};
+use crate::system::observed_fault::{FaultClassifier, ObservedFault, has_fault_report};
 use crate::system::occurring::Occurring;
+use crate::system::sent::message_content;
 
 /// Separates observations and outputs from the messages between nodes.
 #[derive(Clone)]
@@ -30,21 +30,22 @@ pub(crate) struct Observations {
     pub(crate) fair: BTreeSet<Header>,
     /// The messages that were handled or sent.
     pub(crate) heard: BTreeSet<Message>,
-    /// The headers of those messages, each with the location to which it went.
+    /// The headers of the messages in `heard`, each with the location to which it went.
     pub(crate) addressed: BTreeSet<(Loc, Header)>,
     /// The outputs of all steps that this observer or another one has seen.
     pub(crate) outputs: SharedOutputs,
-    /// The classifier to which the processes report observed faults.
+    /// The classifier to which the processes report run-time errors in observed classes.
     pub(crate) classifier: Arc<FaultClassifier>,
-    /// The first observed fault. If there is one, the search lacks the runs through it.
+    /// The first run-time error in an observed class. If there is one, the search lacks the runs
+    /// that pass through it.
     pub(crate) fault: Option<ObservedFault>,
-    /// The liars, each with the messages that were sent to it.
+    /// The Byzantine nodes, each with the messages that were sent to it.
     pub(crate) to_liars: BTreeMap<Loc, BTreeSet<Message>>,
     /// The steps that were observed, if their values can be arguments of classes.
     pub(crate) seen: Option<BTreeSet<Seen>>,
 }
 
-/// The headers of the messages that steps send to other locations than honest nodes. All searches
+/// The headers of the messages that steps send to locations other than honest nodes. All searches
 /// and local analyses of a verification add to one set.
 #[derive(Clone)]
 pub(crate) struct SharedOutputs {
@@ -62,8 +63,8 @@ impl SharedOutputs {
         self.headers.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Adds the header of a message, unless it goes to an honest node.
-    fn note(&self, to: Loc, header: &Header) {
+    /// Records `header`, unless the receiver `to` is an honest node.
+    fn record_if_output(&self, to: Loc, header: &Header) {
         if !self.nodes.contains(&to) {
             self.headers.lock().unwrap_or_else(PoisonError::into_inner).insert(header.clone());
         }
@@ -71,11 +72,17 @@ impl SharedOutputs {
 }
 
 impl Observations {
-    /// Removes the observations from the messages of a step, and returns them with its outputs.
-    pub(crate) fn take(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Seen {
-        if has_report(sends) {
+    /// Removes the observations from `sends`, and returns them together with the step's outputs.
+    /// Also records the messages of the step, and any reported error.
+    pub(crate) fn extract_observations(
+        &mut self,
+        loc: Loc,
+        msg: &Message,
+        sends: &mut Vec<Send<Message>>,
+    ) -> Seen {
+        if has_fault_report(sends) {
             let report = sends.remove(0).msg;
-            self.fault.get_or_insert_with(|| self.classifier.reported(&report));
+            self.fault.get_or_insert_with(|| self.classifier.fault_of_report(&report));
         }
         let mut values = vec![Vec::new(); self.classes];
         let class = |send: &Send<Message>| (send.msg.index? as usize).checked_sub(self.declared);
@@ -87,14 +94,14 @@ impl Observations {
         for (to, msg) in sends.iter().map(|send| (send.to, &send.msg)).chain([(loc, msg)]) {
             let header = self.schema.header(msg);
             if self.addressed.insert((to, header.clone())) {
-                self.outputs.note(to, header);
+                self.outputs.record_if_output(to, header);
             }
         }
         for (liar, messages) in &mut self.to_liars {
             messages.extend(sends.iter().filter(|send| send.to == *liar).map(|it| it.msg.clone()));
         }
         let outputs = sends.iter().filter(|send| self.external.contains(&send.to));
-        let outputs = outputs.map(|send| output(send, &self.schema));
+        let outputs = outputs.map(|send| reference_output(send, &self.schema));
         let seen = Seen { loc, values, outputs: outputs.collect() };
         if let Some(all) = self.seen.as_mut().filter(|all| !all.contains(&seen)) {
             all.insert(seen.clone());
@@ -102,26 +109,27 @@ impl Observations {
         seen
     }
 
-    /// Removes the same messages as [`Self::take`], but records nothing.
-    pub(crate) fn discard(&self, sends: &mut Vec<Send<Message>>) {
-        if has_report(sends) {
+    /// Removes the same messages as [`Self::extract_observations`], but records nothing.
+    pub(crate) fn discard_observations(&self, sends: &mut Vec<Send<Message>>) {
+        if has_fault_report(sends) {
             sends.remove(0);
         }
         sends.retain(|send| send.msg.index.is_none_or(|index| (index as usize) < self.declared));
     }
 
-    /// The observed fault, if there is one, as the reason why a claim is not evaluated.
+    /// If an observed class has failed at run time, returns that error as the reason why a claim is
+    /// not evaluated.
     pub(crate) fn obstacle(&self) -> Option<Refused> {
         self.fault.as_ref().map(|found| Refused::new(&found.fault))
     }
 
-    /// Whether an action that stays possible happens in the end.
+    /// Returns whether `action` is fair, so that it happens eventually if it stays possible.
     pub(crate) fn is_fair(&self, action: &Message) -> bool {
         self.fair.contains(self.schema.header(action))
     }
 
     /// The messages that have occurred.
-    pub(crate) fn occurring(&self) -> Occurring {
+    pub(crate) fn occurring_values(&self) -> Occurring {
         let messages = self.heard.iter().map(|msg| reference_message(msg, &self.schema)).collect();
         let to_liars = self.to_liars.iter();
         let to_liars = to_liars.flat_map(|(to, all)| all.iter().map(|msg| (*to, msg.clone())));
@@ -130,12 +138,12 @@ impl Observations {
     }
 }
 
-/// A message as the definition of the language represents it.
+/// Converts `msg` to the representation of the reference interpreter, without its signature.
 pub(crate) fn reference_message(msg: &Message, schema: &Messages) -> Msg {
     Msg { header: schema.header(msg).clone(), body: schema.body(msg), authentic: false }
 }
 
-/// A message to an external location, as the definition of the language represents it.
-pub(crate) fn output(send: &Send<Message>, schema: &Messages) -> Output {
-    Output { to: send.to, msg: content(schema, &send.msg), is_delayed: send.delay_ms > 0 }
+/// Converts a message to an external location to the representation of the reference interpreter.
+pub(crate) fn reference_output(send: &Send<Message>, schema: &Messages) -> Output {
+    Output { to: send.to, msg: message_content(schema, &send.msg), is_delayed: send.delay_ms > 0 }
 }

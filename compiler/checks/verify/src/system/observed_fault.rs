@@ -1,10 +1,11 @@
-//! Observed faults: faults in classes that only claims observe.
+//! Observed faults: run-time errors in classes that only claims observe.
 //!
-//! The observed classes are a part of the compiled process, so their fault ends its step. The
-//! process without observations then takes the same history. If it has no fault, the step is one of
-//! the protocol, with a result that the search does not know. The process sends a *report* to the
-//! observer, and does nothing any more. The round is repeated without the claims that read the
-//! class, and each of them gets a search of its own, which leaves out the runs through a report.
+//! The observed classes are part of the compiled process, so an error in one of them ends its step.
+//! The process without observations then replays the same history. If that succeeds, the step is a
+//! valid step of the protocol, with a result that the search does not know. The process sends a
+//! *report* to the observer, and does nothing from then on. The round is repeated without the
+//! claims that read the class. Each of them gets a search of its own, which leaves out the runs
+//! that contain a report.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -12,25 +13,25 @@ use std::sync::{Mutex, PoisonError};
 use evc_interp::Message;
 use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 
-use crate::confirm::history::History;
+use crate::system::history::History;
 use crate::system::interpreted::Interpreted;
 
-/// The number of a report among the messages.
+/// The message index that marks a report.
 const REPORT: u32 = u32::MAX;
 
-/// A fault in a class that only claims observe.
+/// A run-time error in a class that only claims observe.
 #[derive(Clone)]
 pub(crate) struct ObservedFault {
     pub(crate) fault: Fault,
-    /// The messages of a process, of which the last one has caused the fault.
+    /// The messages that the process has handled. The last of them caused the error.
     pub(crate) history: History,
 }
 
-/// Tells observed faults from those of the protocol.
+/// Distinguishes run-time errors in observed classes from errors of the protocol itself.
 pub(crate) struct FaultClassifier {
     /// The initial process of each location, without observations.
     installed: BTreeMap<Loc, Option<Interpreted>>,
-    /// The faults that were reported, by the bodies of their reports.
+    /// The errors that were reported, keyed by the bodies of their reports.
     reported: Mutex<BTreeMap<Value, ObservedFault>>,
 }
 
@@ -40,8 +41,9 @@ impl FaultClassifier {
         Self { installed: installed.into_iter().collect(), reported: Mutex::default() }
     }
 
-    /// The report of a fault in the last step of a history; `None` if the protocol faults there.
-    pub(crate) fn report(&self, history: &History, fault: &Fault) -> Option<Message> {
+    /// Records `fault`, which occurred in the last step of `history`, and returns a report message
+    /// for it. Returns `None` if the protocol also fails without observations.
+    pub(crate) fn report_if_observed(&self, history: &History, fault: &Fault) -> Option<Message> {
         if first_fault(self.installed[&history.loc].clone(), history).is_some() {
             return None;
         }
@@ -51,18 +53,19 @@ impl FaultClassifier {
         Some(Message { index: Some(REPORT), body, authentic: false })
     }
 
-    /// The fault that a report stands for.
-    pub(crate) fn reported(&self, report: &Message) -> ObservedFault {
+    /// Returns the run-time error that the message `report` stands for.
+    pub(crate) fn fault_of_report(&self, report: &Message) -> ObservedFault {
         self.reported.lock().unwrap_or_else(PoisonError::into_inner)[&report.body].clone()
     }
 }
 
-/// Whether a step with these sends has an observed fault. Its report is then its only send.
-pub(crate) fn has_report(sends: &[Send<Message>]) -> bool {
+/// Returns whether `sends` is the report of a run-time error in an observed class. A report is the
+/// only message that its step sends.
+pub(crate) fn has_fault_report(sends: &[Send<Message>]) -> bool {
     matches!(sends, [send] if send.msg.index == Some(REPORT))
 }
 
-/// The first fault of an initial process that handles the messages of a history.
+/// Replays `history` on the initial `process`, and returns the first run-time error, if any.
 pub(crate) fn first_fault(process: Option<Interpreted>, history: &History) -> Option<Fault> {
     let mut process = process?;
     history.messages().into_iter().find_map(|msg| {

@@ -1,8 +1,9 @@
-//! The values that occur in runs, as searches gather them on the side.
+//! The values that occur in runs, which searches collect as a side effect.
 //!
-//! A reduction promises to keep violations, but not values: of two orders that differ only in a
-//! value that no claim observes yet, a search may take one. So the values of a search come with
-//! what is known about them, and a verdict that rests on all values needs [`Complete`] ones.
+//! A reduction preserves violations, but not values: of two orders that differ only in a value that
+//! no claim observes yet, a search may take just one. The values of a search therefore come with
+//! flags that say how complete they are, and a verdict that rests on all values needs a
+//! [`Complete`] token.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +19,7 @@ pub(crate) struct Occurring {
     pub(crate) messages: BTreeSet<Msg>,
     /// Their headers, each with the location to which it goes.
     pub(crate) addressed: BTreeSet<(Loc, Header)>,
-    /// The messages that are sent to liars.
+    /// The messages that are sent to Byzantine nodes.
     pub(crate) to_liars: BTreeSet<(Loc, Message)>,
     /// The values of the observed classes, each with the type of its class.
     pub(crate) produced: BTreeSet<(TyId, Value)>,
@@ -37,13 +38,13 @@ impl Occurring {
 /// The values of some searches, and how they relate to those of all runs.
 pub(crate) struct Gathered {
     values: Occurring,
-    /// Whether no run has other values.
+    /// Whether `values` includes every value of every run.
     has_all: bool,
-    /// Whether some come from the local analysis, so that perhaps no run has them.
+    /// Whether some values come from the local analysis, and so may occur in no run.
     has_guesses: bool,
 }
 
-/// Values among which are those of all runs.
+/// A token that proves that the collected values include every value of every run.
 #[derive(Clone, Copy)]
 pub(crate) struct Complete(());
 
@@ -53,15 +54,17 @@ impl Gathered {
         Self { values, has_all: true, has_guesses: false }
     }
 
-    /// The values of a search that leaves steps out. The local analysis has all steps, so its
-    /// values complete them, if they are given.
+    /// Wraps the `values` of a search that skips steps. The local analysis takes all steps, so its
+    /// values `analysed`, if given, make the set complete.
     pub(crate) fn reduced(mut values: Occurring, analysed: Option<&Occurring>) -> Self {
-        analysed.iter().for_each(|analysed| values.extend(analysed));
+        if let Some(analysed) = &analysed {
+            values.extend(analysed);
+        }
         Self { values, has_all: analysed.is_some(), has_guesses: analysed.is_some() }
     }
 
-    /// Records that a search has ended early.
-    pub(crate) fn cut(&mut self) {
+    /// Records that a search has ended early, so that values may be missing.
+    pub(crate) fn mark_incomplete(&mut self) {
         self.has_all = false;
     }
 
@@ -72,18 +75,20 @@ impl Gathered {
         self.has_guesses |= other.has_guesses;
     }
 
-    /// The values. Runs may have others, and may lack some of these.
+    /// Returns the collected values. Runs may have other values, and some of these may occur in no
+    /// run.
     pub(crate) fn values(&self) -> &Occurring {
         &self.values
     }
 
-    /// The values, unless some are guesses.
-    pub(crate) fn certain(&self) -> Option<&Occurring> {
+    /// Returns the values if all of them are known to occur, that is, if none comes from the local
+    /// analysis.
+    pub(crate) fn certain_values(&self) -> Option<&Occurring> {
         (!self.has_guesses).then_some(&self.values)
     }
 
-    /// The evidence that no run has other values, if that is so.
-    pub(crate) fn complete(&self) -> Option<Complete> {
+    /// Returns a `Complete` token if the values include every value of every run.
+    pub(crate) fn completeness(&self) -> Option<Complete> {
         self.has_all.then_some(Complete(()))
     }
 }

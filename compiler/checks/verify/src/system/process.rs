@@ -1,4 +1,5 @@
-//! The processes that a search steps: interpreted ones, optionally together with generated Rust.
+//! The processes that a search steps. They are interpreted, and optionally paired with generated
+//! Rust.
 //!
 //! A search computes each step of a process only once, so running both costs little. The properties
 //! need observations of class values. The generated program makes none, so the interpreter provides
@@ -11,18 +12,18 @@ use std::fmt::{self, Display, Formatter};
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use evc_deployment::{MessageFilter, machines};
+use evc_deployment::{MessageFilter, install_interpreted};
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_runtime::remote::{self, Remote, RemoteState};
 use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Schema, Send, Site, Value};
 
-use crate::confirm::history::History;
-use crate::confirm::lockstep::{Difference, compare, described, unless_faults};
-use crate::confirm::sent::Sent;
-use crate::confirm::step_log::{Recorder, StepLog};
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
+use crate::system::history::History;
 use crate::system::interpreted::Interpreted;
+use crate::system::lockstep::{Difference, comparable_sends, compare_lists, compare_outcomes};
 use crate::system::observed_fault::FaultClassifier;
+use crate::system::sent::Sent;
+use crate::system::step_log::{Recorder, StepLog};
 use crate::system::valuation::{ObservedInvariants, Valuation};
 
 /// The treatment of messages that no process handles, because the node has no process, or its
@@ -36,17 +37,18 @@ pub enum Unhandled {
 }
 
 impl Unhandled {
-    /// The treatment that a search needs, depending on whether there are claims.
+    /// Returns the treatment that a search needs: `Observed` if there are claims, and `Dropped`
+    /// otherwise.
     pub fn with_claims(are_there: bool) -> Self {
         if are_there { Self::Observed } else { Self::Dropped }
     }
 }
 
-/// An interpreted process, with a generated one that must behave alike.
+/// An interpreted process, optionally paired with a generated process that must behave alike.
 #[derive(Clone)]
 pub struct DifferentialProcess {
-    /// `None` at a node without a process, if its events count nevertheless, and after an observed
-    /// fault.
+    /// The interpreted process. It is `None` at a node that has no process but whose events count,
+    /// and after a run-time error in an observed class.
     machine: Option<Interpreted>,
     generated: Option<Box<Generated>>,
     /// The values that global invariants read, if there are any.
@@ -57,13 +59,14 @@ pub struct DifferentialProcess {
     unhandled: Unhandled,
     /// The recorder of its steps, if a verdict depends on them.
     recorder: Option<Recorder>,
-    /// The classifier of its faults, if it makes observations.
+    /// The classifier of its run-time errors, if it makes observations.
     classifier: Option<Arc<FaultClassifier>>,
-    /// Its restarts, if it notices them.
+    /// The data for handling restarts, if the process notices them.
     restarts: Option<Box<Restarts>>,
 }
 
-/// The restarts of a process. A search gives it the boot message after each, as at its first start.
+/// How a process handles restarts. A search gives it the boot message after each restart, as at its
+/// first start.
 #[derive(Clone)]
 struct Restarts {
     /// The message of a restart.
@@ -79,15 +82,15 @@ struct Generated {
     pair: Arc<EnginePair>,
 }
 
-/// A generated program together with an interpreted one.
+/// A generated program paired with an interpreted program.
 pub struct EnginePair {
     interpreted: Messages,
     generated: remote::Messages,
-    /// The number of declared messages. Messages with greater numbers are observations, which only
+    /// The number of declared messages. Messages with higher indices are observations, which only
     /// the interpreter sends.
     declared: usize,
     /// Whether the two programs are only compared. The interpreter then makes no observations, so
-    /// both processes must show the same state, and a step in which both fault counts as an
+    /// both processes must show the same state, and a step in which both fail counts as an
     /// agreement.
     is_comparison: bool,
     known: Mutex<Known>,
@@ -96,9 +99,9 @@ pub struct EnginePair {
 /// The results of the comparison so far.
 #[derive(Default)]
 struct Known {
-    /// The messages of the generated program.
+    /// The cached translations of messages for the generated program.
     messages: BTreeMap<Message, remote::Msg>,
-    /// The number of steps in which both did the same.
+    /// The number of steps in which both programs agreed.
     alike: u64,
     /// The first difference.
     difference: Option<String>,
@@ -118,14 +121,15 @@ impl EnginePair {
         Arc::new(Self { interpreted, generated, declared, is_comparison, known: Mutex::default() })
     }
 
-    /// The number of distinct steps in which both did the same, and the first difference.
-    pub fn outcome(&self) -> (u64, Option<String>) {
+    /// Returns the number of distinct steps in which both programs agreed, and the first
+    /// difference.
+    pub fn comparison_result(&self) -> (u64, Option<String>) {
         let known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         (known.alike, known.difference.clone())
     }
 
-    /// The corresponding message of the generated program.
-    fn translated(&self, msg: &Message) -> Result<remote::Msg, String> {
+    /// Translates `msg` of the interpreter into the corresponding message of the generated program.
+    fn translate_message(&self, msg: &Message) -> Result<remote::Msg, String> {
         if msg.index.is_none() {
             return Ok(self.generated.boot());
         }
@@ -141,7 +145,9 @@ impl EnginePair {
         Ok(translated)
     }
 
-    fn note(&self, difference: Option<String>) -> Result<(), Fault> {
+    /// Counts a step in which both programs agreed, or records their `difference` and returns it as
+    /// a run-time error.
+    fn record_comparison(&self, difference: Option<String>) -> Result<(), Fault> {
         let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(difference) = difference else {
             known.alike += 1;
@@ -153,8 +159,9 @@ impl EnginePair {
 }
 
 impl Generated {
-    /// Steps the generated process like the interpreted one. Fails with their difference.
-    fn follow(
+    /// Delivers `msg` to the generated process, and compares the result with the interpreter's
+    /// result `done` and its messages `sent`. Returns a description of any difference as the error.
+    fn step_and_compare(
         &mut self,
         msg: &Message,
         machine: &Interpreted,
@@ -162,7 +169,7 @@ impl Generated {
         sent: &[Send<Message>],
     ) -> Result<(), String> {
         let Self { state, pair } = self;
-        let msg = pair.translated(msg);
+        let msg = pair.translate_message(msg);
         let msg =
             msg.map_err(|problem| format!("generated Rust has no such message: {problem}"))?;
         let mut fx = Effects::new();
@@ -171,15 +178,16 @@ impl Generated {
         let words = |Difference { compiled, defined }| {
             format!("generated Rust {compiled}, but the interpreter {defined}")
         };
-        let Some(()) = unless_faults(generated, done.clone()).map_err(words)? else {
+        let Some(()) = compare_outcomes(generated, done.clone()).map_err(words)? else {
             return Ok(());
         };
         let is_declared = |send: &&Send<Message>| {
             send.msg.index.is_none_or(|index| (index as usize) < pair.declared)
         };
         let sent = sent.iter().filter(is_declared);
-        let sent: Vec<_> = sent.map(|send| Sent::of(&pair.interpreted, send)).collect();
-        compare("sends", &described(&pair.generated, fx.sends()), &sent).map_err(words)?;
+        let sent: Vec<_> = sent.map(|send| Sent::from_send(&pair.interpreted, send)).collect();
+        compare_lists("sends", &comparable_sends(&pair.generated, fx.sends()), &sent)
+            .map_err(words)?;
         if !pair.is_comparison {
             return Ok(());
         }
@@ -188,8 +196,8 @@ impl Generated {
         let variable = |(name, value)| Variable(name, value);
         let [generated, other] = [state.state(), machine.state()]
             .map(|state| state.into_iter().map(variable).collect::<Vec<_>>());
-        compare("then", &halted(state.halted()), &halted(machine.halted())).map_err(words)?;
-        compare("shows the state", &generated, &other).map_err(words)
+        compare_lists("then", &halted(state.halted()), &halted(machine.halted())).map_err(words)?;
+        compare_lists("shows the state", &generated, &other).map_err(words)
     }
 }
 
@@ -203,15 +211,16 @@ impl Display for Variable {
     }
 }
 
-/// The processes of some locations, with generated ones if there is a generated program.
-pub fn processes(
+/// Installs a process at each of `locs`, paired with a generated process if there is a `generated`
+/// program.
+pub fn install_differential_processes(
     program: &Program,
     locs: impl IntoIterator<Item = Loc>,
     generated: Option<&(&Remote, Arc<EnginePair>)>,
     unhandled: Unhandled,
 ) -> Outcome<Vec<(Loc, Option<DifferentialProcess>)>> {
     let failed = |loc, fault: &dyn std::fmt::Display| {
-        input(format!("cannot install a generated process at `{loc}`: {fault}"))
+        other_error(format!("cannot install a generated process at `{loc}`: {fault}"))
     };
     let beside = |(loc, machine): (Loc, Option<Machine>)| {
         let mut follower = None;
@@ -237,7 +246,7 @@ pub fn processes(
         };
         Ok((loc, is_there.then_some(process)))
     };
-    machines(program, locs)?.into_iter().map(beside).collect()
+    install_interpreted(program, locs)?.into_iter().map(beside).collect()
 }
 
 impl Process for DifferentialProcess {
@@ -250,27 +259,34 @@ impl Process for DifferentialProcess {
             }
             _ => msg,
         };
-        let pending = self.recorder.as_ref().map(|recorder| recorder.begin(&msg));
-        let done = self.step_both(msg, pending.as_ref().map(|pending| &pending.history), fx);
+        let pending = self.recorder.as_ref().map(|recorder| recorder.begin_step(&msg));
+        let done =
+            self.step_both_engines(msg, pending.as_ref().map(|pending| &pending.history), fx);
         if let (Some(recorder), Some(pending)) = (&mut self.recorder, pending) {
-            recorder.end(pending, !matches!(done, Ok(None)));
+            recorder.end_step(pending, !matches!(done, Ok(None)));
         }
-        self.followed.iter().for_each(|followed| followed.keep(fx));
+        if let Some(followed) = &self.followed {
+            followed.retain_allowed(fx);
+        }
         if let Some((loc, report)) = done? {
             *self = Self::new(None, self.unhandled);
             fx.send(loc, report);
         }
-        self.restarts.iter_mut().for_each(|restarts| restarts.has_started = true);
+        if let Some(restarts) = &mut self.restarts {
+            restarts.has_started = true;
+        }
         Ok(())
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
         let mut offer = || self.machine.iter().try_for_each(|machine| machine.offer(fx));
         match &self.recorder {
-            Some(recorder) => recorder.offer(offer)?,
+            Some(recorder) => recorder.record_offer(offer)?,
             None => offer()?,
         }
-        self.followed.iter().for_each(|followed| followed.keep(fx));
+        if let Some(followed) = &self.followed {
+            followed.retain_allowed(fx);
+        }
         Ok(())
     }
 
@@ -284,7 +300,7 @@ impl Process for DifferentialProcess {
 }
 
 impl DifferentialProcess {
-    /// A process without a generated one.
+    /// Creates a process that is only interpreted.
     pub(crate) fn new(machine: Option<Interpreted>, unhandled: Unhandled) -> Self {
         Self {
             machine,
@@ -299,9 +315,9 @@ impl DifferentialProcess {
         }
     }
 
-    /// The same process, which handles `restart` in the place of a boot message, except at its
-    /// first start if it `boots`.
-    pub(crate) fn restarting(self, restart: Message, boots: bool) -> Self {
+    /// Makes the process treat a boot message as `restart`. If `boots` is set, the first boot
+    /// message is still a real boot.
+    pub(crate) fn with_restart_message(self, restart: Message, boots: bool) -> Self {
         Self { restarts: Some(Restarts { msg: restart, has_started: !boots }.into()), ..self }
     }
 
@@ -310,14 +326,14 @@ impl DifferentialProcess {
         self.restarts.as_ref().is_some_and(|restarts| restarts.has_started)
     }
 
-    /// An interpreted process on its own. It has this type too, so the checker is compiled once.
+    /// Wraps a plain `machine`. It uses this type too, so that the checker is compiled only once.
     pub(crate) fn interpreted(machine: Machine) -> Self {
         Self::new(Some(Interpreted::new(machine, false)), Unhandled::Dropped)
     }
 
     /// Gives an initial process its valuation, if it observes the classes of global invariants.
-    pub(crate) fn observe(&mut self, invariants: &ObservedInvariants, loc: Loc) {
-        let first = || Valuation::first(invariants.clone(), loc).into();
+    pub(crate) fn track_invariant_values(&mut self, invariants: &ObservedInvariants, loc: Loc) {
+        let first = || Valuation::initial(invariants.clone(), loc).into();
         self.valuation = (!invariants.is_empty()).then(first);
     }
 
@@ -326,9 +342,10 @@ impl DifferentialProcess {
         self.valuation.as_ref()
     }
 
-    /// Gives an initial process the valuation for a bound, which is the only one of `invariants`.
-    pub(crate) fn observe_bound(&mut self, invariants: &ObservedInvariants, loc: Loc) {
-        self.bound_valuation = Some(Valuation::first(invariants.clone(), loc).into());
+    /// Gives an initial process the valuation for a bound. `invariants` contains only the bound's
+    /// condition.
+    pub(crate) fn track_bound_values(&mut self, invariants: &ObservedInvariants, loc: Loc) {
+        self.bound_valuation = Some(Valuation::initial(invariants.clone(), loc).into());
     }
 
     /// The values that the bound reads, if there is one.
@@ -336,13 +353,14 @@ impl DifferentialProcess {
         self.bound_valuation.as_ref()
     }
 
-    /// Both valuations: that for global invariants, and that for the bound.
+    /// Returns the valuation for global invariants and the valuation for the bound.
     pub(crate) fn valuations(&self) -> [Option<&Arc<Valuation>>; 2] {
         [self.valuation(), self.bound_valuation()]
     }
 
-    /// Records the steps of an initial process. With a classifier, it also reports observed faults.
-    pub(crate) fn record(
+    /// Makes an initial process record its steps in `step_log`. With a `classifier`, it also
+    /// reports run-time errors in observed classes.
+    pub(crate) fn start_recording(
         &mut self,
         loc: Loc,
         step_log: &Arc<StepLog>,
@@ -355,7 +373,7 @@ impl DifferentialProcess {
     /// Ends the memoization of its steps.
     pub(crate) fn drop_cache(&mut self) {
         if let Some(Interpreted::Memoized(memoized)) = &self.machine {
-            self.machine = Some(Interpreted::Machine(memoized.machine().into()));
+            self.machine = Some(Interpreted::Machine(memoized.to_machine().into()));
         }
     }
 
@@ -372,12 +390,14 @@ impl DifferentialProcess {
         }
     }
 
-    /// Whether no process handles messages there: there is none, or it has halted.
+    /// Returns whether the node handles no messages, because it has no process or its process has
+    /// halted.
     pub fn is_idle(&self) -> bool {
         self.machine.as_ref().is_none_or(Process::halted)
     }
 
-    /// The messages that the interpreted process would send after a message.
+    /// Returns the messages that the interpreted process would send if it handled `msg`, without
+    /// changing the process.
     pub(crate) fn sends_after(&self, msg: Message) -> Result<Vec<Send<Message>>, Fault> {
         let mut fx = Effects::new();
         let machine = self.machine.clone();
@@ -385,14 +405,15 @@ impl DifferentialProcess {
         Ok(fx.drain().collect())
     }
 
-    /// Restricts it to the messages that the search follows.
-    pub fn within(self, followed: &Option<Arc<MessageFilter>>) -> Self {
+    /// Restricts the messages that the process sends to those that the filter `followed` allows.
+    pub fn with_message_filter(self, followed: &Option<Arc<MessageFilter>>) -> Self {
         Self { followed: followed.clone(), ..self }
     }
 
-    /// Takes the last step of `history`. After an observed fault, returns the location and the
+    /// Delivers `msg`, the last message of `history`, to the interpreted process and to any
+    /// generated process. If an observed class fails at run time, returns the location and the
     /// report.
-    fn step_both(
+    fn step_both_engines(
         &mut self,
         msg: Message,
         history: Option<&History>,
@@ -400,7 +421,7 @@ impl DifferentialProcess {
     ) -> Result<Option<(Loc, Message)>, Fault> {
         let Some(machine) = &mut self.machine else { return Ok(None) };
         let generated = self.generated.as_mut().map(|generated| (generated, msg.clone()));
-        let done = machine.handle(msg, fx).map(|is_event| {
+        let done = machine.handle_message(msg, fx).map(|is_event| {
             if is_event && let Some(valuation) = &mut self.valuation {
                 valuation.update(fx);
             }
@@ -409,14 +430,14 @@ impl DifferentialProcess {
             }
         });
         if let (Err(fault), Some(classifier), Some(history)) = (&done, &self.classifier, history)
-            && let Some(report) = classifier.report(history, fault)
+            && let Some(report) = classifier.report_if_observed(history, fault)
         {
             fx.clear();
             return Ok(Some((history.loc, report)));
         }
         if let Some((generated, msg)) = generated {
-            let difference = generated.follow(&msg, machine, &done, fx.sends()).err();
-            generated.pair.note(difference)?;
+            let difference = generated.step_and_compare(&msg, machine, &done, fx.sends()).err();
+            generated.pair.record_comparison(difference)?;
             if generated.pair.is_comparison && done.is_err() {
                 fx.clear();
                 return Ok(None);
@@ -425,8 +446,9 @@ impl DifferentialProcess {
         done.map(|()| None)
     }
 
-    /// The parts that distinguish it from other processes, besides its valuations.
-    fn parts(&self) -> (Option<&Interpreted>, Option<&RemoteState>, bool) {
+    /// Returns the parts of the process, other than its valuations, that are used for comparing and
+    /// hashing.
+    fn comparison_key(&self) -> (Option<&Interpreted>, Option<&RemoteState>, bool) {
         let generated = self.generated.as_ref().and_then(|generated| generated.state.as_ref());
         (self.machine.as_ref(), generated, self.boot_is_restart())
     }
@@ -434,7 +456,9 @@ impl DifferentialProcess {
 
 impl Ord for DifferentialProcess {
     fn cmp(&self, other: &Self) -> Ordering {
-        self.parts().cmp(&other.parts()).then_with(|| self.valuations().cmp(&other.valuations()))
+        self.comparison_key()
+            .cmp(&other.comparison_key())
+            .then_with(|| self.valuations().cmp(&other.valuations()))
     }
 }
 
@@ -446,7 +470,7 @@ impl PartialOrd for DifferentialProcess {
 
 impl PartialEq for DifferentialProcess {
     fn eq(&self, other: &Self) -> bool {
-        self.parts() == other.parts() && self.valuations() == other.valuations()
+        self.comparison_key() == other.comparison_key() && self.valuations() == other.valuations()
     }
 }
 
@@ -454,7 +478,9 @@ impl Eq for DifferentialProcess {}
 
 impl Hash for DifferentialProcess {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        self.parts().hash(state);
-        self.valuations().into_iter().flatten().for_each(|valuation| valuation.hash(state));
+        self.comparison_key().hash(state);
+        for valuation in self.valuations().into_iter().flatten() {
+            valuation.hash(state);
+        }
     }
 }

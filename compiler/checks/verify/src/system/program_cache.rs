@@ -1,7 +1,7 @@
 //! The caches that several searches for one verdict share.
 //!
-//! With liars, a search is repeated with the values that the liars have learned. Most steps of
-//! processes are then the same again.
+//! With Byzantine nodes, a search is repeated with the values that they have learned. Most steps of
+//! processes are then the same as before.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -9,9 +9,9 @@ use evc_interp::Program;
 use evc_ir::System;
 use evc_runtime::Loc;
 
-use crate::confirm::step_log::StepLog;
 use crate::error::Outcome;
 use crate::system::process::DifferentialProcess;
+use crate::system::step_log::StepLog;
 
 /// The initial processes of a program at each location.
 pub(crate) type Nodes = Vec<(Loc, Option<DifferentialProcess>)>;
@@ -32,8 +32,9 @@ struct Compiled {
 }
 
 impl ProgramCache {
-    /// The program of a system with its step log. `compile` makes them if the system is new.
-    pub(crate) fn program(
+    /// Returns the cached program and step log for `system`, calling `compile` if there are none
+    /// yet.
+    pub(crate) fn get_or_compile(
         &self,
         system: &System,
         compile: impl FnOnce() -> Outcome<(Program, Arc<StepLog>)>,
@@ -52,14 +53,16 @@ impl ProgramCache {
         Ok((program, step_log))
     }
 
-    /// The initial processes of a program. If it was compiled here, they are created only once.
-    pub(crate) fn nodes(
+    /// Returns the initial processes of `program`, made by `create`. If the program is in this
+    /// cache, they are created only once.
+    pub(crate) fn get_or_create_nodes(
         &self,
         program: &Program,
         create: impl FnOnce() -> Outcome<Nodes>,
     ) -> Outcome<Nodes> {
         let mut programs = lock(&self.programs);
-        let Some(known) = programs.iter_mut().find(|known| known.program.is(program)) else {
+        let Some(known) = programs.iter_mut().find(|known| known.program.is_same_program(program))
+        else {
             return create();
         };
         if known.nodes.is_none() {

@@ -2,18 +2,22 @@
 
 use std::sync::Arc;
 
-use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed, machines};
+use evc_deployment::{
+    Deployment, Environment, Interval, MessageFilter, install_interpreted, install_processes,
+};
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_runtime::remote::Remote;
 use evc_runtime::{Loc, Schema};
 use evc_search::{Client, Deadlines, Delays, Failures, Faults, Lies, Model, Network, System};
 
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::system::interpreted::Interpreted;
 use crate::system::mentions;
-use crate::system::process::{DifferentialProcess, EnginePair, Unhandled, processes};
+use crate::system::process::{
+    DifferentialProcess, EnginePair, Unhandled, install_differential_processes,
+};
 use crate::system::program_cache::ProgramCache;
-use crate::system::upgrade::{Shadow, Upgrade, UpgradingNode};
+use crate::upgrade::{Shadow, Upgrade, UpgradingNode};
 
 /// The processes of a program at the nodes of a deployment, in an environment.
 #[derive(Clone, Copy)]
@@ -26,7 +30,7 @@ pub struct Setup<'a> {
     pub network: Network,
     /// The treatment of messages that no process handles.
     pub unhandled: Unhandled,
-    /// The messages that liars can send, if there are any.
+    /// The messages that Byzantine nodes can send, if there are such nodes.
     pub lies: Option<&'a Lies<Message>>,
     /// The caches that several searches share, if there are several.
     pub program_cache: Option<&'a ProgramCache>,
@@ -44,43 +48,62 @@ pub struct Upgrading<'a> {
 }
 
 impl Upgrading<'_> {
-    /// The nodes at some locations.
-    pub(crate) fn nodes(self, locs: impl Iterator<Item = Loc>) -> Outcome<Vec<(Loc, Interpreted)>> {
+    /// Creates an upgrading node at each of `locs`.
+    pub(crate) fn install_nodes(
+        self,
+        locs: impl Iterator<Item = Loc>,
+    ) -> Outcome<Vec<(Loc, Interpreted)>> {
         let node = |loc| UpgradingNode::at(self.upgrade, loc, self.shadow, self.faults);
-        Ok(installed(locs, |loc| node(loc).map(|node| Interpreted::Upgrading(node.into())))?)
+        Ok(install_processes(locs, |loc| {
+            node(loc).map(|node| Interpreted::Upgrading(node.into()))
+        })?)
     }
 }
 
 impl Setup<'_> {
-    /// The transition system, with generated processes in addition if there are any, and the filter
-    /// that restricts their messages.
+    /// Builds the transition system, with `generated` processes beside the interpreted processes if
+    /// given. Also returns the filter that restricts their messages.
     ///
     /// # Errors
     /// If the configuration does not describe a system.
-    pub fn system(
+    pub fn build_system(
         &self,
         generated: Option<&(&Remote, Arc<EnginePair>)>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
         let Self { deployment, program, network, unhandled, lies, program_cache, upgrade } = *self;
         let schema = program.schema();
         let followed = MessageFilter::new(deployment, program.schema())?;
-        let create = || processes(program, deployment.config.internal(), generated, unhandled);
+        let create = || {
+            install_differential_processes(
+                program,
+                deployment.config.internal(),
+                generated,
+                unhandled,
+            )
+        };
         let mixed = |(loc, node)| (loc, Some(DifferentialProcess::new(Some(node), unhandled)));
-        let nodes = match (upgrade, program_cache.filter(|_| generated.is_none())) {
-            (Some(upgrade), _) => {
-                upgrade.nodes(deployment.config.internal())?.into_iter().map(mixed).collect()
+        let nodes = match (upgrade, program_cache) {
+            (Some(upgrade), _) => upgrade
+                .install_nodes(deployment.config.internal())?
+                .into_iter()
+                .map(mixed)
+                .collect(),
+            (None, Some(program_cache)) if generated.is_none() => {
+                program_cache.get_or_create_nodes(program, create)?
             }
-            (None, Some(program_cache)) => program_cache.nodes(program, create)?,
-            (None, None) => create()?,
+            (None, _) => create()?,
         };
         let boots = deployment.config.boot;
-        let restart = evc_runtime::schema::restart(&self.schema()).filter(|_| network.crash > 0);
+        let restart =
+            if network.crash > 0 { evc_runtime::schema::restart(&self.schema()) } else { None };
         if restart.is_some() && boots {
-            refuse_faulting_boots(&nodes, &schema.boot())?;
+            reject_faulting_boots(&nodes, &schema.boot())?;
         }
         let prepared = |node: DifferentialProcess| match &restart {
-            Some(restart) => node.within(&followed).restarting(restart.clone(), boots),
-            None => node.within(&followed),
+            Some(restart) => {
+                node.with_message_filter(&followed).with_restart_message(restart.clone(), boots)
+            }
+            None => node.with_message_filter(&followed),
         };
         let model = Model {
             nodes: nodes.into_iter().map(|(loc, node)| (loc, node.map(prepared))).collect(),
@@ -88,52 +111,56 @@ impl Setup<'_> {
             boot: boots.then(|| schema.boot()),
             network,
         };
-        let system = System::new(model).map_err(input)?.with_mentions(mentions::of);
+        let system =
+            System::new(model).map_err(other_error)?.with_mentions(mentions::mentioned_locations);
         let system = if restart.is_some() {
             system.with_reboots(schema.boot(), DifferentialProcess::boot_is_restart)
         } else {
             system
         };
-        let system = self.environment(system)?;
+        let system = self.add_environment(system)?;
         let system = match lies {
-            Some(lies) => system.with_lies(lies.clone()).map_err(input)?,
+            Some(lies) => system.with_lies(lies.clone()).map_err(other_error)?,
             None => system,
         };
         Ok((system, followed))
     }
 
-    /// Like [`Self::system`], with processes that memoize nothing, for runs that rarely repeat a
-    /// state.
-    pub(crate) fn walked_system(
+    /// Like [`Self::build_system`], but the processes memoize nothing, which suits runs that rarely
+    /// repeat a state.
+    pub(crate) fn build_uncached_system(
         &self,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        let (mut system, filter) = Self { program_cache: None, ..*self }.system(None)?;
-        system.prepare(|_, process| process.drop_cache());
+        let (mut system, filter) = Self { program_cache: None, ..*self }.build_system(None)?;
+        system.update_initial_processes(|_, process| process.drop_cache());
         Ok((system, filter))
     }
 
-    /// The initial process of each node, without the cache of a search.
-    pub(crate) fn installed(&self) -> Outcome<Vec<(Loc, Option<Interpreted>)>> {
+    /// Installs the initial process of each node, without memoization.
+    pub(crate) fn install_plain_processes(&self) -> Outcome<Vec<(Loc, Option<Interpreted>)>> {
         let locs = self.deployment.config.internal();
         let plain = |(loc, machine): (Loc, Option<Machine>)| {
             (loc, machine.map(|machine| Interpreted::Machine(machine.into())))
         };
         Ok(match self.upgrade {
-            Some(upgrade) => {
-                upgrade.nodes(locs)?.into_iter().map(|(loc, node)| (loc, Some(node))).collect()
-            }
-            None => machines(self.program, locs)?.into_iter().map(plain).collect(),
+            Some(upgrade) => upgrade
+                .install_nodes(locs)?
+                .into_iter()
+                .map(|(loc, node)| (loc, Some(node)))
+                .collect(),
+            None => install_interpreted(self.program, locs)?.into_iter().map(plain).collect(),
         })
     }
 
-    /// The messages that nodes exchange. In an upgrade, the program may be that of the shadows,
-    /// which has neither actions nor signatures.
+    /// Returns the schema of the messages that nodes exchange. In an upgrade it comes from the
+    /// upgrade, because `program` may be the shadows' program, which has neither actions nor
+    /// signatures.
     fn schema(&self) -> Messages {
         self.upgrade.map_or_else(|| self.program.schema(), |upgrading| upgrading.upgrade.schema())
     }
 
     /// Adds the failures of single nodes and links, the deadlines, and the messages from outside.
-    fn environment(
+    fn add_environment(
         &self,
         system: System<DifferentialProcess>,
     ) -> Outcome<System<DifferentialProcess>> {
@@ -147,13 +174,13 @@ impl Setup<'_> {
         let system = system.with_failures(Failures { crashing: crashes.nodes, kept, cuts });
         let system = system.with_deadlines(Deadlines {
             is_deadline: Arc::new(move |action| schema.is_deadline(action)),
-            takeover: self.upgrade.map(|upgrading| upgrading.upgrade.takeover()),
+            takeover: self.upgrade.map(|upgrading| upgrading.upgrade.takeover_action()),
         });
-        let system = system.with_late(self.first_messages()?).map_err(input)?;
-        system.with_clients(clients).map_err(input)
+        let system = system.with_delayed_messages(self.first_messages()?).map_err(other_error)?;
+        system.with_clients(clients).map_err(other_error)
     }
 
-    /// The first messages, each with the time at which it departs in milliseconds. Unless delays
+    /// Returns the initial messages, each with its departure time in milliseconds. Unless delays
     /// are timed, a message may arrive at any time.
     ///
     /// # Errors
@@ -163,7 +190,7 @@ impl Setup<'_> {
         let timed = |((to, msg), at): ((Loc, Message), Interval)| match self.network.delays {
             Delays::Any => Ok((to, msg, 0)),
             Delays::Timed if at.start() == at.end() => Ok((to, msg, *at.start())),
-            Delays::Timed => Err(input(format!(
+            Delays::Timed => Err(other_error(format!(
                 "timed delays cannot be combined with `at = \"{}..{}\"`, because they do not cover \
                  every time: give the message to `{to}` one time",
                 at.start(),
@@ -174,12 +201,12 @@ impl Setup<'_> {
     }
 }
 
-/// Refuses processes whose boot faults. A fault changes nothing, so a search could not tell their
-/// restart from their first start.
-fn refuse_faulting_boots(nodes: &[(Loc, Option<DifferentialProcess>)], boot: &Message) -> Outcome {
+/// Returns an error if a process fails at run time when it boots. A failed step changes nothing, so
+/// a search could not distinguish its restart from its first start.
+fn reject_faulting_boots(nodes: &[(Loc, Option<DifferentialProcess>)], boot: &Message) -> Outcome {
     for (loc, process) in nodes {
         if let Some(Err(fault)) = process.as_ref().map(|it| it.sends_after(boot.clone())) {
-            return Err(input(format!(
+            return Err(other_error(format!(
                 "restarts cannot be searched, because `{loc}` faults when it boots: {fault}"
             )));
         }

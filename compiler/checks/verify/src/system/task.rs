@@ -20,30 +20,30 @@ use evc_search::{
 };
 use evc_spec::Analysis;
 
-use crate::confirm::confirmation::{ProgramUnderTest, Recording, Recordings};
-use crate::confirm::step_log::StepLog;
-use crate::error::{Outcome, VerifyError, input};
-use crate::mixed::lemmas::Lemmas;
+use crate::error::{Outcome, VerifyError, other_error};
 use crate::scope::Scope;
 use crate::scope::bounds::{Bounds, ReductionKind};
 use crate::scope::fairness;
 use crate::scope::supervisor::{Meter, Supervisor};
 use crate::scope::suspicion::Suspicion;
 use crate::system::bound::StateBound;
+use crate::system::confirmation::{ProgramUnderTest, Recording, Recordings};
+use crate::system::lemmas::Lemmas;
 use crate::system::lowerings::{self, Lowerings};
 use crate::system::observations::{Observations, SharedOutputs, reference_message};
-use crate::system::observed_fault::{FaultClassifier, has_report};
+use crate::system::observed_fault::{FaultClassifier, has_fault_report};
 use crate::system::process::{DifferentialProcess, EnginePair, Unhandled};
 use crate::system::program_cache::ProgramCache;
 use crate::system::setup::{Setup, Upgrading};
-use crate::system::upgrade::{Shadow, Upgrade, Version};
+use crate::system::step_log::StepLog;
+use crate::upgrade::{Shadow, Upgrade, Version};
 
 /// Why liveness properties cannot be judged with `[verify.only]`.
 const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
 
-/// Why they cannot be judged with a bound and `--promises possible`.
+/// Why liveness properties cannot be judged with a bound and `--promises possible`.
 const BEYOND_THE_BOUND: &str =
-    "`--promises possible` asks for a run that fulfils it, and that run may leave the bound";
+    "`--promises possible` needs a run that fulfils the claim, but the bound may exclude that run";
 
 /// Why most reductions are unsound with a bound.
 pub(crate) const READS_EACH_STATE: &str = "the bound reads each state";
@@ -60,7 +60,7 @@ pub struct Engines<'a> {
     pub unhandled: Unhandled,
     /// The lemmas that mixed runs check, if any.
     pub lemmas: Option<&'a dyn Lemmas>,
-    /// The trace that mixed runs without another search follow, if any.
+    /// A recorded trace that mixed runs follow when there is no exhaustive search.
     pub advice: Option<&'a Advice>,
 }
 
@@ -79,16 +79,19 @@ pub(crate) struct Task<'a> {
     /// The condition beyond which searches and runs do not go.
     pub(crate) bound: Option<StateBound>,
     pub(crate) upgrade: Option<&'a Arc<Upgrade>>,
-    /// The number of parameters in the text; others belong to instances of claims.
+    /// The number of parameters in the specification. Later parameters belong to instances of
+    /// claims.
     parameters: usize,
     /// Whether searches also observe the fields that no claim reads. Their values can be arguments
     /// of classes.
     pub(crate) observes_whole_values: bool,
-    /// The classes with whose values keys are compared. Searches observe them for these values.
+    /// The classes whose values are compared with keys. Searches observe them to collect these
+    /// values.
     pub(crate) compared: Vec<Observed>,
-    /// The claim that a run seems to violate; `None` if a counterexample is no violation.
+    /// The claim that a run seems to violate. It is `None` in a task whose counterexamples are not
+    /// violations of the user's claims.
     pub(crate) suspicion: Option<Arc<Suspicion>>,
-    /// The caches that the searches with liars share.
+    /// The caches that the searches with Byzantine nodes share.
     program_cache: Option<ProgramCache>,
     /// The specification of the deployment with the observations that were needed so far.
     pub(crate) lowerings: Lowerings,
@@ -118,7 +121,7 @@ pub(crate) struct Observable {
 }
 
 impl<'a> Task<'a> {
-    /// The verification of a scope with that lowered specification.
+    /// Creates the task for a scope, whose specification has been lowered to `system`.
     pub(crate) fn new(
         engines: &Engines<'a>,
         Scope { deployment, bounds, upgrade, .. }: &'a Scope,
@@ -148,16 +151,17 @@ impl<'a> Task<'a> {
         })
     }
 
-    /// The same verification for a deployment to which instances of claims were added.
+    /// Returns a copy of this task for `deployment`, to which instances of claims were added.
     pub(crate) fn with_instances(&self, deployment: Deployment) -> Outcome<Self> {
         let system = evc_spec::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
         Ok(Self {
-            reference: deployment.reference().map_err(input)?,
+            reference: deployment.reference().map_err(other_error)?,
             plain: deployment.program(&system)?,
             deployment,
             bounds: self.bounds.clone(),
             bound: self.bound.clone(),
-            // Its parameters have other values.
+            // The cache cannot be reused, because the parameters of the new deployment have other
+            // values.
             program_cache: None,
             compared: Vec::new(),
             suspicion: self.suspicion.clone(),
@@ -168,68 +172,73 @@ impl<'a> Task<'a> {
         })
     }
 
-    /// The specification with observations of some classes, and then of those of the bound; or why
-    /// they cannot be observed.
-    pub(crate) fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
+    /// Lowers the specification with observations of the classes `observed`, followed by the
+    /// classes of the bound. Returns a reason if they cannot be observed.
+    pub(crate) fn lower_observed(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
         let mut observed = observed.to_vec();
         if self.observes_whole_values {
-            observed.iter_mut().for_each(|class| class.selection = Selection::Whole);
+            for class in &mut observed {
+                class.selection = Selection::Whole;
+            }
         }
         observed.extend_from_slice(self.observed_by_bound());
         let analysis = &self.deployment.analysis;
         let system = match self.upgrade {
-            Some(_) => lowerings::lower(&Shadow::text(analysis), &observed),
-            None => self.lowerings.get(analysis, &observed),
+            Some(_) => {
+                lowerings::lower_with_observations(&Shadow::specification(analysis), &observed)
+            }
+            None => self.lowerings.get_or_lower(analysis, &observed),
         };
-        let system = system.map_err(|found| self.refusal(found))?;
+        let system = system.map_err(|found| self.lowering_refusal(found))?;
         Ok(Lowered { system, observed })
     }
 
     fn observed_by_bound(&self) -> &[Observed] {
-        self.bound.as_ref().map_or(&[], StateBound::observed)
+        self.bound.as_ref().map_or(&[], StateBound::observed_classes)
     }
 
     /// Restricts the system of a lowered specification to the bound, if there is one.
-    fn bounded(
+    fn restrict_to_bound(
         &self,
         system: System<DifferentialProcess>,
         lowered: &Lowered,
     ) -> System<DifferentialProcess> {
         match &self.bound {
-            Some(bound) => bound.restrict(system, lowered.system.messages.len()),
+            Some(bound) => bound.restrict_system(system, lowered.system.messages.len()),
             None => system,
         }
     }
 
-    /// The processes on a network, which make no observations but keep to the bound.
-    fn unobserved(&self, network: Network) -> Outcome<System<DifferentialProcess>> {
+    /// Builds the system on `network` that observes no claims but keeps to the bound.
+    fn system_without_claims(&self, network: Network) -> Outcome<System<DifferentialProcess>> {
         if self.bound.is_none() {
-            return Ok(self.setup(network).system(None)?.0);
+            return Ok(self.setup(network).build_system(None)?.0);
         }
-        Ok(self.observe(&[], network)?.map_err(input)?.system)
+        Ok(self.system_observing(&[], network)?.map_err(other_error)?.system)
     }
 
-    /// Why a specification cannot be lowered: the first diagnostic.
-    pub(crate) fn refusal(&self, found: Vec<Diagnostic>) -> Refused {
+    /// Converts the first diagnostic of a failed lowering into the reason for rejecting a claim.
+    pub(crate) fn lowering_refusal(&self, found: Vec<Diagnostic>) -> Refused {
         let first = found.into_iter().next().expect("a failed lowering has a diagnostic");
         Refused::at(&self.reference, first.primary.span, first.message)
     }
 
-    /// The processes that observe some classes on a network, or why there are none.
-    pub(crate) fn observe(
+    /// Builds the system on `network` whose processes observe the classes `observed`, or returns
+    /// why they cannot be observed.
+    pub(crate) fn system_observing(
         &self,
         observed: &[Observed],
         network: Network,
     ) -> Outcome<Result<Observable, Refused>> {
-        let observable = match self.lower(observed) {
-            Ok(lowered) => self.observable(&lowered, network),
+        let observable = match self.lower_observed(observed) {
+            Ok(lowered) => self.build_observable(&lowered, network),
             Err(reason) => return Ok(Err(reason)),
         };
         match observable {
             // The system can be installed without observations, so an observed class has caused the
             // error.
             Err(VerifyError::DeploymentError(error))
-                if self.setup(network).system(None).is_ok() =>
+                if self.setup(network).build_system(None).is_ok() =>
             {
                 Ok(Err(match error {
                     DeploymentError::Process { fault, .. } => Refused::new(fault),
@@ -240,26 +249,29 @@ impl<'a> Task<'a> {
         }
     }
 
-    /// The processes of a specification with observations on a network.
-    fn observable(&self, lowered: &Lowered, network: Network) -> Outcome<Observable> {
+    /// Builds the system for `lowered` on `network`, and registers its steps for confirmation by
+    /// the reference interpreter.
+    fn build_observable(&self, lowered: &Lowered, network: Network) -> Outcome<Observable> {
         let Lowered { system, observed } = lowered;
         let (program, step_log) = match &self.program_cache {
-            Some(program_cache) => program_cache.program(system, || self.compile(system))?,
-            None => self.compile(system)?,
+            Some(program_cache) => {
+                program_cache.get_or_compile(system, || self.compile_with_step_log(system))?
+            }
+            None => self.compile_with_step_log(system)?,
         };
         let declared = self.deployment.analysis.hir.messages.len();
-        let installed = self.setup(network).installed()?;
+        let installed = self.setup(network).install_plain_processes()?;
         let vacant = installed.iter().filter(|(_, process)| process.is_none());
         let vacant: BTreeSet<Loc> = vacant.map(|(loc, _)| *loc).collect();
         let mut external: BTreeSet<Loc> = self.deployment.config.external().collect();
-        // A message to a liar is not an output.
+        // A message to a Byzantine node is not an output.
         external.retain(|loc| !self.deployment.liars.contains(loc));
         let observations = Observations {
             schema: program.schema(),
             declared,
             classes: system.messages.len() - declared - self.observed_by_bound().len(),
             external,
-            fair: fairness::actions(&self.reference),
+            fair: fairness::fair_action_headers(&self.reference),
             heard: BTreeSet::new(),
             addressed: BTreeSet::new(),
             outputs: self.outputs.clone(),
@@ -270,14 +282,16 @@ impl<'a> Task<'a> {
         };
         let pair = |remote| (remote, EnginePair::new(remote, &program, declared, false));
         let generated = self.generated.map(pair);
-        let shadow = self.shadow(lowered, &program);
+        let shadow = self.create_shadow(lowered, &program);
         let upgrade = self.upgrading(shadow.as_ref());
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let classifier = (!observed.is_empty()).then_some(&observations.classifier);
-        let (system, filter) = setup.system(generated.as_ref())?;
-        let mut system = self.bounded(system.with_vacant(vacant), lowered);
-        system.prepare(|loc, process| process.record(loc, &step_log, classifier));
-        let programs = self.programs(&program, observed, &system)?;
+        let (system, filter) = setup.build_system(generated.as_ref())?;
+        let mut system = self.restrict_to_bound(system.with_vacant(vacant), lowered);
+        system.update_initial_processes(|loc, process| {
+            process.start_recording(loc, &step_log, classifier)
+        });
+        let programs = self.programs_under_test(&program, observed, &system)?;
         self.recordings.add(Recording { step_log: Arc::clone(&step_log), programs });
         let pair = generated.map(|(_, pair)| pair);
         let bound = self.bound.clone();
@@ -286,53 +300,66 @@ impl<'a> Task<'a> {
         Ok(observable)
     }
 
-    /// The same processes for walks, in a `program` of their own. They record nothing.
-    pub(crate) fn walked(
+    /// Builds the system for `lowered` that random walks use. Its processes run `program`, and
+    /// neither memoize nor record their steps.
+    pub(crate) fn system_for_walks(
         &self,
         lowered: &Lowered,
         program: &Program,
         network: Network,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        let shadow = self.shadow(lowered, program);
+        let shadow = self.create_shadow(lowered, program);
         let upgrade = self.upgrading(shadow.as_ref());
-        let (system, filter) = Setup { program, upgrade, ..self.setup(network) }.walked_system()?;
-        Ok((self.bounded(system, lowered), filter))
+        let (system, filter) =
+            Setup { program, upgrade, ..self.setup(network) }.build_uncached_system()?;
+        Ok((self.restrict_to_bound(system, lowered), filter))
     }
 
     fn upgrading<'s>(&'s self, shadow: Option<&'s Arc<Shadow>>) -> Option<Upgrading<'s>> {
         self.upgrade.map(|upgrade| Upgrading { upgrade, shadow, faults: self.bounds.faults })
     }
 
-    /// The program that makes the observations of the nodes, if they are upgraded.
-    fn shadow(&self, lowered: &Lowered, program: &Program) -> Option<Arc<Shadow>> {
+    /// In an upgrade, creates the shadow that makes the observations of the nodes.
+    fn create_shadow(&self, lowered: &Lowered, program: &Program) -> Option<Arc<Shadow>> {
         let Lowered { system, observed } = lowered;
         let analysis = &self.deployment.analysis;
         let shadow = |upgrade| Shadow::new(upgrade, analysis, observed, system, program.clone());
         self.upgrade.map(|upgrade| Arc::new(shadow(upgrade)))
     }
 
-    /// The program of a system, with an empty step log for its steps.
-    pub(crate) fn compile(&self, system: &evc_ir::System) -> Outcome<(Program, Arc<StepLog>)> {
+    /// Compiles `system` into a program that counts its branches, and creates an empty step log for
+    /// it.
+    pub(crate) fn compile_with_step_log(
+        &self,
+        system: &evc_ir::System,
+    ) -> Outcome<(Program, Arc<StepLog>)> {
         let program = self.deployment.counting_program(system)?;
         let versions = self.upgrade.into_iter().flat_map(|upgrade| upgrade.versions());
         let step_log = StepLog::new(versions.map(|version| &version.program).chain([&program]));
         Ok((program, step_log))
     }
 
-    /// The steps of a run, as the program without observations takes them.
-    pub(crate) fn record(&self, network: Network, run: &[Choice<Message>]) -> Outcome<Recording> {
+    /// Takes the choices of `run` in the program without observations, and returns a recording of
+    /// the steps.
+    pub(crate) fn record_run(
+        &self,
+        network: Network,
+        run: &[Choice<Message>],
+    ) -> Outcome<Recording> {
         let step_log = StepLog::new([]);
-        let (mut system, _) = self.setup(network).system(None)?;
-        system.prepare(|loc, process| process.record(loc, &step_log, None));
+        let (mut system, _) = self.setup(network).build_system(None)?;
+        system
+            .update_initial_processes(|loc, process| process.start_recording(loc, &step_log, None));
         let mut state = system.initial().clone();
         for choice in run {
-            state = system.take(&state, choice).expect("the run was replayed").state;
+            state = system.take_choice(&state, choice).expect("the run was replayed").state;
         }
-        Ok(Recording { step_log, programs: self.programs(&self.plain, &[], &system)? })
+        Ok(Recording { step_log, programs: self.programs_under_test(&self.plain, &[], &system)? })
     }
 
-    /// The programs that the nodes of a system run, each with its definition.
-    fn programs(
+    /// Returns the programs that the nodes of `system` run, each paired with its reference
+    /// interpreter.
+    fn programs_under_test(
         &self,
         program: &Program,
         observed: &[Observed],
@@ -343,28 +370,30 @@ impl<'a> Task<'a> {
             let process = |loc| system.initial().process(loc)?.machine().cloned();
             let installed = nodes().map(|loc| (loc, process(loc))).collect();
             return Ok(vec![
-                ProgramUnderTest::new(program, &self.reference, installed).observing(observed),
+                ProgramUnderTest::new(program, &self.reference, installed).with_observed(observed),
             ]);
         };
         let mut programs = Vec::new();
         for Version { program, reference, numbering, .. } in upgrade.versions() {
             programs.push(
                 ProgramUnderTest::install(program, reference, nodes())?
-                    .receiving(numbering.clone()),
+                    .with_numbering(numbering.clone()),
             );
         }
         if !observed.is_empty() {
-            let Analysis { hir, sources, .. } = &Shadow::text(&self.deployment.analysis);
-            let shadow = Reference::new(hir, sources, &self.deployment.values).map_err(input)?;
-            programs
-                .push(ProgramUnderTest::install(program, &shadow, nodes())?.observing(observed));
+            let Analysis { hir, sources, .. } = &Shadow::specification(&self.deployment.analysis);
+            let shadow =
+                Reference::new(hir, sources, &self.deployment.values).map_err(other_error)?;
+            programs.push(
+                ProgramUnderTest::install(program, &shadow, nodes())?.with_observed(observed),
+            );
         }
         Ok(programs)
     }
 
-    /// The processes of the refined specification with that index at some locations, which record
-    /// their steps. `text` returns the specification in the form in which it runs.
-    pub(crate) fn refined(
+    /// Installs the specification of refinement `index` at `locs`, with processes that record their
+    /// steps. `text` returns that specification in the form in which it should run.
+    pub(crate) fn install_refined(
         &self,
         index: usize,
         text: fn(&Refinement) -> Hir,
@@ -372,8 +401,8 @@ impl<'a> Task<'a> {
     ) -> Outcome<Result<BTreeMap<Loc, Option<DifferentialProcess>>, Refused>> {
         let refinement = &self.deployment.analysis.hir.refinements[index];
         let (program, step_log) = match evc_lower::lower(&text(refinement), &refinement.name) {
-            Ok(system) => self.compile(&system)?,
-            Err(found) => return Ok(Err(self.refusal(found))),
+            Ok(system) => self.compile_with_step_log(&system)?,
+            Err(found) => return Ok(Err(self.lowering_refusal(found))),
         };
         let mut nodes = BTreeMap::new();
         let mut installed = BTreeMap::new();
@@ -383,17 +412,19 @@ impl<'a> Task<'a> {
                 Err(fault) => return Ok(Err(Refused::new(fault))),
             };
             installed.insert(loc, process.as_ref().and_then(|process| process.machine().cloned()));
-            process.iter_mut().for_each(|process| process.record(loc, &step_log, None));
+            if let Some(process) = &mut process {
+                process.start_recording(loc, &step_log, None);
+            }
             nodes.insert(loc, process);
         }
         let defined = text(&self.reference.hir().refinements[index]);
-        let reference = self.reference.refined(&defined).map_err(input)?;
+        let reference = self.reference.refined(&defined).map_err(other_error)?;
         let programs = vec![ProgramUnderTest::new(&program, &reference, installed)];
         self.recordings.add(Recording { step_log, programs });
         Ok(Ok(nodes))
     }
 
-    /// The processes without observations on a network.
+    /// Returns the setup of the processes without observations on `network`.
     pub(crate) fn setup(&self, network: Network) -> Setup<'_> {
         Setup {
             deployment: &self.deployment,
@@ -406,8 +437,8 @@ impl<'a> Task<'a> {
         }
     }
 
-    /// The first messages of the deployment, and the requests of its clients.
-    pub(crate) fn messages(&self) -> Outcome<Vec<Msg>> {
+    /// Returns the initial messages of the deployment and the requests of its clients.
+    pub(crate) fn input_messages(&self) -> Outcome<Vec<Msg>> {
         let schema = self.plain.schema();
         Ok(self
             .deployment
@@ -417,7 +448,8 @@ impl<'a> Task<'a> {
             .collect())
     }
 
-    /// The values that a global invariant reads, or why it cannot be judged.
+    /// Returns the description of the values that the global `claim` reads, or why the claim cannot
+    /// be judged.
     pub(crate) fn global_invariant(&self, claim: Claim) -> Result<GlobalInvariant, Refused> {
         if let Some(obstacle) = self.obstacle_to_undelivered(claim) {
             return Err(obstacle);
@@ -427,77 +459,84 @@ impl<'a> Task<'a> {
     }
 
     /// The values that occur before any step.
-    pub(crate) fn universe(&self) -> Outcome<Universe> {
-        Ok(Universe::new(&self.reference, &self.messages()?))
+    pub(crate) fn initial_universe(&self) -> Outcome<Universe> {
+        Ok(Universe::new(&self.reference, &self.input_messages()?))
     }
 
-    /// Whether the values of an observed class count as values that occur. They do unless the class
-    /// has the arguments of an instance: then each value could lead to a new one.
-    pub(crate) fn counts_values(&self, class: &Expr) -> bool {
+    /// Returns whether the values of the observed `class` count as values that occur. They do not
+    /// if the class uses the arguments of an instance, because each value could then lead to a new
+    /// value.
+    pub(crate) fn counts_as_occurring(&self, class: &Expr) -> bool {
         let mut has_arguments = false;
-        class.each(&mut |part| {
+        class.for_each_subexpr(&mut |part| {
             has_arguments |=
                 matches!(part.kind, ExprKind::Param(id) if id.0 as usize >= self.parameters);
         });
         !has_arguments
     }
 
-    /// Whether liars or instances of claims need all values that occur.
+    /// Returns whether Byzantine nodes or instances of claims need all values that occur.
     pub(crate) fn needs_all_values(&self) -> bool {
         self.bounds.lies.is_some() || self.observes_whole_values
     }
 
-    /// Tells the supervisor that a run violates a claim, or else faults, although searches go on.
-    pub(crate) fn suspect(&self, claim: Option<Claim>) {
-        let name = || self.name(claim);
-        self.suspicion.iter().for_each(|suspicion| suspicion.keep(self.supervisor, name()));
+    /// Tells the supervisor that a run violates `claim`, or fails at run time if that is `None`.
+    /// The searches continue.
+    pub(crate) fn announce_violation(&self, claim: Option<Claim>) {
+        let name = || self.describe_claim(claim);
+        if let Some(suspicion) = &self.suspicion {
+            suspicion.record_violated_claim(self.supervisor, name());
+        }
     }
 
-    /// A claim in a sentence; `None` is the claim that no step faults.
-    pub(crate) fn name(&self, claim: Option<Claim>) -> String {
+    /// Describes `claim` for use in a sentence, by its kind and name. `None` gives "that no step
+    /// faults".
+    pub(crate) fn describe_claim(&self, claim: Option<Claim>) -> String {
         let Some(claim) = claim else { return "that no step faults".into() };
         format!("the {} {}", self.reference.kind(claim), self.reference.name(claim))
     }
 
     /// Whether searches forget a part of each state.
-    pub(crate) fn forgets(&self) -> bool {
+    pub(crate) fn uses_forgetting(&self) -> bool {
         !self.deployment.configuration.forget.is_empty()
     }
 
-    /// `count` random lies, if there are liars.
-    pub(crate) fn some_lies(&self, count: usize, rng: &mut Rng) -> Option<Lies<Message>> {
+    /// Picks `count` random Byzantine messages, or returns `None` if there are none.
+    pub(crate) fn sample_lies(&self, count: usize, rng: &mut Rng) -> Option<Lies<Message>> {
         let lies = self.bounds.lies.as_deref().filter(|lies| !lies.all().is_empty())?;
         Some(lies.only((0..count).map(|_| rng.below(lies.all().len() as u64) as usize)))
     }
 
-    /// Whether a choice has to be made in the end if it stays possible.
+    /// Returns whether fairness requires `choice` to be made eventually if it stays possible.
     pub(crate) fn is_due(&self, choice: &Choice<Message>) -> bool {
         fairness::is_due(choice, &self.reference, &self.plain)
     }
 
-    /// Whether a choice has to be made in the end if it is possible again and again.
+    /// Returns whether `choice` is a strongly fair action, which has to happen eventually if it is
+    /// enabled infinitely often.
     pub(crate) fn is_strongly_fair(&self, choice: &Choice<Message>) -> bool {
-        let fairness = fairness::of(choice, &self.reference, &self.plain);
+        let fairness = fairness::fair_action_of_choice(choice, &self.reference, &self.plain);
         matches!(fairness, Some((_, Fairness::Strong)))
     }
 
-    /// Whether each step that a search computes is a step of some run. A search computes the steps
-    /// of a process before it knows whether deadlines allow them, or whether liars can cause them.
-    pub(crate) fn takes_computed_steps(&self) -> bool {
+    /// Returns whether every step that a search computes occurs in some run. That may not be so,
+    /// because a search computes the steps of a process before it knows whether deadlines allow
+    /// them, or whether Byzantine nodes can cause them.
+    pub(crate) fn computed_steps_occur(&self) -> bool {
         let Bounds { network, lies, .. } = &self.bounds;
         let mut lies = lies.iter().flat_map(|lies| lies.all());
         network.drift.is_none()
             && lies.all(|(_, needs)| network.lies == Network::ANY && needs.is_empty())
     }
 
-    /// Whether there are liars, and a search after their trial uses transactions.
+    /// Returns whether there are Byzantine nodes and the search after the trial uses transactions.
     pub(crate) fn has_transactions_with_liars(&self) -> bool {
         self.bounds.lies.is_some()
             && self.bounds.reductions.contains(&ReductionKind::Order)
             && self.obstacle_to_transactions().is_none()
     }
 
-    /// Why transactions would be unsound, if they would.
+    /// Returns the reason why transactions would be unsound, if there is one.
     pub(crate) fn obstacle_to_transactions(&self) -> Option<&'static str> {
         let Self { bounds, deployment, .. } = self;
         let is_allowed = bounds.options().allow_transactions(bounds.network);
@@ -511,22 +550,24 @@ impl<'a> Task<'a> {
         obstacles.into_iter().find_map(|(applies, reason)| applies.then_some(reason))
     }
 
-    /// The reason, if the runs of the deployment are not complete.
-    pub(crate) fn cuts_runs(&self) -> Option<Refused> {
+    /// Returns the reason why claims about complete runs cannot be judged, if runs are cut short by
+    /// `[verify.only]`, or by a bound together with `--promises possible`.
+    pub(crate) fn obstacle_to_liveness(&self) -> Option<Refused> {
         if self.bound.is_some() && self.bounds.keeping == Keeping::Possible {
             return Some(Refused::new(BEYOND_THE_BOUND));
         }
         (!self.deployment.configuration.only.is_empty()).then(|| Refused::new(CUT_SHORT))
     }
 
-    /// Why a search may miss runs although it visits every state: with timed delays, there may be
-    /// runs in which no time passes. Raises `states` to those of this search.
-    pub(crate) fn zeno_limit(
+    /// Searches for a Zeno run, in which no time passes although delays are timed. Other searches
+    /// miss runs if there is one. Returns `Limit::Standstill` in that case, or the limit that ended
+    /// this search. Raises `states` to the number of states visited.
+    pub(crate) fn search_for_zeno_run(
         &self,
         states: &mut u64,
         meter: &mut dyn Meter,
     ) -> Outcome<Option<Limit>> {
-        let system = self.unobserved(self.bounds.network)?;
+        let system = self.system_without_claims(self.bounds.network)?;
         let options = self.bounds.options();
         let mut progress = |progress: &Progress| {
             *states = progress.states.max(*states);
@@ -538,14 +579,14 @@ impl<'a> Task<'a> {
         })
     }
 
-    /// Whether a deadline faults in some run, or the limit that has ended the search for one.
-    /// Raises `states` to those of this search.
+    /// Returns whether an action with a deadline fails at run time in some run, or the limit that
+    /// ended the search for such a run. Raises `states` to the number of states visited.
     pub(crate) fn has_faulting_deadline(
         &self,
         states: &mut u64,
         meter: &mut dyn Meter,
     ) -> Outcome<Result<bool, Limit>> {
-        let system = self.unobserved(self.bounds.merged(1))?;
+        let system = self.system_without_claims(self.bounds.merging_network(1))?;
         let options = self.bounds.options();
         let mut progress = |progress: &Progress| meter.watch(progress);
         let mut filter = Blind::new(|_, _, _| {});
@@ -553,7 +594,7 @@ impl<'a> Task<'a> {
         *states = check.coverage().states.max(*states);
         let schema = self.plain.schema();
         let is_deadline = |choice| matches!(choice, Choice::Act(_, it) if schema.is_deadline(&it));
-        let has_one = check.faulting().any(is_deadline);
+        let has_one = check.faulting_choices().any(is_deadline);
         Ok(match check.limit() {
             Some(limit) if !has_one => Err(meter.reason(limit)),
             _ => Ok(has_one),
@@ -565,10 +606,11 @@ impl Observable {
     /// The observer that only removes the observations from the messages of a step.
     pub(crate) fn blind_observer(&self) -> impl Observer<DifferentialProcess> + use<> {
         let mut observations = self.observations.clone();
-        Blind::new(move |loc, msg, sends| drop(observations.take(loc, msg, sends)))
+        Blind::new(move |loc, msg, sends| drop(observations.extract_observations(loc, msg, sends)))
     }
 
-    /// Whether a run of the system has an observed fault, so that the protocol need not have it.
+    /// Returns whether an observed class fails at run time in the run with `choices`. The protocol
+    /// itself then need not have that run.
     pub(crate) fn has_observed_fault(&self, choices: &[Choice<Message>]) -> bool {
         let mut observations = self.observations.clone();
         let mut state = self.system.initial().clone();
@@ -576,8 +618,8 @@ impl Observable {
         for choice in choices {
             assert!(self.system.choices(&state).contains(choice), "a search has found the run");
             state = self.system.take_coloured(&state, choice, &mut |loc, msg, sends| {
-                is_reported |= has_report(sends);
-                observations.take(loc, msg, sends);
+                is_reported |= has_fault_report(sends);
+                observations.extract_observations(loc, msg, sends);
                 0
             });
         }
@@ -589,10 +631,10 @@ impl Observable {
     /// # Errors
     /// If generated Rust and the interpreter differ, a condition of `[verify.only]` faulted for a
     /// message, or the bound had no value in a state.
-    pub(crate) fn check(&self) -> Outcome {
-        self.filter.iter().try_for_each(|filter| filter.check())?;
-        self.bound.iter().try_for_each(StateBound::check)?;
-        match self.pair.as_ref().and_then(|pair| pair.outcome().1) {
+    pub(crate) fn check_stepping_errors(&self) -> Outcome {
+        self.filter.iter().try_for_each(|filter| filter.check_no_failure())?;
+        self.bound.iter().try_for_each(StateBound::check_evaluation_errors)?;
+        match self.pair.as_ref().and_then(|pair| pair.comparison_result().1) {
             Some(difference) => Err(VerifyError::Difference(difference)),
             None => Ok(()),
         }

@@ -1,4 +1,4 @@
-//! Follows the undelivered messages along a single run.
+//! Tracks the undelivered messages along a single run.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use evc_interp::{Message, Messages};
 use evc_reference::Addressed;
 use evc_runtime::{Header, Loc, Schema, Send};
 
-/// The messages with some headers that were sent in a run and have not arrived.
+/// The messages with certain headers that were sent in a run and have not yet arrived.
 pub(crate) struct Undelivered {
     headers: BTreeSet<Header>,
     schema: Messages,
@@ -27,16 +27,18 @@ impl Undelivered {
         Self { headers, schema, first, nodes: Vec::new(), messages: Vec::new() }
     }
 
-    /// Begins a run of some nodes.
-    pub(crate) fn begin(&mut self, nodes: &[Loc]) {
+    /// Resets the undelivered messages for a new run of `nodes`.
+    pub(crate) fn begin_run(&mut self, nodes: &[Loc]) {
         nodes.clone_into(&mut self.nodes);
-        self.messages = self.first.iter().filter_map(|(to, msg)| self.tracked(*to, msg)).collect();
+        self.messages =
+            self.first.iter().filter_map(|(to, msg)| self.tracked_form(*to, msg)).collect();
         self.messages.sort();
     }
 
-    /// Follows a step in which the node at `loc` has handled `msg`, or one that is not tracked.
-    /// Returns whether the undelivered messages may have changed.
-    pub(crate) fn follow(
+    /// Updates the undelivered messages for a step at `loc` that handles `msg` and produces
+    /// `sends`. `msg` may be `None` if it is not tracked. Returns whether the undelivered messages
+    /// may have changed.
+    pub(crate) fn track_step(
         &mut self,
         loc: Loc,
         msg: Option<&Message>,
@@ -45,12 +47,13 @@ impl Undelivered {
         if self.headers.is_empty() {
             return false;
         }
-        let received = msg.and_then(|msg| self.tracked(loc, msg));
+        let received = msg.and_then(|msg| self.tracked_form(loc, msg));
         let delivered = received.and_then(|received| self.messages.binary_search(&received).ok());
         if let Some(index) = delivered {
             self.messages.remove(index);
         }
-        let sent: Vec<_> = sends.iter().filter_map(|it| self.tracked(it.to, &it.msg)).collect();
+        let sent: Vec<_> =
+            sends.iter().filter_map(|it| self.tracked_form(it.to, &it.msg)).collect();
         let has_changed = delivered.is_some() || !sent.is_empty();
         self.messages.extend(sent);
         self.messages.sort();
@@ -62,15 +65,19 @@ impl Undelivered {
         !self.headers.is_empty() && self.headers.contains(self.schema.header(msg))
     }
 
-    /// Returns a message to a location as it is kept, if a claim reads it.
-    fn tracked(&self, to: Loc, msg: &Message) -> Option<(Loc, Message)> {
+    /// If `msg` to `to` is tracked, returns it in the form in which it is stored, without its
+    /// signature.
+    fn tracked_form(&self, to: Loc, msg: &Message) -> Option<(Loc, Message)> {
         let is_tracked = self.tracks(msg) && self.nodes.contains(&to);
         is_tracked.then(|| (to, Message { authentic: false, ..msg.clone() }))
     }
 }
 
-/// Returns some undelivered messages as the definition of the language represents them, sorted.
-pub(crate) fn addressed(undelivered: &[(Loc, Message)], schema: &Messages) -> Vec<Addressed> {
+/// Converts `undelivered` to the representation of the reference interpreter, sorted.
+pub(crate) fn to_reference_messages(
+    undelivered: &[(Loc, Message)],
+    schema: &Messages,
+) -> Vec<Addressed> {
     let addressed = |(to, msg): &(Loc, Message)| Addressed {
         to: *to,
         header: schema.header(msg).clone(),

@@ -14,17 +14,19 @@ use crate::system::task::{Observable, Task};
 use crate::system::traffic::Undelivered;
 
 impl Task<'_> {
-    /// Whether the head of a claim has `m'undelivered`.
+    /// Returns whether the head of `claim` reads undelivered messages, with `m'undelivered`.
     pub(crate) fn reads_undelivered(&self, claim: Claim) -> bool {
         !self.reference.undelivered_headers(claim).is_empty()
     }
 
-    /// Says why no search knows the undelivered messages that a claim reads, if none does.
+    /// Returns the reason, if any, why searches cannot track the undelivered messages that `claim`
+    /// reads.
     pub(crate) fn obstacle_to_undelivered(&self, claim: Claim) -> Option<Refused> {
         self.obstacle_to_tracking(&self.reference.undelivered_headers(claim))
     }
 
-    /// Says why no search knows the undelivered messages with some headers, if none does.
+    /// Returns the reason, if any, why searches cannot track the undelivered messages with
+    /// `headers`.
     pub(crate) fn obstacle_to_tracking(&self, headers: &BTreeSet<Header>) -> Option<Refused> {
         if !headers.is_empty() && self.upgrade.is_some() {
             let reason = "the two versions of an upgrade may have different messages, so evc \
@@ -44,12 +46,13 @@ impl Task<'_> {
         self.bound.iter().flat_map(|bound| bound.undelivered_headers()).cloned().collect()
     }
 
-    /// Returns the undelivered messages that the bound reads, at the beginning of a run.
+    /// Returns a tracker of the undelivered messages that the bound reads, set to the start of a
+    /// run.
     pub(crate) fn traffic_for_bound(&self) -> Outcome<Undelivered> {
         let schema = self.plain.schema();
         let first = self.deployment.messages(&schema)?;
         let mut traffic = Undelivered::new(self.headers_of_bound(), schema, first);
-        traffic.begin(&self.deployment.config.internal().collect::<Vec<Loc>>());
+        traffic.begin_run(&self.deployment.config.internal().collect::<Vec<Loc>>());
         Ok(traffic)
     }
 

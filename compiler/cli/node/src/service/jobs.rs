@@ -2,13 +2,13 @@
 
 use std::num::NonZeroU32;
 
-use super::yaml::quoted;
-use super::{File, Requests, shell_word};
+use super::yaml::quoted_scalar;
+use super::{File, Requests, shell_quote};
 
-/// The folder in which a pod has the texts.
+/// The directory in which a pod finds the files of the search.
 const FOLDER: &str = "/search";
 
-/// A search in parts.
+/// A search that is split into parts.
 pub struct Jobs<'a> {
     /// The name of the job.
     pub name: &'a str,
@@ -19,12 +19,12 @@ pub struct Jobs<'a> {
 }
 
 impl Jobs<'_> {
-    /// The lines of a shell script that runs one part, whose number is in the shell variable
+    /// Returns the shell script that runs one part, whose number is in the shell variable
     /// `variable`. A verdict does not count as a failure of the job, so that the part is not run
     /// again.
-    fn script(&self, variable: &str) -> String {
+    fn part_script(&self, variable: &str) -> String {
         let arguments: Vec<String> =
-            self.arguments.iter().map(|argument| shell_word(argument)).collect();
+            self.arguments.iter().map(|argument| shell_quote(argument)).collect();
         format!(
             "evc {} --part \"${variable}/{}\"\ncase $? in 0 | 1 | 3) ;; *) exit 1 ;; esac\n",
             arguments.join(" "),
@@ -32,9 +32,9 @@ impl Jobs<'_> {
         )
     }
 
-    /// An array job for Slurm. It reads the texts where they are. Without the `seconds` that a part
-    /// may take, the default of the cluster applies.
-    pub fn for_slurm(&self, requests: &Requests, seconds: Option<u64>) -> File {
+    /// Generates the script of a Slurm array job, which reads the files of the search in place.
+    /// `seconds` is the time limit of a part; if it is `None`, the cluster's default applies.
+    pub fn to_slurm_job(&self, requests: &Requests, seconds: Option<u64>) -> File {
         let name = self.name;
         let last = self.parts.get() - 1;
         let processors = requests.processors();
@@ -52,26 +52,27 @@ impl Jobs<'_> {
              #SBATCH --output={name}-%a.out\n\
              # Afterwards: evc join {name}-*.out\n\
              {}",
-            self.script("SLURM_ARRAY_TASK_ID")
+            self.part_script("SLURM_ARRAY_TASK_ID")
         );
         File { name: format!("{name}.sbatch"), text }
     }
 
-    /// An Indexed Job for Kubernetes, with the texts that it reads. Their names are relative paths.
-    /// The memory is also a limit, from which a search computes its own.
-    pub fn for_kubernetes(&self, image: &str, requests: &Requests, texts: &[File]) -> File {
+    /// Generates the manifest of a Kubernetes Indexed Job that embeds the files `texts`, whose
+    /// names are relative paths. The requested memory is also the container's limit, from which a
+    /// search computes its own limit.
+    pub fn to_kubernetes_job(&self, image: &str, requests: &Requests, texts: &[File]) -> File {
         let Requests { cpu, memory } = requests;
         let Self { name, parts, .. } = self;
         let mut data = String::new();
         let mut items = String::new();
         for (number, file) in texts.iter().enumerate() {
-            data += &format!("  text-{number}: {}\n", quoted(&file.text));
+            data += &format!("  text-{number}: {}\n", quoted_scalar(&file.text));
             items += &format!("              - key: text-{number}\n");
-            items += &format!("                path: {}\n", quoted(&file.name));
+            items += &format!("                path: {}\n", quoted_scalar(&file.name));
         }
-        let image = quoted(image);
+        let image = quoted_scalar(image);
         // Kubernetes replaces `$(NAME)` in a command, and `$$` by `$`.
-        let script = quoted(&self.script("JOB_COMPLETION_INDEX").replace('$', "$$"));
+        let script = quoted_scalar(&self.part_script("JOB_COMPLETION_INDEX").replace('$', "$$"));
         let text = format!(
             "# Afterwards: kubectl logs --selector job-name={name} --tail=-1 | evc join -
 apiVersion: v1

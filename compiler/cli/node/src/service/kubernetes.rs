@@ -1,13 +1,14 @@
-//! Objects of Kubernetes.
+//! Generates the Kubernetes objects that run the nodes of a configuration.
 
 use evc_spec::Configuration;
 
 use super::secret::{Item, Secret};
-use super::yaml::{self, quoted};
+use super::yaml::{self, quoted_scalar};
 use super::{File, METRICS, Quantity, Requests, Size};
 use evc_deployment::Deployment;
 
-/// The port at which the nodes receive messages. Each has an address of its own.
+/// The port at which the nodes receive messages. All can use the same port, because each pod has
+/// its own address.
 const PORT: u16 = 7000;
 
 /// The nodes of a configuration as the pods of a stateful set. The first pod runs the first node.
@@ -23,7 +24,8 @@ pub struct Pods<'a> {
 }
 
 impl<'a> Pods<'a> {
-    /// The pods of a deployment, which run one of `programs` each, from one container image.
+    /// Describes the pods for `deployment`. Each pod runs its entry of `programs` from the
+    /// container `image`.
     pub fn new(
         deployment: &Deployment,
         name: &'a str,
@@ -36,26 +38,27 @@ impl<'a> Pods<'a> {
         for (number, node) in nodes.enumerate() {
             node.address = format!("{name}-{number}.{name}:{PORT}");
         }
-        let secret = Secret::take(name, &deployment.config, &mut configuration);
+        let secret = Secret::collect_and_relocate(name, &deployment.config, &mut configuration);
         Self { name, programs, image, configuration, secret }
     }
 
     /// The command that creates the secret with the certificates and keys, if the pods need one.
     pub fn secret_command(&self) -> Option<String> {
-        self.secret.command()
+        self.secret.kubectl_command()
     }
 
-    /// The size of the object with the configuration.
-    pub fn size(&self) -> Size {
-        Size::of(&[&self.configuration.to_toml()])
+    /// Classifies the size of the ConfigMap that holds the configuration.
+    pub fn config_map_size(&self) -> Size {
+        Size::of_config_map(&[&self.configuration.to_toml()])
     }
 
-    /// The file with all objects but the secret. `storage` is the size of each node's volume.
-    pub fn file(&self, requests: &Requests, storage: &Quantity) -> File {
+    /// Generates the YAML file with all objects except the secret. `storage` is the size of each
+    /// node's volume.
+    pub fn to_manifest(&self, requests: &Requests, storage: &Quantity) -> File {
         let name = self.name;
-        let label = quoted(name);
-        let nodes = self.nodes();
-        let mut text = self.settings();
+        let label = quoted_scalar(name);
+        let nodes = self.node_count();
+        let mut text = self.config_map_yaml();
         text += &format!(
             "---\n\
              # The addresses of the nodes: {name}-0.{name} and so on.\n\
@@ -88,7 +91,7 @@ impl<'a> Pods<'a> {
                  metadata:\n      labels:\n        app.kubernetes.io/name: {label}\n    \
                  spec:\n"
         );
-        for line in self.pod(requests).lines() {
+        for line in self.pod_spec_yaml(requests).lines() {
             text += &format!("      {line}\n");
         }
         text += &format!(
@@ -99,23 +102,24 @@ impl<'a> Pods<'a> {
         File { name: format!("{name}.yaml"), text }
     }
 
-    fn nodes(&self) -> usize {
+    fn node_count(&self) -> usize {
         self.configuration.places.locations.iter().filter(|location| !location.external).count()
     }
 
-    /// The object with the configuration.
-    fn settings(&self) -> String {
+    /// Generates the YAML of the ConfigMap that holds the configuration.
+    fn config_map_yaml(&self) -> String {
         let name = self.name;
-        let label = quoted(name);
-        let lines = yaml::lines(&self.configuration.to_toml(), "    ");
+        let label = quoted_scalar(name);
+        let lines = yaml::multiline_scalar(&self.configuration.to_toml(), "    ");
         format!(
             "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {label}\ndata:\n  {name}.toml: {lines}"
         )
     }
 
-    /// The command of a container. All pods of a set have one template, and a second set would have
-    /// other volumes. So a shell chooses among several programs.
-    fn command(&self) -> String {
+    /// Generates the YAML value of the container's `command`. All pods of a StatefulSet share one
+    /// template, and a second set would have different volumes. So if the nodes run different
+    /// programs, a shell script selects the program by pod number.
+    fn container_command_yaml(&self) -> String {
         let first = self.programs.first().expect("a set has a node");
         if self.programs.iter().all(|program| program == first) {
             return format!(" [/usr/local/bin/{first}]");
@@ -128,15 +132,17 @@ impl<'a> Pods<'a> {
         text + "          *) echo \"there is no node $NUMBER\" >&2; exit 1 ;;\n        esac\n      - node"
     }
 
-    /// The specification of one pod.
-    fn pod(&self, Requests { cpu, memory }: &Requests) -> String {
+    /// Generates the YAML of the pod template's `spec`.
+    fn pod_spec_yaml(&self, Requests { cpu, memory }: &Requests) -> String {
         let name = self.name;
-        let label = quoted(name);
-        let command = self.command();
-        let image = quoted(self.image);
+        let label = quoted_scalar(name);
+        let command = self.container_command_yaml();
+        let image = quoted_scalar(self.image);
         let mut text = format!(
             "securityContext:\n  \
                runAsNonRoot: true\n  runAsUser: 1000\n  runAsGroup: 1000\n  fsGroup: 1000\n  \
+               # Otherwise each start of a pod would let the group read the data.\n  \
+               fsGroupChangePolicy: OnRootMismatch\n  \
                seccompProfile:\n    type: RuntimeDefault\n\
              topologySpreadConstraints:\n  \
                - maxSkew: 1\n    topologyKey: kubernetes.io/hostname\n    \
@@ -187,7 +193,7 @@ impl<'a> Pods<'a> {
             );
         }
         for Item { key, path, .. } in items {
-            text += &format!("        - key: {key}\n          path: {}\n", quoted(path));
+            text += &format!("        - key: {key}\n          path: {}\n", quoted_scalar(path));
         }
         text
     }

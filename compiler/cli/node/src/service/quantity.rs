@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use super::yaml::quoted;
+use super::yaml::quoted_scalar;
 
 /// The units of processors, each with its size.
 const PROCESSORS: [(&str, f64); 2] = [("", 1.0), ("m", 1e-3)];
@@ -21,7 +21,7 @@ const BYTES: [(&str, f64); 8] = [
 
 const MIB: f64 = 1024.0 * 1024.0;
 
-/// A positive number with a unit. It is displayed as a scalar of YAML.
+/// A positive number with a unit. It is displayed as a YAML scalar.
 #[derive(Clone, Debug)]
 pub struct Quantity {
     text: String,
@@ -39,23 +39,26 @@ pub struct Requests {
 }
 
 impl Quantity {
-    /// Reads a number of processors.
+    /// Parses a number of processors, such as `2` or `500m`.
     ///
     /// # Errors
-    /// What was expected.
-    pub fn processors(text: &str) -> Result<Self, &'static str> {
-        Self::read(text, &PROCESSORS).ok_or("expected a number of processors, as in `2` or `500m`")
+    /// A message with the expected format, if `text` does not have it.
+    pub fn parse_processors(text: &str) -> Result<Self, &'static str> {
+        Self::parse_with_units(text, &PROCESSORS)
+            .ok_or("expected a number of processors, as in `2` or `500m`")
     }
 
-    /// Reads a number of bytes.
+    /// Parses a size with its unit, such as `512Mi`.
     ///
     /// # Errors
-    /// What was expected.
-    pub fn bytes(text: &str) -> Result<Self, &'static str> {
-        Self::read(text, &BYTES).ok_or("expected a size with its unit, as in `512Mi` or `10Gi`")
+    /// A message with the expected format, if `text` does not have it.
+    pub fn parse_bytes(text: &str) -> Result<Self, &'static str> {
+        Self::parse_with_units(text, &BYTES)
+            .ok_or("expected a size with its unit, as in `512Mi` or `10Gi`")
     }
 
-    fn read(text: &str, units: &[(&str, f64)]) -> Option<Self> {
+    /// Parses a positive number that is followed by one of `units`.
+    fn parse_with_units(text: &str, units: &[(&str, f64)]) -> Option<Self> {
         let unit = text.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
         let number: f64 = text.strip_suffix(unit)?.parse().ok()?;
         let (_, size) = units.iter().find(|(name, _)| *name == unit)?;
@@ -65,24 +68,24 @@ impl Quantity {
 
 impl fmt::Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&quoted(&self.text))
+        f.write_str(&quoted_scalar(&self.text))
     }
 }
 
 impl Requests {
-    /// The default for a node.
-    pub fn of_node() -> Self {
-        Self::of("100m", "256Mi")
+    /// Returns the default requests for a node.
+    pub fn node_default() -> Self {
+        Self::from_literals("100m", "256Mi")
     }
 
-    /// The default for a part of a search.
-    pub fn of_search() -> Self {
-        Self::of("1", "2Gi")
+    /// Returns the default requests for a part of a search.
+    pub fn search_default() -> Self {
+        Self::from_literals("1", "2Gi")
     }
 
-    fn of(cpu: &str, memory: &str) -> Self {
-        let cpu = Quantity::processors(cpu).expect("it is a number of processors");
-        Self { cpu, memory: Quantity::bytes(memory).expect("it is a size") }
+    fn from_literals(cpu: &str, memory: &str) -> Self {
+        let cpu = Quantity::parse_processors(cpu).expect("it is a number of processors");
+        Self { cpu, memory: Quantity::parse_bytes(memory).expect("it is a size") }
     }
 
     /// The number of processors, rounded up.

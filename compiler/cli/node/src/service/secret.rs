@@ -1,4 +1,4 @@
-//! The secret of Kubernetes with the certificates and keys of the nodes.
+//! The Kubernetes secret with the certificates and keys of the nodes.
 //!
 //! Its volume has a folder for each pod, named after the pod's number. A container mounts only that
 //! folder, so it cannot read the private keys of other nodes.
@@ -16,16 +16,16 @@ const SIGNING_KEY: &str = "keys/{name}.key";
 
 /// A file that a node reads.
 pub(super) struct Item {
-    /// Its key in the secret.
+    /// The file's key in the secret.
     pub key: String,
-    /// Its path in the volume.
+    /// The file's path in the volume.
     pub path: String,
-    /// Its path on this machine.
+    /// The file's path on this machine.
     source: PathBuf,
 }
 
-/// The files that the nodes read. Those with absolute paths are left out: they have to be in the
-/// image.
+/// The secret with the files that the nodes read. Files with absolute paths are left out, and have
+/// to be in the image.
 pub(super) struct Secret {
     pub name: String,
     /// The folder in which a container has its files.
@@ -34,8 +34,13 @@ pub(super) struct Secret {
 }
 
 impl Secret {
-    /// Collects the files of a configuration, and changes its paths to those in a container.
-    pub fn take(name: &str, config: &Config, configuration: &mut Configuration) -> Self {
+    /// Collects the certificates and keys that `config` names, and rewrites their paths in
+    /// `configuration` to the paths in a container.
+    pub fn collect_and_relocate(
+        name: &str,
+        config: &Config,
+        configuration: &mut Configuration,
+    ) -> Self {
         let mount = format!("/etc/{name}-keys");
         let mut items = Vec::new();
         let mut add = |path: &mut String, inner: &str, source: &Path, kind: &str| {
@@ -71,10 +76,11 @@ impl Secret {
         Self { name: format!("{name}-keys"), mount, items }
     }
 
-    /// The command that creates the secret from exactly these files; `None` if there are none.
-    pub fn command(&self) -> Option<String> {
+    /// Returns the `kubectl` command that creates the secret from its files, or `None` if there are
+    /// no files.
+    pub fn kubectl_command(&self) -> Option<String> {
         let option = |Item { key, source, .. }: &Item| {
-            shell_word(&format!("--from-file={key}={}", source.display()))
+            shell_quote(&format!("--from-file={key}={}", source.display()))
         };
         let mut options: Vec<String> = self.items.iter().map(option).collect();
         // All pods share the authority's certificate.
@@ -84,10 +90,11 @@ impl Secret {
     }
 }
 
-/// A text as one word of a POSIX shell.
-pub fn shell_word(text: &str) -> String {
-    match text.chars().all(|c| c.is_ascii_alphanumeric() || "-_=./".contains(c)) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
+/// Quotes `text` as one word for a POSIX shell, if necessary. For example, `a b` becomes `'a b'`.
+pub fn shell_quote(text: &str) -> String {
+    if text.chars().all(|c| c.is_ascii_alphanumeric() || "-_=./".contains(c)) {
+        text.to_owned()
+    } else {
+        format!("'{}'", text.replace('\'', r"'\''"))
     }
 }

@@ -1,23 +1,23 @@
-//! Units of systemd.
+//! Generates the systemd units that run the nodes of a configuration.
 
 use std::path::Path;
 
-use evc_config::unix_socket;
+use evc_config::unix_socket_path;
 use evc_net::config::{Place, file_name};
 use evc_runtime::Loc;
 
 use super::{File, METRICS};
 
-/// The greatest length of a user's name for `useradd`.
+/// The maximum length of a user name for `useradd`.
 const USER_BYTES_MAX: usize = 32;
 
-/// The greatest length of a unit's name.
+/// The maximum length of a unit's name.
 const UNIT_BYTES_MAX: usize = 255;
 
-/// The folders that a unit hides from its node, or replaces by private ones.
+/// The directories that a unit hides from its node, or replaces with private directories.
 const HIDDEN: [&str; 6] = ["/tmp", "/var/tmp", "/home", "/root", "/run/user", "/var/run/user"];
 
-/// The folder that is empty at each start of the machine, and its old name.
+/// The directory that is emptied at each boot, and its old name.
 const RUNTIME: [&str; 2] = ["/run", "/var/run"];
 
 /// The units of the nodes, one for each. Each machine needs the units of its own nodes.
@@ -42,11 +42,11 @@ pub struct HiddenSocket {
 }
 
 impl Units<'_> {
-    /// The files, in the order of the nodes.
+    /// Generates the unit files, in the order of the nodes.
     ///
     /// # Errors
-    /// If the units would keep the nodes from a Unix socket.
-    pub fn files(&self) -> Result<Vec<File>, HiddenSocket> {
+    /// If the units would keep the nodes from creating or reaching a Unix socket.
+    pub fn unit_files(&self) -> Result<Vec<File>, HiddenSocket> {
         self.places.iter().try_for_each(check_socket)?;
         let is_free = |port: &u16| {
             let end = format!(":{port}");
@@ -55,16 +55,18 @@ impl Units<'_> {
         let nodes = self.places.iter().filter(|place| !place.external);
         assert_eq!(nodes.clone().count(), self.programs.len(), "each node has one program");
         let nodes = nodes.zip(self.programs).zip((METRICS..).filter(is_free));
-        Ok(nodes.map(|((node, program), metrics)| self.unit(node, program, metrics)).collect())
+        Ok(nodes.map(|((node, program), metrics)| self.unit_file(node, program, metrics)).collect())
     }
 
-    fn unit(&self, node: &Place, program: &str, metrics: u16) -> File {
+    /// Generates the unit file that runs `program` as `node`, with its metrics at the port
+    /// `metrics`.
+    fn unit_file(&self, node: &Place, program: &str, metrics: u16) -> File {
         let name = self.name;
-        let folder = unix_socket(&node.address).map(socket_folder).unwrap_or_default();
+        let folder = unix_socket_path(&node.address).map(socket_directives).unwrap_or_default();
         let user = name.get(..USER_BYTES_MAX).unwrap_or(name);
         let at = file_name(node.loc);
         // Only command lines have variables.
-        let node = escaped(node.loc.name()).replace('$', "$$");
+        let node = escape_for_unit(node.loc.name()).replace('$', "$$");
         let only_inputs = if self.sets_only_inputs { "--only-inputs \\\n    " } else { "" };
         let text = format!(
             "[Unit]\n\
@@ -84,6 +86,7 @@ impl Units<'_> {
              ExecReload=/bin/kill -HUP $MAINPID\n\
              User={user}\n\
              StateDirectory={name}/{at}\n\
+             StateDirectoryMode=0700\n\
              {folder}Restart=on-failure\n\
              RestartSec=1\n\
              # A wrong configuration stays wrong.\n\
@@ -111,20 +114,21 @@ impl Units<'_> {
     }
 }
 
-/// The name of the unit of the node whose files are called `at`. A digest replaces a name that is
-/// too long.
+/// Returns the unit name `NAME-AT.service` for the node whose files are called `at`. If that is too
+/// long, a digest replaces `at`.
 fn unit_name(name: &str, at: &str) -> String {
     let whole = format!("{name}-{at}.service");
-    match whole.len() <= UNIT_BYTES_MAX {
-        true => whole,
-        false => format!("{name}-x-fnv-{:032x}.service", evc_base::digest([at])),
+    if whole.len() <= UNIT_BYTES_MAX {
+        whole
+    } else {
+        format!("{name}-x-fnv-{:032x}.service", evc_base::digest([at]))
     }
 }
 
 /// Checks that the nodes can reach the Unix socket of a location, and that its node can create it.
 fn check_socket(place: &Place) -> Result<(), HiddenSocket> {
-    let Some(path) = unix_socket(&place.address) else { return Ok(()) };
-    let folder = folder_of(path);
+    let Some(path) = unix_socket_path(&place.address) else { return Ok(()) };
+    let folder = parent_directory(path);
     let is_system = RUNTIME.iter().chain(&["/"]).any(|system| folder == Path::new(system));
     let why = match HIDDEN.iter().find(|hidden| folder.starts_with(hidden)) {
         Some(hidden) => format!("the units hide `{hidden}` from the nodes"),
@@ -136,25 +140,26 @@ fn check_socket(place: &Place) -> Result<(), HiddenSocket> {
     Err(HiddenSocket { loc: place.loc, path: path.to_owned(), why })
 }
 
-fn folder_of(socket: &str) -> &Path {
+fn parent_directory(socket: &str) -> &Path {
     Path::new(socket).parent().unwrap_or(Path::new("/"))
 }
 
-/// Lets the node create its Unix socket. Below `/run`, systemd creates the folder at each start of
-/// the machine, and keeps it for the other nodes.
-fn socket_folder(socket: &str) -> String {
-    let folder = folder_of(socket);
+/// Returns the unit's directives that let the node create its Unix `socket`. Below `/run`, systemd
+/// creates the directory at each boot, and keeps it for the other nodes.
+fn socket_directives(socket: &str) -> String {
+    let folder = parent_directory(socket);
     match RUNTIME.iter().find_map(|runtime| folder.strip_prefix(runtime).ok()) {
         Some(below) => {
-            let below = escaped(&below.to_string_lossy());
+            let below = escape_for_unit(&below.to_string_lossy());
             format!("RuntimeDirectory=\"{below}\"\nRuntimeDirectoryPreserve=yes\n")
         }
-        None => format!("ReadWritePaths=\"{}/\"\n", escaped(&folder.to_string_lossy())),
+        None => format!("ReadWritePaths=\"{}/\"\n", escape_for_unit(&folder.to_string_lossy())),
     }
 }
 
-/// A text between double quotes, in which nothing is a specifier or an escape.
-fn escaped(text: &str) -> String {
+/// Escapes `text` for use between double quotes in a unit file, so that nothing in it is read as a
+/// specifier or an escape. For example, `%` becomes `%%`.
+fn escape_for_unit(text: &str) -> String {
     let mut out = String::new();
     for c in text.chars() {
         match c {

@@ -17,7 +17,7 @@ fn every_field_is_written() {
     expect![[r#"
         {"code":"EV0201","file":"dir/a.evml","help":"write a number","labels":[{"file":"dir/a.evml","message":"this is `Bool`","span":{"end":{"column":9,"line":4},"start":{"column":5,"line":4}}},{"file":"dir/a.evml","message":"declared here","span":{"end":{"column":6,"line":1},"start":{"column":5,"line":1}}}],"message":"mismatch","notes":["expected `Int`","   found `Bool`"],"severity":"error","span":{"end":{"column":9,"line":4},"start":{"column":5,"line":4}}}
     "#]]
-    .assert_eq(&lines(&sources, &[found]));
+    .assert_eq(&diagnostics_to_lines(&sources, &[found]));
 }
 
 #[test]
@@ -25,7 +25,7 @@ fn a_diagnostic_has_one_line_whatever_its_texts_are() {
     let mut sources = SourceMap::new();
     let file = sources.add("a \"b\"\n.evml", "é");
     let found = Diagnostic::error(codes::SYNTAX, Span::new(file, 1, 2), "`\"`, \\, \n and é");
-    let text = lines(&sources, &[found.clone(), found]);
+    let text = diagnostics_to_lines(&sources, &[found.clone(), found]);
     assert_eq!(text.lines().count(), 2);
     let value: Value = serde_json::from_str(text.lines().next().unwrap()).unwrap();
     assert_eq!(value["file"], "a \"b\"\n.evml");

@@ -12,10 +12,10 @@ use evc_api::{
 };
 
 use super::Arguments;
-use super::requests::{Request, requests};
+use super::requests::{Request, build_requests};
 use super::results::Results;
-use crate::frontend::{Frontend, Rest, SearchOptions, refuse_without_program};
-use crate::loading::{configure, inputs, load};
+use crate::frontend::{Frontend, Rest, SearchOptions, reject_unless_installed};
+use crate::loading::{configure, input_paths, load};
 
 /// Verifies the requested configurations one after the other, and prints the results.
 ///
@@ -31,11 +31,11 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
         ("--part", arguments.part.is_some()),
         ("--trace", arguments.trace.is_some()),
     ];
-    refuse_without_program(frontend, &options)?;
-    arguments.check_order()?;
+    reject_unless_installed(frontend, &options)?;
+    arguments.check_search_order()?;
     let pairs =
         discovery::to_verify(&frontend.files(), &arguments.path, arguments.config.as_deref())?;
-    let requests = requests(&pairs, arguments, frontend)?;
+    let requests = build_requests(&pairs, arguments, frontend)?;
     let files = skipped_files(&pairs, &requests, arguments, frontend)?;
     let mut command = Command {
         arguments,
@@ -50,22 +50,22 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     for (at, Request { pair, overrides, settings, selection }) in requests.iter().enumerate() {
         let Pair { specification, configuration } = pair;
         let name = file_name(configuration);
-        command.announce(&name, &results)?;
+        command.print_heading(&name, &results)?;
         let specification = overrides.apply(load(specification, frontend)?)?;
-        if let Some(program) = frontend.program() {
+        if let Some(program) = frontend.installed_program() {
             let mut inputs =
-                inputs(specification.analysis(), pairs.iter().map(|pair| &pair.configuration));
+                input_paths(specification.analysis(), pairs.iter().map(|pair| &pair.configuration));
             inputs.extend(pairs.iter().map(|pair| PathBuf::from(&pair.specification)));
             inputs.extend(arguments.from.iter().map(PathBuf::from));
             inputs.extend(arguments.follow.iter().cloned());
-            program.protect(&inputs, &arguments.outputs())?;
+            program.check_outputs(&inputs, &arguments.output_paths())?;
         }
         let deployment = &configure(&specification, configuration, frontend)?;
         results.is_suite |=
             selection.has_expectations && !deployment.configuration.suite.is_empty();
         let unsearched = configurations.clone().skip(at + 1);
         let unsearched: Vec<String> = unsearched.map(|path| path.display().to_string()).collect();
-        command.writes_runs = results.worst() != Answer::No;
+        command.writes_runs = results.worst_answer() != Answer::No;
         let mut scenarios = Vec::new();
         let reason_to_skip = if !arguments.follow.is_empty() {
             "scenarios do not run with `--follow`"
@@ -82,7 +82,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
             let mut name = name.clone();
             if let Some(scenario) = selection.scenario() {
                 name += &format!(", scenario {scenario}");
-                command.announce(&name, &results)?;
+                command.print_heading(&name, &results)?;
             }
             let is_last = unsearched.is_empty() && number == scenarios.len();
             if is_last && results.expects_summary() {
@@ -90,7 +90,8 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
             } else if is_last {
                 command.above_verdict.add_all(&files);
             }
-            let answer = command.verify(deployment, settings, selection, &unsearched, &results)?;
+            let answer =
+                command.verify_one(deployment, settings, selection, &unsearched, &results)?;
             results.add(name, answer);
             command.writes_runs = false;
             command.above_verdict = LeftOut::default();
@@ -99,7 +100,7 @@ pub fn run(arguments: &Arguments, frontend: &impl Frontend) -> Result<Answer> {
     if !arguments.json {
         frontend.print(&results.summary(&command.above_summary, &frontend.style()))?;
     }
-    Ok(results.worst())
+    Ok(results.worst_answer())
 }
 
 /// Lists the files that the command does not use, unless the user has named the configuration.
@@ -123,7 +124,8 @@ fn skipped_files(
     Ok(left_out)
 }
 
-/// Lists the scenarios of a configuration that are not among those that will run.
+/// Lists the scenarios of `deployment` that are not in `running` as left out, for the given
+/// `reason`.
 fn skipped_scenarios(deployment: &Deployment, running: &[Selection], reason: &str) -> LeftOut {
     let all = deployment.configuration.suite.scenarios.iter().map(|scenario| &*scenario.name);
     let skipped = all.filter(|name| running.iter().all(|it| it.scenario() != Some(name)));
@@ -140,19 +142,20 @@ fn file_name(path: &Path) -> String {
 struct Command<'a, F> {
     arguments: &'a Arguments,
     frontend: &'a F,
-    /// Whether a run goes into the files that the options name. The run of a scenario does not,
-    /// because it replays only with other parameters. No run replaces that of an earlier failure.
+    /// Whether a counterexample is written to the files that the options name. A scenario's run is
+    /// not, because it replays only with other parameters. Nor may a run overwrite the run of an
+    /// earlier failure.
     writes_runs: bool,
-    /// What the command has left out, and names above the last line of the next report.
+    /// The omissions that are listed above the last line of the next report.
     above_verdict: LeftOut,
-    /// What the command has left out, and names above its summary. JSON has no summary, so there
-    /// the last report has these items, too.
+    /// The omissions that are listed above the command's summary. JSON has no summary, so there the
+    /// last report includes them.
     above_summary: LeftOut,
 }
 
 impl<F: Frontend> Command<'_, F> {
     /// Prints the name of the next verification, unless the user has named its configuration.
-    fn announce(&self, name: &dyn Display, results: &Results) -> Result {
+    fn print_heading(&self, name: &dyn Display, results: &Results) -> Result {
         if self.arguments.config.is_some() || self.arguments.json {
             return Ok(());
         }
@@ -160,8 +163,9 @@ impl<F: Frontend> Command<'_, F> {
         self.frontend.print(&format!("{gap}configuration: {name}\n"))
     }
 
-    /// Makes one verification, which has a host of its own in the installed program.
-    fn verify(
+    /// Verifies one configuration or scenario. In the installed `evc`, each verification gets a
+    /// host of its own.
+    fn verify_one(
         &self,
         deployment: &Deployment,
         settings: &Settings,
@@ -170,24 +174,25 @@ impl<F: Frontend> Command<'_, F> {
         results: &Results,
     ) -> Result<Answer> {
         let Self { arguments, frontend, .. } = *self;
-        let Some(program) = frontend.program() else {
-            return self.search(deployment, settings, selection, frontend);
+        let Some(program) = frontend.installed_program() else {
+            return self.run_searches(deployment, settings, selection, frontend);
         };
         let unsearched = unsearched.to_vec();
         let host = program.search_host(SearchOptions {
             threads: arguments.threads,
             disk: arguments.disk.as_deref(),
             tells_progress: arguments.progress,
-            rest: Rest { unsearched, worst: results.worst(), is_json: arguments.json },
+            rest: Rest { unsearched, worst: results.worst_answer(), is_json: arguments.json },
         })?;
-        match arguments.agree {
-            true => self.agree(deployment, &*host),
-            false => self.search(deployment, settings, selection, &*host),
+        if arguments.agree {
+            self.compare_engines(deployment, &*host)
+        } else {
+            self.run_searches(deployment, settings, selection, &*host)
         }
     }
 
-    /// Searches with one set of liars after the other, and prints the results as they come.
-    fn search(
+    /// Runs one search for each set of Byzantine nodes, and prints the results as they arrive.
+    fn run_searches(
         &self,
         deployment: &Deployment,
         settings: &Settings,
@@ -195,7 +200,7 @@ impl<F: Frontend> Command<'_, F> {
         host: &dyn Host,
     ) -> Result<Answer> {
         let Self { arguments, frontend, .. } = *self;
-        let show = |case: &Case| self.show(case);
+        let show = |case: &Case| self.output_case(case);
         let mut report = match &arguments.follow[..] {
             [] => verify::verify_selected(deployment, settings, selection, host, show)?,
             trace => verify::follow(deployment, settings, selection, trace, host, show)?,
@@ -208,58 +213,66 @@ impl<F: Frontend> Command<'_, F> {
             |_| ending,
             |out| out.write_all(report.json().as_bytes()),
         )?;
-        self.explore(report.last())?;
-        if let (Some(part), Some(program)) = (arguments.part, frontend.program()) {
+        self.explore_if_requested(report.last())?;
+        if let (Some(part), Some(program)) = (arguments.part, frontend.installed_program()) {
             let origin = Origin { deployment, arguments: program.arguments(), network: None };
-            let mut texts = report.further_texts(&frontend.files())?;
+            let mut texts = report.additional_input_texts(&frontend.files())?;
             for path in &arguments.follow {
                 texts.push(frontend.files().text(path)?);
             }
             frontend.print(&if report.last().scope.bounds.mixing.is_alone() {
                 part.line_with_texts(origin, &texts, &MixedTally::of(&report, report.answer()))
             } else {
-                part.line_with_texts(origin, &texts, &Tally::of(&report, arguments.seed()))
+                part.line_with_texts(
+                    origin,
+                    &texts,
+                    &Tally::of(&report, arguments.effective_seed()),
+                )
             })?;
         }
         Ok(report.answer())
     }
 
-    /// Writes the files of a search that has ended, and prints its results. Those of the last
-    /// search wait for the ending of the report.
-    fn show(&self, case: &Case) -> Result {
+    /// Writes the files of the finished search `case`, and prints its results. The results of the
+    /// last search are printed later, with the end of the report.
+    fn output_case(&self, case: &Case) -> Result {
         let Self { arguments, frontend, writes_runs, .. } = *self;
         if writes_runs {
             self.write_run(case.trace(), || case.chart())?;
         }
         if writes_runs
-            && frontend.program().is_some()
+            && frontend.installed_program().is_some()
             && let Some(path) = &arguments.emit_test
             && let Some(test) = case.rust_test()?
         {
             frontend.write(path, &test)?;
         }
         if !arguments.json {
-            if let Some(symmetry) = case.symmetry().filter(|_| arguments.progress) {
+            if arguments.progress
+                && let Some(symmetry) = case.symmetry()
+            {
                 frontend.print(&format!("{symmetry}\n"))?;
             }
             if !case.is_last() {
                 frontend.print(&case.text(&frontend.style()))?;
             }
         }
-        if case.is_last() { Ok(()) } else { self.explore(case) }
+        if case.is_last() { Ok(()) } else { self.explore_if_requested(case) }
     }
 
-    /// Serves the page for exploring the states of a search, if the user has asked for that.
-    fn explore(&self, case: &Case) -> Result {
-        if let (Some(port), Some(program)) = (self.arguments.explore, self.frontend.program()) {
-            program.explore(case, port)?;
+    /// Serves the page for exploring the states of `case`, if `--explore` is given.
+    fn explore_if_requested(&self, case: &Case) -> Result {
+        if let (Some(port), Some(program)) =
+            (self.arguments.explore, self.frontend.installed_program())
+        {
+            program.serve_explorer(case, port)?;
         }
         Ok(())
     }
 
     /// Compares generated Rust with the interpreter, and prints the result.
-    fn agree(&self, deployment: &Deployment, host: &dyn Host) -> Result<Answer> {
-        let mut report = verify::agree(deployment, &self.arguments.settings().search, host)?;
+    fn compare_engines(&self, deployment: &Deployment, host: &dyn Host) -> Result<Answer> {
+        let mut report = verify::agree(deployment, &self.arguments.to_settings().search, host)?;
         report.leave_out(&self.above_verdict);
         self.write_run(report.trace(), || report.chart())?;
         self.frontend.print_report(
@@ -278,7 +291,7 @@ impl<F: Frontend> Command<'_, F> {
         {
             frontend.write(path, &ChartFormat::of(path)?.draw(&chart))?;
         }
-        if frontend.program().is_some()
+        if frontend.installed_program().is_some()
             && let (Some(path), Some(trace)) = (&arguments.trace, trace)
         {
             frontend.write(path, &trace.to_json_lines())?;

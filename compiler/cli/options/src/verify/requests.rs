@@ -1,8 +1,8 @@
 //! The verifications that one command asks for.
 //!
-//! A folder can have several specifications. A name after `--with`, `--only` or `--check` then
-//! applies to those that declare it. If none declares it, it applies to all, so the first reports
-//! the error.
+//! A directory can have several specifications. A name after `--with`, `--only` or `--check` then
+//! applies to the specifications that declare it. If none declares it, it applies to all, so the
+//! first reports the error.
 
 use evc_api::discovery::Pair;
 use evc_api::verify::{Question, Selection, Settings};
@@ -20,8 +20,9 @@ pub struct Request<'a> {
     pub selection: Selection,
 }
 
-/// The requests of a command for the pairs that it has found, in their order.
-pub fn requests<'a>(
+/// Builds a request for each of `pairs`, in order, with the options that apply to it. Omits a pair
+/// to which no claim of `--only` applies.
+pub fn build_requests<'a>(
     pairs: &'a [Pair],
     arguments: &Arguments,
     frontend: &impl Frontend,
@@ -29,8 +30,8 @@ pub fn requests<'a>(
     let request = |pair| Request {
         pair,
         overrides: arguments.overrides.clone(),
-        settings: arguments.settings(),
-        selection: arguments.selection(),
+        settings: arguments.to_settings(),
+        selection: arguments.claim_selection(),
     };
     let mut requests: Vec<Request<'_>> = pairs.iter().map(request).collect();
     if pairs.array_windows().all(|[a, b]| a.specification == b.specification) {
@@ -60,15 +61,15 @@ fn assign_overrides(
         specification.analysis().hir.parameter_names().contains(&name)
     };
     for (request, own) in requests.iter_mut().zip(&specifications) {
-        request.overrides = overrides.without(|name| {
+        request.overrides = overrides.without_parameters(|name| {
             !declares(own, name) && specifications.iter().any(|it| declares(it, name))
         });
     }
     Ok(())
 }
 
-/// Leaves each request the named claims that apply to it. With `--only`, it removes the requests to
-/// which no name applies, neither after `--only` nor after `--check`.
+/// Restricts each request to the named claims that its specification has. With `--only`, also
+/// removes the requests to which no name from `--only` or `--check` applies.
 fn assign_claims(requests: &mut Vec<Request<'_>>, frontend: &impl Frontend) -> Result {
     let mut references = Vec::new();
     for Request { pair, overrides, .. } in requests.iter() {

@@ -20,8 +20,8 @@ impl Results {
         self.answers.is_empty()
     }
 
-    /// The answer of the command.
-    pub fn worst(&self) -> Answer {
+    /// Returns the worst answer so far, which is the answer of the whole command.
+    pub fn worst_answer(&self) -> Answer {
         self.answers.iter().map(|(_, answer)| *answer).fold(Answer::Yes, Answer::max)
     }
 
@@ -30,17 +30,17 @@ impl Results {
         self.is_suite && !self.is_empty()
     }
 
-    /// The last line after several verifications, which names those that have not passed. Without
-    /// expectations, a vacuous claim passes, so there is no line that says `passed`.
-    /// The lines of `left_out` stand above that line.
+    /// Returns the summary line after several verifications, which names the verifications that
+    /// have not passed. The lines of `left_out` come before it. Without expected verdicts, a
+    /// vacuous claim passes, so no line says `passed`.
     pub fn summary(&self, left_out: &LeftOut, style: &Style) -> String {
         let palette = &style.palette;
         let left_out = left_out.text(style);
         let count = self.answers.len();
-        if count == 1 || !self.is_suite && self.worst() == Answer::Yes {
+        if count == 1 || !self.is_suite && self.worst_answer() == Answer::Yes {
             return String::new();
         }
-        let (lead, colour) = match self.worst() {
+        let (lead, colour) = match self.worst_answer() {
             Answer::Yes => {
                 let line = format!("passed: all {count} verifications\n");
                 return format!("\n{left_out}{}", Palette::led(palette.good, &line));

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use evc_api::Disk;
 use evc_api::discovery::{self, Pair};
-use evc_clients::{Language, Messages, NamedRecord, is_tagged};
+use evc_clients::{Language, Messages, NamedRecord, is_tagged_client};
 use evc_ir::Direction;
 use evc_options::Overrides;
 use evc_runtime::upgrade::Table;
@@ -15,9 +15,9 @@ use crate::failure::Outcome;
 use crate::output::Output;
 use crate::overwrite::Inputs;
 
-/// The client for a specification. Its configuration gives the type parameters, and the headers
-/// that depend on parameters.
-pub fn text(
+/// Generates the source code of a client in `language` for the specification `file`. The
+/// configuration supplies the type parameters, and the headers that depend on parameters.
+pub fn generate_client(
     language: Language,
     file: &str,
     config: Option<&Path>,
@@ -27,7 +27,9 @@ pub fn text(
 ) -> Outcome<String> {
     let Pair { specification, configuration } = discovery::usual(&Disk, Path::new(file), config)?;
     let session = Session::open(&specification, &configuration, overrides, output)?;
-    Inputs::of(&session.analysis).and([&configuration]).protect(out.map(Path::to_owned).iter())?;
+    Inputs::from_analysis(&session.analysis)
+        .with_files([&configuration])
+        .check_outputs(out.map(Path::to_owned).iter())?;
     let table = Table::of(&session.program()?.schema());
     let declared = |direction| -> Vec<_> {
         let messages = session.system.messages.iter().zip(&table.messages);
@@ -36,16 +38,18 @@ pub fn text(
     };
     let parameters = session.config.type_parameters.iter().cloned().collect();
     let records = session.system.records.iter().map(|(ty, name)| {
-        let fields = ty.fields().expect("it is a record").iter().map(SmolStr::as_str).collect();
+        let fields =
+            ty.field_names().expect("it is a record").iter().map(SmolStr::as_str).collect();
         NamedRecord { name, fields }
     });
-    // The programs that import an existing file use its names and its classes for options.
+    // Keep the style of an existing file, because the programs that import it rely on its names and
+    // its classes for options.
     let old = out.and_then(|out| std::fs::read_to_string(out).ok());
     let language = match language {
-        Language::Python if old.is_some_and(|old| is_tagged(&old)) => Language::TaggedPython,
+        Language::Python if old.is_some_and(|old| is_tagged_client(&old)) => Language::TaggedPython,
         language => language,
     };
-    Ok(language.client(&Messages {
+    Ok(language.generate_client(&Messages {
         name: &session.system.name,
         inputs: &declared(Direction::Input),
         outputs: &declared(Direction::Output),

@@ -9,25 +9,25 @@ use rcgen::{
     KeyUsagePurpose, PublicKeyData, date_time_ymd,
 };
 
-use crate::credentials::{advise, save, save_private};
-use crate::failure::{Outcome, environment};
+use crate::credentials::{append_advice, save, save_private};
+use crate::failure::{Outcome, environment_error};
 
 /// An authority with its private key.
 pub struct Authority {
-    /// The file of its certificate.
+    /// The file with the authority's certificate.
     path: PathBuf,
     pair: KeyPair,
-    /// The end of its certificate.
+    /// The time at which the authority's certificate expires.
     end: Time,
     /// Whether the file has the certificates of other authorities, too.
     has_others: bool,
 }
 
 impl Authority {
-    /// Reads the authority that has its certificate in a file, and its key beside it.
+    /// Reads the authority from its certificate at `path` and the `.key` file next to it.
     pub fn load(path: &Path) -> Outcome<Self> {
-        Self::read(path).map_err(|problem| {
-            environment(format!(
+        Self::read_and_check(path).map_err(|problem| {
+            environment_error(format!(
                 "certificates are missing or due, and the authority of `{}` cannot sign new ones: \
                  {problem}",
                 path.display()
@@ -39,12 +39,15 @@ impl Authority {
         })
     }
 
-    fn read(path: &Path) -> Result<Self, String> {
+    /// Reads the certificate at `path` and its key, and checks that `evc certs` made the
+    /// certificate with that key.
+    fn read_and_check(path: &Path) -> Result<Self, String> {
         let key = path.with_extension("key");
         let text = evc_driver::loader::read(&key).map_err(|error| error.to_string())?;
         let pair =
             KeyPair::from_pem(&text).map_err(|error| format!("`{}`: {error}", key.display()))?;
-        let expected = contents(&pair).self_signed(&pair).map_err(|error| error.to_string())?;
+        let expected =
+            authority_params(&pair).self_signed(&pair).map_err(|error| error.to_string())?;
         let expected = Certificate::parse(expected.der())?;
         let found = Certificate::read(path).map_err(|error| error.to_string())?;
         let own = found.iter().filter(|certificate| certificate.has_subject_of(&expected));
@@ -58,11 +61,12 @@ impl Authority {
         Ok(Self { path: path.to_owned(), pair, end, has_others })
     }
 
-    /// Creates an authority, and describes its files in `told`.
+    /// Creates an authority whose certificate is written to `path` and expires at `end`. Appends a
+    /// description of its files to `told`.
     pub fn create(path: &Path, end: Time, replace: bool, told: &mut String) -> Outcome<Self> {
         let key = path.with_extension("key");
-        let pair = KeyPair::generate().map_err(environment)?;
-        save(path, &self_signed(&pair, end)?, replace)?;
+        let pair = KeyPair::generate().map_err(environment_error)?;
+        save(path, &self_signed_pem(&pair, end)?, replace)?;
         let advice = save_private(&key, &pair.serialize_pem(), replace)?;
         *told += &format!(
             "{}: the authority's certificate, which every node needs\n\
@@ -70,20 +74,21 @@ impl Authority {
             path.display(),
             key.display()
         );
-        advise(told, advice);
+        append_advice(told, advice);
         Ok(Self { path: path.to_owned(), pair, end, has_others: false })
     }
 
-    /// Replaces its certificate by one with a later end, and says so in `told`. The name and the
-    /// key stay, so the certificates that it has signed stay valid.
-    pub fn extend(&self, end: Time, told: &mut String) -> Outcome {
+    /// Renews the authority's certificate so that it expires at `end`, if that is later, and notes
+    /// this in `told`. The name and the key stay, so the certificates that it has signed stay
+    /// valid.
+    pub fn extend_validity(&self, end: Time, told: &mut String) -> Outcome {
         if end <= self.end {
             return Ok(());
         }
-        let mut text = self_signed(&self.pair, end)?;
+        let mut text = self_signed_pem(&self.pair, end)?;
         if self.has_others {
             // Nodes use the certificate that expires last.
-            text += &evc_driver::loader::read(&self.path).map_err(environment)?;
+            text += &evc_driver::loader::read(&self.path).map_err(environment_error)?;
         }
         save(&self.path, &text, true)?;
         *told += &format!(
@@ -95,40 +100,41 @@ impl Authority {
 
     /// Creates a key and a certificate for the location called `name`. Returns what the user has to
     /// do to keep the key out of git.
-    pub fn certify(
+    pub fn issue_certificate(
         &self,
         name: &str,
         certificate: &Path,
         key: &Path,
         end: Time,
     ) -> Outcome<Option<String>> {
-        let pair = KeyPair::generate().map_err(environment)?;
-        let mut params = CertificateParams::new([name.to_owned()]).map_err(environment)?;
+        let pair = KeyPair::generate().map_err(environment_error)?;
+        let mut params = CertificateParams::new([name.to_owned()]).map_err(environment_error)?;
         params.distinguished_name.push(DnType::CommonName, name);
-        set_end(&mut params, end);
+        set_expiry(&mut params, end);
         params.use_authority_key_identifier_extension = true;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         // Each node is both a client and a server.
         params.extended_key_usages =
             vec![ExtendedKeyUsagePurpose::ClientAuth, ExtendedKeyUsagePurpose::ServerAuth];
-        let issuer = Issuer::new(contents(&self.pair), &self.pair);
-        let signed = params.signed_by(&pair, &issuer).map_err(environment)?;
+        let issuer = Issuer::new(authority_params(&self.pair), &self.pair);
+        let signed = params.signed_by(&pair, &issuer).map_err(environment_error)?;
         // A key without its certificate is useless, so both are replaced.
         save(certificate, &signed.pem(), true)?;
         save_private(key, &pair.serialize_pem(), true)
     }
 }
 
-/// The certificate of the authority with a key, in PEM format.
-fn self_signed(pair: &KeyPair, end: Time) -> Outcome<String> {
-    let mut params = contents(pair);
-    set_end(&mut params, end);
-    Ok(params.self_signed(pair).map_err(environment)?.pem())
+/// Returns a self-signed authority certificate for the key `pair` that expires at `end`, in PEM
+/// format.
+fn self_signed_pem(pair: &KeyPair, end: Time) -> Outcome<String> {
+    let mut params = authority_params(pair);
+    set_expiry(&mut params, end);
+    Ok(params.self_signed(pair).map_err(environment_error)?.pem())
 }
 
-/// The contents of the certificate of an authority with the given key. Its name is derived from the
-/// key, so that the authorities of two clusters have different names.
-fn contents(pair: &KeyPair) -> CertificateParams {
+/// Returns the certificate parameters for an authority with the key `pair`. Its name is derived
+/// from the key, so that the authorities of two clusters have different names.
+fn authority_params(pair: &KeyPair) -> CertificateParams {
     let mut params = CertificateParams::default();
     let print: String = pair.der_bytes().iter().rev().take(8).map(|b| format!("{b:02x}")).collect();
     params.distinguished_name = rcgen::DistinguishedName::new();
@@ -138,6 +144,6 @@ fn contents(pair: &KeyPair) -> CertificateParams {
     params
 }
 
-fn set_end(params: &mut CertificateParams, end: Time) {
+fn set_expiry(params: &mut CertificateParams, end: Time) {
     params.not_after = date_time_ymd(1970, 1, 1) + Duration::from_secs(end.0);
 }

@@ -8,10 +8,10 @@ use evc_net::tls::{Certificate, DAY, Time, Validity, certifies};
 use evc_runtime::Loc;
 
 use super::authority::Authority;
-use crate::credentials::{advise, keep_from_git};
+use crate::credentials::{append_advice, keep_from_git};
 use crate::failure::Outcome;
 
-/// What the user asks for.
+/// The options that control which certificates are created or renewed.
 #[derive(Clone, Copy)]
 pub struct Policy {
     /// The days for which new certificates are valid.
@@ -30,11 +30,11 @@ pub enum Action {
     Renew,
 }
 
-/// What has to happen to the files of a location.
-pub fn action(files: &Tls, loc: Loc, policy: Policy, now: Time) -> Action {
+/// Decides whether the certificate of `loc` is kept, created or renewed.
+pub fn choose_action(files: &Tls, loc: Loc, policy: Policy, now: Time) -> Action {
     let file = file_name(loc);
     let path = files.certificate_of(&file);
-    // Earlier versions wrote the file's name into the certificate if the location's name is no DNS
+    // Earlier versions wrote the file name into the certificate if the location's name is not a DNS
     // name.
     let is_usable = file == dns_name(loc) || certifies(&path, loc);
     if policy.force || !path.exists() || !is_usable {
@@ -43,14 +43,16 @@ pub fn action(files: &Tls, loc: Loc, policy: Policy, now: Time) -> Action {
     let is_valid = |chain: Vec<Certificate>| {
         chain.first().is_some_and(|own| own.validity(now) == Validity::Valid)
     };
-    match !policy.renew && Certificate::read(&path).is_ok_and(is_valid) {
-        true => Action::Keep,
-        false => Action::Renew,
+    if !policy.renew && Certificate::read(&path).is_ok_and(is_valid) {
+        Action::Keep
+    } else {
+        Action::Renew
     }
 }
 
-/// Carries out the actions, and describes them in `told`.
-pub fn certify(
+/// Creates or renews the certificates as `actions` says, including the authority if necessary.
+/// Appends a description to `told`.
+pub fn apply_actions(
     files: &Tls,
     actions: &[(Loc, Action)],
     policy: Policy,
@@ -67,23 +69,26 @@ pub fn certify(
     } else {
         Some(Authority::create(&files.authority, end, policy.force, told)?)
     };
-    if let Some(authority) = authority.as_ref().filter(|_| policy.renew) {
-        authority.extend(end, told)?;
+    if policy.renew
+        && let Some(authority) = &authority
+    {
+        authority.extend_validity(end, told)?;
     }
     for &(loc, action) in actions {
         let certificate = files.certificate_of(&file_name(loc));
         let key = files.key_of(&file_name(loc));
-        match authority.as_ref().filter(|_| action != Action::Keep) {
-            Some(authority) => {
-                let advice = authority.certify(&dns_name(loc), &certificate, &key, end)?;
+        match &authority {
+            Some(authority) if action != Action::Keep => {
+                let advice =
+                    authority.issue_certificate(&dns_name(loc), &certificate, &key, end)?;
                 let renewed = if action == Action::Renew { "renewed " } else { "" };
                 let name = printable(loc.name());
                 *told +=
                     &format!("{}, {}: {renewed}for {name}\n", certificate.display(), key.display());
-                advise(told, advice);
+                append_advice(told, advice);
             }
-            None if key.exists() => advise(told, keep_from_git(&key)),
-            None => *told += &format!("{}: kept; its key is elsewhere\n", certificate.display()),
+            _ if key.exists() => append_advice(told, keep_from_git(&key)),
+            _ => *told += &format!("{}: kept; its key is elsewhere\n", certificate.display()),
         }
     }
     if has(Action::Renew) {
@@ -94,9 +99,10 @@ pub fn certify(
     Ok(())
 }
 
-/// The validity and the end of the authority that expires last. A machine that keeps only the
-/// certificates of locations has none.
-pub fn ending_authority(path: &Path, now: Time) -> Option<(Validity, Time)> {
+/// Returns the validity and the expiry time of the authority in `path` that expires last. Returns
+/// `None` if the file cannot be read, as on a machine that keeps only the certificates of
+/// locations.
+pub fn authority_expiry(path: &Path, now: Time) -> Option<(Validity, Time)> {
     let last = Certificate::read(path).ok()?.into_iter().max_by_key(Certificate::end)?;
     Some((last.validity(now), last.end()))
 }

@@ -6,10 +6,10 @@ use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel, sync_channel};
 use std::time::Duration;
 
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 use crate::interruption;
 
-/// How often the wait for an answer looks whether the user has interrupted evc.
+/// How often evc checks for an interrupt while it waits for an answer.
 const GLANCE: Duration = Duration::from_millis(100);
 
 /// A running program. If evc has started it, it is killed when this is dropped.
@@ -30,20 +30,21 @@ impl Program {
         // that of `go run`. A terminal then sends Ctrl-C only to evc.
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        interruption::listen();
-        let mut child = command
-            .spawn()
-            .map_err(|error| environment(format!("cannot start `{}`: {error}", name.display())))?;
+        interruption::install_handlers();
+        let mut child = command.spawn().map_err(|error| {
+            environment_error(format!("cannot start `{}`: {error}", name.display()))
+        })?;
         let input = child.stdin.take().expect("its input is a pipe");
         let output = child.stdout.take().expect("its output is a pipe");
         Ok(Self::connect(Some(child), input, output, timeout))
     }
 
-    /// The program that has started evc, and reads and writes its standard streams.
-    pub fn caller(timeout: Duration) -> Self {
+    /// Connects to the program that has started evc, through evc's own standard input and output.
+    pub fn connect_to_parent(timeout: Duration) -> Self {
         Self::connect(None, io::stdout(), io::stdin(), timeout)
     }
 
+    /// Spawns the threads that write questions to `input` and read answer lines from `output`.
     fn connect(
         child: Option<Child>,
         mut input: impl Write + Send + 'static,
@@ -62,12 +63,13 @@ impl Program {
         Self { child, questions, answers, timeout }
     }
 
-    /// The answer to a question, or why there is none.
-    pub fn ask(&mut self, question: &str) -> Result<String, String> {
-        // If its input is closed, its output tells why.
+    /// Sends the line `question` to the program, and returns the line that it answers. The error
+    /// says why there is no answer.
+    pub fn send_question(&mut self, question: &str) -> Result<String, String> {
+        // If the program's input is closed, reading its output reports the reason.
         let _ = self.questions.send(format!("{question}\n"));
         let mut time_left = self.timeout;
-        while !interruption::is_asked() {
+        while !interruption::is_requested() {
             match self.answers.recv_timeout(time_left.min(GLANCE)) {
                 Ok(Ok(line)) => return Ok(String::from_utf8_lossy(&line).into_owned()),
                 Ok(Err(error)) => return Err(format!("its output cannot be read: {error}")),

@@ -1,4 +1,4 @@
-//! The contents of the folders of nodes, as text and as a trace.
+//! Lists the contents of the nodes' folders, as text and as a trace.
 
 use std::path::Path;
 
@@ -12,31 +12,33 @@ use evc_runtime::trace::live::{self, Origin};
 use evc_runtime::{Loc, Record};
 
 use crate::deployment::Session;
-use crate::failure::{Failure, Outcome, input};
+use crate::failure::{Failure, Outcome, input_error};
 
 /// What the folders of some nodes contain.
 #[derive(Default)]
 pub struct Listing {
     /// The sizes of each folder, and its events if there is a specification.
     pub text: String,
-    /// For each node, these events as lines of a trace.
+    /// For each node, its listed events as lines of a trace.
     pub traces: Vec<String>,
     /// For each node that would not start, the reason.
     pub refusals: Vec<String>,
 }
 
 impl Listing {
-    /// Lists the folders of some nodes. With a reader, it repeats their events.
-    pub fn of(nodes: &[Contents], reader: Option<&Reader<'_>>) -> Outcome<Self> {
+    /// Builds the listing for `nodes`. With a `reader`, also replays and lists their events.
+    pub fn from_nodes(nodes: &[Contents], reader: Option<&Reader<'_>>) -> Outcome<Self> {
         let mut listing = Self::default();
         let Self { text, traces, refusals } = &mut listing;
         for contents in nodes {
             let mut trace = String::new();
-            *text += &summary(contents);
+            *text += &folder_summary(contents);
             let refusal = match (reader, &contents.rust_types) {
                 (None, _) => None,
-                (Some(reader), None) => reader.events(contents, text, &mut trace)?.err(),
-                (Some(reader), Some(labels)) => reader.entries(contents, labels, text)?.err(),
+                (Some(reader), None) => reader.replay_events(contents, text, &mut trace)?.err(),
+                (Some(reader), Some(labels)) => {
+                    reader.list_logged_events(contents, labels, text)?.err()
+                }
             };
             refusals.extend(refusal.map(|error| format!("{}: {error}", printable(&contents.at))));
             traces.push(trace);
@@ -45,59 +47,64 @@ impl Listing {
     }
 }
 
-/// Returns the error for a node with Rust types whose events the interpreter cannot repeat.
-pub fn cannot_be_repeated(contents: &Contents) -> Failure {
+/// Returns the error for a node with Rust types whose events the interpreter cannot replay.
+pub fn cannot_replay_error(contents: &Contents) -> Failure {
     let labels = contents.rust_types.as_ref().expect("the interpreter has all other types");
     let at = printable(&contents.at);
     let problem = format!(
-        "only the program of `{at}` can repeat its events: it has the Rust types `{labels}`"
+        "evc cannot replay the events of `{at}`, because only that node's program has the Rust \
+         types `{labels}`"
     );
-    input(problem).help("leave out `--from` and `--trace`")
+    input_error(problem).help("leave out `--from` and `--trace`")
 }
 
-fn summary(contents: &Contents) -> String {
+/// Returns a line with the sizes of a node's stored state and log, followed by a line for each
+/// notice.
+fn folder_summary(contents: &Contents) -> String {
     let Contents { at, state, writes: (writes, bytes), notices, .. } = contents;
     let state = match state {
-        Some((events, bytes)) => format!("the state after {events} events ({bytes} bytes), and "),
+        Some((events, bytes)) => format!("a snapshot after {events} events ({bytes} bytes) and "),
         None => String::new(),
     };
-    let mut text =
-        line(format!("{at}: {state}{writes} writes with events ({bytes} bytes); intact"));
-    text.extend(notices.iter().map(|notice| line(format!("  {notice}"))));
+    let mut text = printable_line(format!(
+        "{at}: the log is intact; it holds {state}{writes} batches of events ({bytes} bytes)"
+    ));
+    text.extend(notices.iter().map(|notice| printable_line(format!("  {notice}"))));
     text
 }
 
-/// One line of the output, whatever characters its names and values have.
-fn line(text: String) -> String {
+/// Returns `text` as one printable line of output, whatever characters it contains.
+fn printable_line(text: String) -> String {
     printable(&text) + "\n"
 }
 
-/// A specification that reads a data folder.
+/// A data folder, together with the specification that is needed to interpret it.
 pub struct Reader<'r> {
     /// The data folder.
     pub folder: &'r Path,
     /// The specification with its configuration.
     pub deployment: &'r Session,
-    /// The code that has written the folder, if it is another.
+    /// The older version of the specification that wrote the folder, if there is one.
     pub old: Option<&'r Predecessor>,
 }
 
 impl Reader<'_> {
-    /// Returns the interpreted program with the bytes of a node's program; `None` if that has Rust
-    /// types other than payloads.
+    /// Returns an interpreted program that uses the same storage format as the node's own program.
+    /// Returns `None` if that program has Rust types other than payloads.
     pub fn program_of(&self, contents: &Contents) -> Outcome<Option<Program>> {
         let system = &self.deployment.system;
         let analysis = &self.deployment.analysis;
         let program = self.deployment.program()?;
         Ok(match &contents.rust_types {
-            None => Some(program.stored(system, &analysis.sources)),
-            Some(labels) => program.stored_as(system, &analysis.sources, labels),
+            None => Some(program.with_storage(system, &analysis.sources)),
+            Some(labels) => program.with_storage_as(system, &analysis.sources, labels),
         })
     }
 
-    /// Adds the events of a node as text and as a trace, and its takeover if there would be one.
-    /// Returns the error with which the node would not start.
-    fn events(
+    /// Replays the events of a node, and appends them to `text` and `trace`. Also reports the
+    /// takeover from an older version, if there would be one. The inner error is the reason why the
+    /// node would not start.
+    fn replay_events(
         &self,
         contents: &Contents,
         text: &mut String,
@@ -106,10 +113,10 @@ impl Reader<'_> {
         let Self { folder, deployment, old: predecessor } = *self;
         let at = deployment.named(&contents.at)?;
         let program =
-            deployment.program()?.stored(&deployment.system, &deployment.analysis.sources);
-        let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
+            deployment.program()?.with_storage(&deployment.system, &deployment.analysis.sources);
+        let installed = program.at(at).map_err(|fault| input_error(format!("{at}: {fault}")))?;
         let process = installed
-            .ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
+            .ok_or_else(|| input_error(format!("the specification has no process at `{at}`")))?;
         let config = &deployment.config;
         let schema = &program.schema();
         let spellings = &deployment.remembered().spellings;
@@ -124,16 +131,19 @@ impl Reader<'_> {
         let node = history::Node { at, config, schema, process, predecessor };
         Ok(history::replay(folder, node, &mut see).map(|takeover| {
             if let Some(takeover) = takeover {
-                *text += &line(format!("  fits: {takeover}"));
+                *text += &printable_line(format!("  fits: {takeover}"));
                 text.extend(
-                    takeover.warnings().map(|warning| line(format!("  warning: {warning}"))),
+                    takeover
+                        .warnings()
+                        .map(|warning| printable_line(format!("  warning: {warning}"))),
                 );
             }
         }))
     }
 
-    /// Adds the events of a node with Rust types, which the interpreter cannot repeat.
-    fn entries(
+    /// Appends the logged events of a node with Rust types to `text`, without replaying them,
+    /// because the interpreter cannot.
+    fn list_logged_events(
         &self,
         contents: &Contents,
         labels: &str,
@@ -143,11 +153,13 @@ impl Reader<'_> {
         let at = deployment.named(&contents.at)?;
         let schema = deployment.program()?.schema();
         let schema = schema.with_rust_types(&deployment.system, labels, TypeNames::default());
-        *text +=
-            &line(format!("  its program has the Rust types `{labels}`, so sends are not shown"));
+        *text += &printable_line(format!(
+            "  its program has the Rust types `{labels}`, so sends are not shown"
+        ));
         let spellings = &deployment.remembered().spellings;
         let listed = history::list(folder, at, &schema, &mut |age, logged| {
-            *text += &line(format!("{age:>8} ms  {}", shown(logged, spellings)));
+            *text +=
+                &printable_line(format!("{age:>8} ms  {}", format_logged_event(logged, spellings)));
         });
         Ok(listed.map(|has_lengths| {
             if !has_lengths {
@@ -157,8 +169,8 @@ impl Reader<'_> {
     }
 }
 
-/// An event that is not repeated.
-fn shown(logged: Logged, spellings: &Spellings) -> String {
+/// Formats a logged event that is not replayed, as in `ping 1  (from a)`.
+fn format_logged_event(logged: Logged, spellings: &Spellings) -> String {
     let message = |header, body| format!("{header} {}", spellings.body(&header, &body));
     match logged {
         Logged::Initial(header, body) => format!("{}  (at the start)", message(header, body)),
@@ -169,7 +181,8 @@ fn shown(logged: Logged, spellings: &Spellings) -> String {
     }
 }
 
-/// An event, and below it the messages that it has sent.
+/// Appends a line for the event `record` to `text`, followed by its run-time error, if any, and a
+/// line for each message that it sent.
 fn write_event(
     age: u64,
     record: &Record,
@@ -186,9 +199,12 @@ fn write_event(
         Origin::Client(_) | Origin::Node { .. } => "from itself".to_owned(),
     };
     let Record { header, value, sends, fault, .. } = record;
-    *text += &line(format!("{age:>8} ms  {header} {}  ({from})", spellings.body(header, value)));
+    *text += &printable_line(format!(
+        "{age:>8} ms  {header} {}  ({from})",
+        spellings.body(header, value)
+    ));
     if let Some(fault) = fault {
-        *text += &line(format!("{:13}{fault}", ""));
+        *text += &printable_line(format!("{:13}{fault}", ""));
     }
     for send in sends {
         let delay = match send.delay_ms {
@@ -197,6 +213,6 @@ fn write_event(
         };
         let to: Loc = send.to;
         let body = spellings.body(&send.header, &send.value);
-        *text += &line(format!("{:13}-> {to}  {} {body}{delay}", "", send.header));
+        *text += &printable_line(format!("{:13}-> {to}  {} {body}{delay}", "", send.header));
     }
 }

@@ -7,17 +7,22 @@ use evc_node::history;
 use evc_runtime::Value;
 
 use super::listing::Reader;
-use crate::failure::{Outcome, input};
+use crate::failure::{Outcome, input_error};
 
-/// One line for each part of the state of each node, or for the part at `path`.
-pub fn states(nodes: &[Contents], reader: &Reader<'_>, path: Option<&str>) -> Outcome<String> {
+/// Returns a line `NODE: NAME = VALUE` for each state variable of each node, or only for the part
+/// at `path`.
+pub fn format_states(
+    nodes: &[Contents],
+    reader: &Reader<'_>,
+    path: Option<&str>,
+) -> Outcome<String> {
     let remembered = reader.deployment.remembered();
     let mut text = String::new();
     for contents in nodes {
         let at = &contents.at;
-        let state = state(contents, reader)?;
+        let state = read_node_state(contents, reader)?;
         let parts = match path {
-            Some(path) => vec![(path.to_owned(), select(&state, path).map_err(input)?)],
+            Some(path) => vec![(path.to_owned(), select(&state, path).map_err(input_error)?)],
             None => state,
         };
         for (name, value) in parts {
@@ -28,25 +33,26 @@ pub fn states(nodes: &[Contents], reader: &Reader<'_>, path: Option<&str>) -> Ou
     Ok(text)
 }
 
-/// The state variables of one node.
-fn state(contents: &Contents, reader: &Reader<'_>) -> Outcome<Vec<(String, Value)>> {
+/// Returns the state variables of one node after replaying all its events.
+fn read_node_state(contents: &Contents, reader: &Reader<'_>) -> Outcome<Vec<(String, Value)>> {
     let Reader { folder, deployment, old: predecessor } = *reader;
     let at = deployment.named(&contents.at)?;
     let program = reader.program_of(contents)?.ok_or_else(|| {
         let labels = contents.rust_types.as_ref().expect("the interpreter has all other types");
         let problem = format!(
-            "only the program of `{at}` can read its state: it has the Rust types `{labels}`"
+            "evc cannot read the state of `{at}`, because only that node's program has the Rust \
+             types `{labels}`"
         );
-        input(problem).help("start it with `--inspect`, or use `Cluster::inspector`")
+        input_error(problem).help("start it with `--inspect`, or use `Cluster::inspector`")
     })?;
-    let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
-    let process =
-        installed.ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
+    let installed = program.at(at).map_err(|fault| input_error(format!("{at}: {fault}")))?;
+    let process = installed
+        .ok_or_else(|| input_error(format!("the specification has no process at `{at}`")))?;
     let schema = &program.schema();
     let node = history::Node { at, config: &deployment.config, schema, process, predecessor };
     let state = match contents.rust_types {
         None => history::state(folder, node),
         Some(_) => history::imitated_state(folder, node),
     };
-    state.map_err(|error| input(format!("{at}: {error}")))
+    state.map_err(|error| input_error(format!("{at}: {error}")))
 }

@@ -13,7 +13,7 @@ use rustyline::{ColorMode, CompletionType, Config, Context, Editor, Helper};
 
 use super::dialogue::{Dialogue, Next};
 use super::line;
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 use crate::output::print;
 
 #[cfg(test)]
@@ -25,16 +25,17 @@ const WORDS: &[&str] = &[
     "if", "import", "in", "input", "internal", "let", "letrec", "of", "output", "then", "until",
 ];
 
-/// Answers entries until the user quits.
-pub fn converse(dialogue: &mut Dialogue<'_>, color: bool) -> Outcome {
+/// Reads entries with a line editor and evaluates them, until the user quits.
+pub fn run_interactive(dialogue: &mut Dialogue<'_>, color: bool) -> Outcome {
     let color_mode = if color { ColorMode::Enabled } else { ColorMode::Disabled };
     let config = Config::builder()
         .completion_type(CompletionType::List)
         .color_mode(color_mode)
         .auto_add_history(true)
         .build();
-    let mut editor = Editor::<Words, DefaultHistory>::with_config(config).map_err(environment)?;
-    let history = history();
+    let mut editor =
+        Editor::<Words, DefaultHistory>::with_config(config).map_err(environment_error)?;
+    let history = history_path();
     if let Some(history) = &history {
         // The file does not exist in the first session.
         let _ = editor.load_history(history);
@@ -42,12 +43,12 @@ pub fn converse(dialogue: &mut Dialogue<'_>, color: bool) -> Outcome {
     print("`:help` lists the commands\n")?;
     let prompt = ("> ", if color { "\x1b[1m> \x1b[0m" } else { "> " });
     loop {
-        editor.set_helper(Some(Words::of(dialogue)));
+        editor.set_helper(Some(Words::from_dialogue(dialogue)));
         let next = match editor.readline(&prompt) {
-            Ok(text) => super::answer(dialogue, &text, 1)?,
+            Ok(text) => super::evaluate_and_report(dialogue, &text, 1)?,
             Err(ReadlineError::Interrupted) => continue,
             Err(ReadlineError::Eof) => break,
-            Err(error) => return Err(environment(error)),
+            Err(error) => return Err(environment_error(error)),
         };
         if let Some(history) = &history {
             // A history that cannot be saved is not worth an error.
@@ -60,8 +61,9 @@ pub fn converse(dialogue: &mut Dialogue<'_>, color: bool) -> Outcome {
     Ok(())
 }
 
-/// The path of the history, if its folder can be created.
-fn history() -> Option<PathBuf> {
+/// Returns the path of the history file, and creates its directory. Returns `None` if that is not
+/// possible.
+fn history_path() -> Option<PathBuf> {
     let variable = |name| std::env::var_os(name).filter(|value| !value.is_empty());
     let state = variable("XDG_STATE_HOME").map(PathBuf::from).filter(|path| path.is_absolute());
     let state = state.or_else(|| Some(Path::new(&variable("HOME")?).join(".local/state")))?;
@@ -79,7 +81,7 @@ pub struct Words {
 }
 
 impl Words {
-    fn of(dialogue: &Dialogue<'_>) -> Self {
+    fn from_dialogue(dialogue: &Dialogue<'_>) -> Self {
         let toplevel = dialogue.toplevel();
         let names = toplevel.names().iter().map(ToString::to_string);
         Self {
@@ -90,18 +92,19 @@ impl Words {
         }
     }
 
-    /// The start of the word before the cursor, and its possible completions.
-    fn complete(&self, text: &str) -> (usize, Vec<String>) {
+    /// Returns the byte offset at which the last word of `text` starts, and the possible
+    /// completions of that word.
+    fn complete_last_word(&self, text: &str) -> (usize, Vec<String>) {
         let is_part = |c: char| c.is_alphanumeric() || "_-'".contains(c);
         let start = text.trim_end_matches(is_part).len();
         let (before, word) = text.split_at(start);
         let words: Vec<&str> = before.split_whitespace().collect();
         if before.trim_start() == ":" {
-            let commands =
-                line::commands().filter(|name| name.get(1..).is_some_and(|n| n.starts_with(word)));
+            let commands = line::command_names()
+                .filter(|name| name.get(1..).is_some_and(|n| n.starts_with(word)));
             return (start - 1, commands.collect());
         }
-        let candidates = match (line::command(text), &words[..]) {
+        let candidates = match (line::parse_command(text), &words[..]) {
             (Ok(Some((line::Command::Event | line::Command::Signed, _))), [_]) => &self.messages,
             (Ok(Some((line::Command::Class, _))), [.., "at"]) => &self.locations,
             _ => &self.names,
@@ -125,15 +128,16 @@ impl Completer for Words {
         pos: usize,
         _: &Context<'_>,
     ) -> rustyline::Result<(usize, Vec<String>)> {
-        Ok(self.complete(line.get(..pos).unwrap_or(line)))
+        Ok(self.complete_last_word(line.get(..pos).unwrap_or(line)))
     }
 }
 
 impl Validator for Words {
     fn validate(&self, context: &mut ValidationContext<'_>) -> rustyline::Result<ValidationResult> {
-        Ok(match line::is_unfinished(&self.declarations, context.input()) {
-            true => ValidationResult::Incomplete,
-            false => ValidationResult::Valid(None),
+        Ok(if line::is_unfinished(&self.declarations, context.input()) {
+            ValidationResult::Incomplete
+        } else {
+            ValidationResult::Valid(None)
         })
     }
 }

@@ -59,7 +59,7 @@ const COMMANDS: &[(Command, &str, &str, &str, &str)] = &[
 ];
 
 /// The help text.
-pub fn help() -> String {
+pub fn help_text() -> String {
     let mut text = "  EXPRESSION                       print its value and its type\n  \
                     DECLARATION                      add it to the scope of later entries\n"
         .to_owned();
@@ -73,28 +73,29 @@ pub fn help() -> String {
 }
 
 /// The names of all commands, with their colons.
-pub fn commands() -> impl Iterator<Item = String> {
+pub fn command_names() -> impl Iterator<Item = String> {
     COMMANDS.iter().map(|(_, name, ..)| format!(":{name}"))
 }
 
-/// The command at the start of an entry and the byte range of its arguments; `None` if the entry is
-/// evml.
+/// Parses the command at the start of `text`, and returns it with the byte range of its arguments.
+/// Returns `None` if the entry is evml.
 ///
 /// # Errors
 /// A message for the user, if there is no such command.
-pub fn command(text: &str) -> Result<Option<(Command, Range<usize>)>, String> {
-    let Some((word, rest)) = split(text) else { return Ok(None) };
+pub fn parse_command(text: &str) -> Result<Option<(Command, Range<usize>)>, String> {
+    let Some((word, rest)) = split_command(text) else { return Ok(None) };
     let found = COMMANDS
         .iter()
         .find(|(_, name, short, ..)| word == *name || !word.is_empty() && word == *short);
     match found {
         Some((command, ..)) => Ok(Some((*command, rest))),
-        None => Err(unknown(word)),
+        None => Err(unknown_command_message(word)),
     }
 }
 
-/// The command that the user meant but typed without its colon, if the word has no other meaning.
-pub fn meant(text: &str) -> Option<&'static str> {
+/// If `text` is a word such as `help` or `exit`, returns the command that the user probably meant,
+/// such as `:help` or `:quit`.
+pub fn command_without_colon(text: &str) -> Option<&'static str> {
     match text.trim() {
         "help" | "?" => Some(":help"),
         "quit" | "exit" => Some(":quit"),
@@ -102,32 +103,34 @@ pub fn meant(text: &str) -> Option<&'static str> {
     }
 }
 
-/// The syntax of a command.
-pub fn usage(command: Command) -> String {
+/// Returns the error message that shows the syntax of `command`.
+pub fn usage_message(command: Command) -> String {
     let found = COMMANDS.iter().find(|(known, ..)| *known == command);
     let line = found.map(|(_, name, _, follows, _)| format!(":{name} {follows}"));
     format!("expected `{}`", line.unwrap_or_default().trim_end())
 }
 
-/// Whether an entry that follows these declarations is incomplete.
+/// Returns whether the entry `text` needs more lines, given the `declarations` in scope.
 pub fn is_unfinished(declarations: &[Item], text: &str) -> bool {
-    let evml = match split(text) {
+    let evml = match split_command(text) {
         Some((_, rest)) => text.get(rest).unwrap_or_default(),
         None => text,
     };
     evc_syntax::is_unfinished(declarations, evml)
 }
 
-/// The first word of a command, without the colon, and the byte range of the rest.
-fn split(text: &str) -> Option<(&str, Range<usize>)> {
+/// If `text` begins with a colon, returns the command name without the colon, and the byte range of
+/// the rest.
+fn split_command(text: &str) -> Option<(&str, Range<usize>)> {
     let start = text.len() - text.trim_start().len();
     let inside = text.get(start..)?.strip_prefix(':')?;
     let word = inside.split(char::is_whitespace).next().unwrap_or_default();
     Some((word, start + 1 + word.len()..text.len()))
 }
 
-/// The byte range of the class, and the location, in `CLASS at LOCATION`. Both are optional.
-pub fn place(text: &str, rest: Range<usize>) -> (Range<usize>, Option<&str>) {
+/// Splits the range `rest` of `text`, of the form `CLASS at LOCATION`, into the byte range of the
+/// class and the location. Both parts are optional.
+pub fn split_class_and_location(text: &str, rest: Range<usize>) -> (Range<usize>, Option<&str>) {
     let inside = text.get(rest.clone()).unwrap_or_default().trim_end();
     let Some(last) = inside.rfind(char::is_whitespace) else { return (rest, None) };
     let (before, name) = inside.split_at(last);
@@ -140,9 +143,9 @@ pub fn place(text: &str, rest: Range<usize>) -> (Range<usize>, Option<&str>) {
     }
 }
 
-fn unknown(word: &str) -> String {
+fn unknown_command_message(word: &str) -> String {
     let names: Vec<SmolStr> = COMMANDS.iter().map(|(_, name, ..)| SmolStr::new(name)).collect();
-    match evc_sema::similar(word, names.iter()) {
+    match evc_sema::closest_name(word, names.iter()) {
         Some(similar) => format!("there is no command `:{word}`: did you mean `:{similar}`?"),
         None => format!("there is no command `:{word}`: `:help` lists them"),
     }

@@ -5,41 +5,43 @@ use evc_hir::{Hir, Message};
 use evc_reference::{StateValues, spelling};
 use evc_runtime::Value;
 
-/// A value of the given type.
-pub fn value(hir: &Hir, value: &Value, ty: TyId) -> String {
+/// Formats `value`, which has the type `ty`, in evml syntax. For example, a bag becomes `{1; 2}`.
+pub fn format_value(hir: &Hir, value: &Value, ty: TyId) -> String {
     if hir.types.is_interface(ty)
-        && let Some(instruction) = instruction(hir, value)
+        && let Some(instruction) = format_instruction(hir, value)
     {
         return instruction;
     }
     match (hir.types.view(ty), value) {
         (View::Con(Con::Bag, [element]), Value::Bag(elements)) => {
-            format!("{{{}}}", all(hir, elements, *element))
+            format!("{{{}}}", format_elements(hir, elements, *element))
         }
         (View::Con(Con::List, [element]), Value::List(elements)) => {
-            format!("[{}]", all(hir, elements, *element))
+            format!("[{}]", format_elements(hir, elements, *element))
         }
         _ => spelling::of_type(hir, ty).write(value).to_string(),
     }
 }
 
-fn all(hir: &Hir, elements: &[Value], ty: TyId) -> String {
-    let elements: Vec<_> = elements.iter().map(|element| value(hir, element, ty)).collect();
+/// Formats `elements` of the type `ty`, separated by `; `.
+fn format_elements(hir: &Hir, elements: &[Value], ty: TyId) -> String {
+    let elements: Vec<_> = elements.iter().map(|element| format_value(hir, element, ty)).collect();
     elements.join("; ")
 }
 
-/// The bag that a class produces; `ty` is the type of its values.
-pub fn bag(hir: &Hir, values: &[Option<Value>], ty: TyId) -> String {
+/// Formats the bag that a class produces, whose `values` have the type `ty`. A `None` is shown as
+/// `<class>`.
+pub fn format_bag(hir: &Hir, values: &[Option<Value>], ty: TyId) -> String {
     let shown = |each: &Option<Value>| match each {
-        Some(each) => value(hir, each, ty),
+        Some(each) => format_value(hir, each, ty),
         None => "<class>".to_owned(),
     };
     let values: Vec<_> = values.iter().map(shown).collect();
     format!("{{{}}}", values.join("; "))
 }
 
-/// The state variables, one per line.
-pub fn states(hir: &Hir, states: &[StateValues]) -> String {
+/// Formats the state variables of a class, one `name = value` per line.
+pub fn format_states(hir: &Hir, states: &[StateValues]) -> String {
     let spelling = spelling::untyped(hir);
     let line = |state: &StateValues| {
         // A class that was entered as an expression has no name.
@@ -55,8 +57,9 @@ pub fn states(hir: &Hir, states: &[StateValues]) -> String {
     states.iter().map(line).collect()
 }
 
-/// `m'send l v`, if the header is that of a message of the specification.
-fn instruction(hir: &Hir, value: &Value) -> Option<String> {
+/// Formats a send instruction as in a specification, such as `m'send l v`. Returns `None` if
+/// `value` is not an instruction for a declared message.
+fn format_instruction(hir: &Hir, value: &Value) -> Option<String> {
     let Value::Tuple(parts) = value else { return None };
     let [Value::Int(delay), to, Value::Msg(msg)] = &parts[..] else { return None };
     let is_meant = |message: &&Message| {

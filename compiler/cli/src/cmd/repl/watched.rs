@@ -10,11 +10,11 @@ use super::shown;
 
 /// A class at a location, with its history.
 pub struct Watched {
-    /// Its location.
+    /// The location at which the class runs.
     pub loc: Loc,
-    /// The tree that contains its types.
+    /// The typed tree in which `ty` is defined.
     hir: Hir,
-    /// The type of its values.
+    /// The type of the values that the class produces.
     ty: TyId,
     /// The state before the first event.
     start: (Watch, Vec<StateValues>),
@@ -31,19 +31,24 @@ struct Event {
 }
 
 impl Watched {
-    /// A class before its first event. `ty` is the type of its values.
+    /// Creates a class at `loc` that has received no event. `ty` is the type of its values.
     pub fn new(start: (Watch, Vec<StateValues>), loc: Loc, hir: Hir, ty: TyId) -> Self {
         Self { loc, hir, ty, start, past: Vec::new() }
     }
 
-    /// Sends a message to the class.
+    /// Sends `msg` to the class, and returns the resulting bag and state as text. `typed` is the
+    /// message as the user entered it.
     ///
     /// # Errors
-    /// The fault, if there is one. The event then has no effect.
+    /// The run-time error, if the class fails. The event then has no effect.
     pub fn receive(&mut self, msg: Msg, typed: &str) -> Result<String, Fault> {
         let mut watch = self.past.last().map_or(&self.start.0, |event| &event.watch).clone();
         let seen = watch.receive(msg)?;
-        let text = format!("{}\n{}", self.bag(&seen), shown::states(&self.hir, &seen.states));
+        let text = format!(
+            "{}\n{}",
+            self.format_bag(&seen),
+            shown::format_states(&self.hir, &seen.states)
+        );
         self.past.push(Event { typed: typed.to_owned(), watch, seen });
         Ok(text)
     }
@@ -56,21 +61,21 @@ impl Watched {
         undone
     }
 
-    /// The number of events, and the current state.
-    pub fn situation(&self) -> String {
+    /// Returns a text with the number of events so far, the location and the current state.
+    pub fn format_status(&self) -> String {
         let states = self.past.last().map_or(&self.start.1, |event| &event.seen.states);
         let count = match self.past.len() {
             0 => "no events".to_owned(),
             1 => "1 event".to_owned(),
             count => format!("{count} events"),
         };
-        format!("{count} at {}\n{}", self.loc, shown::states(&self.hir, states))
+        format!("{count} at {}\n{}", self.loc, shown::format_states(&self.hir, states))
     }
 
-    /// The events with the values that the class has produced, one event per line.
-    pub fn events(&self) -> String {
+    /// Lists the events so far, one per line, each with the values that the class produced.
+    pub fn format_events(&self) -> String {
         let line = |(number, event): (usize, &Event)| {
-            format!("{number:>3}  {:<20} {}\n", event.typed, self.bag(&event.seen))
+            format!("{number:>3}  {:<20} {}\n", event.typed, self.format_bag(&event.seen))
         };
         match &self.past[..] {
             [] => "no events\n".to_owned(),
@@ -78,7 +83,7 @@ impl Watched {
         }
     }
 
-    fn bag(&self, seen: &Seen) -> String {
-        shown::bag(&self.hir, &seen.bag, self.ty)
+    fn format_bag(&self, seen: &Seen) -> String {
+        shown::format_bag(&self.hir, &seen.bag, self.ty)
     }
 }

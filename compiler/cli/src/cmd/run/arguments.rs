@@ -85,7 +85,7 @@ pub struct Arguments {
 
 impl Arguments {
     /// The lowest level that is logged.
-    pub fn level(&self) -> &str {
+    pub fn log_level(&self) -> &str {
         if self.quiet { "error" } else { &self.log }
     }
 }

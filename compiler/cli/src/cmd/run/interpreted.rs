@@ -1,14 +1,14 @@
 //! Runs interpreted nodes in this process.
 
 use evc_api::upgrade::OldVersion;
-use evc_deployment::machines;
+use evc_deployment::install_interpreted;
 use evc_net::{Console, Gateways, Log, Options};
 use evc_node::Nodes;
 use evc_runtime::{Header, Loc};
 
 use super::arguments::Arguments;
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment, input, status};
+use crate::failure::{Outcome, environment_error, error_with_exit_code, input_error};
 use crate::{predecessor, terminal};
 
 /// Runs the nodes until they are stopped, or send an output with the header `until`.
@@ -19,18 +19,19 @@ pub fn run(
     until: Option<Header>,
     gateways: Gateways,
 ) -> Outcome {
-    let level = arguments.level().parse().map_err(environment)?;
-    let colours = terminal::colours_errors();
+    let level = arguments.log_level().parse().map_err(environment_error)?;
+    let colours = terminal::is_stderr_coloured();
     Log { level, time: arguments.log_time, colours }.start();
-    let program = deployment.program()?.stored(&deployment.system, &deployment.analysis.sources);
-    let nodes = machines(&program, chosen(arguments, deployment)?)?;
+    let program =
+        deployment.program()?.with_storage(&deployment.system, &deployment.analysis.sources);
+    let nodes = install_interpreted(&program, selected_nodes(arguments, deployment)?)?;
     let listen = arguments.listen.clone();
     let metrics = arguments.metrics.clone();
     let trace = arguments.trace.clone();
     let data = arguments.data.clone();
     let observer = Console::of(&program.schema());
     let options = Options { until, observer, listen, metrics, trace, data };
-    let failed = |error: evc_net::RunError| status(&error, error.exit_code());
+    let failed = |error: evc_net::RunError| error_with_exit_code(&error, error.exit_code());
     let schema = program.schema();
     let mut config = deployment.config.clone();
     if arguments.only_inputs {
@@ -38,7 +39,7 @@ pub fn run(
     }
     let nodes = match &arguments.byzantine {
         Some(names) => {
-            let liars = evc_sim::named_liars(names, deployment)?;
+            let liars = evc_sim::parse_byzantine_nodes(names, deployment)?;
             Nodes::with_liars(deployment, &deployment.system, nodes, &liars, arguments.seed)?
         }
         None => Nodes::honest(nodes),
@@ -47,12 +48,12 @@ pub fn run(
     nodes.run(&config, schema, options, arguments.history, predecessor, gateways).map_err(failed)
 }
 
-/// The nodes to run: all if none is chosen.
-fn chosen(arguments: &Arguments, deployment: &Session) -> Outcome<Vec<Loc>> {
+/// Returns the nodes that `--node` and `--node-number` select, or all nodes if neither is given.
+fn selected_nodes(arguments: &Arguments, deployment: &Session) -> Outcome<Vec<Loc>> {
     let named = arguments.node.iter().map(|name| deployment.named(name));
     let mut locs = named.collect::<Result<Vec<_>, _>>()?;
     if let Some(number) = arguments.node_number {
-        locs.push(deployment.config.numbered(number).map_err(input)?);
+        locs.push(deployment.config.numbered(number).map_err(input_error)?);
     }
     locs.sort_unstable();
     locs.dedup();

@@ -4,15 +4,15 @@ use evc_api::upgrade::OldVersion;
 
 use super::arguments::Arguments;
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 use crate::generated::{self, Modules};
 use crate::terminal;
 use crate::variant::Variant;
 
 /// Builds the node program, and replaces this process by it.
 pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>) -> Outcome {
-    let module = generated::rust(&deployment.system, &deployment.analysis)?.module();
-    let before = old.map(|old| generated::rust(&old.system, &old.analysis)).transpose()?;
+    let module = generated::generate_rust(&deployment.system, &deployment.analysis)?.module();
+    let before = old.map(|old| generated::generate_rust(&old.system, &old.analysis)).transpose()?;
     let modules = Modules {
         system: &deployment.system,
         module: &module,
@@ -21,10 +21,10 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
         is_release: false,
     };
     let package =
-        generated::package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;
+        generated::write_package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;
     let binary = package.compile()?.program;
     let mut command = std::process::Command::new(&binary);
-    command.arg("--config").arg(package.configuration(deployment, &arguments.config)?);
+    command.arg("--config").arg(package.config_for_program(deployment, &arguments.config)?);
     for name in &arguments.node {
         command.args(["--node", name]);
     }
@@ -58,12 +58,12 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
     if let Some(trace) = &arguments.trace {
         command.arg("--trace").arg(trace);
     }
-    command.args(["--log", arguments.level()]);
+    command.args(["--log", arguments.log_level()]);
     if arguments.log_time {
         command.arg("--log-time");
     }
     // The program has no option for colours, but it respects these variables.
-    if terminal::colours_errors() {
+    if terminal::is_stderr_coloured() {
         command.env_remove("NO_COLOR").env("CLICOLOR_FORCE", "1");
     } else {
         command.env("NO_COLOR", "1");
@@ -71,14 +71,15 @@ pub fn run(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>
     Err(become_program(command, &binary))
 }
 
-/// Replaces this process, so that the node receives signals itself and determines the exit status.
+/// Replaces this process with `command`, so that the node receives signals itself and determines
+/// the exit status. Returns only on failure.
 #[cfg(unix)]
 fn become_program(
     mut command: std::process::Command,
     binary: &std::path::Path,
 ) -> crate::failure::Failure {
     let error = std::os::unix::process::CommandExt::exec(&mut command);
-    environment(format!("cannot run `{}`: {error}", binary.display()))
+    environment_error(format!("cannot run `{}`: {error}", binary.display()))
 }
 
 /// Runs the program, and exits with its status.

@@ -10,17 +10,19 @@ use evc_runtime::{Header, Loc};
 
 use super::arguments::Arguments;
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment, status};
+use crate::failure::{Outcome, environment_error, error_with_exit_code};
 use crate::output::print;
 
 /// How long to wait for further messages after the expected one.
 const AFTERWARDS: Duration = Duration::from_millis(300);
 
-/// The greatest number of further messages to print, so that an endless stream does not block.
+/// The maximum number of further messages to print, so that an endless stream does not block the
+/// command.
 const FURTHER_MAX: u32 = 100;
 
-/// The messages with the Rust types that the destination has for type parameters, if it has any.
-pub async fn as_at_node(
+/// Adapts `schema` to the Rust types that the destination node uses for type parameters. Queries
+/// the node only if the specification has type parameters.
+pub async fn schema_at_node(
     deployment: &Session,
     from: Loc,
     to: Option<Loc>,
@@ -29,19 +31,21 @@ pub async fn as_at_node(
 ) -> Outcome<Messages> {
     let system = &deployment.system;
     let is_generic = system.types.iter().any(|def| def.kind == TypeKind::Parameter);
-    let node = to.or_else(|| deployment.config.internal().next());
-    let Some(node) = node.filter(|_| is_generic) else { return Ok(schema) };
+    if !is_generic {
+        return Ok(schema);
+    }
+    let Some(node) = to.or_else(|| deployment.config.internal().next()) else { return Ok(schema) };
     let table = messages_of(&deployment.config, from, node, &schema, patience).await;
-    let table = table.map_err(|error| status(&error, error.exit_code()))?;
+    let table = table.map_err(|error| error_with_exit_code(&error, error.exit_code()))?;
     Ok(match table.rust_types() {
         Some(labels) => schema.with_rust_types(system, labels, table.type_names.clone()),
         None => schema,
     })
 }
 
-/// Sends a message, and waits for an answer if the options ask for that. Without a destination, all
-/// nodes get it when they are upgraded.
-pub async fn exchange(
+/// Sends `msg` to `to`, and with `--wait` prints the answers until the expected header arrives. If
+/// `to` is `None`, sends it to all nodes, provided that they are all upgraded.
+pub async fn send_and_wait(
     deployment: &Session,
     from: Loc,
     to: Option<Loc>,
@@ -51,7 +55,7 @@ pub async fn exchange(
     patience: Duration,
 ) -> Outcome {
     let opened = Client::open(&deployment.config, from, schema).await;
-    let failed = |error: ClientError| status(&error, error.exit_code());
+    let failed = |error: ClientError| error_with_exit_code(&error, error.exit_code());
     let mut client = opened.map_err(failed)?;
     match to {
         Some(to) if arguments.sign => {
@@ -60,7 +64,7 @@ pub async fn exchange(
         Some(to) => client.send(to, msg, patience).await.map_err(failed)?,
         None => {
             let switched = client.switch(deployment.system.version, msg, arguments.sign, patience);
-            switched.await.map_err(environment)?;
+            switched.await.map_err(environment_error)?;
         }
     }
     let Some(wait) = &arguments.wait else { return Ok(()) };
@@ -87,5 +91,5 @@ pub async fn exchange(
         return Ok(());
     }
     let seconds = arguments.timeout;
-    Err(environment(format!("no `{wait}` arrived within {seconds} s")))
+    Err(environment_error(format!("no `{wait}` arrived within {seconds} s")))
 }

@@ -5,15 +5,15 @@ use std::num::{NonZeroU32, NonZeroU64};
 
 use evc_node::service::{Quantity, Requests, Size};
 
-use crate::failure::{Outcome, environment};
+use crate::failure::{Outcome, environment_error};
 
-/// The greatest number of pods of an Indexed Job.
+/// The maximum number of pods in an Indexed Job.
 const PODS_MAX: u32 = 100_000;
 
 /// The default of Slurm's `MaxArraySize`.
 const TASKS_USUAL: u32 = 1001;
 
-/// The greatest value of `MaxArraySize`.
+/// The maximum value of Slurm's `MaxArraySize`.
 const TASKS_MAX: u32 = 4_000_001;
 
 /// A service manager, which starts the nodes and watches them.
@@ -31,14 +31,15 @@ pub enum Manager {
 #[derive(Debug, clap::Args)]
 pub struct Resources {
     /// The processors that each pod or part requests [default: 100m, or 1 for a search]
-    #[arg(long, value_name = "N", value_parser = Quantity::processors)]
+    #[arg(long, value_name = "N", value_parser = Quantity::parse_processors)]
     cpu: Option<Quantity>,
     /// The memory that each pod or part requests; for a search also its limit [default: 256Mi, or
     /// 2Gi]
-    #[arg(long, value_name = "SIZE", value_parser = Quantity::bytes)]
+    #[arg(long, value_name = "SIZE", value_parser = Quantity::parse_bytes)]
     memory: Option<Quantity>,
     /// The size of each node's volume [default: 1Gi]
-    #[arg(long, value_name = "SIZE", value_parser = Quantity::bytes, conflicts_with = "parts")]
+    #[arg(long, value_name = "SIZE", value_parser = Quantity::parse_bytes)]
+    #[arg(conflicts_with = "parts")]
     storage: Option<Quantity>,
     /// The time that each part requests from Slurm [default: a little more than `--time` of `evc
     /// verify`, or else what the cluster grants]
@@ -56,14 +57,14 @@ impl Resources {
     }
 
     /// The size of each volume.
-    pub fn storage(&self) -> Quantity {
-        self.storage.clone().unwrap_or_else(|| Quantity::bytes("1Gi").expect("it is a size"))
+    pub fn volume_size(&self) -> Quantity {
+        self.storage.clone().unwrap_or_else(|| Quantity::parse_bytes("1Gi").expect("it is a size"))
     }
 
-    /// Fails if there is an option that a manager does not use.
-    pub fn check(&self, manager: Manager) -> Outcome {
+    /// Fails if an option is given that `manager` does not use.
+    pub fn reject_unused_options(&self, manager: Manager) -> Outcome {
         let refusal = |name: &str, purpose: &str, other: &str| {
-            Err(environment(format!("`--{name}` is only for {purpose}"))
+            Err(environment_error(format!("`--{name}` is only for {purpose}"))
                 .help(format!("remove it, or add `--for {other}`")))
         };
         let requests = "pods and the parts of a search";
@@ -79,45 +80,50 @@ impl Resources {
     }
 }
 
-/// Fails if Kubernetes refuses a ConfigMap, and prints a note if `kubectl apply` does.
-pub fn check_size(size: Size) -> Outcome {
+/// Fails if `size` is too large for a ConfigMap, and prints a note if it is too large for a plain
+/// `kubectl apply`.
+pub fn check_config_map_size(size: Size) -> Outcome {
     match size {
         Size::Small => Ok(()),
-        Size::Large => {
-            note("`kubectl apply` takes 256 KiB of texts: add `--server-side` to that command")
-        }
+        Size::Large => print_note(
+            "the ConfigMap is too large for a plain `kubectl apply` (256 KiB); use `kubectl \
+             apply --server-side`",
+        ),
         Size::TooLarge => {
-            Err(environment("the texts have more than the 1 MiB that a ConfigMap holds"))
+            Err(environment_error("the input files exceed the 1 MiB that a ConfigMap holds"))
         }
     }
 }
 
-/// Fails if an Indexed Job cannot have so many parts.
+/// Fails if `parts` exceeds the number of pods that an Indexed Job can have.
 pub fn check_pods(parts: NonZeroU32) -> Outcome {
     check_parts(parts, PODS_MAX, "Kubernetes")
 }
 
-/// Fails if no array job can have so many parts, and prints a note if few clusters allow them.
+/// Fails if `parts` exceeds Slurm's maximum array size, and prints a note if it exceeds the default
+/// size.
 pub fn check_tasks(parts: NonZeroU32) -> Outcome {
     check_parts(parts, TASKS_MAX, "Slurm")?;
-    match parts.get() > TASKS_USUAL {
-        true => note(&format!(
+    if parts.get() > TASKS_USUAL {
+        print_note(&format!(
             "the cluster needs a `MaxArraySize` of {parts}; Slurm's default is {TASKS_USUAL}"
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 
 fn check_parts(parts: NonZeroU32, parts_max: u32, manager: &str) -> Outcome {
-    match parts.get() <= parts_max {
-        true => Ok(()),
-        false => Err(environment(format!(
+    if parts.get() <= parts_max {
+        Ok(())
+    } else {
+        Err(environment_error(format!(
             "expected at most {parts_max} parts for {manager}, found {parts}"
         ))
-        .help("give `--parts` the number of machines or cores that you have")),
+        .help("give `--parts` the number of machines or cores that you have"))
     }
 }
 
-fn note(text: &str) -> Outcome {
-    writeln!(std::io::stderr(), "note: {text}").map_err(environment)
+fn print_note(text: &str) -> Outcome {
+    writeln!(std::io::stderr(), "note: {text}").map_err(environment_error)
 }

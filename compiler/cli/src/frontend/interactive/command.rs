@@ -41,7 +41,7 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
         "lie",
         "",
         "LIAR NODE HEADER: BODY",
-        "let a liar send a message; `signed n1 5` is a signed value",
+        "let a Byzantine node send a message; `signed n1 5` is a signed value",
     ),
     ("run", "r", "[STEPS]", "take one or more steps chosen by the schedule"),
     ("undo", "u", "[TIMES]", "undo the last command that changed the run"),
@@ -52,7 +52,7 @@ const COMMANDS: &[(&str, &str, &str, &str)] = &[
 ];
 
 /// The help text.
-pub fn help() -> String {
+pub fn help_text() -> String {
     let mut text = String::new();
     for (name, short, follows, does) in COMMANDS {
         let short = if short.is_empty() { String::new() } else { format!(", {short}") };
@@ -75,7 +75,7 @@ pub fn parse(line: &str) -> Result<Option<Command>, String> {
     }
     let found = COMMANDS.iter().find(|(name, short, ..)| word == *name || word == *short);
     let Some((name, _, follows, _)) = found else {
-        return Err(unknown(word));
+        return Err(unknown_command_message(word));
     };
     let expected = format!("expected `{}`", format!("{name} {follows}").trim_end());
     let words: Vec<&str> = rest.split_whitespace().collect();
@@ -94,7 +94,7 @@ pub fn parse(line: &str) -> Result<Option<Command>, String> {
             let place = place.parse().map_err(|_| expected)?;
             Command::Act((*node).to_owned(), place)
         }
-        ("lie", _) => Command::Lie(lie(rest).ok_or(expected)?),
+        ("lie", _) => Command::Lie(parse_lie(rest).ok_or(expected)?),
         ("run", []) => Command::Run(1),
         ("undo", []) => Command::Undo(1),
         ("states", []) => Command::States(None),
@@ -113,8 +113,9 @@ pub fn parse(line: &str) -> Result<Option<Command>, String> {
     }))
 }
 
-/// Parses the arguments of `lie`.
-fn lie(arguments: &str) -> Option<Lie> {
+/// Parses the arguments of the command `lie`, which have the form
+/// `[--sign] LIAR NODE HEADER: BODY`.
+fn parse_lie(arguments: &str) -> Option<Lie> {
     let (head, body) = arguments.split_once(':')?;
     let words: Vec<&str> = head.split_whitespace().collect();
     let after_option = words.strip_prefix(&["--sign"]);
@@ -130,9 +131,9 @@ fn lie(arguments: &str) -> Option<Lie> {
     })
 }
 
-fn unknown(word: &str) -> String {
+fn unknown_command_message(word: &str) -> String {
     let names: Vec<SmolStr> = COMMANDS.iter().map(|(name, ..)| SmolStr::new(name)).collect();
-    match evc_sema::similar(word, names.iter()) {
+    match evc_sema::closest_name(word, names.iter()) {
         Some(similar) => format!("there is no command `{word}`: did you mean `{similar}`?"),
         None => format!("there is no command `{word}`: `help` lists them"),
     }

@@ -16,8 +16,9 @@ fn limits(name: &str, files: &[(&str, &str)]) -> (u64, u64, Option<u64>) {
         std::fs::write(path, text).expect("it is writable");
     }
     let system = System { root };
-    let [usual, most] = [None, Some(100 << 30)].map(|asked| system.granted(asked, 1).div_ceil(MIB));
-    let room = system.room(1).map(|room| room / MIB);
+    let [usual, most] =
+        [None, Some(100 << 30)].map(|asked| system.search_memory_limit(asked, 1).div_ceil(MIB));
+    let room = system.usable_memory(1).map(|room| room / MIB);
     std::fs::remove_dir_all(&system.root).expect("it was written");
     (usual, most, room)
 }

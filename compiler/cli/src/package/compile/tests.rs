@@ -7,16 +7,16 @@ use std::time::Duration;
 
 use walkdir::WalkDir;
 
-use super::{Files, compile_with, deliver, program};
+use super::{Files, built_program_path, compile_in_cache, copy_program};
 
 #[test]
 fn cargo_says_where_the_program_is() {
     let artifact = r#"{"reason":"compiler-artifact","executable":"/some/where/ring"}"#;
     let library = r#"{"reason":"compiler-artifact","executable":null}"#;
     let end = r#"{"reason":"build-finished","success":true}"#;
-    let found = program(format!("{library}\n{artifact}\n{end}\n").as_bytes()).unwrap();
+    let found = built_program_path(format!("{library}\n{artifact}\n{end}\n").as_bytes()).unwrap();
     assert_eq!(found, Path::new("/some/where/ring"));
-    assert!(program(b"").is_err());
+    assert!(built_program_path(b"").is_err());
 }
 
 #[test]
@@ -29,7 +29,7 @@ fn a_program_is_copied_to_its_package() {
     let path = own.join("some-target/release/ring");
     for text in ["old", "new", "new"] {
         fs::write(&built, text).unwrap();
-        assert_eq!(deliver(&built, &place, &own).unwrap(), path);
+        assert_eq!(copy_program(&built, &place, &own).unwrap(), path);
         assert_eq!(fs::read_to_string(&path).unwrap(), text);
     }
     assert_eq!(fs::read_dir(path.parent().unwrap()).unwrap().count(), 1);
@@ -42,7 +42,7 @@ fn build_and_run(shared: &Path, projects: &Path, project: &str) {
     let main = format!("fn main() {{ print!({project:?}) }}");
     let files = Files(vec![("Cargo.toml".into(), manifest.into()), ("src/main.rs".into(), main)]);
     let folder = projects.join(project);
-    let program = compile_with(Some(shared), &folder, &files).unwrap();
+    let program = compile_in_cache(Some(shared), &folder, &files).unwrap();
     assert!(program.starts_with(folder));
     assert_eq!(Command::new(program).output().unwrap().stdout, project.as_bytes());
 }

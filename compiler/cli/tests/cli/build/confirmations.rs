@@ -53,9 +53,9 @@ fn a_program_is_confirmed_with_the_configurations_that_fit() {
     succeeds(&["--no-confirm"]);
     expect![[r#"
         []
-        note: the program was not compared with the definition of the language: no configuration beside `sum.evml` fits it; name one with `--config`
+        note: the program was not compared with the reference interpreter: no configuration beside `sum.evml` fits that specification; name one with `--config`
         []
-        compiled as defined: 6404 steps in 64 random runs with `cluster.toml`
+        compiled correctly: checked on 6404 steps in 64 random runs with `cluster.toml`
         ["--no-confirm"]
     "#]].assert_eq(&notes);
     let named = build(home, &["--variant", "interpreted", "--config", "broken.toml"]);
@@ -78,8 +78,8 @@ fn a_wrong_program_is_refused_with_its_run() {
     let refused = build(home, &["--confirm", PROGRAM]);
     assert_eq!((refused.status, refused.out.as_str()), (Some(3), ""));
     expect![[r#"
-        error: `target/evc/sum-interpreted/sum-interpreted` is wrong with `sum.toml`
-        The compiled program differs from the definition of the language at n.
+        error: `target/evc/sum-interpreted/sum-interpreted` behaves incorrectly with the configuration `sum.toml`
+        The compiled program differs from the reference interpreter at n.
           1. n boots
           2. n receives add 3
           3. n receives add 4
@@ -88,7 +88,7 @@ fn a_wrong_program_is_refused_with_its_run() {
           6. n receives add 4
         In the last step,
           the program sends `total 11 to c`, but
-          the definition sends `total 12 to c`.
+          the reference interpreter sends `total 12 to c`.
         This is a bug in evc: please report it with the specification and this run.
     "#]]
     .assert_eq(&refused.err);
@@ -119,7 +119,11 @@ fn values_of_a_type_parameter_are_drawn_from_its_configured_type() {
         let refused = build(home, &["--confirm", PROGRAM]);
         assert_eq!(refused.status, Some(3), "{}", refused.err);
         assert!(refused.err.contains(drawn), "{}", refused.err);
-        assert!(refused.err.contains("the definition sends `count 2 to c`"), "{}", refused.err);
+        assert!(
+            refused.err.contains("the reference interpreter sends `count 2 to c`"),
+            "{}",
+            refused.err
+        );
     }
     fs::remove_dir_all(home).expect("it is there");
 }

@@ -34,9 +34,12 @@ fn a_new_project_can_be_simulated() {
     };
     let config = ["--config", "my-protocol.toml"];
     let run = inside(&[&["sim", "my-protocol.evml", "--seed", "1"], &config[..]].concat());
-    assert!(run.contains("0 pending, 0 faults\ninvariant never_negative: held"), "{run}");
+    assert!(
+        run.contains("0 messages pending, 0 run-time errors\ninvariant never_negative: held"),
+        "{run}"
+    );
     let verdict = inside(&["verify", "."]);
-    assert!(verdict.contains("\nverified: in every state, with messages delayed"), "{verdict}");
+    assert!(verdict.contains("\nverified: in every state, even if messages are"), "{verdict}");
     assert!(verdict.ends_with("`same_sum` violated\n\npassed: all 2 verifications\n"), "{verdict}");
     assert_eq!(inside(&["fmt", "--check", "my-protocol.evml"]), "");
     // At this point, `build.rs` changes nothing.
@@ -152,9 +155,10 @@ fn vendored(krate: &Value) -> String {
         if let Some(folder) =
             needed["path"].as_str().and_then(|path| path.rsplit(['/', '\\']).next())
         {
-            let features = match needed["features"].as_array().is_some_and(|all| !all.is_empty()) {
-                true => format!(", features = {}", needed["features"]),
-                false => String::new(),
+            let features = if needed["features"].as_array().is_some_and(|all| !all.is_empty()) {
+                format!(", features = {}", needed["features"])
+            } else {
+                String::new()
             };
             manifest += &format!("{name} = {{ path = \"../{folder}\"{features} }}\n");
             continue;

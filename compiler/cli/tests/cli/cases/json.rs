@@ -14,7 +14,9 @@ pub fn check(lines: &str, text: &str, status: u8) {
             for claim in list(part, "claims") {
                 let [kind, name, verdict] =
                     ["kind", "claim", "verdict"].map(|key| word(claim, key));
-                let start = format!("{kind} {name}: {verdict}");
+                // JSON has the keyword of the declaration, and the text has a noun.
+                let noun = if kind == "let" { "proposition" } else { kind };
+                let start = format!("{noun} {name}: {verdict}");
                 assert!(
                     text.lines().any(|line| line.starts_with(&start)),
                     "no `{start}` in\n{text}"

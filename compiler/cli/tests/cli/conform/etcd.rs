@@ -58,7 +58,10 @@ fn conform(name: &str, events: &[Value], options: &[&str]) -> Ended {
 
 /// The number of the line that is refused.
 fn refused_line(ended: &Ended) -> Option<usize> {
-    let (place, _) = ended.out.split_once(": no run of").filter(|_| ended.status == Some(1))?;
+    if ended.status != Some(1) {
+        return None;
+    }
+    let (place, _) = ended.out.split_once(": no run of")?;
     place.rsplit_once(':')?.1.parse().ok()
 }
 
@@ -76,8 +79,9 @@ fn changed(log: &[Value], number: usize, changes: &[(&str, Value)]) -> Value {
 fn the_log_is_explained_by_a_run_that_can_be_replayed() {
     let trace = Path::new(env!("CARGO_TARGET_TMPDIR")).join("etcd-trace");
     let ended = conform("whole", &log(), &["--trace", trace.to_str().expect("the path is text")]);
-    let expected = "raft: 4799 lines explained by 2706 events of 9 nodes; 89 skipped\n\
-        126 messages never arrived; no event inferred\n\
+    let expected = "raft: the log matches a run of the specification; \
+        4799 lines explained by 2706 events of 9 nodes; 89 skipped\n\
+        126 messages sent but never received; no unlogged event was inferred\n\
         guarantee one_leader: held\nguarantee same_log: held\n";
     assert_eq!((ended.status, &*ended.out), (Some(0), expected));
     let replayed = evc("sim", &["--no-claims", "--replay"], &[trace]);

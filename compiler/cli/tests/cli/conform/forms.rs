@@ -128,8 +128,9 @@ const FORMS: [Form; 20] = [
 /// Checks a form, in which the wrong line begins in a line with a number.
 fn check(name: &str, keys: &str, written: impl Fn(&[Value]) -> Vec<u8>, refusal: &str) {
     let right = conform(name, keys, &written(&log(true)), &[]);
-    let clean = "counter: 13 lines explained by 10 events of 2 nodes\n\
-                 1 message never arrived; no event inferred\n";
+    let clean = "counter: the log matches a run of the specification; \
+                 13 lines explained by 10 events of 2 nodes\n\
+                 1 message sent but never received; no unlogged event was inferred\n";
     assert_eq!((right.status, &*right.out, &*right.err), (Some(0), clean, ""), "{name}");
     let wrong = conform(name, keys, &written(&log(false)), &[]);
     assert_eq!(wrong.status, Some(1), "{name}: {}{}", wrong.out, wrong.err);
@@ -150,7 +151,7 @@ fn each_form_of_lines_gives_the_result_of_the_clean_log() {
             name,
             keys,
             written,
-            &format!("a.log:{number}: no run of `counter` explains this line"),
+            &format!("a.log:{number}: no run of the specification `counter` explains this line"),
         );
     }
 }
@@ -161,7 +162,7 @@ fn so_does_each_form_of_files() {
     let in_two =
         |log: &[Value]| [&log[..3], &log[3..]].map(|part| gzip(lines(part).as_bytes())).concat();
     check("gzip", "", in_two, "a.log:7: ");
-    let item = "a.log:1: no run of `counter` explains item 7 of this line";
+    let item = "a.log:1: no run of the specification `counter` explains item 7 of this line";
     check("one array", "", |log| Value::from(log).to_string().into(), item);
     let batch = |log: &[Value]| {
         let records: Vec<_> = log.iter().map(otlp).collect();
@@ -208,7 +209,7 @@ fn what_cannot_be_read_is_named() {
     });
     expect![[r#"
         == text: Some(1)
-        error: no line of the log says anything about the specification
+        error: no line of the log describes an event or state of the specification
                a.log:1: 12:00 the primary has started
           help: no line is JSON or logfmt: describe plain text with `pattern` in a mapping
         == unsigned: Some(1)
@@ -218,8 +219,8 @@ fn what_cannot_be_read_is_named() {
         == cut before another: Some(1)
         error: a.log:1: this line ends within its JSON object
         == cut at the end: Some(0)
-        counter: 1 line explained by 3 events of 2 nodes
-        1 message never arrived; no event inferred
+        counter: the log matches a run of the specification; 1 line explained by 3 events of 2 nodes
+        1 message sent but never received; no unlogged event was inferred
         left out: the last line of `a.log`, because it seems to be cut off
         note: a.log:2: this line ends within its JSON object; it is the last one, and is ignored
         == damaged: Some(1)
@@ -236,10 +237,10 @@ fn what_cannot_be_read_is_named() {
           ┌─ map.toml:1:12
           │
         == skipped: Some(0)
-        counter: 1 line explained by 3 events of 2 nodes; 4 skipped, such as a.log:1
-          a.log:1 was skipped, and 1 more like it: it has no member that evc reads
-          a.log:3 was skipped, and 1 more like it: the mapping has no `gc`
-        1 message never arrived; no event inferred
+        counter: the log matches a run of the specification; 1 line explained by 3 events of 2 nodes; 4 skipped, such as a.log:1
+          a.log:1 and 1 more like it were skipped, because evc found no key that identifies an event or state
+          a.log:3 and 1 more like it were skipped, because the mapping has no entry for `gc`
+        1 message sent but never received; no unlogged event was inferred
         left out: 4 lines, because evc has found no event or state there
     "#]].assert_eq(&said.concat());
 }
@@ -355,7 +356,7 @@ fn a_proposed_mapping_lists_the_lines_and_can_be_completed() {
         # "Primary" = "{last := _; open := _}"
         # "Backup" = "{position := $position; sum := $sum}"
 
-        # The statements of the specification:
+        # The statements that the entries below can use:
         #   receives add _   where the body is Int
         #   receives or sends copy {position := _; amount := _}   where the body is {position : Int; amount : Int}
         #   receives or sends copied _   where the body is Int
@@ -386,5 +387,10 @@ fn a_proposed_mapping_lists_the_lines_and_can_be_completed() {
         .expect("the folder is new");
     fs::write(home.join("a.log"), text).expect("the folder is new");
     let ended = in_folder(&home, &[]);
-    assert!(ended.out.contains("no run of `counter` explains"), "{}{}", ended.out, ended.err);
+    assert!(
+        ended.out.contains("no run of the specification `counter` explains"),
+        "{}{}",
+        ended.out,
+        ended.err
+    );
 }

@@ -55,10 +55,10 @@ fn files_may_be_named_like_their_nodes_and_saved_anyhow() {
     assert_eq!(ended.status, Some(0));
     expect![[r#"
         note: b.log:4: this line ends within its JSON object; it is the last one, and is ignored
-        s: 2 lines explained by 2 events of 2 nodes; 1 skipped, such as b.log:1
-          b.log:1 was skipped: it has no member that evc reads
-        0 messages never arrived; no event inferred
-        invariant small: held at each node by itself
+        s: the log matches a run of the specification; 2 lines explained by 2 events of 2 nodes; 1 skipped, such as b.log:1
+          b.log:1 was skipped, because evc found no key that identifies an event or state
+        0 messages sent but never received; no unlogged event was inferred
+        invariant small: held at each node separately
         left out: 1 line, because evc has found no event or state there
         left out: the last line of `b.log`, because it seems to be cut off
     "#]]
@@ -71,7 +71,7 @@ fn a_wrong_send_is_refused_with_a_chart_up_to_it() {
         relay("send", "a receives add 3; b receives pass 3; b sends sum 4; a receives add 5");
     let out = sketch.ends(1, "conform log --chart run.txt");
     expect![[r#"
-        log:3: no run of `s` explains this line
+        log:3: no run of the specification `s` explains this line
           the log:            b sends sum 4
           the specification:  b sends sum 3 to user
           the latest event of b (line 2): it receives pass 3 from a
@@ -101,7 +101,7 @@ fn bytes_that_are_not_text_hide_no_line() {
         (&[b"\xfe\xff", &wide], "b.log:1: no run"),
         (&[compressed], "`b.log` is compressed with gzip"),
         (&[right.as_bytes(), compressed], "b.log:2: this line is binary"),
-        (&[br#"{"node":"b","rece"#], "no line of `b.log` says anything"),
+        (&[br#"{"node":"b","rece"#], "no line of `b.log` describes an event or state"),
         // Only a line that ends within its object may be the remains of a killed program.
         (&[br#"{"node":"b","receives":"pass","value":true} ok"#], "b.log:1: the value of"),
     ];
@@ -127,13 +127,13 @@ fn a_growing_file_is_followed_up_to_a_line_that_does_not_fit() {
     let output = child.wait_with_output().unwrap();
     assert_eq!(output.status.code(), Some(1));
     expect![[r#"
-        log:4: no run of `s` explains this line
+        log:4: no run of the specification `s` explains this line
           the log:            b sends sum 3
           the specification:  b sends nothing more at this event, and none of its actions sends this message
           the latest event of b (line 2): it receives pass 3 from a
           the state of b since line 2:
             Sum = {total := 3; count := 1}
-          help: b has sent such a message at line 2; a send is logged once, before the next event
+          help: b already sent such a message at line 2; each send may be logged only once, before the node's next event
     "#]]
     .assert_eq(&String::from_utf8_lossy(&output.stdout));
 }
@@ -164,7 +164,7 @@ fn half_a_last_line_of_a_pipe_is_ignored() {
     assert_eq!(ended.status, Some(0));
     expect![[r#"
         note: -:2: this line ends within its JSON object; it is the last one, and is ignored
-        s: 1 line explained
+        s: the log matches a run of the specification; 1 line explained
         left out: the last line of `-`, because it seems to be cut off
         left out: the claims of the specification, because `--follow` is given
     "#]]
@@ -175,7 +175,7 @@ fn half_a_last_line_of_a_pipe_is_ignored() {
 #[test]
 fn a_pipe_is_followed_to_its_end() {
     let log = lines("a receives add 0; b receives pass; b sends sum 0").repeat(4_000);
-    let told = "s: 12000 lines explained\n\
+    let told = "s: the log matches a run of the specification; 12000 lines explained\n\
                 left out: the claims of the specification, because `--follow` is given\n";
     let ended = end_of(
         &mut relay("pipe", "a receives add 3").command("conform - --follow"),

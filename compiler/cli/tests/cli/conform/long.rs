@@ -86,9 +86,9 @@ main Votes
         ("votes.toml", format!("[locations]\n{places}[parameters]\nchair = 'm1'\n")),
         ("votes.log", lines.map(|line| format!("{line}\n")).collect()),
     ];
-    files
-        .iter()
-        .for_each(|(name, text)| fs::write(home.join(name), text).expect("the folder is new"));
+    for (name, text) in files.iter() {
+        fs::write(home.join(name), text).expect("the folder is new");
+    }
     let mut command = evc(&["conform", "votes.evml", "votes.log", "--dup", "--steps", "2000"]);
     let ended = end_of(command.current_dir(&home), b"");
     assert_eq!(ended.status, Some(0), "{}{}", ended.out, ended.err);

@@ -294,11 +294,13 @@ impl Judge<'_> {
         {
             self.wrong(excerpt.line, format!("these lines are not in\n{}", printed.trim_end()));
         }
-        match output.filter(|_| runs) {
-            Some(output) => self.compare(output, &printed),
-            None => {
+        match output {
+            Some(output) if runs => self.compare(output, &printed),
+            _ => {
                 let errors = printed.lines().filter(|line| line.starts_with("error"));
-                errors.for_each(|error| self.wrong(block.line, error));
+                for error in errors {
+                    self.wrong(block.line, error);
+                }
             }
         }
     }
@@ -308,8 +310,11 @@ impl Judge<'_> {
         let mut is_code = false;
         for (number, line) in self.page.lines.iter().enumerate() {
             is_code ^= line.starts_with("```");
+            if is_code || line.contains("```") {
+                continue;
+            }
             // Two backquotes enclose a header, such as that of a restart.
-            let texts = line.split("``").step_by(2).filter(|_| !is_code && !line.contains("```"));
+            let texts = line.split("``").step_by(2);
             let spans = texts.flat_map(|text| text.split('`').skip(1).step_by(2));
             for command in spans.filter_map(|span| span.strip_prefix("evc ")) {
                 let words = command.split([' ', '[', ']']).take_while(|word| *word != "--");
@@ -386,7 +391,7 @@ impl Compiled {
         let analysis = evc_driver::analyse(texts, path).expect("the text is there");
         let mut found = analysis.diagnostics.clone();
         let mut system = None;
-        if analysis.is_sound() && analysis.program.main.is_some() {
+        if analysis.has_no_errors() && analysis.program.main.is_some() {
             match evc_driver::lower(&analysis) {
                 Ok(lowered) => system = Some(lowered),
                 Err(more) => found.extend(more),

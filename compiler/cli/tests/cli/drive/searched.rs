@@ -47,14 +47,14 @@ impl Latch {
 #[test]
 fn a_right_program_takes_all_steps() {
     expect![[r#"
-        questions: 18 with `get`, 26 with `set`, 10 about a restart
-        s: the program follows it as a in 4 local transitions, all that were searched; 6 second steps; 10 after a restart
+        questions that the program answered: 18 delivering `get`, 26 delivering `set`, 10 restarting the node
+        s: the program matches the specification of a in 4 local transitions (all that were searched), in 6 steps after another path to the same state, and in 10 after a restart
         [status 0]
     "#]].assert_eq(&RIGHT.report("searched-right"));
     expect![[r#"
-        questions: 18 with `get`, 26 with `set`, 10 about a restart
-        left out: the state `Latch`, because the answers do not show all of `state`
-        s: the program follows it as a in 4 local transitions, all that were searched; 6 second steps; 10 after a restart
+        questions that the program answered: 18 delivering `get`, 26 delivering `set`, 10 restarting the node
+        left out: the state `Latch`, because the program's answers omit all or part of their member `state`
+        s: the program matches the specification of a in 4 local transitions (all that were searched), in 6 steps after another path to the same state, and in 10 after a restart
         [status 0]
     "#]].assert_eq(&Latch { state: "", ..RIGHT }.report("searched-unshown"));
 }
@@ -72,13 +72,13 @@ fn a_second_step_finds_what_a_repeated_message_has_changed() {
           4  asked     {"receives":"get","value":null}
              answered  {"sends":[{"to":"user","header":"is","value":false}]}
 
-        answer 4: the program differs from its stand-in in `s`
+        answer 4: the program differs from the specification `s`
           the program:        a sends is false to user
           the specification:  a sends is true to user
           the latest event of a (answer 4): it receives get ()
           the state of a since answer 2:
             Latch = true
-        the program has followed all shorter histories
+        the program matched the specification on all shorter histories
         [status 1]
     "#]]
     .assert_eq(&Latch { set, state: "", ..RIGHT }.report("searched-second"));
@@ -97,13 +97,13 @@ fn a_state_that_a_restart_loses_is_found() {
           4  asked     {"receives":"get","value":null}
              answered  {"sends":[{"to":"user","header":"is","value":false}]}
 
-        answer 4: the program differs from its stand-in in `s`
+        answer 4: the program differs from the specification `s`
           the program:        a sends is false to user
           the specification:  a sends is true to user
           the latest event of a (answer 4): it receives get ()
           the state of a since answer 2:
             Latch = true
-        the program has followed all shorter histories
+        the program matched the specification on all shorter histories
         [status 1]
     "#]]
     .assert_eq(&forgetful.report("searched-restart"));
@@ -153,13 +153,13 @@ fn a_shown_state_has_to_be_the_new_one() {
           2  asked     {"receives":"set","value":null}
              answered  {"sends":[],"state":{"Latch":false}}
 
-        answer 2: the program differs from its stand-in in `s`
+        answer 2: the program differs from the specification `s`
           the program:        a has Latch = false
           the specification:  a has Latch = true
           the latest event of a (answer 2): it receives set ()
           the state of a since answer 2:
             Latch = true
-        the program has followed all shorter histories
+        the program matched the specification on all shorter histories
         [status 1]
     "#]]
     .assert_eq(&stale.report("searched-stale"));

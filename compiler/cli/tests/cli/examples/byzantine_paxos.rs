@@ -84,13 +84,13 @@ fn liars_take_no_state() {
     }
     expect![[r#"
         byzantine: 148 states, 354 transitions, depth 9
-        invariant agreement: held at each node by itself
+        invariant agreement: held at each node separately
         refines pcon: held
         byzantine: 504 states, 1278 transitions, depth 9
-        invariant agreement: held at each node by itself
+        invariant agreement: held at each node separately
         refines pcon: held
         byzantine: 21904 states, 55932 transitions, depth 18
-        invariant agreement: held at each node by itself
+        invariant agreement: held at each node separately
         refines pcon: held
     "#]]
     .assert_eq(&found);

@@ -192,7 +192,7 @@ fn aneris_delivers_although_a_voter_has_crashed() {
     let waits_for_all =
         mistaken("two-thirds", "quorum = 2 * faults + 1", "quorum = 3 * faults + 1");
     let Ended { status, out, err } = verify(&waits_for_all, "aneris", "crashed", &liveness);
-    assert!(status == Some(1) && out.contains("let termination: violated"), "{out}{err}");
+    assert!(status == Some(1) && out.contains("proposition termination: violated"), "{out}{err}");
 }
 
 #[test]

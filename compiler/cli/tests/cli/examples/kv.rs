@@ -16,7 +16,9 @@ fn a_read_without_a_broadcast_is_not_linearizable() {
     }
     let ended = run_in(&copy, &["verify", "."]);
     assert!(ended.out.ends_with("passed: all 2 verifications\n"), "{}{}", ended.out, ended.err);
-    for (with, verdict) in [("reads_alone=false", "held in 50"), ("reads_alone=true", "violated")] {
+    for (with, verdict) in
+        [("reads_alone=false", "held in 50 runs"), ("reads_alone=true", "violated")]
+    {
         let runs = ["sim", ".", "--schedule", "random", "--runs", "50", "--with", with];
         let ended = run_in(&copy, &runs);
         assert!(ended.out.contains(&format!("atomic: {verdict}\n")), "{}{}", ended.out, ended.err);

@@ -136,7 +136,7 @@ fn who_believes_one_replica_has_no_atomic_object() {
     fs::write(&config, text + second).expect("the folder can be written");
     let ended =
         run(&["verify", &spec, "--config", &config, "--byzantine", "r4", "--check", "atomic"]);
-    assert!(ended.out.contains("let atomic: violated"), "{}{}", ended.out, ended.err);
+    assert!(ended.out.contains("proposition atomic: violated"), "{}{}", ended.out, ended.err);
 }
 
 #[test]

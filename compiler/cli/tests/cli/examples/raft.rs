@@ -45,7 +45,7 @@ fn the_claims_hold_in_two_terms() {
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_pre_votes() {
-    holds("pre-votes", 8, &expect!["raft: 351206 states"]);
+    holds("pre-votes", 8, &expect!["raft: 209624 states"]);
 }
 
 #[test]
@@ -64,32 +64,32 @@ fn the_claims_hold_while_the_members_change() {
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_while_proposals_are_repeated() {
-    holds("proposals", 8, &expect!["raft: 14610 states"]);
+    holds("proposals", 8, &expect!["raft: 10540 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_while_the_leader_hands_over() {
-    holds("transfer", 8, &expect!["raft: 56403 states"]);
+    holds("transfer", 8, &expect!["raft: 30903 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_timers() {
-    holds("timers", 8, &expect!["raft: 1870869 states"]);
+    holds("timers", 8, &expect!["raft: 751055 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_with_reads() {
-    holds("reads", 10, &expect!["raft: 123396 states"]);
-    holds("later-reads", 10, &expect!["raft: 92428 states"]);
+    holds("reads", 10, &expect!["raft: 11580 states"]);
+    holds("later-reads", 10, &expect!["raft: 15193 states"]);
 }
 
 #[test]
 #[ignore = "long"]
 fn the_claims_hold_while_a_restart_loses_entries_and_commits() {
-    holds("restarts", 8, &expect!["raft: 29621 states"]);
+    holds("restarts", 8, &expect!["raft: 28314 states"]);
 }
 
 const ELECTS: &[&str] = &["--check", "elects", "--copies", "1", "--search", "breadth"];
@@ -103,7 +103,7 @@ fn a_running_majority_elects_a_leader_while_a_server_joins() {
     let spec = file(&folder("raft elects"), "raft-server.evml", &text);
     let ended = verify(&spec, &config("joining"), ELECTS);
     assert_eq!(ended.status, Some(0), "{}{}", ended.out, ended.err);
-    assert!(ended.out.contains("let elects: held"), "{}", ended.out);
+    assert!(ended.out.contains("proposition elects: held"), "{}", ended.out);
 }
 
 /// A round trip takes longer than the longest first timeout.
@@ -516,6 +516,8 @@ fn a_leader_counts_its_copy_of_an_entry_that_it_has_not_stored() {
         right: "if index > last_stored s then store_log s else s",
         wrong: "s",
         config: Some("restarts"),
+        // The mistake also violates `uncontradicted`, and a search ends at the first violation.
+        options: &["--only", "leader_completeness"],
         ..Mistake::default()
     };
     mistake.violates("leader_completeness");

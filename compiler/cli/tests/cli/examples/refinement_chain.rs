@@ -43,7 +43,7 @@ fn each_specification_refines_the_one_before() {
     ] {
         let ended = verify(&chain(), name);
         assert!(ended.out.contains(verdict), "{}", ended.out);
-        assert!(ended.out.ends_with("with messages delayed or lost\n"), "{}", ended.out);
+        assert!(ended.out.ends_with("even if messages are delayed or lost\n"), "{}", ended.out);
     }
 }
 
@@ -65,23 +65,25 @@ fn a_mistake_is_a_step_that_the_refined_specification_does_not_allow() {
         let lines = ended.out.lines().filter(|line| {
             line.starts_with("This run") || line.starts_with("Here") || line.starts_with("refines")
         });
-        lines.for_each(|line| found.push_str(&format!("{line}\n")));
+        for line in lines {
+            found.push_str(&format!("{line}\n"));
+        }
     }
     expect![[r#"
         refines consensus: violated
-        This run is not one of `consensus`; all runs with fewer than 3 steps are.
+        This run is not allowed by `consensus`; every run with fewer than 3 steps is allowed.
         Here `choose` is 2 in event 2 at system and `Chosen` is {1}.
         refines voting: violated
-        This run is not one of `voting`; all runs with fewer than 5 steps are.
+        This run is not allowed by `voting`; every run with fewer than 5 steps is allowed.
         Here `vote` is (a1, 1, 2) in event 4 at system and `Voting'memory` is {votes := {->}; max-bal := {a2 -> 1}}.
         refines voting: violated
-        This run is not one of `voting`; all runs with fewer than 8 steps are.
+        This run is not allowed by `voting`; every run with fewer than 8 steps is allowed.
         Here `vote` is (a3, 0, 2) in event 7 at system and `Voting'memory` is {votes := {->}; max-bal := {a1 -> 0; a2 -> 0; a3 -> 1}}.
         refines voting: violated
-        This run is not one of `voting`; all runs with fewer than 13 steps are.
+        This run is not allowed by `voting`; every run with fewer than 13 steps is allowed.
         Here `vote` is (a1, 1, 1) in event 12 at system and `Voting'memory` is {votes := {| (a1, 0, 2) |}; max-bal := {a1 -> 1; a2 -> 1}}.
         refines voting: violated
-        This run is not one of `voting`; all runs with fewer than 9 steps are.
+        This run is not allowed by `voting`; every run with fewer than 9 steps is allowed.
         Here `vote` is (a1, 1, 1) in event 8 at system and `Voting'memory` is {votes := {| (a3, 1, 2) |}; max-bal := {a1 -> 1; a3 -> 1}}.
     "#]]
     .assert_eq(&found);

@@ -385,7 +385,7 @@ fn a_backup_of_pbft_accepts_the_batches_of_a_new_view_only_in_its_window() {
     };
     let Outcomes { mistaken, shipped } = run.outcomes("invariant invariant-4-8-2: ");
     assert_eq!(mistaken, ["violated"]);
-    assert_eq!(shipped, ["held at each node by itself"]);
+    assert_eq!(shipped, ["held at each node separately"]);
 }
 
 #[test]
@@ -468,6 +468,6 @@ fn the_examples_take_over_from_their_released_texts() {
         let spec = format!("examples/{name}/{name}.evml");
         let ended = run(&["check", &spec, "--from", &old.join(&spec).display().to_string()]);
         assert_eq!(ended.status, Some(0), "{name}: {}{}", ended.out, ended.err);
-        assert!(ended.out.contains("\nway back   open"), "{name}: {}", ended.out);
+        assert!(ended.out.contains("\nrollback   possible"), "{name}: {}", ended.out);
     }
 }

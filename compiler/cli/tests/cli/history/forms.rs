@@ -42,31 +42,31 @@ fn both_entries_of_a_call_count() {
         -:6: not linearizable: no order explains these 2 calls
           process 0  write 4     lines 3-4  ├─┤
           process 0  read → nil  lines 5-6      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
           Without its reads of nil, the history is linearizable. Knossos allows such a read at any time; for evc, the register has to hold nil.
         [Some(1)]
-        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; first value nil
+        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
-        error: -:5: this call may have taken effect, but it has no `:ok` with its value
+        error: -:5: this call may have taken effect, but its value is unknown: the invocation has none, and there is no `:ok`
           help: write the value in the invocation
         [Some(1)]
-        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value nil
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
-        error: -:2: expected the value `3` of line 1, found `4`
-          help: write the value that took effect in both entries
+        error: -:2: expected the value `3` from the invocation on line 1, found `4`
+          help: write the value that took effect in both the invocation and its `:ok`
         [Some(1)]
-        error: -:1: this call has `[VERSION VALUE]`, and evc has no object with versions
+        error: -:1: this call has `[VERSION VALUE]`, but evc cannot check versioned values
           help: remove the versions to check only the values
         [Some(1)]
-        error: -:1: this call has `[VERSION VALUE]`, and evc has no object with versions
+        error: -:1: this call has `[VERSION VALUE]`, but evc cannot check versioned values
           help: remove the versions to check only the values
         [Some(1)]
-        error: -:6: expected the key `1` of line 5, found `2`
+        error: -:6: expected the key `1` from the invocation on line 5, found `2`
         [Some(1)]
-        error: -:3: expected `nil` or the result, found `2`
+        error: -:3: expected `nil` or the read's result in this invocation, found `2`
           help: if it is a key, write values as `[KEY VALUE]`, without `--keys no`
         [Some(1)]
-        error: -:2: expected the key `1` of line 1, found `2`
+        error: -:2: expected the key `1` from the invocation on line 1, found `2`
         [Some(1)]
         error: -:2: this `:ok` has no `:value`
           help: write `nil` for no value
@@ -103,37 +103,37 @@ fn the_report_says_how_pairs_are_read_and_an_option_decides_it() {
         ),
     ];
     expect![[r#"
-        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; 1 key; first value nil
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; 1 key; initial value nil
           Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
         [Some(0)]
         -:4: not linearizable: no order explains these 2 calls
           process 0  write [1 0]     lines 1-2  ├─┤
           process 0  cas 1 to [0 2]  lines 3-4      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
-        -: linearizable: 3 calls succeeded, 1 failed, 0 unknown; 2 keys; first value nil
+        -: linearizable: 3 calls succeeded, 1 failed, 0 unknown; 2 keys; initial value nil
           Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
         [Some(0)]
-        {"command":"history","answer":"yes","status":0,"file":"-","verdict":"linearizable","summary":"-: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys; first value nil","calls":[],"keys":2,"keys_in_values":true,"initial":"nil","skipped":0}
+        {"command":"history","answer":"yes","status":0,"file":"-","verdict":"linearizable","summary":"-: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys; initial value nil","calls":[],"keys":2,"keys_in_values":true,"initial":"nil","skipped":0}
         [Some(0)]
-        error: -:7: this call has no key, but that of line 5 has one
+        error: -:7: this call has no key, but the call on line 5 has one
           help: say whether values are `[KEY VALUE]`, with `--keys yes` or `--keys no`
         [Some(1)]
         -:6: not linearizable: no order explains these 2 calls
           process 0  write [2 6]   lines 3-4  ├─┤
           process 0  read → [1 5]  lines 5-6      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
           Pairs are read as values; `--keys yes` reads them as [KEY VALUE].
         [Some(1)]
-        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys; first value nil
+        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys; initial value nil
         [Some(0)]
-        error: -:5: no call shows whether this pair begins with a key
+        error: -:5: evc cannot tell whether this pair is `[KEY VALUE]` or a single value
           help: say whether values are `[KEY VALUE]`, with `--keys yes` or `--keys no`
         [Some(1)]
         -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; 2 keys
           Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
         [Some(0)]
-        error: -:2: this call has no key, but that of line 1 has one
+        error: -:2: this call has no key, but the call on line 1 has one
         [Some(1)]
     "#]].assert_eq(&all.concat());
 }
@@ -157,35 +157,35 @@ fn a_log_skips_only_lines_without_a_call() {
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1   lines 1-2  ├─┤
           process 1  read → 2  lines 3-4      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
         -:4: not linearizable: no order explains these 2 calls
           process 0       write 1   lines 1-2  ├─┤
           process :final  read → 2  lines 3-4      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1   lines 1-2  ├─┤
           process 1  read → 2  lines 3-4      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
-        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil; 2 lines without a call
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; initial value nil; 2 lines without a call
         left out: 2 lines, because evc has found no call there
         [Some(0)]
-        error: -:4: `1 :OK :read 2` looks like a call, but is no line of Jepsen's log
+        error: -:4: `1 :OK :read 2` looks like a call, but is not in Jepsen's log format
           help: write each call on a line of its own, as in `0 :ok :read 1`, or remove this text
         [Some(1)]
-        error: -:4: `#033[31m1 :ok :read 2` looks like a call, but is no line of Jepsen's log
+        error: -:4: `#033[31m1 :ok :read 2` looks like a call, but is not in Jepsen's log format
           help: write each call on a line of its own, as in `0 :ok :read 1`, or remove this text
         [Some(1)]
         error: -:4: expected a line of Jepsen's log, found a map
-          help: write all entries in one form, and no other text before a first map
+          help: use either log lines or maps for all entries; in a file of maps, remove any text before the first map
         [Some(1)]
-        error: -:4: `1 :ok :read 2` looks like a call, but is no line of Jepsen's log
+        error: -:4: `1 :ok :read 2` looks like a call, but is not in Jepsen's log format
           help: write each call on a line of its own, as in `0 :ok :read 1`, or remove this text
         [Some(1)]
         error: -:4: expected the end of the line after the value, found `2`
-          help: write several parts as `[1 2]`
+          help: put a value with several parts in brackets, as in `[1 2]`
         [Some(1)]
         {"command":"history","answer":"no","status":1,"file":"-","verdict":"not linearizable","summary":"-:4: not linearizable: no order explains these 2 calls","calls":[{"process":0,"key":null,"call":"write 1","invoked":1,"completed":2},{"process":":final","key":null,"call":"read → 2","invoked":3,"completed":4}],"keys":0,"keys_in_values":false,"initial":"nil","skipped":0}
         [Some(1)]
@@ -305,7 +305,7 @@ fn the_report_says_if_knossos_would_differ() {
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1     lines 1-2  ├─┤
           process 0  read → nil  lines 3-4      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
           Without its reads of nil, the history is linearizable. Knossos allows such a read at any time; for evc, the register has to hold nil.
         [Some(1)]
         {"command":"history","answer":"no","status":1,"file":"-","verdict":"not linearizable","summary":"-:4: not linearizable: no order explains these 2 calls","calls":[{"process":0,"key":null,"call":"write 1","invoked":1,"completed":2},{"process":0,"key":null,"call":"read → nil","invoked":3,"completed":4}],"keys":0,"keys_in_values":false,"initial":"nil","skipped":0,"only_reads_of_nil":true}
@@ -313,12 +313,12 @@ fn the_report_says_if_knossos_would_differ() {
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1     lines 1-2  ├─┤
           process 0  read → nil  lines 3-4      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1       lines 1-2  ├─┤
           process 0  cas nil to 2  lines 3-4      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
     "#]].assert_eq(&all.concat());
 }
@@ -335,23 +335,23 @@ fn an_acknowledgement_is_no_value() {
         said(&["kv"], &calls(&[["put", "\"a\"", "\"\""]])),
     ];
     expect![[r#"
-        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; first value nil
+        -: linearizable: 3 calls succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
         -:6: not linearizable: no order explains these 2 calls
           process 0  cas 1 to 2   lines 3-4  ├─┤
           process 0  read → true  lines 5-6      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
-        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; 1 key; first value nil
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; 1 key; initial value nil
           Pairs are read as [KEY VALUE]; `--keys no` reads them as values.
         [Some(0)]
-        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value nil
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
-        error: -:2: expected the value `[nil 2]` of line 1, found `false`
-          help: write the value that took effect in both entries
+        error: -:2: expected the value `[nil 2]` from the invocation on line 1, found `false`
+          help: write the value that took effect in both the invocation and its `:ok`
         [Some(1)]
-        error: -:2: expected the value `"a"` of line 1, found `""`
-          help: write the value that took effect in both entries
+        error: -:2: expected the value `"a"` from the invocation on line 1, found `""`
+          help: write the value that took effect in both the invocation and its `:ok`
         [Some(1)]
     "#]]
     .assert_eq(&all.concat());
@@ -369,16 +369,16 @@ fn values_are_compared_as_in_edn() {
         said(&["kv"], &calls(&appends)),
     ];
     expect![[r#"
-        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value nil
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
         -:4: not linearizable: no order explains these 2 calls
           process 0  write 1     lines 1-2  ├─┤
           process 0  read → 1.0  lines 3-4      ├─┤
-          No value before them helps.
+          No initial value would explain these calls.
         [Some(1)]
         error: -:1: expected a value in EDN or JSON, found `010`
         [Some(1)]
-        error: -:1: `kv` has only strings, found `1`
+        error: -:1: the values of a `kv` object must be strings, found `1`
         [Some(1)]
     "#]]
     .assert_eq(&all.concat());
@@ -400,21 +400,21 @@ fn an_option_gives_the_first_value() {
     expect![[r#"
         -:2: not linearizable: no order explains this call
           process 0  read → 0  lines 1-2  ├─┤
-          The first value is nil; `--initial` gives another one.
+          The initial value is nil; `--initial` sets another one.
         [Some(1)]
-        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value 0
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; initial value 0
         [Some(0)]
         -:2: not linearizable: no order explains this call
           process 0  read → 0  lines 1-2  ├─┤
-          The first value is -1; `--initial` gives another one.
+          The initial value is -1; `--initial` sets another one.
         [Some(1)]
         error: `--initial`: expected one value in EDN, found `0 1`
         [Some(2)]
-        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; first value "a"
+        -: linearizable: 2 calls succeeded, 0 failed, 0 unknown; initial value "a"
         [Some(0)]
-        error: `--initial`: `kv` has only strings, found `a`
+        error: `--initial`: the values of a `kv` object must be strings, found `a`
         [Some(2)]
-        error: `--initial`: a queue begins empty, and has no first value
+        error: `--initial`: a queue begins empty, so it takes no initial value
         [Some(2)]
     "#]]
     .assert_eq(&all.concat());
@@ -428,7 +428,7 @@ fn one_order_is_found_among_many_clients() {
     let all =
         [register(&history("many-clients.txt")), said(&["queue"], &history("many-at-a-queue.txt"))];
     expect![[r#"
-        -: linearizable: 83 calls succeeded, 17 failed, 0 unknown; first value nil
+        -: linearizable: 83 calls succeeded, 17 failed, 0 unknown; initial value nil
         [Some(0)]
         -: linearizable: 118 calls succeeded, 2 failed, 0 unknown
         [Some(0)]
@@ -453,7 +453,7 @@ fn a_violation_is_found_among_many_clients() {
           process 2   write 0     line 31                  ├┄┄┄┄┄┄┄
           process 4   cas 4 to 2  line 32                    ├┄┄┄┄┄
           process 19  write 2     line 39                      ├┄┄┄
-          No value before them helps. It does not help if any of the dashed calls, or of 3 more, take effect.
+          No initial value would explain these calls. The violation remains even if any of the other calls (drawn dashed; 3 more not shown) take effect.
         [Some(1)]
     "#]].assert_eq(&register(&lines.join("\n")));
 }
@@ -472,14 +472,14 @@ fn maps_have_any_literal_and_may_be_json() {
         format!("[{invocation},\n{completion},\n"),
     ];
     expect![[r#"
-        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
-        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil; 1 line without a call
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; initial value nil; 1 line without a call
         left out: 1 line, because evc has found no call there
         [Some(0)]
-        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
-        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; first value nil
+        -: linearizable: 1 call succeeded, 0 failed, 0 unknown; initial value nil
         [Some(0)]
         error: -:1: the list that begins here does not end
           help: if the history is complete, close its bracket

@@ -188,7 +188,7 @@ impl<'a> Picture<'a> {
             if !points.iter().all(|point| paper.contains(Area::around(*point, 1.0))) {
                 faults.push(format!("<{source} leaves the paper"));
             }
-            let head = points.last().filter(|_| source.contains("marker-end"));
+            let head = if source.contains("marker-end") { points.last() } else { None };
             let head = head.map(|end| Area::around(*end, 9.0));
             let crosses = |shape: &&Shape<'_>, radius| {
                 points.iter().any(|point| Area::around(*point, radius).meets(shape.area))

@@ -8,6 +8,7 @@ use evc_random::{Classic, classic};
 use evc_runtime::rng::Rng;
 
 use super::campaign;
+use super::seeds::check_each_seed;
 use crate::command::{Ended, run_in};
 use crate::solver::has_solver;
 
@@ -52,30 +53,11 @@ fn check(seed: u64, folder: &Path, tally: &mut Tally) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks the protocols with some seeds. `name` is a part of the name of their folder.
-fn check_all(seeds: impl Iterator<Item = u64>, name: &str) -> Tally {
-    let mut tally = Tally::default();
-    let mut wrong = Vec::new();
-    for seed in seeds {
-        let folder = std::env::temp_dir().join(format!("evc-{name}-{}-{seed}", std::process::id()));
-        match check(seed, &folder, &mut tally) {
-            Ok(()) => fs::remove_dir_all(folder).expect("its files are there"),
-            Err(difference) => {
-                println!("seed {seed}: {difference}\n");
-                wrong.push(seed);
-            }
-        }
-    }
-    println!("{tally:?}");
-    assert!(wrong.is_empty(), "see above for the seeds {wrong:?}");
-    tally
-}
-
 #[test]
 #[ignore = "slow"]
 fn classic_protocols_are_proved_exactly_if_they_are_right() {
     if has_solver() {
-        let tally = check_all(0..6, "learning");
+        let tally = check_each_seed(0..6, "learning", check);
         assert!(tally.proved > 0 && tally.refused > 0);
     }
 }
@@ -84,6 +66,6 @@ fn classic_protocols_are_proved_exactly_if_they_are_right() {
 #[ignore = "campaign"]
 fn learning_for_long() {
     if has_solver() {
-        check_all(campaign::seeds(0), "learning-for-long");
+        check_each_seed(campaign::seeds(0), "learning-for-long", check);
     }
 }

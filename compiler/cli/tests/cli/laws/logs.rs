@@ -12,9 +12,9 @@ use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
-use evc_api::conform::{Subject, claim_answer as answer};
+use evc_api::conform::{Subject, claim_answer};
 use evc_api::{Answer, Disk, Plain, Specification};
-use evc_deployment::machines;
+use evc_deployment::install_interpreted;
 use evc_options::conform;
 use evc_random::{Protocol, protocol};
 use evc_reference::judge::Obstacle;
@@ -123,7 +123,7 @@ fn simulate(Subject { deployment, system, .. }: &Subject, rng: &mut Rng) -> Logg
     let schema = program.schema();
     let config = &deployment.config;
     let nodes: Vec<Loc> = config.internal().collect();
-    let machines = machines(&program, config.internal()).expect("nothing faults");
+    let machines = install_interpreted(&program, config.internal()).expect("nothing faults");
     let external = config.external().collect();
     let mut world = World::new(schema.clone(), machines, external, Options::calm(config.boot));
     let clients = deployment.clients(&schema).expect("the configuration is checked");
@@ -212,9 +212,12 @@ fn split(lines: &[(Loc, Json)], folder: &Path, rng: &mut Rng) -> Vec<PathBuf> {
     let mut files: BTreeMap<u64, Vec<(Loc, Json)>> = BTreeMap::new();
     for (at, (node, line)) in lines.iter().enumerate() {
         let mut line = line.clone();
-        let time = tick.map(|tick| match has_dates {
-            true => json!(format!("2025-03-01T12:00:00.{:03}Z", at / tick)),
-            false => json!(at / tick),
+        let time = tick.map(|tick| {
+            if has_dates {
+                json!(format!("2025-03-01T12:00:00.{:03}Z", at / tick))
+            } else {
+                json!(at / tick)
+            }
         });
         line.as_object_mut().expect("it is one").extend(time.map(|time| ("ts".to_owned(), time)));
         let home = *homes.entry(*node).or_insert_with(|| rng.below(count));
@@ -251,7 +254,9 @@ fn compare(
     write("f.evml", &protocol.specification);
     write("f.toml", &protocol.configuration);
     write("time.toml", "time = '$ts'\n");
-    protocol.refined.iter().for_each(|text| write("g.evml", text));
+    for text in protocol.refined.iter() {
+        write("g.evml", text);
+    }
     let file = folder.join("f.evml").to_string_lossy().into_owned();
     let specification = Specification::load(Disk, &file).expect("the protocol has no errors");
     let configured = specification.configure(folder.join("f.toml")).expect("it has no errors");
@@ -263,12 +268,15 @@ fn compare(
         let Logged { trace, lines, has_duplicates } = simulate(&subject, rng);
         let run = Run::of(&trace).expect("it was simulated").among(deployment.config.internal());
         let verdicts = reference.judge(&run.with_cut(true), &claims);
-        for _ in (0..SPLITS).filter(|_| !lines.is_empty()) {
+        if lines.is_empty() {
+            continue;
+        }
+        for _ in 0..SPLITS {
             let mut words = vec!["conform".to_owned(), file.clone()];
             words.extend(split(&lines, folder, rng).iter().map(|it| it.display().to_string()));
             words.extend(has_duplicates.then(|| "--dup".to_owned()));
             let differs = |how: String| format!("evc {}\n{how}", words.join(" "));
-            let settings = parse::<conform::Arguments>(&words).settings();
+            let settings = parse::<conform::Arguments>(&words).to_settings();
             let report = evc_api::conform(&configured, &settings, &Plain);
             let report = report.map_err(|failure| differs(format!("{failure:?}")))?;
             let Some(judged) = &report.verdicts else {
@@ -278,12 +286,12 @@ fn compare(
                 }
             };
             for ((claim, of_run), of_log) in claims.iter().zip(&verdicts).zip(judged.all()) {
-                *tally.answers.entry(answer(of_log)).or_default() += 1;
+                *tally.answers.entry(claim_answer(of_log)).or_default() += 1;
                 // A log does not tell how many copies of messages are still in flight.
                 let is_open = |it| matches!(it, &Verdict::NotEvaluated(Obstacle::Unfinished(_)));
                 let is_excused =
                     reference.is_convergence(*claim) && (is_open(of_run) || is_open(of_log));
-                let answers = [answer(of_run), answer(of_log)];
+                let answers = [claim_answer(of_run), claim_answer(of_log)];
                 if answers.contains(&Answer::Yes) && answers.contains(&Answer::No) && !is_excused {
                     let name = reference.name(*claim);
                     return Err(differs(format!("{name}: run {of_run}\nlog {of_log}")));

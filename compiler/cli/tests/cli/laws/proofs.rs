@@ -140,7 +140,7 @@ pub fn findings(path: &Path) -> Findings {
     let [path, proof] = [path, &proof].map(|path| path.to_string_lossy());
     let analysis = evc_driver::analyse_with_proof(&Disk, &path, &proof, &text);
     let analysis = analysis.expect("the files are there");
-    assert!(analysis.is_sound(), "{proof}: {:#?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{proof}: {:#?}", analysis.diagnostics);
     let Analysis { hir, sources, file, included, .. } = &analysis;
     let task = Task { hir, sources, file: *file, proof: included.last().copied(), selected: &[] };
     let solver = &mut Solver::start(Program::Z3).expect("the test has found it");

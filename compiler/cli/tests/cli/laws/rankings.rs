@@ -15,6 +15,7 @@ use evc_verify::Status;
 use super::arguments::parse;
 use super::campaign;
 use super::proofs::findings;
+use super::seeds::check_each_seed;
 use crate::command::{Ended, run_in};
 use crate::solver::has_solver;
 
@@ -64,7 +65,7 @@ fn check(seed: u64, folder: &Path, tally: &mut Tally) -> Result<(), String> {
         }
         let config = write("f.toml", &configuration);
         let deployment = specification.configure(&config).map_err(|error| error.to_string())?;
-        let report = verify(&deployment, &arguments.settings(), &Plain);
+        let report = verify(&deployment, &arguments.to_settings(), &Plain);
         let report = report.map_err(|error| error.to_string())?;
         if report.trace().is_some_and(|trace| trace.summary().faults > 0) {
             if !assumes_no_faults {
@@ -98,30 +99,11 @@ fn check_trial(folder: &Path) -> Result<(), String> {
     Err(format!("the trial in {} overlooks a fault:\n{out}{err}", folder.display()))
 }
 
-/// Checks the texts with some seeds. `name` is a part of the name of their folder.
-fn check_all(seeds: impl Iterator<Item = u64>, name: &str) -> Tally {
-    let mut tally = Tally::default();
-    let mut wrong = Vec::new();
-    for seed in seeds {
-        let folder = std::env::temp_dir().join(format!("evc-{name}-{}-{seed}", std::process::id()));
-        match check(seed, &folder, &mut tally) {
-            Ok(()) => fs::remove_dir_all(folder).expect("its files are there"),
-            Err(difference) => {
-                println!("seed {seed}: {difference}\n");
-                wrong.push(seed);
-            }
-        }
-    }
-    println!("{tally:?}");
-    assert!(wrong.is_empty(), "see above for the seeds {wrong:?}");
-    tally
-}
-
 #[test]
 #[ignore = "slow"]
 fn ranked_claims_hold_in_all_fair_runs() {
     if has_solver() {
-        let tally = check_all(0..32, "rankings");
+        let tally = check_each_seed(0..32, "rankings", check);
         assert!(4 * tally.proved >= tally.texts && tally.held >= tally.proved);
         assert!(tally.unaided > 0 && tally.held_without_faults > 0 && tally.faults > 0);
     }
@@ -131,6 +113,6 @@ fn ranked_claims_hold_in_all_fair_runs() {
 #[ignore = "campaign"]
 fn rankings_for_long() {
     if has_solver() {
-        check_all(campaign::seeds(0), "rankings-for-long");
+        check_each_seed(campaign::seeds(0), "rankings-for-long", check);
     }
 }

@@ -166,7 +166,9 @@ fn compare_with(
         }
         match compared.unwrap_or_else(|_| Err("it panics".to_owned())) {
             Ok(verdicts) => {
-                verdicts.into_iter().for_each(|word| *tally.verdicts.entry(word).or_default() += 1);
+                for word in verdicts {
+                    *tally.verdicts.entry(word).or_default() += 1;
+                }
                 if !is_slow {
                     fs::remove_dir_all(&case.folder).expect("its files are there");
                 }

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use evc_chart::graph::{Arrow, Block, Graph, svg};
+use evc_chart::graph::{Arrow, Block, Graph, render_svg};
 use evc_runtime::rng::Rng;
 use expect_test::{expect, expect_file};
 
@@ -135,7 +135,7 @@ fn random_graph(rng: &mut Rng) -> Graph {
 fn random_graphs_are_legible() {
     for seed in 0..60 {
         let graph = random_graph(&mut Rng::new(seed));
-        assert_eq!(legible(&format!("seed {seed}"), &svg(&graph)), graph.arrows.len());
+        assert_eq!(legible(&format!("seed {seed}"), &render_svg(&graph)), graph.arrows.len());
     }
 }
 

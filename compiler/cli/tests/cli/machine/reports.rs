@@ -47,7 +47,7 @@ fn the_text_says_what_has_happened_and_what_is_missing() {
     expect![[r#"
         T/2/F/0/F/F/F
           put received, votes received 2, commits received 0
-          not: vote sent, commit sent, could choose, has chosen
+          false: vote sent, commit sent, could choose, has chosen
           waits for 1 × vote to send vote, commit; 2 × commit to send vote, commit and finish; 1 × free to
             send vote, commit, occupied
 
@@ -165,7 +165,7 @@ fn wrong_arguments_are_explained() {
     "#]].assert_eq(&errors);
     let lease = ["machine", "tests/specs/lease.evml", "--config", "tests/specs/lease.toml"];
     expect![[r#"
-        error: there are processes of 3 kinds
+        error: the specification has 3 kinds of process, and this command shows only one
           help: choose a process with `--at server`; one location of each kind: `server`, `store`, `c1`
     "#]]
     .assert_eq(&run(&lease).err);

@@ -19,11 +19,11 @@ fn all_systems_of_the_protocols_are_as_defined() {
         text += &format!("{name}: {}", ended.out);
     }
     expect![[r#"
-        leader-ring: compiled as defined: proved, for the interpreter, Rust, the variant `no-passes` and the proof
-        two-thirds: compiled as defined: proved, for the interpreter, Rust, the variant `no-passes` and the proof
-        paxos: compiled as defined: proved, for the interpreter, Rust, the variant `no-passes` and the proof
-        aneris: compiled as defined: proved, for the interpreter, Rust, the variant `no-passes` and the proof
-        pbft: compiled as defined: proved, for the interpreter, Rust and the variant `no-passes`
+        leader-ring: compiled correctly: proved, for the interpreter, generated Rust, the variant `no-passes` and the prover
+        two-thirds: compiled correctly: proved, for the interpreter, generated Rust, the variant `no-passes` and the prover
+        paxos: compiled correctly: proved, for the interpreter, generated Rust, the variant `no-passes` and the prover
+        aneris: compiled correctly: proved, for the interpreter, generated Rust, the variant `no-passes` and the prover
+        pbft: compiled correctly: proved, for the interpreter, generated Rust and the variant `no-passes`
     "#]].assert_eq(&text);
 }
 
@@ -34,7 +34,7 @@ fn a_release_is_proved_or_says_that_it_is_not() {
     let unproved = end_of(evc(&build).current_dir(&files.folder).env("PATH", ""), b"");
     assert_eq!(unproved.status, Some(0), "{}", unproved.err);
     expect![[r#"
-        note: the automaton is not proved to be as defined: no SMT solver is on the PATH: expected `z3` or `cvc5`
+        note: the automaton is not proved to be correct: no SMT solver is on the PATH: expected `z3` or `cvc5`
     "#]].assert_eq(&unproved.err);
     if !has_solver() {
         return;
@@ -42,7 +42,7 @@ fn a_release_is_proved_or_says_that_it_is_not() {
     let proved = run_in(&files.folder, &build);
     assert_eq!(proved.status, Some(0), "{}", proved.err);
     expect![[r#"
-        compiled as defined: proved, for Rust
+        compiled correctly: proved, for generated Rust
     "#]]
     .assert_eq(&proved.err);
 }

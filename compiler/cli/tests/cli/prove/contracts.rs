@@ -41,11 +41,11 @@ fn a_lemma_that_is_tried_alone_is_no_proof_for_programs() {
     let json = files.text("prove p.proof --only one_vote --alone --json", 3);
     assert!(json.contains(r#""kind":"lemma","verdict":"not proved""#), "{json}");
     expect![[r#"
-        method: path by path, chosen by `lies` at p.proof:15:53
+        method: path by path, because the proof uses `lies` at p.proof:15:53
         lemma one_vote: proved, assuming the other lemmas
         left out: 1 lemma, because no proof was found
         left out: the claim `agreement`, because `--check` selects something else
-        not proved: `--alone` has assumed the other lemmas
+        not proved: `--alone` assumes the other lemmas; run without it to prove them too
     "#]]
     .assert_eq(&files.text("prove p.proof --check one_vote --alone", 3));
 }
@@ -59,12 +59,12 @@ fn the_first_failure_ends_a_proof_and_leaves_its_query() {
     let files = four_fifths("failure");
     plant_mistake(&files);
     expect![[r#"
-        compiled as defined: proved, for the interpreter and Rust
-        method: path by path, chosen by `lies` at p.proof:15:53
+        compiled correctly: proved, for the interpreter and generated Rust
+        method: path by path, because the proof uses `lies` at p.proof:15:53
         lemma rounds_rise: not proved: the solver cannot show it on `propose`
-          note: the test at p.evml:111:6 holds
-          help: if it is true, claim the missing fact in `p.proof`, or add a hint with `have`; `--check rounds_rise --alone` tries only this lemma
-        guarantee agreement: not proved: it may need `rounds_rise`
+          note: on this path, the test at p.evml:111:6 holds
+          help: if it is true, add the missing fact as a lemma to `p.proof`, or add a hint with `have`; `--check rounds_rise --alone` tries only this lemma
+        guarantee agreement: not proved: it may need `rounds_rise`, which is not proved
         left out: the claim `agreement`, because no proof was found
         left out: 1 lemma, because no proof was found
         not proved: 1 of 1 lemma and 1 of 1 claim

@@ -69,7 +69,7 @@ fn a_failed_step_shows_the_messages_that_were_received() {
     files.write("evml", RECEIPTS);
     files.write("proof", "let rank = ranking answered {answer'send client ()} ;;");
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         guarantee answered: not proved: this step may break it
 
                     p1
@@ -80,14 +80,14 @@ fn a_failed_step_shows_the_messages_that_were_received() {
             answer () to p2, and received
 
           Here `client` is p2, `location e1` is p1.
-          help: if no run reaches the first state, say why with a lemma in `p.proof`
-          note: the claim may then be false so far, although no helpful message is pending: each is unsent, or its destination has received an equal one
+          help: if the state before this step is unreachable, rule it out with a lemma in `p.proof`
+          note: the promised event may then not have happened, although no message of the ranking is pending (each is unsent, or an equal one has already arrived)
         left out: the claim `answered`, because no proof was found
         left out: the claim `once`, because `--check` selects something else
         not proved
     "#]].assert_eq(&files.text("prove p.evml --first --check answered", 3));
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         guarantee once: not proved: this step may break it
 
                     p1
@@ -99,7 +99,7 @@ fn a_failed_step_shows_the_messages_that_were_received() {
             ask () to p1, and received
 
           Here `client` is p1, `location e1` is p1, `location e2` is p1.
-          help: if no run reaches the first state, say why with a lemma in `p.proof`
+          help: if the state before this step is unreachable, rule it out with a lemma in `p.proof`
         left out: the claim `once`, because no proof was found
         left out: the claim `answered`, because `--check` selects something else
         not proved

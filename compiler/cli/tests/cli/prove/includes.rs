@@ -59,7 +59,7 @@ fn an_included_lemma_is_proved_for_the_whole_system() {
     files.edit("evml", "slf 5", "slf 0");
     expect![[r#"
         lemma relay_passed: not proved: this step may break it
-        lemma relay_positive: not proved: it may need `relay_passed`
+        lemma relay_positive: not proved: it may need `relay_passed`, which is not proved
     "#]]
     .assert_eq(&lemmas(&files.text("prove p.evml", 3)));
 }
@@ -83,7 +83,7 @@ fn mistakes_in_includes_have_their_places() {
         1 │ include delay
           │         ^^^^^
           │
-          = help: name a text that follows `include` there
+          = help: write a name that the specification has after `include`
 
         error[EV0110]: the proof of `relay` is included twice
           ┌─ p.proof:3:9
@@ -107,7 +107,7 @@ fn mistakes_in_includes_have_their_places() {
         1 │ include relay
           │         ^^^^^
           │
-          = help: write that proof beside the included text
+          = help: create that proof file beside the included specification
 
     "#]]
     .assert_eq(&text);

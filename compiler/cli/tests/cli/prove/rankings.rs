@@ -40,19 +40,19 @@ fn a_ranking_prints_its_assumptions_and_its_errors() {
     files.write("toml", CONFIGURATION);
     files.write("proof", RANK);
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         guarantee told: proved, assuming `fair delivery`
-        links: all may delay, reorder and duplicate messages; only inputs come from outside
-        nodes: none lies, or restarts without its state
-        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; that internal messages go only to nodes
-        search: a short search with `p.toml` finds no violation of a proved claim
+        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside
+        nodes: no node is Byzantine or loses its state
+        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; and that internal messages go only to nodes
+        cross-check: a short search with `p.toml` finds no violation of a proved claim
         proved, for any number of processes
     "#]].assert_eq(&files.text("prove p.evml", 0));
 
     for failure in ["drop = 1", "stops = 1"] {
         files.write("toml", &format!("{CONFIGURATION}[verify]\n{failure}\n"));
         let text = files.text("prove p.evml", 1);
-        assert!(text.contains("breaks what the proof assumes: `fair delivery`"), "{text}");
+        assert!(text.contains("an assumption of the proof: `fair delivery`"), "{text}");
     }
 
     files.write("proof", &format!("{RANK}let other = ranking told {{}} ;;"));
@@ -115,14 +115,14 @@ fn the_trial_tests_that_no_step_faults() {
     }
     let files = counter("ranking with faults");
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         invariant natural: proved
         guarantee answered: proved, assuming `fair delivery`, `no faults`
-        links: all may delay, reorder and duplicate messages; only inputs come from outside
-        nodes: none lies, or restarts without its state
-        except for `answered`: links may also lose messages, nodes may stop, and steps may fault
-        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; `no faults`: no step has a run-time error, such as an overflow
-        search: a short search with `p.toml` finds no fault, and no violation of a proved claim
+        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside
+        nodes: no node is Byzantine or loses its state
+        the proofs of all claims except `answered` also allow lost messages, stopped nodes and run-time errors
+        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; and `no faults`: no step has a run-time error, such as an overflow
+        cross-check: a short search with `p.toml` finds no fault, and no violation of a proved claim
         proved, for any number of processes
     "#]].assert_eq(&files.text("prove p.evml", 0));
     let json = files.text("prove p.evml --json", 0);
@@ -132,18 +132,18 @@ fn the_trial_tests_that_no_step_faults() {
     // This fault does not keep the answer from arriving.
     files.edit("toml", "value = \"2\"", "value = \"0\"");
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         invariant natural: proved
-        guarantee answered: not proved: it needs `no faults`, but the run below has a fault
-        links: all may delay, reorder and duplicate messages; only inputs come from outside
-        nodes: none lies, or restarts without its state
-        except for `answered`: links may also lose messages, nodes may stop, and steps may fault
-        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; `no faults`: no step has a run-time error, such as an overflow
-        search: a short search with `p.toml` finds a fault
+        guarantee answered: not proved: its proof assumes `no faults`, but the run below has a fault
+        links: messages may be delayed, reordered or duplicated; only `input` messages come from outside
+        nodes: no node is Byzantine or loses its state
+        the proofs of all claims except `answered` also allow lost messages, stopped nodes and run-time errors
+        assumed: `fair delivery`: each message arrives, no node crashes or stops, and no function of the configuration faults; and `no faults`: no step has a run-time error, such as an overflow
+        cross-check: a short search with `p.toml` finds a fault
 
-        p: 3 states, 3 transitions, depth 2; 4 local transitions
-        links: all may delay, reorder and lose messages; no message is duplicated
-        nodes: `a` may stop, or restart with the state that it had, any number of times
+        p: 3 states, 3 transitions, depth 2; analysing each node alone took 4 steps
+        links: messages may be delayed, reordered or lost; no message is duplicated
+        nodes: `a` may stop for good, or restart any number of times without losing state
         no property was checked: the search was only for faults
 
         p: shortest schedule, 2 events
@@ -157,7 +157,7 @@ fn the_trial_tests_that_no_step_faults() {
         1  a receives split 0
               fault: p.evml:10:44: division by zero
 
-        The last step of this run faults. event 1 at a: p.evml:10:44: division by zero. No shorter run has a fault.
+        The last step of this run faults in event 1 at a: p.evml:10:44: division by zero. No shorter run has a fault.
 
         violated
     "#]].assert_eq(&files.text("prove p.evml", 1));
@@ -173,7 +173,7 @@ fn the_trial_tests_that_no_step_faults() {
     files.write("toml", CONFIGURATION);
     files.write("proof", RANK);
     let text = files.text("prove p.evml", 1);
-    let verdict = "told: violated: the run below breaks what the proof assumes: `no faults`";
+    let verdict = "told: violated: the run below breaks an assumption of the proof: `no faults`";
     assert!(text.contains(verdict), "{text}");
 }
 

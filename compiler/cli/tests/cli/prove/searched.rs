@@ -48,13 +48,13 @@ fn only_searched_names_each_kind_of_claim() {
     files.write("proof", PROOF);
     files.text("check p.proof", 0);
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         invariant natural: proved
-        links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
-        nodes: each may stop; none lies, or restarts without its state
-        faults: not excluded; a step that faults, as by an overflow, has no effect
-        search: none, because no configuration is beside the specification
-        left out: the claims `small`, `shrinks`, `agreed`, `never`, `wish` and `clock`, because `only-searched` in the proof file leaves the check to `evc verify`
+        links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside
+        nodes: any node may stop; no node is Byzantine or loses its state
+        faults: a step may have a run-time error, such as an overflow; it then has no effect
+        cross-check: none, because no configuration is beside the specification
+        left out: the claims `small`, `shrinks`, `agreed`, `never`, `wish` and `clock`, because the proof file says `only-searched`; check with `evc verify` instead
         proved, for any number of processes; the proof leaves out 6 claims
     "#]].assert_eq(&files.text("prove p.evml", 0));
     assert!(files.text("prove p.evml --check small --first", 3).contains("small: not proved"));
@@ -67,18 +67,19 @@ fn only_searched_names_each_kind_of_claim() {
     );
     write("outer.proof", "include p\n");
     expect![[r#"
-        compiled as defined: proved, for the interpreter, Rust and the proof
+        compiled correctly: proved, for the interpreter, generated Rust and the prover
         invariant p_natural: proved
-        links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
-        nodes: each may stop; none lies, or restarts without its state
-        faults: not excluded; a step that faults, as by an overflow, has no effect
-        search: none, because no configuration is beside the specification
-        left out: the claims `p_small`, `p_shrinks`, `p_agreed`, `p_never` and `p_wish`, because `only-searched` in the proof file leaves the check to `evc verify`
+        links: messages may be delayed, reordered, lost or duplicated; only `input` messages come from outside
+        nodes: any node may stop; no node is Byzantine or loses its state
+        faults: a step may have a run-time error, such as an overflow; it then has no effect
+        cross-check: none, because no configuration is beside the specification
+        left out: the claims `p_small`, `p_shrinks`, `p_agreed`, `p_never` and `p_wish`, because the proof file says `only-searched`; check with `evc verify` instead
         proved, for any number of processes; the proof leaves out 5 claims
     "#]].assert_eq(&files.text("prove outer.evml", 0));
     write("outer.proof", "let rest = only-searched [p_small; p_shrinks; p_agreed] ;;\n");
     let text = files.text("prove outer.evml --first", 3);
-    assert!(text.contains("claims `p_small`, `p_shrinks` and `p_agreed`, because `only"), "{text}");
+    let omitted = "claims `p_small`, `p_shrinks` and `p_agreed`, because the proof file says `only";
+    assert!(text.contains(omitted), "{text}");
 
     files.write("proof", "let rest = only-searched [large] ;;");
     assert!(files.text("prove p.evml", 1).contains("unknown name `large`"));

@@ -37,7 +37,7 @@ fn check(examples: &[&str]) {
         let words = ["prove", &file, "--time", "3600"];
         let Ended { status, out, err } = run_in(&root().join("examples"), &words);
         assert_eq!(status, Some(0), "{example}: {out}{err}");
-        let search = out.lines().find(|line| line.starts_with("search: ")).expect(&out);
+        let search = out.lines().find(|line| line.starts_with("cross-check: ")).expect(&out);
         // The claims of ping-pong are in its proof file, and a search checks no such ranked claim.
         let result = if *example == "ping-pong/ping-pong" {
             "finds no fault, and can check no proved claim"

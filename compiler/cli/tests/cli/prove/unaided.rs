@@ -100,7 +100,9 @@ fn lemmas_that_prove_no_claim_are_printed_with_the_failing_step() {
     let text = files.text("prove p.evml", 3);
     assert!(text.contains("all_or_none: not proved: this step may break it"), "{text}");
     assert!(!files.folder.join("p.proof").exists());
-    let (_, lemmas) = text.split_once("save them as `p.proof`, and add the others:").expect(&text);
+    let (_, lemmas) = text
+        .split_once("save them as `p.proof`, and add the lemmas that are still missing:")
+        .expect(&text);
     let (lemmas, _) = lemmas.rsplit_once("left out: the claim").expect(&text);
     files.write("proof", lemmas);
     let again = files.text("prove p.evml --check all_or_none", 3);

@@ -78,27 +78,27 @@ lie c b witness vote: signed a 0
 ";
     let out = played(&spec, &config, &["--byzantine", "c,d"], lines);
     expect![[r#"
-        step 0, 0 ms, 5 in flight
+        step 0 at 0 ms; messages in flight: 5
         `help` lists the commands
-        no liar has received `signed a 0`, and liars cannot forge a signature: first take a step that sends this value to a liar
+        no Byzantine node has received `signed a 0`, and none can forge a signature: first take a step that sends this value to a Byzantine node
         step 0: a receives 0: ask (c, 0)
           outputs to c: witness vote signed a 0
-        step 1: b receives 5 (c lies): witness vote signed a 0
+        step 1: b receives 5 (sent by Byzantine c): witness vote signed a 0
           outputs to c: witness seen signed b (signed a 0)
-        step 2: a receives 6 (d lies): witness seen signed d (signed client 2)
-        step 3: a receives 7 (d lies): witness hint digest 4b89ec3533db73077943db65a3bc2c387fe9623a49db7fe41cf36bc145babb5f
-        step 4: a receives 8 (c lies): witness order 1
-        step 5: a receives 9 (c lies): witness order 2
+        step 2: a receives 6 (sent by Byzantine d): witness seen signed d (signed client 2)
+        step 3: a receives 7 (sent by Byzantine d): witness hint digest 4b89ec3533db73077943db65a3bc2c387fe9623a49db7fe41cf36bc145babb5f
+        step 4: a receives 8 (sent by Byzantine c): witness order 1
+        step 5: a receives 9 (sent by Byzantine c): witness order 2
           outputs to c: obey 2
-        `a` does not lie: `--byzantine` names only `c`, `d`
+        `a` is not Byzantine: `--byzantine` names only `c`, `d`
         there is no honest node `d`: the honest nodes are `a`, `b`
         no message has the header `witness votes`: did you mean `witness vote`?
         `witness rest` is an action, which cannot be sent: `act` lets a node take it
         column 5 of the body: unknown name `nine`
         the body of ``witness order`` is not of type Int
-        step 0, 0 ms, 5 in flight
-        no liar has received `signed a 0`, and liars cannot forge a signature: first take a step that sends this value to a liar
-        0 events, 0 outputs, 5 pending, 0 faults
+        step 0 at 0 ms; messages in flight: 5
+        no Byzantine node has received `signed a 0`, and none can forge a signature: first take a step that sends this value to a Byzantine node
+        0 events, 0 outputs, 5 messages pending, 0 run-time errors
     "#]].assert_eq(&out);
     assert_eq!(
         played(&spec, &config, &["--byzantine", "c,d", "--engine", "reference"], lines),
@@ -106,13 +106,16 @@ lie c b witness vote: signed a 0
     );
 
     let honest = played(&spec, &config, &[], "lie c b witness order: 1\n");
-    assert!(honest.contains("no node lies: start the run with `--byzantine c`"), "{honest}");
+    assert!(
+        honest.contains("no node is Byzantine: start the run with `--byzantine c`"),
+        "{honest}"
+    );
 
     // A trace names its liars, so they can go on after it.
     played(&spec, &config, &["--byzantine", "c", "--trace", &trace], "deliver 0\n");
     let more = "run 1\nlie c b witness vote: signed a 0\n";
     let continued = played(&spec, &config, &["--replay", &trace], more);
-    assert!(continued.contains("(c lies): witness vote signed a 0"), "{continued}");
+    assert!(continued.contains("(sent by Byzantine c): witness vote signed a 0"), "{continued}");
 }
 
 /// A number with its signers, the outermost first.
@@ -205,7 +208,8 @@ fn liars_use_exactly_the_signatures_that_they_have_and_the_run_can_be_replayed()
         let (lines, allowed) = drawn(&mut Rng::new(seed));
         assert!(allowed.contains(&true) && allowed.contains(&false), "seed {seed}");
         let out = played(&spec, &config, &["--byzantine", "c,d"], &format!("{lines}save {trace}"));
-        let answers = out.lines().filter(|it| it.contains(" lies): ") || it.contains("forge"));
+        let answers =
+            out.lines().filter(|it| it.contains("(sent by Byzantine ") || it.contains("forge"));
         let told: Vec<_> = answers.map(|answer| answer.starts_with("step ")).collect();
         assert_eq!(told, allowed, "seed {seed}:\n{lines}{out}");
         let options = ["--replay", &trace, "--json", "--engine", "all"];

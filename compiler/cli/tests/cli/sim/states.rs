@@ -50,7 +50,7 @@ fn a_node_shows_the_state_that_is_its_own() {
         evc_reading(commands, &["sim", spec, "--config", config, "--interactive"]);
     assert_eq!((status, err.as_str()), (Some(0), ""));
     expect![[r#"
-        step 0, 0 ms, 1 in flight
+        step 0 at 0 ms; messages in flight: 1
         `help` lists the commands
         front
           Sold.sales = 0
@@ -67,7 +67,7 @@ fn a_node_shows_the_state_that_is_its_own() {
         back (halted)
           First.done = true
           Stock = {7 -> 2}
-        2 events, 0 outputs, 0 pending, 0 faults
+        2 events, 0 outputs, 0 messages pending, 0 run-time errors
     "#]]
     .assert_eq(&out);
 }

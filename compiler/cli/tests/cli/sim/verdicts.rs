@@ -49,7 +49,7 @@ fn sim(folder: &Path, spec: &str, messages: &[(&str, &str, &str)], more: &[&str]
 
 /// The output after the statistics of a run.
 fn verdicts(ended: &Ended) -> &str {
-    let (_, rest) = ended.out.split_once(" faults").expect("a run ends with its numbers");
+    let (_, rest) = ended.out.split_once(" run-time errors").expect("a run ends with its numbers");
     rest.split_once('\n').map_or("", |(_, verdicts)| verdicts)
 }
 
@@ -60,7 +60,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
     let ended = sim(&folder, CLOCK, &ticks, &["--check", "slow", "--check", "forward"]);
     assert_eq!(ended.status, Some(1), "{}", ended.err);
     expect![[r#"
-        invariant not_negative: held at each node by itself
+        invariant not_negative: held at each node separately
         ordering forward: violated
           event 0 at n: now = 4
           event 2 at n: later = 1
@@ -68,7 +68,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
         invariant divided: not evaluated: spec.evml:13:37: division by zero
         ordering forward_if_fair: vacuous: the assumption `fair` is violated
           where e = event 2 at n, n = ~3
-        let slow: held for the 5 values of type `Int` that occur in the run
+        proposition slow: held for the 5 values of type `Int` that occur in the run
         left out: the claim `divided`, because the verdict is `not evaluated`
     "#]]
     .assert_eq(verdicts(&ended));
@@ -95,7 +95,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
     let calm = sim(&folder, CLOCK, &[("n", "tick", "1"), ("m", "tick", "8")], &[]);
     assert_eq!(calm.status, Some(3), "{}", calm.err);
     expect![[r#"
-        invariant not_negative: held at each node by itself
+        invariant not_negative: held at each node separately
         ordering forward: vacuous: it applies to no event of this run
         invariant rested: vacuous: it applies to no event of this run
         invariant divided: not evaluated: spec.evml:13:37: division by zero
@@ -134,7 +134,7 @@ fn a_broken_election_is_found() {
     let ended = run(&["sim", spec.to_str().unwrap(), "--config", CONFIG, "--seed", "1"]);
     assert_eq!(ended.status, Some(1), "{}", ended.err);
     expect![[r#"
-        invariant leaders_vote: held at each node by itself
+        invariant leaders_vote: held at each node separately
         guarantee one_leader: violated
           where e1 = event 7 at n2, e2 = event 8 at n3, i1 = (0, client, MSG(``leader``, (1, n2))), i2 = (0, client, MSG(``leader``, (1, n3))), s1 = {epoch := 1; succ := n3; voted := false; elected := false}, s2 = {epoch := 1; succ := n1; voted := false; elected := false}
           `location e1 = location e2` is false: `location e1` is n2 and `location e2` is n3
@@ -170,7 +170,7 @@ main Ask @ nodes
         1               │<─╯ seal 4 (signed)  │
         2               ├─ seal 4 (signed) ──>│
                         n                     m
-        3 events, 0 outputs, 0 pending, 0 faults
+        3 events, 0 outputs, 0 messages pending, 0 run-time errors
     "#]]
     .assert_eq(&ended.out);
     let text = fs::read_to_string(trace).unwrap();

@@ -49,6 +49,6 @@ fn actions_have_no_time() {
 fn a_network_that_never_forgets_covers_any_number_of_duplicates() {
     let ended = run(&["verify", SPEC, "--dup", "any", "--plain"]);
     assert_eq!(ended.status, Some(0), "{ended:?}");
-    assert!(ended.out.contains("any number of messages is duplicated"), "{}", ended.out);
-    assert!(ended.out.contains("any number duplicated"), "{}", ended.out);
+    assert!(ended.out.contains("any number of messages may be duplicated"), "{}", ended.out);
+    assert!(ended.out.contains("are delayed, lost or duplicated"), "{}", ended.out);
 }

@@ -66,7 +66,7 @@ fn only_chosen_nodes_crash_and_each_recovers_in_its_way() {
         both(&sketch, is_violated, options);
     }
     expect![[r#"
-        nodes: `a`, `b` and `c` may each stop; `a` may restart with the state kept, any number of times; there are at most 2 crashes of `b` with a restart
+        nodes: `a`, `b` and `c` may each stop for good; `a` may restart any number of times without losing state; `b` may crash and restart up to 2 times in total
     "#]]
         .assert_eq(&lines(&sketch.ends(0, "verify --crashes a,b --recovery a=kept"), "nodes:"));
 }
@@ -109,7 +109,7 @@ fn the_old_names_of_options_mean_what_they_did() {
     let old = sketch.run("sim --seed 3 --drop 0.2 --dup 0.5 --crash b@2+5 --time 30");
     let new =
         sketch.run("sim --seed 3 --drop-rate 0.2 --dup-rate 0.5 --crash-at b@2+5 --duration 30");
-    assert!(old.out.contains("crashed"), "{}{}", old.out, old.err);
+    assert!(old.out.contains(", 1 crash"), "{}{}", old.out, old.err);
     assert_eq!(old.out, new.out);
 }
 

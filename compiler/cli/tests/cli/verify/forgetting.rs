@@ -44,13 +44,13 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
     let sketch = retries("forgetting-for-ever", "r = round");
     expect![[r#"
         s: 41 states, 75 transitions, depth 13
-        links: all may delay, reorder and lose messages; no message is duplicated
-        nodes: `a`, `b` and `c` may each stop; none restarts
-        liveness properties have to hold if no message is lost and no node stops
+        links: messages may be delayed, reordered or lost; no message is duplicated
+        nodes: `a`, `b` and `c` may each stop for good; no node restarts
+        liveness is checked assuming that no message is lost and no node stops
         guarantee ends: violated
         guarantee once: held
 
-        s: some schedule, 11 events
+        s: unshortened schedule, 11 events
         violates guarantee ends
 
                         a                                                b       c     user
@@ -97,7 +97,7 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
         10  a receives answer 2 from b
 
         This run violates the guarantee `ends`.
-        The last 6 steps repeat forever, apart from forgotten values, and `exists e : Event. done'base observes () @ e` never becomes true: at any time, other steps could make it true.
+        The last 6 steps repeat forever, apart from forgotten values, and `exists e : Event. done'base observes () @ e` never becomes true, although a different choice of steps could always make it true.
 
         violated
     "#]].assert_eq(&sketch.ends(1, "verify --trace run.jsonl"));
@@ -110,12 +110,12 @@ fn a_property_that_stays_possible_is_verified_under_the_assumption() {
     let sketch = retries("forgetting-possible", "r = round");
     expect![[r#"
         s: 51 states, 141 transitions, depth 12
-        links: all may delay, reorder and lose messages; no message is duplicated
-        nodes: `a`, `b` and `c` may each stop; none restarts
-        compiled as defined: a sample of 1555 local transitions, and every branch that was searched
+        links: messages may be delayed, reordered or lost; no message is duplicated
+        nodes: `a`, `b` and `c` may each stop for good; no node restarts
+        compiled correctly: checked on a sample of 1555 local transitions that covers every searched branch
         guarantee ends: held
         guarantee once: held
-        verified: in every state, with messages delayed or lost; liveness properties can still be fulfilled from every state if `a:b` may be cut, no message is lost otherwise and no node stops; this assumes that what `[verify.forget]` forgets makes no difference, as tested up to round 31
+        verified: in every state, even if messages are delayed or lost; liveness properties can still be fulfilled from every state if `a:b` may be cut, no message is lost otherwise and no node stops; this assumes that what `[verify.forget]` forgets makes no difference, as tested up to round 31
     "#]].assert_eq(&sketch.ends(0, "verify --promises possible --cuts a:b"));
     sketch.ends(1, "verify --promises possible --stops b");
     // Without forgetting, there is no end.
@@ -140,7 +140,7 @@ fn nothing_is_verified_if_what_is_forgotten_makes_a_difference() {
         lines(&retries(name, accepts).ends(3, "verify --promises possible"), "guarantee ends")
     });
     expect![[r#"
-        guarantee ends: not evaluated: `[verify.forget]` forgets too much: `s answer 0` to `a` has an effect although all its rounds are old
+        guarantee ends: not evaluated: `[verify.forget]` forgets too much: `s answer 0` to `a` still has an effect, although it mentions only forgotten rounds
         guarantee ends: not evaluated: `[verify.forget]` forgets too much: the effect of `s answer 25` to `a`, or its observation by a property, depends on the forgotten data
     "#]].assert_eq(&reasons.concat());
 }

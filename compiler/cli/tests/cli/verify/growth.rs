@@ -36,11 +36,16 @@ fn a_large_search_says_so_at_once_and_each_signal_ends_it_alike() {
         assert!(note.is_some_and(|note| note.contains("may never end: equal messages")));
         // `timeout` sends its signal twice.
         let process = Pid::from_raw(child.id() as i32);
-        (0..2).for_each(|_| kill(process, signal).expect("it is running"));
+        for _ in 0..2 {
+            kill(process, signal).expect("it is running");
+        }
         let ended = child.wait_with_output().expect("it was started");
         let out = String::from_utf8_lossy(&ended.stdout);
         assert_eq!(ended.status.code(), Some(3), "{signal}: {out}");
-        assert!(out.contains("incomplete: the search was stopped. Covered "), "{signal}: {out}");
+        assert!(
+            out.contains("incomplete: the search was stopped. The search covered "),
+            "{signal}: {out}"
+        );
     }
 }
 

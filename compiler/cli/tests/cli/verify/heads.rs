@@ -88,7 +88,7 @@ fn other_orders_of_search_refuse_only_convergences() {
         }
         // Two transfers cross only outside the bound.
         let command = format!("verify --reach crossing {search}");
-        assert_prints("[verify]\nbound = \"unpaid\"\n", &command, 1, "up to the bound `unpaid`");
+        assert_prints("[verify]\nbound = \"unpaid\"\n", &command, 1, "the bound `unpaid` ");
     }
 }
 
@@ -130,7 +130,7 @@ fn forgetting_refuses_all() {
         assert_refused(forgetting, claim, "");
     }
     let bounded = format!("{BOUND_ON_STATES}{forgetting}");
-    assert_prints(&bounded, "verify", 3, "no search can keep to the bound `modest`");
+    assert_prints(&bounded, "verify", 3, "the search cannot use the bound `modest`");
 }
 
 #[test]
@@ -195,9 +195,11 @@ fn large_searches_name_the_reductions_that_they_lack() {
         lines.collect::<Vec<_>>().join("\n")
     };
     assert_eq!(disabled("", "paid_for"), "");
-    let all = "by `alike`, `order`, `symmetry` and `saturation`: undelivered messages are counted";
+    let all = "by `alike` (bisimulation), `order` (partial order), `symmetry` and `saturation` \
+               (subsumption): undelivered messages are counted";
     assert!(disabled("", "ordered").ends_with(all));
     assert!(disabled(BOUND_ON_MESSAGES, "paid_for").ends_with(all));
-    let all_but_alike = "by `order`, `symmetry` and `saturation`: the bound reads each state";
+    let all_but_alike = "by `order` (partial order), `symmetry` and `saturation` (subsumption): \
+                         the bound reads each state";
     assert!(disabled(BOUND_ON_STATES, "paid_for").ends_with(all_but_alike));
 }

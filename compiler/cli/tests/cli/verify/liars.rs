@@ -36,12 +36,16 @@ fn one_liar_breaks_what_bears_crashes() {
     let given = ["verify", SPEC, "--config", CONFIG, "--byzantine", "p4", "--trace", trace];
     let ended = run(&given);
     assert_eq!(ended.status, Some(1), "{ended:?}");
-    for said in ["liars: `p4` may send any of ", "(p4 lies)", "\nviolates guarantee "] {
+    for said in [
+        "Byzantine nodes: `p4` may send any of ",
+        "(sent by Byzantine p4)",
+        "\nviolates guarantee ",
+    ] {
         assert!(ended.out.contains(said), "{said}: {ended:?}");
     }
     let replayed = run(&["sim", SPEC, "--config", CONFIG, "--replay", trace]);
     assert_eq!(replayed.status, Some(1), "{replayed:?}");
-    assert!(replayed.out.contains("(p4 lies)"), "{replayed:?}");
+    assert!(replayed.out.contains("(sent by Byzantine p4)"), "{replayed:?}");
     // The paxos of crashes cannot tolerate one either.
     let spec = "examples/paxos/paxos.evml";
     let config = "examples/paxos/duel.toml";
@@ -99,7 +103,7 @@ fn liars_leave_out_what_nobody_believes() {
             let line = ended.out.lines().find(|line| line.starts_with(start));
             line.and_then(|line| line.split(';').next()).map(str::to_owned)
         };
-        (line("proven: "), line("liars: "), line("verified: "))
+        (line("proven: "), line("Byzantine nodes: "), line("verified: "))
     };
     let (all, all_lies, verdict) = verify("liars proofs", "100000");
     let (few, few_lies, same) = verify("liars believed", "12");
@@ -117,7 +121,10 @@ fn lies_with_signed_values_are_replayed() {
     // The refinement does not hold, because the configuration names no liars.
     let given = ["--byzantine", "a1", "--no-claims", "--trace", trace];
     let one = run(&[&["sim", spec, "--config", config][..], &given].concat());
-    assert!(one.out.contains("signed a1 (") && one.out.contains("(a1 lies)"), "{one:?}");
+    assert!(
+        one.out.contains("signed a1 (") && one.out.contains("(sent by Byzantine a1)"),
+        "{one:?}"
+    );
     let again = run(&["sim", spec, "--config", config, "--no-claims", "--replay", trace]);
     assert_eq!((again.status, again.err.as_str()), (Some(0), ""), "{again:?}");
 }
@@ -132,11 +139,11 @@ fn simulated_runs_have_liars_and_twins() {
         let given =
             [&["sim", SPEC, "--config", config, "--seed", "3", "--trace", trace], &liar[..]];
         let one = run(&given.concat());
-        assert!(one.out.contains("(p4 lies)"), "{one:?}");
+        assert!(one.out.contains("(sent by Byzantine p4)"), "{one:?}");
         assert_eq!(one.out, run(&given.concat()).out, "a seed determines the run");
         let again = run(&["sim", SPEC, "--config", config, "--replay", trace]);
         assert_eq!(
-            (again.status, again.out.contains("(p4 lies)")),
+            (again.status, again.out.contains("(sent by Byzantine p4)")),
             (one.status, true),
             "{again:?}"
         );

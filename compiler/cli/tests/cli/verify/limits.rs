@@ -61,11 +61,11 @@ main Tell @ {node}
 #[ignore = "slow"]
 fn processes_that_grow_without_end_are_not_followed_by_themselves() {
     let folder = folder("limits-growth");
-    let sums = "invariant small: held at each node by itself\nnever happens: the message `done`";
-    let handlers = "invariant positive: held at each node by itself";
+    let sums = "invariant small: held at each node separately\nnever happens: the message `done`";
+    let handlers = "invariant positive: held at each node separately";
     for (specification, lines) in [(SUMS, sums), (HANDLERS, handlers)] {
         let ended = verify(&folder, specification, &[1], &[]);
-        let last = "\nverified: in every state, with messages delayed or lost\n";
+        let last = "\nverified: in every state, even if messages are delayed or lost\n";
         for Ended { out, err, .. } in [ended, verify(&folder, specification, &[1], &["--plain"])] {
             assert!(out.contains(lines) && out.ends_with(last), "{out}{err}");
         }
@@ -91,25 +91,25 @@ fn more_local_transitions_prove_more() {
     let folder = folder("limits-local");
     expect![[r#"
         configuration: config.toml
-        round: 2 states, 1 transition, depth 1; 1 local transition
-        links: all may delay, reorder and lose messages; no message is duplicated
-        nodes: `n` may stop; none restarts
-        compiled as defined: 1 local transition, all that were searched
-        invariant small: held at each node by itself
+        round: 2 states, 1 transition, depth 1; analysing each node alone took 1 step
+        links: messages may be delayed, reordered or lost; no message is duplicated
+        nodes: `n` may stop for good; no node restarts
+        compiled correctly: checked on every step of the search (1 local transition)
+        invariant small: held at each node separately
         never happens: the message `done`
-        ends: 50 of 50 random runs come to a state in which nothing can happen; see `evc doc deadlock`
-        verified: in every state, with messages delayed or lost
+        ends: 50 of 50 random runs reach a state in which no step is possible; see `evc doc deadlock`
+        verified: in every state, even if messages are delayed or lost
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &[]).out);
     expect![[r#"
         configuration: config.toml
-        links: all may delay, reorder, lose and duplicate messages, any number of times
-        nodes: `n` may stop; none restarts
-        compiled as defined: 1000 local transitions, all that were searched
-        invariant small: held at each node by itself
+        links: messages may be delayed, reordered, lost or duplicated without limit
+        nodes: `n` may stop for good; no node restarts
+        compiled correctly: checked on every step of the search (1000 local transitions)
+        invariant small: held at each node separately
         never happens: the message `done`
-        ends: 50 of 50 random runs come to a state in which nothing can happen; see `evc doc deadlock`
-        verified: for any loss, duplication and delay
+        ends: 50 of 50 random runs reach a state in which no step is possible; see `evc doc deadlock`
+        verified: for any loss, duplication and delay of messages
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &["--local", "2000"]).out);
 }
@@ -164,12 +164,12 @@ fn a_single_step_can_reach_a_limit() {
     expect![[r#"
         configuration: config.toml
         left out: some runs, because the search needs more than 1 MiB of memory
-        incomplete: the search needs more than 1 MiB of memory. Covered 0 states, with messages delayed or lost
+        incomplete: the search needs more than 1 MiB of memory. The search covered 0 states, allowing for delayed or lost messages
     "#]].assert_eq(&ended(50, &["--memory", "1"]));
     expect![[r#"
         configuration: config.toml
         left out: some runs, because the search needs more than a second
-        incomplete: the search needs more than a second. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited
+        incomplete: the search needs more than a second. The search covered 1 state, allowing for delayed or lost messages; 1 of the states had unexplored successors
     "#]].assert_eq(&ended(0, &["--time", "1", "--plain"]));
 }
 
@@ -180,12 +180,12 @@ fn time_that_is_over_ends_a_search() {
     expect![[r#"
         configuration: config.toml
         sums: 1 state, 0 transitions, depth 0
-        links: all may delay, reorder and lose messages; no message is duplicated
-        nodes: `n` may stop; none restarts
+        links: messages may be delayed, reordered or lost; no message is duplicated
+        nodes: `n` may stop for good; no node restarts
         invariant small: no violation found
-        deep mistakes: `--search mixed` spends all the time on long random runs
+        help: to find bugs that take many steps, try `--search mixed` (long random runs)
         left out: some runs, because the search needs more than 0 seconds
-        incomplete: the search needs more than 0 seconds. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited; this was the search for `small`
+        incomplete: the search needs more than 0 seconds. The search covered 1 state, allowing for delayed or lost messages; 1 of the states had unexplored successors; this happened while checking `small`
     "#]].assert_eq(&ended.out);
     assert_eq!(ended.status, Some(3));
 }
@@ -213,47 +213,47 @@ fn a_circle_among_many_states_is_shown_soon() {
     let is_told = |line: &&str| !line.contains(['│', '├', '┊', '═']) && !line.is_empty();
     expect![[r#"
         configuration: config.toml
-        balls: 15625 states, 93750 transitions, depth 24; 30 local transitions
-        beside the search: 4 mixed runs, 5978 steps; 1 went on without failures
-        links: all may delay, reorder and lose messages; no message is duplicated
-        nodes: `n` may stop; none restarts
-        liveness properties have to hold if no message is lost and no node stops
+        balls: 15625 states, 93750 transitions, depth 24; analysing each node alone took 30 steps
+        additional random testing: 4 mixed runs (random schedules and failures), 5978 steps; 1 of the runs had a final phase without failures
+        links: messages may be delayed, reordered or lost; no message is duplicated
+        nodes: `n` may stop for good; no node restarts
+        liveness is checked assuming that no message is lost and no node stops
         guarantee over: violated
-        balls: some schedule, 30 events
+        balls: unshortened schedule, 30 events
         violates guarantee over
                           n                                  c
                           n                                  c
-        e1  0  n receives go 1; sends ball 11 to n
-            1  n receives go 2; sends ball 12 to n
-            2  n receives go 3; sends ball 13 to n
-            3  n receives go 4; sends ball 14 to n
-            4  n receives go 5; sends ball 15 to n
-            5  n receives go 6; sends ball 16 to n
-               the rest repeats forever
-            6  n receives ball 11 from itself; sends ball 21 to n
-            7  n receives ball 12 from itself; sends ball 22 to n
-            8  n receives ball 13 from itself; sends ball 23 to n
-            9  n receives ball 14 from itself; sends ball 24 to n
-           10  n receives ball 15 from itself; sends ball 25 to n
-           11  n receives ball 16 from itself; sends ball 26 to n
-           12  n receives ball 21 from itself; sends ball 31 to n
-           13  n receives ball 22 from itself; sends ball 32 to n
-           14  n receives ball 23 from itself; sends ball 33 to n
-           15  n receives ball 24 from itself; sends ball 34 to n
-           16  n receives ball 25 from itself; sends ball 35 to n
-           17  n receives ball 26 from itself; sends ball 36 to n
-           18  n receives ball 31 from itself; sends ball 1 to n
-           19  n receives ball 32 from itself; sends ball 2 to n
-           20  n receives ball 33 from itself; sends ball 3 to n
-           21  n receives ball 34 from itself; sends ball 4 to n
-           22  n receives ball 35 from itself; sends ball 5 to n
-           23  n receives ball 36 from itself; sends ball 6 to n
-           24  n receives ball 1 from itself; sends ball 11 to n
-           25  n receives ball 2 from itself; sends ball 12 to n
-           26  n receives ball 3 from itself; sends ball 13 to n
-           27  n receives ball 4 from itself; sends ball 14 to n
-           28  n receives ball 5 from itself; sends ball 15 to n
-           29  n receives ball 6 from itself; sends ball 16 to n
+         0  n receives go 1; sends ball 11 to n  ← e1
+         1  n receives go 2; sends ball 12 to n
+         2  n receives go 3; sends ball 13 to n
+         3  n receives go 4; sends ball 14 to n
+         4  n receives go 5; sends ball 15 to n
+         5  n receives go 6; sends ball 16 to n
+            the rest repeats forever
+         6  n receives ball 11 from itself; sends ball 21 to n
+         7  n receives ball 12 from itself; sends ball 22 to n
+         8  n receives ball 13 from itself; sends ball 23 to n
+         9  n receives ball 14 from itself; sends ball 24 to n
+        10  n receives ball 15 from itself; sends ball 25 to n
+        11  n receives ball 16 from itself; sends ball 26 to n
+        12  n receives ball 21 from itself; sends ball 31 to n
+        13  n receives ball 22 from itself; sends ball 32 to n
+        14  n receives ball 23 from itself; sends ball 33 to n
+        15  n receives ball 24 from itself; sends ball 34 to n
+        16  n receives ball 25 from itself; sends ball 35 to n
+        17  n receives ball 26 from itself; sends ball 36 to n
+        18  n receives ball 31 from itself; sends ball 1 to n
+        19  n receives ball 32 from itself; sends ball 2 to n
+        20  n receives ball 33 from itself; sends ball 3 to n
+        21  n receives ball 34 from itself; sends ball 4 to n
+        22  n receives ball 35 from itself; sends ball 5 to n
+        23  n receives ball 36 from itself; sends ball 6 to n
+        24  n receives ball 1 from itself; sends ball 11 to n
+        25  n receives ball 2 from itself; sends ball 12 to n
+        26  n receives ball 3 from itself; sends ball 13 to n
+        27  n receives ball 4 from itself; sends ball 14 to n
+        28  n receives ball 5 from itself; sends ball 15 to n
+        29  n receives ball 6 from itself; sends ball 16 to n
         This run violates the guarantee `over`.
         Here `e1` is event 0 at n and `n` is 1.
         The last 24 steps repeat forever, and `exists e2 : Event. Stop observes 0 @ e2` never becomes true: no other step can make it true.
@@ -342,7 +342,7 @@ main Clock @ {node}";
     for search in ["breadth", "swarm"] {
         let out = verify(&folder, endless, &[1, 2], &["--time", "1", "--search", search]).out;
         let number = |start| out.split_once(start).and_then(|(_, rest)| rest.split(' ').next());
-        assert!(number("Covered ").is_some(), "{out}");
-        assert_eq!(number("endless: "), number("Covered "), "{out}");
+        assert!(number("covered ").is_some(), "{out}");
+        assert_eq!(number("endless: "), number("covered "), "{out}");
     }
 }

@@ -20,7 +20,7 @@ fn seed(out: &str) -> &str {
 /// The lines of an output that explain its run.
 fn explanation(out: &str) -> Vec<&str> {
     let lines = out.lines().skip_while(|line| !line.starts_with("This run "));
-    lines.take_while(|line| !line.starts_with("A mixed run")).collect()
+    lines.take_while(|line| !line.starts_with("Random testing")).collect()
 }
 
 #[test]
@@ -33,7 +33,7 @@ fn a_search_without_end_gives_turns_to_mixed_runs() {
 
     let [one, three] = ["1", "3"].map(|threads| run(deep, &["--threads", threads]));
     assert_eq!(one.status, Some(1), "{}", one.out);
-    assert!(one.out.contains("\nbeside the search: "), "{}", one.out);
+    assert!(one.out.contains("\nadditional random testing: "), "{}", one.out);
     assert_eq!(one.out, three.out);
 
     let mixed = "verify lease.evml -c deep.toml --search mixed";
@@ -47,13 +47,13 @@ fn a_search_without_end_gives_turns_to_mixed_runs() {
 fn mixed_runs_begin_long_before_a_search_is_large() {
     let small = run("verify lease.evml -c deep.toml --plain --max-states 5000", &[]);
     assert_eq!(small.status, Some(3), "{}", small.out);
-    assert!(!small.out.contains("beside the search: "), "{}", small.out);
+    assert!(!small.out.contains("additional random testing: "), "{}", small.out);
     assert!(small.out.contains("`--search mixed`"), "{}", small.out);
 
     let larger = "verify lease.evml -c deep.toml --plain --max-states 60000";
     let [one, three] = ["1", "3"].map(|threads| run(larger, &["--threads", threads]));
     assert_eq!(one.status, Some(1), "{}", one.out);
-    assert!(one.out.contains("\nbeside the search: "), "{}", one.out);
+    assert!(one.out.contains("\nadditional random testing: "), "{}", one.out);
     assert_eq!(one.out, three.out);
 }
 
@@ -79,7 +79,7 @@ fn resumed_runs_find_what_independent_ones_miss() {
     let search = "verify lock.evml -c lock.toml --search mixed --runs 4000";
     let [one, two, many] = ["1", "2", "32"].map(|threads| run(search, &["--threads", threads]));
     assert_eq!(one.status, Some(1), "{}", one.out);
-    assert!(one.out.contains("by resuming an earlier one"), "{}", one.out);
+    assert!(one.out.contains("by resuming an earlier run"), "{}", one.out);
     assert_eq!([&two.out, &many.out], [&one.out; 2]);
 }
 
@@ -151,7 +151,7 @@ fn mixed_runs_alone_check_the_lemmas_of_a_proof() {
 
     let unreadable = verify("<", mixed);
     assert_eq!(unreadable.status, Some(3));
-    assert!(unreadable.err.contains("it has errors"), "{}", unreadable.err);
+    assert!(unreadable.err.contains("the file has errors"), "{}", unreadable.err);
 }
 
 #[test]
@@ -176,7 +176,7 @@ fn a_search_notes_a_stall_and_goes_on() {
     let ended =
         run("verify relay.evml -c numbered.toml --drop 1 --calm 200 --max-states 250000", &[]);
     assert!(ended.err.contains("note: a mixed run seems to stall"), "{}", ended.err);
-    assert!(ended.out.contains("Covered 250000 states"), "{}", ended.out);
+    assert!(ended.out.contains("covered 250000 states"), "{}", ended.out);
 }
 
 #[test]

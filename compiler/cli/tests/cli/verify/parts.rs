@@ -131,11 +131,11 @@ fn the_shortest_counterexample_can_be_replayed() {
     expect![[r#"
         2 of 2 parts
         20 runs, 80 events
-        ordering grows: violated in 13, held in 7
+        ordering grows: violated in 13 runs, held in 7 runs
         the shortest run with a violation has 4 events: --seed 0
         status 1
         2 of 2 parts
-        11 states; parts may have visited the same ones
+        11 states in total; several parts may have counted the same state
         the shortest run with a violation has 4 events: --seed 0
         status 1
     "#]]
@@ -151,11 +151,11 @@ fn a_file_without_results_is_named_as_text_and_as_json() {
     expect![[r#"
         1 of 2 parts
         3 runs, 12 events
-        ordering grows: held in 3
-        left out: the file `killed.out`, because the line of a part is missing
-        left out: the part `1`, because no line has the results
+        ordering grows: held in 3 runs
+        left out: the file `killed.out`, because no result of a part was found there
+        left out: the part `1`, because the input files lack the results
         status 3
-        {"command":"join","answer":"unknown","status":3,"verdict":"incomplete","summary":"1 of 2 parts","parts":1,"seed":null,"left_out":[{"kind":"file","names":["killed.out"],"description":"the file `killed.out`","reason":"the line of a part is missing","status":0},{"kind":"part","names":["1"],"description":"the part `1`","reason":"no line has the results","status":3}]}
+        {"command":"join","answer":"unknown","status":3,"verdict":"incomplete","summary":"1 of 2 parts","parts":1,"seed":null,"left_out":[{"kind":"file","names":["killed.out"],"description":"the file `killed.out`","reason":"no result of a part was found there","status":0},{"kind":"part","names":["1"],"description":"the part `1`","reason":"the input files lack the results","status":3}]}
         status 3
     "#]].assert_eq(&(text + &project.told("join - killed.out --json", &part)));
 }
@@ -175,19 +175,19 @@ fn without_a_violation_the_status_says_what_is_covered() {
     expect![[r#"
         2 of 2 parts
         6 runs, 24 events
-        ordering grows: held in 6
+        ordering grows: held in 6 runs
         status 0
         1 of 3 parts
         2 runs, 8 events
-        ordering grows: held in 2
-        left out: the parts `0` and `2`, because no line has the results
+        ordering grows: held in 2 runs
+        left out: the parts `0` and `2`, because the input files lack the results
         status 3
         2 of 2 parts
-        14 states; parts may have visited the same ones
+        14 states in total; several parts may have counted the same state
         one part has covered all states: its output has the verdict
         status 0
         2 of 2 parts
-        6 states; parts may have visited the same ones
+        6 states in total; several parts may have counted the same state
         left out: some runs, because no part has covered all states
         incomplete: no part has found a violation, or covered all states
         status 3
@@ -242,7 +242,7 @@ fn only_the_whole_reports_of_one_search_are_joined() {
         error: a breadth-first search has no parts
           help: add `--search mixed`, `--search swarm` or `--search random`
         status 2
-        error: systemd runs no parts of a search
+        error: evc cannot write systemd units for the parts of a search
           help: add `--for kubernetes` or `--for slurm`
         status 2
         error: `--cpu` is only for pods and the parts of a search
@@ -386,26 +386,26 @@ fn jobs_with_other_seeds_add_up_but_never_to_a_proof() {
     expect![[r#"
         4 of 4 parts of 2 jobs
         8 runs, 32 events
-        ordering grows: held in 8
+        ordering grows: held in 8 runs
         status 0
         3 of 4 parts of 2 jobs
         6 runs, 24 events
-        ordering grows: held in 6
-        left out: the part `0 of --seed 4`, because no line has the results
+        ordering grows: held in 6 runs
+        left out: the part `0 of --seed 4`, because the input files lack the results
         status 3
-        error: -:6: the job with `--seed 3` repeats runs of that with `--seed 0` at -:3
+        error: -:6: the job with `--seed 3` repeats runs of the job with `--seed 0` at -:3
           help: give the jobs seeds that are at least 4 apart
         status 1
-        error: -:3: the job with `--seed 0` repeats runs of that with `--seed 18446744073709551615` at -:6
+        error: -:3: the job with `--seed 0` repeats runs of the job with `--seed 18446744073709551615` at -:6
           help: give the jobs seeds that are at least 4 apart
         status 1
         4 of 4 parts of 2 jobs
-        12 mixed runs, 48 steps
+        12 mixed runs (random schedules and failures), 48 steps
         left out: some runs, because a part is incomplete, as its output explains
         incomplete: no mixed run has a violation
         status 3
         4 of 4 parts of 2 jobs
-        20 states; parts may have visited the same ones
+        20 states in total; several parts may have counted the same state
         left out: some runs, because no part has covered all states
         incomplete: no part has found a violation, or covered all states
         status 3
@@ -420,16 +420,16 @@ fn the_lines_of_an_older_version_are_joined() {
     let inputs = [lines[..2].concat(), lines[..2].concat() + &lines[4..].concat(), lines.concat()];
     expect![[r#"
         2 of 2 parts
-        6 mixed runs, 24 steps
+        6 mixed runs (random schedules and failures), 24 steps
         left out: some runs, because a part is incomplete, as its output explains
         incomplete: no mixed run has a violation
         status 3
         4 of 4 parts of 2 jobs
-        12 mixed runs, 48 steps
+        12 mixed runs (random schedules and failures), 48 steps
         left out: some runs, because a part is incomplete, as its output explains
         incomplete: no mixed run has a violation
         status 3
-        error: -:4: the job with `--seed 1` repeats runs of that with `--seed 0` at -:2
+        error: -:4: the job with `--seed 1` repeats runs of the job with `--seed 0` at -:2
           help: give the jobs seeds that are at least 2 apart
         status 1
     "#]]

@@ -14,10 +14,10 @@ fn the_epochs_of_a_ring_refine_the_automaton() {
     let is_said = |line: &&str| ["This run", "Here", "So "].iter().any(|it| line.starts_with(it));
     let said: Vec<_> = ended.out.lines().filter(is_said).collect();
     expect![[r#"
-        This run is not one of `automaton`; all runs with fewer than 6 steps are.
+        This run is not allowed by `automaton`; every run with fewer than 6 steps is allowed.
         Here `ballot` is 17 in event 5 at n2, `Done` is true and `X` is false.
         So `ballot` is not enabled in `automaton`.
-        This run is not one of `automaton`; all runs with fewer than 10 steps are.
+        This run is not allowed by `automaton`; every run with fewer than 10 steps is allowed.
         Here `vote` is () in event 8 at n2, `Done` is true and `X` is false.
         So `vote` is not enabled in `automaton`."#]]
     .assert_eq(&said.join("\n"));
@@ -40,7 +40,7 @@ fn voting_refines_consensus() {
     let many = ["--schedule", "random", "--steps", "60", "--runs", "60"];
     let simulated = |spec: &str| run(&[&["sim", spec, "--config", &config], &many[..]].concat());
     let held = simulated(&voting);
-    assert!(held.out.ends_with("refines consensus: held in 60\n"), "{}{}", held.out, held.err);
+    assert!(held.out.ends_with("refines consensus: held in 60 runs\n"), "{}{}", held.out, held.err);
     // Acceptors that vote for any value choose several.
     let careless = VOTING.replace("safe (joined, votes) (b, v)\n", "true\n");
     assert_ne!(careless, VOTING);

@@ -87,29 +87,29 @@ fn the_ring_of_three_is_verified() {
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     expect![[r#"
         configuration: five.toml
-        leader_ring: 119 states, 127 transitions, depth 27; 79 local transitions
-        links: all may delay, reorder, lose and duplicate messages, any number of times
-        nodes: `n1`, `n2`, `n3`, `n4` and `n5` may each stop; none restarts
-        compiled as defined: 79 local transitions, all that were searched
-        invariant leaders_vote: held at each node by itself
+        leader_ring: 119 states, 127 transitions, depth 27; analysing each node alone took 79 steps
+        links: messages may be delayed, reordered, lost or duplicated without limit
+        nodes: `n1`, `n2`, `n3`, `n4` and `n5` may each stop for good; no node restarts
+        compiled correctly: checked on every step of the search (79 local transitions)
+        invariant leaders_vote: held at each node separately
         guarantee one_leader: held
         guarantee sends_nothing_else: held
         guarantee declares_itself: held
         guarantee declares_for_a_reason: held
-        verified: for any loss, duplication and delay
+        verified: for any loss, duplication and delay of messages
 
         configuration: three.toml
-        leader_ring: 39 states, 38 transitions, depth 11; 37 local transitions
-        links: all may delay, reorder, lose and duplicate messages, any number of times
-        nodes: `n1`, `n2` and `n3` may each stop; none restarts
-        compiled as defined: 37 local transitions, all that were searched
-        invariant leaders_vote: held at each node by itself
+        leader_ring: 39 states, 38 transitions, depth 11; analysing each node alone took 37 steps
+        links: messages may be delayed, reordered, lost or duplicated without limit
+        nodes: `n1`, `n2` and `n3` may each stop for good; no node restarts
+        compiled correctly: checked on every step of the search (37 local transitions)
+        invariant leaders_vote: held at each node separately
         guarantee one_leader: held
         guarantee sends_nothing_else: held
         guarantee declares_itself: held
         guarantee declares_for_a_reason: held
         left out: the configurations `full.toml` and `seven.toml`, because a section `[verify]` is missing
-        verified: for any loss, duplication and delay
+        verified: for any loss, duplication and delay of messages
     "#]]
     .assert_eq(&ended.out);
 }
@@ -123,10 +123,11 @@ fn the_ring_of_three_keeps_its_promises() {
         let ring =
             ["verify", "examples/leader-ring", "--config", "examples/leader-ring/three.toml"];
         let ended = run(&[&ring[..], &claims, more].concat());
-        let lets = ended.out.lines().filter(|line| line.starts_with("let "));
-        (ended.status, lets.collect::<Vec<_>>().join(", "))
+        let verdicts = ended.out.lines().filter(|line| line.starts_with("proposition "));
+        (ended.status, verdicts.collect::<Vec<_>>().join(", "))
     };
-    let both = |verdict| format!("let votes_itself: {verdict}, let passes_on: {verdict}");
+    let both =
+        |verdict| format!("proposition votes_itself: {verdict}, proposition passes_on: {verdict}");
     assert_eq!(said(&[]), (Some(0), both("held")));
     assert_eq!(said(&["--drop", "1"]), (Some(1), both("violated")));
 }

@@ -48,6 +48,7 @@ fn a_running_node_and_the_folder_of_a_killed_one_show_the_state() {
     let local = |path| page(&address, &address, path);
     wait_for("the sum", || local("/state/a/Tally.sum").ends_with(" 5\n").then_some(()));
     let mut shown = ["/state", "/state/b", "/state/a/Tally.sun"].map(local).concat();
+    shown += &["/state/%61/Tally%2Esum", "/state/Z%C3%BCrich%202"].map(local).concat();
     shown += &page(&address, "example.org", "/state");
     node.kill();
     for more in [&["--state"][..], &["--state", "Tally.all"], &["--state", "Taly"]] {
@@ -59,6 +60,8 @@ fn a_running_node_and_the_folder_of_a_killed_one_show_the_state() {
         /state: HTTP/1.1 200 OK {"a":{"Tally":{"sum":5,"all":[3,2]}}}
         /state/b: HTTP/1.1 404 Not Found `b` does not run in this program
         /state/a/Tally.sun: HTTP/1.1 404 Not Found there is no field `sun`: did you mean `sum`?
+        /state/%61/Tally%2Esum: HTTP/1.1 200 OK 5
+        /state/Z%C3%BCrich%202: HTTP/1.1 404 Not Found `Zürich 2` does not run in this program
         /state: HTTP/1.1 403 Forbidden the header `Host` has to name a loopback address
         ["--state"]: Some(0)
         a: Tally = {sum := 5; all := [3; 2]}

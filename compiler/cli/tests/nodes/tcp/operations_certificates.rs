@@ -149,7 +149,9 @@ fn nodes_with_expired_certificates_are_not_ready_until_they_get_new_ones() {
     assert!(sent.err.contains("authority.pem` for TLS: it expired at 2020"), "{}", sent.err);
 
     assert_eq!(certs(&site.ring, &["--renew"]).status, Some(0));
-    site.nodes.iter().for_each(|node| drop(Site::hang_up(node)));
+    for node in site.nodes.iter() {
+        drop(Site::hang_up(node));
+    }
     assert!(!is_unready(&site));
     site.ring.elect();
     wait_for("readiness", || page(site.n1(), "/ready").contains("200 OK").then_some(()));

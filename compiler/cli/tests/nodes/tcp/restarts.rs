@@ -99,7 +99,7 @@ fn trace_after_stops(name: &str, options: &str) -> (PathBuf, Ended) {
 #[ignore = "slow"]
 fn a_history_has_the_events_that_states_have_replaced() {
     let (folder, traced) = trace_after_stops("history", "--history");
-    assert!(traced.status == Some(0) && traced.out.contains("the state after"), "{}", traced.err);
+    assert!(traced.status == Some(0) && traced.out.contains("a snapshot after"), "{}", traced.err);
     let replay = ["sim", "sum.evml", "--config", "sum.toml", "--replay", "run.jsonl"];
     let replayed = run_in(&folder, &replay);
     assert_eq!(replayed.status, Some(0), "{}", replayed.err);

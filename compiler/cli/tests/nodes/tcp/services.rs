@@ -94,7 +94,7 @@ fn a_unit_lets_its_node_create_a_unix_socket() {
     let folders = ["n1", "n2", "n3"].map(|node| {
         let unit = fs::read_to_string(home.join(format!("leader-ring-{node}.service")));
         let unit = unit.expect("the command has written it");
-        let (_, rest) = unit.split_once("StateDirectory=").expect("it has a folder");
+        let (_, rest) = unit.split_once("StateDirectoryMode=").expect("it has a folder");
         let lines = rest.lines().skip(1).take_while(|line| !line.starts_with("Restart="));
         lines.map(str::to_owned).collect::<Vec<_>>()
     });
@@ -342,8 +342,8 @@ fn a_placement_that_cannot_be_made_writes_nothing() {
         ended.err
     });
     expect![[r#"
-        error: expected at most 4 nodes for 4 variants and `--max-alike 1`, found 7
-          help: name only the nodes that vote with `--among`, or allow `--max-alike 2` if the protocol tolerates as many liars
+        error: 7 nodes are too many: with `--max-alike 1`, the 4 variants cover at most 4 nodes
+          help: use `--among` to name only the voting nodes, or use `--max-alike 2` if the protocol tolerates that many Byzantine nodes
         error: expected a node, found the external location `client`
           help: remove it from `--among`
         error: examples/paxos/five.toml: no location is named `a4`: did you mean `a1`?
@@ -508,10 +508,10 @@ fn the_limits_of_clusters_are_checked() {
         --for kubernetes --image i
           0: nothing
         --for kubernetes --image i
-          0: note: `kubectl apply` takes 256 KiB of texts: add `--server-side` to that command
+          0: note: the ConfigMap is too large for a plain `kubectl apply` (256 KiB); use `kubectl apply --server-side`
         --for kubernetes --image i
-          2: error: the texts have more than the 1 MiB that a ConfigMap holds
+          2: error: the input files exceed the 1 MiB that a ConfigMap holds
         --for kubernetes --image i --parts 2 -- sim --runs 2
-          0: note: `kubectl apply` takes 256 KiB of texts: add `--server-side` to that command
+          0: note: the ConfigMap is too large for a plain `kubectl apply` (256 KiB); use `kubectl apply --server-side`
     "#]].assert_eq(&text);
 }

@@ -26,13 +26,13 @@ fn a_variant_is_refused_where_it_would_change_nothing() {
         ended.err
     });
     expect![[r#"
-        error: the variant `unoptimised` differs only in how its package is compiled: expected the build of a program, found `--emit rust`
+        error: `--emit rust` cannot be combined with the variant `unoptimised`, which differs only in how its package is compiled
           help: leave out `--emit rust`
-        error: the variant `unoptimised` differs only in how its package is compiled: expected the build of a program, found `--emit ir`
+        error: `--emit ir` cannot be combined with the variant `unoptimised`, which differs only in how its package is compiled
           help: leave out `--emit ir`
-        error: the variant `interpreted` is a program without Rust or a package: expected the build of a program, found `--emit rust`
+        error: `--emit rust` cannot be combined with the variant `interpreted`, which generates no Rust code or package
           help: leave out `--emit rust`
-        error: the variant `interpreted` is a program without Rust or a package: expected the build of a program, found `--no-compile`
+        error: `--no-compile` cannot be combined with the variant `interpreted`, which generates no Rust code or package
           help: leave out `--no-compile`
     "#]].assert_eq(&errors.concat());
 }
@@ -52,7 +52,7 @@ fn the_variant_without_passes_has_other_code_and_names_the_passes_that_it_keeps(
         let variant = build(&["--variant", "no-passes"]);
         assert!(variant.out.len() > usual.out.len(), "{}", variant.out);
         expect![[r#"
-            note: these passes still run, because the stored states of `two-thirds.evml` depend on them: inlining, removing unused parts
+            note: these compiler passes still run, because the stored states of `two-thirds.evml` depend on them: inlining, removing unused parts
         "#]].assert_eq(&variant.err);
     }
 }

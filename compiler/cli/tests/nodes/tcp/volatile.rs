@@ -71,7 +71,9 @@ fn killed_nodes_make_only_runs_that_a_search_allows() {
     let site = Site::new("volatile-killed", LIVES);
     assert_eq!(site.verify(), Some(0));
     let watcher = site.start("b");
-    (0..12).for_each(|life| site.live(&watcher, life));
+    for life in 0..12 {
+        site.live(&watcher, life);
+    }
     assert!(!watcher.out().contains("true"), "{}", watcher.out());
 }
 

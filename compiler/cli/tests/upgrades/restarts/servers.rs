@@ -98,7 +98,7 @@ impl Servers {
         let config = file(&self.folder, "seen.toml", &(self.config("{}", 1) + &messages));
         let ended = run_in(&self.folder, &["sim", "old.evml", "--config", &config]);
         let report = ended.out + &ended.err;
-        if report.contains(" 0 pending") && report.contains("unique: held") {
+        if report.contains(" 0 messages pending") && report.contains("unique: held") {
             Ok(())
         } else {
             Err(report)

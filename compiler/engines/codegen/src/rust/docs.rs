@@ -1,10 +1,10 @@
-//! Documentation comments, from those of the specification.
+//! Generates Rust doc comments from the comments of the specification.
 
 use proc_macro2::TokenStream;
 use quote::quote;
 
-/// Documentation attributes, one for each line.
-pub fn docs<'t>(lines: impl IntoIterator<Item = &'t str>) -> TokenStream {
+/// Generates a `#[doc]` attribute for each of `lines`.
+pub fn emit_doc_lines<'t>(lines: impl IntoIterator<Item = &'t str>) -> TokenStream {
     let lines: Vec<String> = lines
         .into_iter()
         .map(|line| if line.is_empty() { String::new() } else { format!(" {line}") })
@@ -12,9 +12,9 @@ pub fn docs<'t>(lines: impl IntoIterator<Item = &'t str>) -> TokenStream {
     quote! { #(#[doc = #lines])* }
 }
 
-/// The documentation of a declaration with its source location. `otherwise` is used if the
-/// specification has none.
-pub fn documentation(doc: Option<&str>, otherwise: &str, cite: &str) -> TokenStream {
+/// Generates the doc comment of a declaration, followed by its source location `cite`. The text is
+/// `doc`, or `otherwise` if the specification has no comment.
+pub fn emit_declaration_doc(doc: Option<&str>, otherwise: &str, cite: &str) -> TokenStream {
     let text = doc.map_or(otherwise, str::trim);
     let mut lines = without_doctests(text);
     let has_list = lines.iter().any(|line| is_list_item(line));
@@ -29,17 +29,17 @@ pub fn documentation(doc: Option<&str>, otherwise: &str, cite: &str) -> TokenStr
         }
         _ => lines.extend([String::new(), format!("From {cite}.")]),
     }
-    docs(lines.iter().map(String::as_str))
+    emit_doc_lines(lines.iter().map(String::as_str))
 }
 
-/// The lines of a comment, such that rustdoc finds no Rust code in them: each fence is marked
-/// `text` and is closed, and no line is indented.
+/// Splits `text` into lines in which rustdoc finds no Rust code: each fence is marked `text` and is
+/// closed, and no line is indented.
 fn without_doctests(text: &str) -> Vec<String> {
     let mut lines = Vec::new();
     let mut open: Option<String> = None;
-    for line in text.lines().map(printable) {
+    for line in text.lines().map(sanitise_comment_text) {
         let line = line.trim();
-        match (&open, fence_of(line)) {
+        match (&open, leading_fence(line)) {
             (Some(opening), Some(fence)) if fence == line && fence.starts_with(opening) => {
                 open = None;
                 lines.push(line.to_owned());
@@ -49,24 +49,25 @@ fn without_doctests(text: &str) -> Vec<String> {
                 open = Some(fence.to_owned());
                 lines.push(format!("{fence}text"));
             }
-            (None, None) => lines.push(without_nested_code(line)),
+            (None, None) => lines.push(escape_nested_code(line)),
         }
     }
     lines.extend(open);
     lines
 }
 
-/// The signs of the fence with which a line begins: `~~~~` for `~~~~ sh`.
-fn fence_of(line: &str) -> Option<&str> {
+/// Returns the Markdown code fence with which `line` begins, if any: `~~~~` for `~~~~ sh`.
+fn leading_fence(line: &str) -> Option<&str> {
     let sign = line.chars().next().filter(|sign| matches!(sign, '`' | '~'))?;
     let language = line.trim_start_matches(sign);
     let is_inline_code = sign == '`' && language.contains('`');
     line.strip_suffix(language).filter(|fence| fence.len() >= 3 && !is_inline_code)
 }
 
-/// A line outside a fence. Behind the mark of a list item, a quotation or a footnote, a fence or
-/// several spaces would begin a block of code. A block of HTML would hide the next fence.
-fn without_nested_code(line: &str) -> String {
+/// Escapes a `line` outside a code fence so that it starts no code block. After the marker of a
+/// list item, a quotation or a footnote, a fence or several spaces would start one. An HTML block
+/// is escaped too, because it would hide the next fence.
+fn escape_nested_code(line: &str) -> String {
     if line.starts_with('<') {
         return format!("\\{line}");
     }
@@ -77,9 +78,10 @@ fn without_nested_code(line: &str) -> String {
     words.join(" ").replace("```", r"\`\`\`").replace("~~~", r"\~\~\~")
 }
 
-/// Text without characters that a Rust comment may not contain or that would distort it: control
-/// characters and those that change the direction of writing.
-pub fn printable(text: &str) -> String {
+/// Removes the characters that a Rust comment may not contain or that would distort it: control
+/// characters and those that change the direction of writing. Tabs and carriage returns become
+/// spaces.
+pub fn sanitise_comment_text(text: &str) -> String {
     let blank = |c: char| if matches!(c, '\t' | '\r') { ' ' } else { c };
     let hidden = |c: &char| {
         let directs = matches!(c, '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}')
@@ -89,7 +91,8 @@ pub fn printable(text: &str) -> String {
     text.chars().map(blank).filter(|c| !hidden(c)).collect()
 }
 
-/// Whether text can be appended to a line: it is not a heading, a table row or a code fence.
+/// Returns whether text can be appended to `line`, which requires that it is not empty, a heading,
+/// a table row or a code fence.
 fn is_prose(line: &str) -> bool {
     !line.is_empty() && !line.starts_with(['#', '|', '`', '=', '~'])
 }

@@ -1,5 +1,5 @@
-//! Analyses a system before code is generated: which functions are used, which of them may fault,
-//! and which types are needed.
+//! Analyses a system before code is generated: which functions are used, which of them may fail at
+//! run time, and which types are needed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,45 +18,48 @@ use super::options::Options;
 use super::slices::Slices;
 use super::types;
 
-/// Properties of a function.
+/// The analysis results for one function.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 pub struct Known {
-    /// Whether a machine or a header uses it.
+    /// Whether a machine or a message header uses the function.
     pub is_used: bool,
-    /// Whether it may fault.
+    /// Whether the function may fail at run time.
     pub faults: bool,
-    /// Whether its faults may lack a source location, which the caller then supplies.
+    /// Whether the function's run-time errors may lack a source location, which the caller then
+    /// supplies.
     pub is_placeless: bool,
-    /// Whether an application of it counts as a level of recursion.
+    /// Whether a call of the function counts towards the recursion depth.
     pub counts: bool,
-    /// Whether it has tail calls. It then becomes a loop.
+    /// Whether the function has tail calls, in which case it becomes a loop.
     pub loops: bool,
-    /// Whether it depends on parameters.
+    /// Whether the function depends on parameters of the specification.
     pub reads_params: bool,
-    /// Whether it depends on parameters or type parameters, and thus is a [method](super::spec).
+    /// Whether the function depends on parameters or type parameters, and thus is a
+    /// [method](super::items::spec).
     pub is_method: bool,
 }
 
-/// Properties of a system.
+/// The analysis results for a whole system.
 pub struct Facts {
     functions: Vec<Known>,
     /// The parameters that functions take by reference.
     borrowed: Vec<BTreeSet<LocalId>>,
     /// The functions that return a reference, each with the parameter into which it points.
     pub accessors: BTreeMap<FunctionId, LocalId>,
-    /// The procedures that are used, each with whether it may fault.
+    /// The procedures that are used, each with whether it may fail at run time.
     procedures: BTreeMap<ProcedureId, bool>,
     /// The lists that each function borrows.
     slices: Vec<Slices>,
-    /// The values that are options.
+    /// The values that are represented as Rust `Option`s.
     pub options: Options,
-    /// The calculations that cannot fault.
+    /// The range analysis, which finds arithmetic that cannot fail.
     ranges: Ranges,
     /// Whether any message is signed, or any expression tests whether one is.
     pub authenticates: bool,
     /// Whether messages are used as values.
     pub has_messages: bool,
-    /// Whether such messages may come from the environment.
+    /// Whether messages that are used as values may come from outside, inside a message body or a
+    /// parameter.
     pub has_foreign: bool,
     /// The parameters that are read.
     params: BTreeSet<ParamId>,
@@ -73,8 +76,8 @@ pub struct Facts {
 }
 
 impl Facts {
-    /// Analyses a system whose module also applies the functions `carries`, and has the types of
-    /// `usual`.
+    /// Analyses `system`. The functions `carries` count as used, because upgrades call them. If
+    /// `system` is a variant, `usual` has the facts of the original, whose types are needed too.
     pub fn new(
         system: &System,
         sources: &SourceMap,
@@ -88,8 +91,8 @@ impl Facts {
             procedures: BTreeMap::new(),
             slices: Vec::new(),
             options: Options::default(),
-            ranges: Ranges::of(system),
-            authenticates: system.authenticates(),
+            ranges: Ranges::analyse(system),
+            authenticates: system.uses_authentication(),
             has_messages: false,
             has_foreign: false,
             params: BTreeSet::new(),
@@ -99,17 +102,19 @@ impl Facts {
             records: BTreeMap::new(),
             aliased: BTreeSet::new(),
         };
-        let recursion = Recursion::of(&system.functions);
+        let recursion = Recursion::analyse(&system.functions);
         for (index, function) in system.functions.iter().enumerate() {
             let id = FunctionId(index as u32);
             if let Some(known) = facts.functions.get_mut(index) {
                 known.is_method = is_generic(system, function);
-                known.counts = recursion.counts(id);
-                known.loops = TailCalls::of(id, function).may_end(&function.body);
+                known.counts = recursion.counts_towards_depth(id);
+                known.loops =
+                    TailCalls::of_function(id, function).may_end_in_tail_call(&function.body);
             }
         }
         let ids = (0..).map(FunctionId).take(system.functions.len());
-        let slices = ids.clone().map(|id| Slices::of(id, &system[id], facts.function(id).loops));
+        let slices =
+            ids.clone().map(|id| Slices::of_function(id, &system[id], facts.function(id).loops));
         facts.slices = slices.collect();
         let mut roots: BTreeSet<usize> = carries.iter().map(|id| id.index()).collect();
         each_expr(system, &mut |part| {
@@ -117,21 +122,22 @@ impl Facts {
                 roots.insert(id.index());
             }
         });
-        for index in reachable(system, roots) {
+        for index in reachable_functions(system, roots) {
             if let Some(known) = facts.functions.get_mut(index) {
                 known.is_used = true;
             }
         }
         let is_library = |span| sources.is_library(span);
-        while facts.learns(&system.functions, &is_library) {}
+        while facts.update_function_facts(&system.functions, &is_library) {}
         let used: Vec<_> = ids.filter(|id| facts.function(*id).is_used).collect();
-        let pinned = applied_outside_bodies(system).chain(carries.iter().copied()).collect();
-        while facts.finds_accessor(system, &pinned) {}
+        let pinned = called_outside_bodies(system).chain(carries.iter().copied()).collect();
+        while facts.find_more_accessors(system, &pinned) {}
         facts.find_faulting_procedures(system);
-        facts.options = Options::new(system, &used, &procedures(system), &pinned, &|expr| {
-            facts.may_fault(expr)
-        });
-        let see = |ty: &Ty| system.any_type(ty, &mut |part| *part == Ty::Msg);
+        facts.options =
+            Options::new(system, &used, &reachable_procedures(system), &pinned, &|expr| {
+                facts.may_fault(expr)
+            });
+        let see = |ty: &Ty| system.any_nested_type(ty, &mut |part| *part == Ty::Msg);
         facts.has_foreign = system.messages.iter().any(|message| see(&message.ty))
             || system.params.iter().any(|param| see(&param.ty));
         facts.has_messages = facts.has_foreign
@@ -141,16 +147,17 @@ impl Facts {
             facts.keys.clone_from(&usual.keys);
             facts.records.clone_from(&usual.records);
         }
-        facts.look_around(system);
+        facts.collect_params_and_types(system);
         facts
     }
 
-    /// Looks for further functions that can return a reference into their only borrowed parameter.
-    fn finds_accessor(&mut self, system: &System, pinned: &BTreeSet<FunctionId>) -> bool {
+    /// Adds to `accessors` further functions that can return a reference into their only borrowed
+    /// parameter. Returns whether any were found.
+    fn find_more_accessors(&mut self, system: &System, pinned: &BTreeSet<FunctionId>) -> bool {
         let count = self.accessors.len();
         for (function, id) in system.functions.iter().zip((0..).map(FunctionId)) {
             let Known { is_used, reads_params, counts, .. } = self.function(id);
-            let params = self.borrowed(id);
+            let params = self.borrowed_params_of(id);
             let is_alone = params.len() == 1 && !reads_params && self.slices(id).locals.is_empty();
             if !is_used || !is_alone || counts || pinned.contains(&id) {
                 continue;
@@ -164,24 +171,30 @@ impl Facts {
                 params,
                 slices: BTreeSet::new(),
             };
-            let borrows = setting.in_function(&function.body, lender);
-            if function.body.results().iter().all(|result| borrows.is_lent(result)) {
+            let borrows = setting.analyse_function(&function.body, lender);
+            if function
+                .body
+                .tail_expressions()
+                .iter()
+                .all(|result| borrows.must_yield_reference(result))
+            {
                 self.accessors.extend(lender.map(|lender| (id, lender)));
             }
         }
         self.accessors.len() > count
     }
 
-    /// Finds the procedures that may fault by themselves, and then their callers.
+    /// Marks the procedures that may fail at run time, either by themselves or through a procedure
+    /// that they call.
     fn find_faulting_procedures(&mut self, system: &System) {
         let mut faulting = Vec::new();
         let mut callers = BTreeMap::<_, Vec<_>>::new();
-        for id in procedures(system) {
+        for id in reachable_procedures(system) {
             self.procedures.insert(id, false);
             visit::each_stmt(&system[id].body, &mut |stmt| {
                 let faults = match &stmt.kind {
                     StmtKind::Send { delay, .. } => {
-                        delay.as_ref().is_some_and(|it| !self.waits(it))
+                        delay.as_ref().is_some_and(|it| !self.is_non_negative_delay(it))
                     }
                     StmtKind::InPlace(InPlace::Run(callee, _)) => {
                         callers.entry(*callee).or_default().push(id);
@@ -201,17 +214,17 @@ impl Facts {
     }
 
     /// The procedures that are used.
-    pub fn procedures(&self) -> impl Iterator<Item = ProcedureId> {
+    pub fn used_procedures(&self) -> impl Iterator<Item = ProcedureId> {
         self.procedures.keys().copied()
     }
 
-    /// Whether one of them may fault.
-    pub fn procedure_faults(&self, id: ProcedureId) -> bool {
+    /// Returns whether the procedure `id`, which must be used, may fail at run time.
+    pub fn procedure_may_fault(&self, id: ProcedureId) -> bool {
         *self.procedures.get(&id).expect("a procedure that is run is used")
     }
 
-    /// Finds the parameters and types that are needed.
-    fn look_around(&mut self, system: &System) {
+    /// Records which parameters the system reads and which types it needs.
+    fn collect_params_and_types(&mut self, system: &System) {
         let mut params = BTreeSet::new();
         let mut types = Vec::new();
         let mut see = |part: &Expr| {
@@ -225,13 +238,13 @@ impl Facts {
                 && (matches!(primitive, Primitive::Digest | Primitive::Sign)
                     || *primitive == Primitive::Identical && types::is_generic(system, ty))
             {
-                self.has_messages |= system.any_type(ty, &mut |part| *part == Ty::Msg);
+                self.has_messages |= system.any_nested_type(ty, &mut |part| *part == Ty::Msg);
             }
         };
         each_expr(system, &mut see);
         for (function, known) in system.functions.iter().zip(&self.functions) {
             if known.is_used {
-                visit::each(&function.body, &mut see);
+                visit::each_subexpr(&function.body, &mut see);
             }
         }
         let carries = system.carries.iter().filter_map(|carry| carry.function);
@@ -244,7 +257,7 @@ impl Facts {
         // A machine that yields nothing may still declare a type for its results.
         types.extend(system.machines.iter().filter_map(|machine| machine.yields.clone()));
         let named = |ty: &Ty, into: &mut BTreeSet<SmolStr>| {
-            system.any_type(ty, &mut |part| {
+            system.any_nested_type(ty, &mut |part| {
                 if let Ty::Named(name) = part {
                     into.insert(name.clone());
                 }
@@ -253,18 +266,20 @@ impl Facts {
         };
         for ty in types.iter().collect::<BTreeSet<_>>() {
             named(ty, &mut self.types);
-            system.any_type(ty, &mut |part| {
+            system.any_nested_type(ty, &mut |part| {
                 if let Ty::Map(key, _) = part {
                     named(key, &mut self.keys);
                 }
                 false
             });
         }
-        system.params.iter().for_each(|param| named(&param.ty, &mut self.given));
+        for param in &system.params {
+            named(&param.ty, &mut self.given);
+        }
         let needed = types.iter().collect::<BTreeSet<_>>().into_iter().map(|ty| (ty, false));
         for (ty, is_given) in needed.chain(system.params.iter().map(|param| (&param.ty, true))) {
-            system.any_type(ty, &mut |part| {
-                self.records.extend(part.fields().map(|_| (part.clone(), is_given)));
+            system.any_nested_type(ty, &mut |part| {
+                self.records.extend(part.field_names().map(|_| (part.clone(), is_given)));
                 if system.aliases.iter().any(|alias| alias.ty == *part) {
                     self.aliased.insert(part.clone());
                 }
@@ -274,8 +289,8 @@ impl Facts {
         self.params = params;
     }
 
-    /// Whether a parameter is read.
-    pub fn reads(&self, id: ParamId) -> bool {
+    /// Returns whether any used code reads the specification's parameter `id`.
+    pub fn is_param_read(&self, id: ParamId) -> bool {
         self.params.contains(&id)
     }
 
@@ -284,40 +299,45 @@ impl Facts {
         self.types.contains(name)
     }
 
-    /// Whether a configuration sets values of a declared type.
-    pub fn is_given(&self, name: &str) -> bool {
+    /// Returns whether a configuration sets values of the declared type `name`.
+    pub fn is_configured_type(&self, name: &str) -> bool {
         self.given.contains(name)
     }
 
     /// Whether a declared type occurs in the keys of a map.
-    pub fn is_key(&self, name: &str) -> bool {
+    pub fn is_key_type(&self, name: &str) -> bool {
         self.keys.contains(name)
     }
 
     /// The record types that are needed.
-    pub fn records(&self) -> impl Iterator<Item = &Ty> {
+    pub fn needed_records(&self) -> impl Iterator<Item = &Ty> {
         self.records.keys()
     }
 
-    /// Whether the type of an abbreviation is needed.
-    pub fn has_aliased_type(&self, ty: &Ty) -> bool {
+    /// Returns whether `ty` is needed and has an abbreviation.
+    pub fn needs_aliased_type(&self, ty: &Ty) -> bool {
         self.aliased.contains(ty)
     }
 
     /// Whether a configuration sets values of a record type.
-    pub fn is_given_record(&self, ty: &Ty) -> bool {
+    pub fn is_configured_record(&self, ty: &Ty) -> bool {
         self.records.get(ty) == Some(&true)
     }
 
-    /// Analyses all functions again. Returns whether the results have changed.
-    fn learns(&mut self, functions: &[Function], is_library: &dyn Fn(Span) -> bool) -> bool {
+    /// Runs one round of the fixed-point analysis over all functions. Returns whether any result
+    /// has changed.
+    fn update_function_facts(
+        &mut self,
+        functions: &[Function],
+        is_library: &dyn Fn(Span) -> bool,
+    ) -> bool {
         let mut learned = false;
-        // A function usually comes before those that it applies.
+        // Go backward, because a function usually comes before the functions that it calls.
         for (index, function) in functions.iter().enumerate().rev() {
             let faults = self.may_fault(&function.body);
             let reads_params = self.reads_params(&function.body);
             let needs_spec = self.needs_spec(&function.body);
-            let is_placeless = self.is_placeless(&function.body, is_library);
+            let is_placeless = self.may_fault_without_site(&function.body, is_library);
             if let Some(known) = self.functions.get_mut(index) {
                 let is_method = known.is_method || needs_spec;
                 let new = Known { faults, is_method, reads_params, is_placeless, ..*known };
@@ -328,13 +348,13 @@ impl Facts {
         learned
     }
 
-    /// The properties of a function.
+    /// Returns the analysis results for the function `id`.
     pub fn function(&self, id: FunctionId) -> Known {
         self.functions.get(id.index()).copied().unwrap_or_default()
     }
 
     /// The parameters that a function takes by reference.
-    pub fn borrowed(&self, id: FunctionId) -> BTreeSet<LocalId> {
+    pub fn borrowed_params_of(&self, id: FunctionId) -> BTreeSet<LocalId> {
         self.borrowed.get(id.index()).expect("each function was analysed").clone()
     }
 
@@ -343,47 +363,53 @@ impl Facts {
         self.slices.get(id.index()).expect("each function was analysed")
     }
 
-    /// Whether an expression is a calculation that cannot fault itself.
-    pub fn fits(&self, expr: &Expr) -> bool {
-        self.ranges.fits(expr)
+    /// Returns whether `expr` is an arithmetic operation that cannot fail, although its operands
+    /// still may.
+    pub fn is_safe_arithmetic(&self, expr: &Expr) -> bool {
+        self.ranges.always_fits(expr)
     }
 
     /// Whether a delay is known not to be negative.
-    pub fn waits(&self, delay: &Expr) -> bool {
-        self.ranges.waits(delay)
+    pub fn is_non_negative_delay(&self, delay: &Expr) -> bool {
+        self.ranges.is_nonnegative_delay(delay)
     }
 
-    /// Whether evaluating an expression may fault.
+    /// Returns whether evaluating `expr` may fail at run time.
     pub fn may_fault(&self, expr: &Expr) -> bool {
-        // A function body faults only when the function is applied.
+        // The body of a lambda can fail only when the lambda is called.
         !matches!(expr.kind, ExprKind::Lambda(..))
             && (self.faults_by_itself(expr)
                 || visit::parts(expr).into_iter().any(|part| self.may_fault(part)))
     }
 
-    /// Whether an expression may fault although its parts do not. Unlike in [`evc_ir::summaries`],
-    /// reading the state of a fold does not: it faults only if one of the fold's steps may.
+    /// Returns whether `expr` may fail at run time even if its operands do not. Unlike in
+    /// [`evc_ir::summaries`], reading the state of a fold does not count, because that fails only
+    /// if a step of the fold may.
     fn faults_by_itself(&self, expr: &Expr) -> bool {
         match &expr.kind {
             ExprKind::Unary(Unary::Negate, _) | ExprKind::Call(..) | ExprKind::Fault(_) => true,
             ExprKind::Primitive(Primitive::SameLists | Primitive::SameBags, _) => true,
-            ExprKind::Binary(op, ..) => op.may_fault() && !self.fits(expr),
+            ExprKind::Binary(op, ..) => op.may_fault() && !self.is_safe_arithmetic(expr),
             ExprKind::Invoke(id, _) => self.function(*id).faults || self.function(*id).counts,
             _ => false,
         }
     }
 
-    /// The source location of each part of an expression, if a fault may cite it.
-    pub fn sites(&self, expr: &Expr) -> Vec<Option<Span>> {
+    /// Returns an entry for each subexpression of `expr`: its source location if a run-time error
+    /// may report it, and otherwise `None`.
+    pub fn fault_sites(&self, expr: &Expr) -> Vec<Option<Span>> {
         let mut sites = Vec::new();
-        visit::each(expr, &mut |part| sites.push(self.faults_by_itself(part).then_some(part.span)));
+        visit::each_subexpr(expr, &mut |part| {
+            sites.push(self.faults_by_itself(part).then_some(part.span))
+        });
         sites
     }
 
-    /// Whether a fault in an expression may come from the library and lack a source location.
-    pub fn is_placeless(&self, expr: &Expr, is_library: &dyn Fn(Span) -> bool) -> bool {
+    /// Returns whether a run-time error in `expr` may come from the library, and so lack a source
+    /// location.
+    pub fn may_fault_without_site(&self, expr: &Expr, is_library: &dyn Fn(Span) -> bool) -> bool {
         let mut found = false;
-        visit::each(expr, &mut |part| {
+        visit::each_subexpr(expr, &mut |part| {
             found |= is_library(part.span)
                 && match &part.kind {
                     ExprKind::Invoke(id, _) => {
@@ -396,14 +422,15 @@ impl Facts {
         found
     }
 
-    /// Whether any function that is used is a method.
+    /// Returns whether any used function is generated as a method of `Spec`.
     pub fn has_methods(&self) -> bool {
         self.functions.iter().any(|known| known.is_used && known.is_method)
     }
 
-    /// Whether an expression reads a parameter or calls a method.
+    /// Returns whether `expr` needs access to `Spec`, because it reads a parameter or calls a
+    /// method.
     pub fn needs_spec(&self, expr: &Expr) -> bool {
-        visit::any(expr, &|kind| match kind {
+        visit::any_subexpr(expr, &|kind| match kind {
             ExprKind::Invoke(id, _) => self.function(*id).is_method,
             _ => matches!(kind, ExprKind::Param(_)),
         })
@@ -411,7 +438,7 @@ impl Facts {
 
     /// Whether an expression depends on parameters.
     fn reads_params(&self, expr: &Expr) -> bool {
-        visit::any(expr, &|kind| match kind {
+        visit::any_subexpr(expr, &|kind| match kind {
             ExprKind::Param(_) => true,
             ExprKind::Invoke(id, _) => self.function(*id).reads_params,
             _ => false,
@@ -423,14 +450,14 @@ impl Facts {
 fn is_generic(system: &System, function: &Function) -> bool {
     let params = function.locals.iter().take(function.params);
     let mut all: BTreeSet<_> = params.map(|param| &param.ty).collect();
-    visit::each(&function.body, &mut |part| all.extend([&part.ty]));
+    visit::each_subexpr(&function.body, &mut |part| all.extend([&part.ty]));
     all.into_iter().any(|ty| types::is_generic(system, ty))
 }
 
-/// The functions that an expression applies.
-fn invoked(expr: &Expr) -> BTreeSet<usize> {
+/// Returns the indices of the functions that `expr` calls directly.
+fn called_functions(expr: &Expr) -> BTreeSet<usize> {
     let mut found = BTreeSet::new();
-    visit::each(expr, &mut |part| {
+    visit::each_subexpr(expr, &mut |part| {
         if let ExprKind::Invoke(id, _) = part.kind {
             found.insert(id.index());
         }
@@ -438,30 +465,31 @@ fn invoked(expr: &Expr) -> BTreeSet<usize> {
     found
 }
 
-/// The functions that can be reached from some functions.
-fn reachable(system: &System, roots: BTreeSet<usize>) -> BTreeSet<usize> {
+/// Returns the indices of `roots` and of all functions that they call, directly or indirectly.
+fn reachable_functions(system: &System, roots: BTreeSet<usize>) -> BTreeSet<usize> {
     let mut found = BTreeSet::new();
     let mut left = Vec::from_iter(roots);
     while let Some(index) = left.pop() {
         if found.insert(index)
             && let Some(function) = system.functions.get(index)
         {
-            left.extend(invoked(&function.body));
+            left.extend(called_functions(&function.body));
         }
     }
     found
 }
 
-/// The functions that are applied outside the bodies of actions and functions.
-fn applied_outside_bodies(system: &System) -> impl Iterator<Item = FunctionId> {
+/// Returns the functions that are called from headers, placements, initial values, guards and keys.
+fn called_outside_bodies(system: &System) -> impl Iterator<Item = FunctionId> {
     let headers = system.messages.iter().filter_map(computed_header);
-    let machines = system
-        .machines
-        .iter()
-        .flat_map(|machine| start(machine).chain(machine.actions.iter().flat_map(conditions)));
-    headers.chain(machines).flat_map(invoked).map(|index| FunctionId(index as u32))
+    let machines = system.machines.iter().flat_map(|machine| {
+        constructor_exprs(machine).chain(machine.actions.iter().flat_map(guard_and_key_exprs))
+    });
+    headers.chain(machines).flat_map(called_functions).map(|index| FunctionId(index as u32))
 }
 
+/// Returns the expression that computes the header of `message`, or `None` if the header is a
+/// literal.
 fn computed_header(message: &Message) -> Option<&Expr> {
     match &message.header {
         Header::Computed(header) => Some(header),
@@ -469,21 +497,22 @@ fn computed_header(message: &Message) -> Option<&Expr> {
     }
 }
 
-/// The placement and the initial values of a machine.
-fn start(machine: &Machine) -> impl Iterator<Item = &Expr> {
+/// Returns the expressions that are evaluated to construct `machine`: its placement and its initial
+/// values.
+fn constructor_exprs(machine: &Machine) -> impl Iterator<Item = &Expr> {
     [&machine.placement].into_iter().chain(machine.vars.iter().filter_map(|var| var.init.as_ref()))
 }
 
-/// The guard and the key of an action.
-fn conditions(action: &Action) -> impl Iterator<Item = &Expr> {
+/// Returns the guard of `action` and the expressions in its key.
+fn guard_and_key_exprs(action: &Action) -> impl Iterator<Item = &Expr> {
     action.guard.iter().chain(action.key.iter().map(|(_, value)| value))
 }
 
-/// The procedures that actions run, directly or indirectly.
-pub fn procedures(system: &System) -> BTreeSet<ProcedureId> {
+/// Returns the procedures that the root machine's actions call, directly or indirectly.
+pub fn reachable_procedures(system: &System) -> BTreeSet<ProcedureId> {
     let mut found = BTreeSet::new();
     for action in &system[system.root].actions {
-        visit::each_stmt_run(system, &action.body, &mut |stmt, _| {
+        visit::each_stmt_with_procedures(system, &action.body, &mut |stmt, _| {
             if let StmtKind::InPlace(InPlace::Run(id, _)) = stmt.kind {
                 found.insert(id);
             }
@@ -495,12 +524,20 @@ pub fn procedures(system: &System) -> BTreeSet<ProcedureId> {
 /// Calls `f` on every expression of the machines, procedures and headers of a system, outermost
 /// first.
 pub fn each_expr<'a>(system: &'a System, f: &mut dyn FnMut(&'a Expr)) {
-    system.messages.iter().filter_map(computed_header).for_each(|header| visit::each(header, f));
-    procedures(system).into_iter().for_each(|id| visit::each_expr(&system[id].body, f));
+    for header in system.messages.iter().filter_map(computed_header) {
+        visit::each_subexpr(header, f);
+    }
+    for id in reachable_procedures(system) {
+        visit::each_expr(&system[id].body, f);
+    }
     for machine in &system.machines {
-        start(machine).for_each(|expr| visit::each(expr, f));
+        for expr in constructor_exprs(machine) {
+            visit::each_subexpr(expr, f);
+        }
         for action in &machine.actions {
-            conditions(action).for_each(|expr| visit::each(expr, f));
+            for expr in guard_and_key_exprs(action) {
+                visit::each_subexpr(expr, f);
+            }
             visit::each_expr(&action.body, f);
         }
     }

@@ -1,30 +1,33 @@
 //! The lints that a module allows.
 //!
 //! Generated code keeps the names, types and conditions of its specification, so that the two can
-//! be compared. Advice about them is of no use, because nobody edits the module. A program may also
-//! use only a part of the module.
+//! be compared. Lint warnings about them are of no use, because nobody edits the module. A program
+//! may also use only a part of the module.
 
 use syn::{Attribute, File, Item, parse_quote};
 
-/// The lints for code that the optional passes have simplified.
+/// The lints to allow in code that the optional passes have simplified.
 pub const USUAL: &str = "clippy::all, dead_code, missing_docs, unused_comparisons";
 
-/// The same for code that indexes maps. The validator has shown that they have these keys.
+/// The lints to allow in simplified code that indexes maps. The validator has shown that the keys
+/// exist.
 pub const INDEXING: &str =
     "clippy::all, clippy::indexing_slicing, dead_code, missing_docs, unused_comparisons";
 
-/// The lints for code without these passes, which leave needless variables.
+/// The lints to allow if the optional passes have not run, so that unused variables remain.
 pub const UNSIMPLIFIED: &str = "clippy::all, missing_docs, unused, unused_comparisons";
 
-/// The contents of the attribute that allows some lints.
-pub fn allowance(lints: &str) -> String {
+/// Returns `allow(…, reason = "generated")` for the comma-separated `lints`.
+pub fn allow_attribute_text(lints: &str) -> String {
     format!("allow({lints}, reason = \"generated\")")
 }
 
-/// Allows lints on each item, since `include!` and macros cannot give their module an attribute.
-/// An inner module would change the paths of the types, by which data folders recognise them.
+/// Adds an `#[allow]` for `lints` to each item of `file`, because `include!` and macros cannot put
+/// an attribute on their module. An inner module would change the paths of the types, by which data
+/// directories recognise them.
 pub fn allow_on_items(lints: &str, file: &mut File) {
-    let allowance: syn::Meta = syn::parse_str(&allowance(lints)).expect("it is an attribute");
+    let allowance: syn::Meta =
+        syn::parse_str(&allow_attribute_text(lints)).expect("it is an attribute");
     let attribute: Attribute = parse_quote!(#[#allowance]);
     for item in &mut file.items {
         if let Item::Const(syn::ItemConst { attrs, .. })

@@ -1,8 +1,9 @@
-//! A machine of the system with its names in generated code, for all sections of the generator.
+//! Pairs a machine of the system with its Rust names, and provides the queries that all parts of
+//! the generator need.
 
 use std::collections::BTreeSet;
 
-use evc_ir::borrows::mutated;
+use evc_ir::borrows::mutably_borrowed_places;
 use evc_ir::place::Root;
 use evc_ir::{
     Action, Binary, Expr, ExprKind, GroupId, Machine, MachineId, ParamId, StateVar, Stmt, StmtKind,
@@ -14,7 +15,7 @@ use quote::{ToTokens, quote};
 use super::Context;
 use super::names::MachineNames;
 
-/// A machine with its names.
+/// A machine together with its Rust names and the context of its system.
 #[derive(Clone, Copy)]
 pub struct MachineContext<'a> {
     pub context: &'a Context<'a>,
@@ -24,33 +25,34 @@ pub struct MachineContext<'a> {
 }
 
 impl Context<'_> {
-    /// A machine of the system.
+    /// Returns the machine `id` together with its Rust names.
     pub(super) fn machine(&self, id: MachineId) -> MachineContext<'_> {
         let names = self.names.machines.get(id.index()).expect("every machine has names");
         MachineContext { context: self, id, machine: &self.system[id], names }
     }
 
-    /// The machine that is installed at locations.
-    pub(super) fn root(&self) -> MachineContext<'_> {
+    /// Returns the root machine, which runs at the locations and spawns all other machines.
+    pub(super) fn root_machine(&self) -> MachineContext<'_> {
         self.machine(self.system.root)
     }
 
-    /// Returns the name of a record's field, or the index of a tuple's component.
-    pub(super) fn member(&self, ty: &Ty, at: u32) -> TokenStream {
+    /// Generates the selector for part `at` of `ty`: the name of a record's field, or the index of
+    /// a tuple's component.
+    pub(super) fn emit_field_selector(&self, ty: &Ty, at: u32) -> TokenStream {
         if let Ty::Tuple(_) = ty {
             return Literal::u32_unsuffixed(at).into_token_stream();
         }
-        self.names.record(ty).field(at as usize).to_token_stream()
+        self.names.record_names(ty).field(at as usize).to_token_stream()
     }
 
-    /// All machines that may exist, the installed one first.
-    pub(super) fn machines(&self) -> Vec<MachineContext<'_>> {
+    /// Returns the root machine, followed by all machines that it may spawn directly or indirectly.
+    pub(super) fn reachable_machines(&self) -> Vec<MachineContext<'_>> {
         let mut found = vec![self.system.root];
         let mut next = 0;
         while let Some(id) = found.get(next) {
             next += 1;
             let machine = self.machine(*id);
-            for kind in machine.groups().flat_map(|(id, _)| machine.kinds(id)) {
+            for kind in machine.groups().flat_map(|(id, _)| machine.spawned_kinds(id)) {
                 if !found.contains(&kind) {
                     found.push(kind);
                 }
@@ -61,24 +63,24 @@ impl Context<'_> {
 }
 
 impl<'a> MachineContext<'a> {
-    /// Its type.
-    pub fn ty(self) -> TokenStream {
+    /// Generates the Rust type of the machine, with its type arguments.
+    pub fn emit_type(self) -> TokenStream {
         let name = &self.names.ty;
         let generics = self.context.generics();
         quote!(#name #generics)
     }
 
-    /// Its actions at events.
-    pub fn reactions(self) -> impl Iterator<Item = &'a Action> + Clone {
+    /// Returns the actions that react to events, which excludes the action that computes offers.
+    pub fn event_actions(self) -> impl Iterator<Item = &'a Action> + Clone {
         self.machine.actions.iter().filter(|action| action.trigger != Trigger::Offer)
     }
 
-    /// Whether any action at an event does something.
-    pub fn is_busy(self) -> bool {
-        self.reactions().any(|action| !action.body.is_empty())
+    /// Returns whether any action that reacts to an event has a non-empty body.
+    pub fn reacts_to_any_event(self) -> bool {
+        self.event_actions().any(|action| !action.body.is_empty())
     }
 
-    /// Whether it is the machine that is installed at locations.
+    /// Returns whether this is the root machine, rather than a spawned machine.
     pub fn is_root(self) -> bool {
         self.id == self.context.system.root
     }
@@ -90,47 +92,52 @@ impl<'a> MachineContext<'a> {
 
     /// Whether a variable is a struct: a record, or a tuple whose components have names.
     pub fn has_struct(self, id: VarId) -> bool {
-        self.machine[id].ty.fields().is_some() || self.has_own_struct(id)
+        self.machine[id].ty.field_names().is_some() || self.has_own_struct(id)
     }
 
-    /// Whether a variable has a struct that stands for a tuple.
+    /// Returns whether the variable `id` is a tuple with named components, for which a separate
+    /// struct is generated.
     pub fn has_own_struct(self, id: VarId) -> bool {
         let var = &self.machine[id];
         !var.fields.is_empty() && var.init.is_some()
     }
 
-    /// The name of its struct.
+    /// Returns the name of the struct that is the type of the variable `id`.
     pub fn struct_name(self, id: VarId) -> &'a Ident {
         match &self.machine[id].ty {
-            ty @ Ty::Record(..) => &self.context.names.record(ty).ty,
+            ty @ Ty::Record(..) => &self.context.names.record_names(ty).ty,
             _ => self.names.structs.get(id.index()).expect("every variable has a name"),
         }
     }
 
-    /// The fields of its struct.
-    pub fn fields(self, id: VarId) -> &'a [Ident] {
+    /// Returns the field names of the struct that is the type of the variable `id`.
+    pub fn struct_fields(self, id: VarId) -> &'a [Ident] {
         match &self.machine[id].ty {
-            ty @ Ty::Record(..) => &self.context.names.record(ty).fields,
+            ty @ Ty::Record(..) => &self.context.names.record_names(ty).fields,
             _ => self.names.fields.get(id.index()).expect("every variable has a name"),
         }
     }
 
-    /// Returns the name of a field or a component of a variable, such as `epoch` or `0`.
-    pub fn member(self, id: VarId, at: u32) -> TokenStream {
+    /// Generates the selector for part `at` of the variable `id`, such as `epoch` or `0`.
+    pub fn emit_field_selector(self, id: VarId, at: u32) -> TokenStream {
         if !self.has_own_struct(id) {
-            return self.context.member(&self.machine[id].ty, at);
+            return self.context.emit_field_selector(&self.machine[id].ty, at);
         }
-        self.fields(id).get(at as usize).expect("each component has a name").to_token_stream()
+        self.struct_fields(id)
+            .get(at as usize)
+            .expect("each component has a name")
+            .to_token_stream()
     }
 
-    /// The field of a group; `None` if the group never has a machine.
-    pub fn group(self, id: GroupId) -> Option<&'a Ident> {
-        let name = self.names.groups.get(id.index()).map(|(name, _)| name);
-        name.filter(|_| !self.kinds(id).is_empty())
+    /// Returns the name of the field that holds the group `id`, or `None` if no machine is ever
+    /// spawned in it.
+    pub fn group_field(self, id: GroupId) -> Option<&'a Ident> {
+        let (name, _) = self.names.groups.get(id.index())?;
+        if self.spawned_kinds(id).is_empty() { None } else { Some(name) }
     }
 
-    /// The kinds of machines that are spawned in a group.
-    pub fn kinds(self, id: GroupId) -> Vec<MachineId> {
+    /// Returns the kinds of machines that some action spawns in the group `id`.
+    pub fn spawned_kinds(self, id: GroupId) -> Vec<MachineId> {
         let mut spawned = BTreeSet::new();
         for action in &self.machine.actions {
             visit::each_stmt(&action.body, &mut |stmt| match stmt.kind {
@@ -144,44 +151,53 @@ impl<'a> MachineContext<'a> {
         kinds.filter(|kind| spawned.contains(kind)).collect()
     }
 
-    /// The groups with their fields.
+    /// Returns each group with the name of its field, which is `None` if no machine is ever spawned
+    /// in it.
     pub fn groups(self) -> impl Iterator<Item = (GroupId, Option<&'a Ident>)> {
-        (0..self.machine.groups.len() as u32).map(GroupId).map(move |id| (id, self.group(id)))
+        (0..self.machine.groups.len() as u32).map(GroupId).map(move |id| (id, self.group_field(id)))
     }
 
-    /// The fields of all groups.
+    /// Returns the field names of all groups in which machines are spawned.
     pub fn group_fields(self) -> Vec<&'a Ident> {
         self.groups().filter_map(|(_, name)| name).collect()
     }
 
-    /// The parameters that are applied to the machine's location, or tested for containing that
-    /// location. The installed machine computes the results once; other machines may live only for
-    /// a single event.
-    pub fn constants(self) -> Vec<(ParamId, &'a Ident)> {
+    /// Returns the parameters that are applied to the machine's location or tested for containing
+    /// it, each with the field that caches the result. Only the root machine caches results,
+    /// because other machines may live for just one event.
+    pub fn cached_param_results(self) -> Vec<(ParamId, &'a Ident)> {
+        if !self.is_root() {
+            return Vec::new();
+        }
         let mut applied = BTreeSet::new();
-        for action in self.machine.actions.iter().filter(|_| self.is_root()) {
+        for action in &self.machine.actions {
             let mut see = |part: &Expr| {
                 if let ExprKind::Call(asked, argument)
                 | ExprKind::Binary(Binary::Contains, asked, argument) = &part.kind
-                    && let ExprKind::Param(id) = asked.bare().kind
+                    && let ExprKind::Param(id) = asked.without_conversions().kind
                     && argument.kind == ExprKind::SelfLoc
                 {
                     applied.insert(id);
                 }
             };
-            action.guard.iter().for_each(|guard| visit::each(guard, &mut see));
+            if let Some(guard) = &action.guard {
+                visit::each_subexpr(guard, &mut see);
+            }
             visit::each_expr(&action.body, &mut see);
         }
         let names = &self.names.constants;
         applied.into_iter().filter_map(|id| Some((id, names.get(id.index())?))).collect()
     }
 
-    /// The variables that never change and are tested for containing the machine's location. The
-    /// installed machine does each test once.
-    pub fn memberships(self) -> Vec<(VarId, &'a Ident)> {
+    /// Returns the constant variables that are tested for containing the machine's location, each
+    /// with the field that caches the result. Only the root machine caches results.
+    pub fn cached_memberships(self) -> Vec<(VarId, &'a Ident)> {
+        if !self.is_root() {
+            return Vec::new();
+        }
         let mut searched = BTreeSet::new();
         let mut changed = BTreeSet::new();
-        for action in self.machine.actions.iter().filter(|_| self.is_root()) {
+        for action in &self.machine.actions {
             visit::each_expr(&action.body, &mut |part| {
                 if let ExprKind::Binary(Binary::Contains, bag, element) = &part.kind
                     && let (ExprKind::When(id), ExprKind::SelfLoc) = (&bag.kind, &element.kind)
@@ -190,43 +206,47 @@ impl<'a> MachineContext<'a> {
                 }
             });
             visit::each_stmt(&action.body, &mut |stmt| {
-                for place in mutated(&self.context.system.procedures, stmt) {
+                for place in mutably_borrowed_places(&self.context.system.procedures, stmt) {
                     if let Root::After(id) = place.root {
                         changed.insert(id);
                     }
                 }
             });
         }
-        // A part may take another value from an older version.
+        // A named part of the state may take over a different value from an older version in an
+        // upgrade.
         let fixed = searched.difference(&changed).filter(|id| self.machine[**id].parts.is_empty());
         fixed.filter_map(|id| Some((*id, self.names.memberships.get(id.index())?))).collect()
     }
 
     /// Whether the machine may halt.
-    pub fn stops(self) -> bool {
-        self.machine.actions.iter().any(|action| stops(&action.body))
+    pub fn may_halt(self) -> bool {
+        self.machine.actions.iter().any(|action| contains_halt(&action.body))
     }
 
-    /// Whether any action tests for the first event.
-    pub fn reads_first(self) -> bool {
-        self.machine.actions.iter().any(|action| reads(action, &|kind| *kind == ExprKind::First))
+    /// Returns whether any action tests whether the current event is the machine's first.
+    pub fn tests_first_event(self) -> bool {
+        self.machine
+            .actions
+            .iter()
+            .any(|action| any_expr_in_action(action, &|kind| *kind == ExprKind::First))
     }
 
-    /// Whether something has to be done after each event.
-    pub fn is_kept(self) -> bool {
-        self.reads_first() || !self.group_fields().is_empty()
+    /// Returns whether the machine must update its `begun` flag or its groups after each event.
+    pub fn has_end_of_event_work(self) -> bool {
+        self.tests_first_event() || !self.group_fields().is_empty()
     }
 }
 
-/// Whether any expression in an action satisfies a condition.
-pub fn reads(action: &Action, holds: &dyn Fn(&ExprKind) -> bool) -> bool {
-    let mut found = action.guard.as_ref().is_some_and(|guard| visit::any(guard, holds));
+/// Returns whether any expression in the guard or the body of `action` satisfies `holds`.
+pub fn any_expr_in_action(action: &Action, holds: &dyn Fn(&ExprKind) -> bool) -> bool {
+    let mut found = action.guard.as_ref().is_some_and(|guard| visit::any_subexpr(guard, holds));
     visit::each_expr(&action.body, &mut |part| found |= holds(&part.kind));
     found
 }
 
 /// Whether a block may halt the machine.
-pub fn stops(block: &[Stmt]) -> bool {
+pub fn contains_halt(block: &[Stmt]) -> bool {
     let mut found = false;
     visit::each_stmt(block, &mut |stmt| found |= stmt.kind == StmtKind::Stop);
     found

@@ -13,8 +13,9 @@ use syn::ext::IdentExt;
 
 use super::facts::Facts;
 
-/// The runtime's types and traits that generated code names. Neither this list nor the next one may
-/// change, because that would rename public types: code refers to further types by their paths.
+/// The runtime's types and traits that generated code refers to by name. Neither this list nor
+/// `TAKEN_TYPES` may change, because that would rename public types. Generated code refers to any
+/// further type by its full path.
 const RUNTIME_TYPES: &[&str] = &[
     "Bag",
     "Concerned",
@@ -129,25 +130,25 @@ pub struct Names {
     pub variants: Vec<Ident>,
     /// For each message, a method of machines and a field of `Messages`.
     pub methods: Vec<Ident>,
-    /// For each machine, the methods that several of its actions [share](super::alike).
+    /// For each machine, the methods that several of its actions [share](super::items::alike).
     pub merged: BTreeMap<MachineId, BTreeMap<Trigger, Ident>>,
-    /// For each declared type, a type with a variant for each constructor.
+    /// For each declared type, its Rust name and the names of its variants.
     pub data: Vec<(Ident, Vec<Ident>)>,
     /// For each record type, a struct.
     pub records: BTreeMap<Ty, RecordNames>,
     /// For each abbreviation that is needed, a type alias.
     pub aliases: Vec<AliasName>,
-    /// For each constant, an item.
+    /// For each constant, the name of its `const` item.
     pub constants: Vec<Ident>,
-    /// The functions.
+    /// For each function, its Rust name.
     pub functions: Vec<Ident>,
-    /// The procedures that are used.
+    /// The method name of each procedure that is used.
     pub procedures: BTreeMap<ProcedureId, Ident>,
-    /// The machines.
+    /// For each machine, the names of its type and members.
     pub machines: Vec<MachineNames>,
     /// The type of the undo log.
     pub undo: Ident,
-    /// The type of its part for a map.
+    /// The type with which the undo log stores the old entries of a map.
     pub old_entries: Ident,
     /// Whether a type of the specification has the name of the runtime's `Set`.
     pub hides_set: bool,
@@ -159,31 +160,32 @@ pub struct Names {
     pub types: Set,
 }
 
-/// The Rust name of an abbreviation.
+/// The Rust name of a type abbreviation.
 pub struct AliasName {
     pub alias: Alias,
     pub name: Ident,
-    /// The text has written this name where a type is a copy of one of these.
+    /// The instances of the abbreviated type that the specification wrote with this name. A copy of
+    /// any of them is printed as the alias.
     pub copies: Vec<Ty>,
 }
 
 /// The Rust names of a record type.
 pub struct RecordNames {
-    /// Its struct.
+    /// The name of the struct.
     pub ty: Ident,
-    /// Its fields.
+    /// The names of the fields, in order.
     pub fields: Vec<Ident>,
 }
 
 impl RecordNames {
-    /// The field at a place.
+    /// Returns the name of the field with index `at`.
     pub fn field(&self, at: usize) -> &Ident {
         self.fields.get(at).expect("verified IR reads fields that exist")
     }
 
     /// Names a record after its declaration, after a variable that holds it, or after its fields.
     fn new(system: &System, ty: &Ty, types: &mut Set) -> Self {
-        let labels = ty.fields().expect("it is a record");
+        let labels = ty.field_names().expect("it is a record");
         let mut vars = system.machines.iter().flat_map(|machine| &machine.vars);
         let held = || vars.find(|var| var.ty == *ty).map(|var| &var.name);
         let name = match system.records.get(ty).or_else(held) {
@@ -194,80 +196,85 @@ impl RecordNames {
         let is_machine = system.machines.iter().any(|machine| machine.name == name);
         let name = if is_machine { format!("{name}_state") } else { name };
         let mut fields = Set::new(&[]);
-        let fields = labels.iter().map(|field| fields.snake(field)).collect();
-        Self { ty: types.camel(&name), fields }
+        let fields = labels.iter().map(|field| fields.claim_snake_case(field)).collect();
+        Self { ty: types.claim_camel_case(&name), fields }
     }
 }
 
 /// The Rust names of a machine.
 pub struct MachineNames {
-    /// Its type.
+    /// The name of the machine's struct.
     pub ty: Ident,
     /// For each state variable, a field.
     pub vars: Vec<Ident>,
     /// For each state variable, the type of its struct if it is a tuple with named fields.
     pub structs: Vec<Ident>,
-    /// The fields of these structs.
+    /// For each state variable, the field names of its struct.
     pub fields: Vec<Vec<Ident>>,
-    /// For each group, a field, and an enum if it has machines of several kinds.
+    /// For each group, the name of its field, and the name of its enum if it has machines of
+    /// several kinds.
     pub groups: Vec<(Ident, Ident)>,
-    /// For each parameter, a field for its result at the machine's location: the value of a
-    /// function there, or whether a collection contains the location.
+    /// For each parameter, the field that caches its result at the machine's location: the value of
+    /// a function there, or whether a collection contains the location.
     pub constants: Vec<Ident>,
-    /// For each state variable, a field for whether it contains the machine's location.
+    /// For each state variable, the field that caches whether it contains the machine's location.
     pub memberships: Vec<Ident>,
-    /// For each state variable, the method that gives its value.
+    /// For each state variable, the name of its getter.
     pub accessors: Vec<Ident>,
-    /// The field with the undo log, and the method that uses it after a fault.
+    /// The name of the field with the undo log, and of the method that rolls back after a run-time
+    /// error.
     pub undo: Ident,
     pub atomically: Ident,
 }
 
 impl Names {
-    /// Names the items of a system, which is a variant of `original`. The records of that one,
-    /// whose facts are `usual`, come first, because programs know them.
+    /// Chooses Rust names for the items of `system`, which is a variant of `original`. The records
+    /// of `original`, whose facts are `usual`, are named first, because programs depend on their
+    /// names.
     pub fn new<'s>(system: &'s System, facts: &Facts, original: &System, usual: &Facts) -> Self {
         let mut params = Set::new(&[]);
         let mut variants = Set::new(&["Boot", "Foreign", "Self", "Signed"]);
         let mut members = Set::new(TAKEN_MEMBERS);
         let mut types = Set::new(TAKEN_TYPES);
-        types.take(RUNTIME_TYPES.iter().map(|name| (*name).to_owned()));
+        types.reserve(RUNTIME_TYPES.iter().map(|name| (*name).to_owned()));
         let mut functions = Set::new(&[TAKEN_FUNCTIONS, TAKEN_LOCALS].concat());
         let mut of_spec = Set::new(TAKEN_METHODS);
         let mut of_event = Set::new(TAKEN_METHODS);
-        let procedure = |id: ProcedureId| (id, of_event.snake(&system[system[id].function].name));
-        let procedures = facts.procedures().map(procedure).collect();
+        let procedure =
+            |id: ProcedureId| (id, of_event.claim_snake_case(&system[system[id].function].name));
+        let procedures = facts.used_procedures().map(procedure).collect();
         let function = |(function, id): (&Function, FunctionId)| {
             let scope = if facts.function(id).is_method { &mut of_spec } else { &mut functions };
-            scope.snake(&function.name)
+            scope.claim_snake_case(&function.name)
         };
         let functions: Vec<_> =
             system.functions.iter().zip((0..).map(FunctionId)).map(function).collect();
-        let params = system.params.iter().map(|p| params.snake(&p.name)).collect();
+        let params = system.params.iter().map(|p| params.claim_snake_case(&p.name)).collect();
         let messages = system.messages.iter();
-        let variants = messages.map(|m| variants.variant(&m.name, &m.ty)).collect();
-        let methods = system.messages.iter().map(|m| members.method(&m.name)).collect();
+        let variants = messages.map(|m| variants.claim_variant_name(&m.name, &m.ty)).collect();
+        let methods = system.messages.iter().map(|m| members.claim_method_name(&m.name)).collect();
         let records =
-            usual.records().map(|ty| (ty.clone(), RecordNames::new(system, ty, &mut types)));
+            usual.needed_records().map(|ty| (ty.clone(), RecordNames::new(system, ty, &mut types)));
         let mut records: BTreeMap<_, _> = records.collect();
         let mut states = Vec::new();
         let mut named = |machine: &'s Machine, ty, types: &mut Set| {
             let mut members = members.clone();
-            members.take(in_constructor(machine, &functions));
+            members.reserve(names_used_in_constructor(machine, &functions));
             let mut names =
                 MachineNames::new(system, machine, ty, &mut members, types, &mut states);
             let constant = |param: &Param| {
                 let what = if matches!(param.ty, Ty::Function(..)) { "own" } else { "in" };
-                members.snake(&format!("{what}_{}", param.name))
+                members.claim_snake_case(&format!("{what}_{}", param.name))
             };
             names.constants = system.params.iter().map(constant).collect();
-            let membership = |var: &Ident| members.snake(&format!("in_{}", var.unraw()));
+            let membership = |var: &Ident| members.claim_snake_case(&format!("in_{}", var.unraw()));
             names.memberships = names.vars.iter().map(membership).collect();
             let accessor = |var: &StateVar| {
-                // The name of a part has the prefix of an include, or is an expression.
+                // The full name of a part may have the prefix of an include, or be an expression,
+                // so use the short name if it is a word.
                 let is_word = |name: &&str| name.chars().all(|c| c.is_alphanumeric() || c == '_');
                 let part = var.parts.first().map(|part| part.short.as_str()).filter(is_word);
-                members.snake(&format!("state_of_{}", part.unwrap_or(&var.name)))
+                members.claim_snake_case(&format!("state_of_{}", part.unwrap_or(&var.name)))
             };
             names.accessors = machine.vars.iter().map(accessor).collect();
             names
@@ -280,37 +287,44 @@ impl Names {
             .types
             .iter()
             .map(|def| {
-                let name = types.camel(&def.name);
+                let name = types.claim_camel_case(&def.name);
                 let TypeKind::Data(constructors) = &def.kind else { return (name, Vec::new()) };
                 let mut variants = Set::new(&["Self"]);
                 let constructors = constructors.iter();
-                (name, constructors.map(|(name, ty)| variants.variant(name, ty)).collect())
+                (
+                    name,
+                    constructors.map(|(name, ty)| variants.claim_variant_name(name, ty)).collect(),
+                )
             })
             .collect();
         let others = system.machines.iter().enumerate().filter(|(index, _)| *index != root);
         // Name machines before their states, because a class often consists only of its state.
-        let others = others.map(|(_, machine)| (machine, types.camel(&machine.name)));
+        let others = others.map(|(_, machine)| (machine, types.claim_camel_case(&machine.name)));
         let others: Vec<_> = others.collect();
         let others = others.into_iter().map(|(machine, ty)| named(machine, ty, &mut types));
         let mut machines: Vec<_> = others.collect();
         machines.insert(root.min(machines.len()), node);
-        for ty in facts.records() {
+        for ty in facts.needed_records() {
             records.entry(ty.clone()).or_insert_with(|| RecordNames::new(system, ty, &mut types));
         }
-        // No program can name a type parameter, so `Value2` may become `ValueType`.
+        // No program can refer to a type parameter by name, so `Value2` may be renamed to
+        // `ValueType`.
         for (def, (name, _)) in system.types.iter().zip(&mut data) {
-            if def.kind == TypeKind::Parameter && *name != Set::default().camel(&def.name) {
-                *name = types.camel(&format!("{}_type", def.name));
+            if def.kind == TypeKind::Parameter
+                && *name != Set::default().claim_camel_case(&def.name)
+            {
+                *name = types.claim_camel_case(&format!("{}_type", def.name));
             }
         }
-        // Aliases come after all public types, whose names are older.
+        // Name the aliases after all public types, whose names must stay stable.
         let hides_set = types.taken.contains("Set");
-        types.take(["Set".to_owned()]);
+        types.reserve(["Set".to_owned()]);
         let aliases = name_aliases(original, usual, system, &mut types);
         let mut constants = Set::default();
-        let constants = system.constants.iter().map(|it| constants.upper(&it.name)).collect();
-        let undo = types.camel_or("Undo", "UndoLog");
-        let old_entries = types.camel("OldEntries");
+        let constants =
+            system.constants.iter().map(|it| constants.claim_upper_case(&it.name)).collect();
+        let undo = types.claim_camel_case_or("Undo", "UndoLog");
+        let old_entries = types.claim_camel_case("OldEntries");
         Self {
             params,
             variants,
@@ -326,34 +340,36 @@ impl Names {
             undo,
             old_entries,
             hides_set,
-            spec: types.camel_or("Spec", "Functions"),
-            event: types.camel_or("Event", "Context"),
+            spec: types.claim_camel_case_or("Spec", "Functions"),
+            event: types.claim_camel_case_or("Event", "Context"),
             types,
         }
     }
 
-    /// The names of a record type.
-    pub fn record(&self, ty: &Ty) -> &RecordNames {
+    /// Returns the names of the struct and the fields for the record type `ty`.
+    pub fn record_names(&self, ty: &Ty) -> &RecordNames {
         self.records.get(ty).expect("every record of the system has a struct")
     }
 
-    /// A scope for local variables, without names that expressions refer to.
-    pub fn locals(&self, taken: &[&str]) -> Set {
+    /// Returns a new set of names for local variables, in which `taken` and the generator's own
+    /// variables are reserved.
+    pub fn new_local_scope(&self, taken: &[&str]) -> Set {
         let mut names = Set::new(TAKEN_LOCALS);
-        names.take(taken.iter().map(|name| (*name).to_owned()));
+        names.reserve(taken.iter().map(|name| (*name).to_owned()));
         names
     }
 }
 
-/// Names the abbreviations whose types occur in the system `usual`. A record or a declared type has
-/// a name already. `system` is the variant of `usual` whose code is generated.
+/// Chooses Rust names for the abbreviations whose types occur in the system `usual`. Records and
+/// declared types are skipped, because they already have names. `system` is the variant of `usual`
+/// whose code is generated.
 fn name_aliases(usual: &System, facts: &Facts, system: &System, types: &mut Set) -> Vec<AliasName> {
     let mut named: Vec<AliasName> = Vec::new();
     for alias in &usual.aliases {
-        // A text that is included twice declares its abbreviations twice.
+        // A file that is included twice declares its abbreviations twice.
         let is_same = |other: &Alias| other.name == alias.name && other.ty == alias.ty;
         if matches!(alias.ty, Ty::Record(..) | Ty::Named(_))
-            || !facts.has_aliased_type(&alias.ty)
+            || !facts.needs_aliased_type(&alias.ty)
             || named.iter().any(|other| is_same(&other.alias))
         {
             continue;
@@ -361,21 +377,21 @@ fn name_aliases(usual: &System, facts: &Facts, system: &System, types: &mut Set)
         let all = usual.aliases.iter().chain(&system.aliases);
         named.push(AliasName {
             alias: alias.clone(),
-            name: types.camel_or(&alias.name, &format!("{}_type", alias.name)),
+            name: types.claim_camel_case_or(&alias.name, &format!("{}_type", alias.name)),
             copies: all.filter(|other| is_same(other)).map(|other| other.ty.clone()).collect(),
         });
     }
     named
 }
 
-/// The names that the constructor of a machine may use itself. There, its variables are locals and
-/// would hide them.
-fn in_constructor(machine: &Machine, functions: &[Ident]) -> Vec<String> {
+/// Returns the identifiers that the constructor of `machine` may use. State variables must avoid
+/// them, because in the constructor they are locals and would shadow them.
+fn names_used_in_constructor(machine: &Machine, functions: &[Ident]) -> Vec<String> {
     let own = TAKEN_LOCALS.iter().chain(&["present"]);
     let mut names: Vec<_> = own.map(|name| (*name).to_owned()).collect();
     for start in machine.vars.iter().filter_map(|var| var.init.as_ref()).chain([&machine.placement])
     {
-        visit::each(start, &mut |part| {
+        visit::each_subexpr(start, &mut |part| {
             if let ExprKind::Invoke(id, _) = part.kind {
                 names.extend(functions.get(id.index()).map(|name| name.unraw().to_string()));
             }
@@ -384,8 +400,9 @@ fn in_constructor(machine: &Machine, functions: &[Ident]) -> Vec<String> {
     names
 }
 
-/// The name for the field of a variable. Its own name is stored, and may say less than the text.
-fn variable(system: &System, var: &StateVar) -> String {
+/// Returns the field name for the state variable `var`. It prefers a name from the specification,
+/// because the variable's own name is part of stored states and may be less descriptive.
+fn variable_field_name(system: &System, var: &StateVar) -> String {
     let name = match &var.init {
         None => var.parts.first().map(|argument| &argument.short),
         Some(_) if var.name == ANONYMOUS => {
@@ -394,13 +411,13 @@ fn variable(system: &System, var: &StateVar) -> String {
         }
         Some(_) => None,
     };
-    let name = words(name.unwrap_or(&var.name)).join("_");
+    let name = split_into_words(name.unwrap_or(&var.name)).join("_");
     if TAKEN_MEMBERS.contains(&name.as_str()) { format!("{name}_state") } else { name }
 }
 
 impl MachineNames {
-    /// The names of a machine. `states` are the state types of the machines before it; a class that
-    /// several machines evaluate has one type.
+    /// Chooses the Rust names for `machine`. `states` has the state structs of the machines named
+    /// earlier, so that a class that several machines evaluate gets only one type.
     fn new<'s>(
         system: &System,
         machine: &'s Machine,
@@ -412,26 +429,31 @@ impl MachineNames {
         let vars = &machine.vars;
         let fields = vars.iter().map(|var| {
             let mut fields = Set::new(&[]);
-            var.fields.iter().map(|field| fields.snake(field)).collect()
+            var.fields.iter().map(|field| fields.claim_snake_case(field)).collect()
         });
         // Only a variable whose components have names needs a type.
-        let structs = vars.iter().map(|var| match var.fields.is_empty() || var.init.is_none() {
-            true => format_ident!("State"),
-            false => {
+        let structs = vars.iter().map(|var| {
+            if var.fields.is_empty() || var.init.is_none() {
+                format_ident!("State")
+            } else {
                 let is_same = |other: &StateVar| {
                     (other.span, &other.fields, &other.ty) == (var.span, &var.fields, &var.ty)
                 };
                 let known = states.iter().find(|(other, _)| is_same(other));
                 let name = known.map(|(_, name)| name.clone());
-                let name = name
-                    .unwrap_or_else(|| types.camel_or(&var.name, &format!("{}_state", var.name)));
+                let name = name.unwrap_or_else(|| {
+                    types.claim_camel_case_or(&var.name, &format!("{}_state", var.name))
+                });
                 states.push((var, name.clone()));
                 name
             }
         });
         Self {
             ty,
-            vars: vars.iter().map(|var| members.snake(&variable(system, var))).collect(),
+            vars: vars
+                .iter()
+                .map(|var| members.claim_snake_case(&variable_field_name(system, var)))
+                .collect(),
             structs: structs.collect(),
             fields: fields.collect(),
             groups: machine
@@ -441,16 +463,16 @@ impl MachineNames {
                     // Only a group with machines of several kinds needs a type.
                     let ty = match group.machines.len() {
                         0 | 1 => format_ident!("Group"),
-                        _ => types.camel(&group.name),
+                        _ => types.claim_camel_case(&group.name),
                     };
-                    (members.snake(&group.name), ty)
+                    (members.claim_snake_case(&group.name), ty)
                 })
                 .collect(),
             constants: Vec::new(),
             memberships: Vec::new(),
             accessors: Vec::new(),
-            undo: members.snake("undo"),
-            atomically: members.snake("atomically"),
+            undo: members.claim_snake_case("undo"),
+            atomically: members.claim_snake_case("atomically"),
         }
     }
 }
@@ -462,71 +484,79 @@ pub struct Set {
 }
 
 impl Set {
-    /// A scope in which some names are taken.
+    /// Creates a scope in which the names `taken` are reserved.
     pub fn new(taken: &[&str]) -> Self {
         Self { taken: taken.iter().map(|name| (*name).to_owned()).collect() }
     }
 
-    /// Adds names that are taken.
-    pub fn take(&mut self, names: impl IntoIterator<Item = String>) {
+    /// Marks `names` as taken.
+    pub fn reserve(&mut self, names: impl IntoIterator<Item = String>) {
         self.taken.extend(names);
     }
 
-    /// A unique variable, field or function name.
-    pub fn snake(&mut self, name: &str) -> Ident {
-        let words = words(name);
+    /// Claims a unique `snake_case` identifier based on `name`, for a variable, field or function.
+    pub fn claim_snake_case(&mut self, name: &str) -> Ident {
+        let words = split_into_words(name);
         let text = words.join("_");
-        self.claim(text)
+        self.claim_unique(text)
     }
 
-    /// A unique name of a constant.
-    fn upper(&mut self, name: &str) -> Ident {
-        self.claim(words(name).join("_").to_uppercase())
+    /// Claims a unique `UPPER_CASE` identifier based on `name`, for a constant.
+    fn claim_upper_case(&mut self, name: &str) -> Ident {
+        self.claim_unique(split_into_words(name).join("_").to_uppercase())
     }
 
-    /// A unique name of a method that changes its receiver. By convention, the names of such
-    /// methods do not begin with `to`, `into` or `from`.
-    pub fn method(&mut self, name: &str) -> Ident {
-        let words = words(name);
+    /// Claims a unique name for a method that changes its receiver. By convention, such names do
+    /// not begin with `to`, `into` or `from`, so `to_leader` becomes `on_to_leader`.
+    pub fn claim_method_name(&mut self, name: &str) -> Ident {
+        let words = split_into_words(name);
         let converts = words.len() > 1
             && words.first().is_some_and(|word| matches!(word.as_str(), "to" | "into" | "from"));
         let text = words.join("_");
-        self.claim(if converts { format!("on_{text}") } else { text })
+        self.claim_unique(if converts { format!("on_{text}") } else { text })
     }
 
-    /// A unique type or variant name.
-    pub fn camel(&mut self, name: &str) -> Ident {
-        let words = words(name).into_iter().map(|word| {
+    /// Claims a unique `CamelCase` identifier based on `name`, for a type or variant.
+    pub fn claim_camel_case(&mut self, name: &str) -> Ident {
+        let words = split_into_words(name).into_iter().map(|word| {
             let mut letters = word.chars();
             let first = letters.next().map(|letter| letter.to_ascii_uppercase());
             first.into_iter().chain(letters).collect::<String>()
         });
         let text: String = words.collect();
-        self.claim(text)
+        self.claim_unique(text)
     }
 
-    /// A unique type name: `name` if that is free, else one like `otherwise`.
-    fn camel_or(&mut self, name: &str, otherwise: &str) -> Ident {
-        let is_free = Self::default().camel(name) == self.clone().camel(name);
-        self.camel(if is_free { name } else { otherwise })
+    /// Claims `name` in `CamelCase` if it is free, and otherwise a unique name based on
+    /// `otherwise`.
+    fn claim_camel_case_or(&mut self, name: &str, otherwise: &str) -> Ident {
+        let is_free = Self::default().claim_camel_case(name) == self.clone().claim_camel_case(name);
+        self.claim_camel_case(if is_free { name } else { otherwise })
     }
 
-    /// A unique name for a variant with an argument of that type. A variant without an argument
-    /// avoids the names of the runtime's types, as it does in released modules.
-    pub fn variant(&mut self, name: &str, ty: &Ty) -> Ident {
-        if *ty == Ty::Unit { self.unimported(name) } else { self.camel(name) }
+    /// Claims a unique name for a variant whose argument has the type `ty`. A variant without an
+    /// argument avoids the names of the runtime's types, as it does in released modules.
+    pub fn claim_variant_name(&mut self, name: &str, ty: &Ty) -> Ident {
+        if *ty == Ty::Unit {
+            self.claim_non_runtime_name(name)
+        } else {
+            self.claim_camel_case(name)
+        }
     }
 
-    /// A unique type or variant name that no imported type has.
-    fn unimported(&mut self, name: &str) -> Ident {
+    /// Claims a unique `CamelCase` identifier that also differs from the names of the runtime's
+    /// types.
+    fn claim_non_runtime_name(&mut self, name: &str) -> Ident {
         let mut others = self.clone();
-        others.take(RUNTIME_TYPES.iter().map(|name| (*name).to_owned()));
-        let name = others.camel(name);
-        self.take([name.to_string()]);
+        others.reserve(RUNTIME_TYPES.iter().map(|name| (*name).to_owned()));
+        let name = others.claim_camel_case(name);
+        self.reserve([name.to_string()]);
         name
     }
 
-    fn claim(&mut self, text: String) -> Ident {
+    /// Marks `text` as taken and returns it as a valid identifier. If it is already taken, a number
+    /// is appended, starting from 2.
+    fn claim_unique(&mut self, text: String) -> Ident {
         let text = match text.as_str() {
             // These keywords have no raw form.
             "self" | "Self" | "super" | "crate" if !self.taken.contains(&text) => {
@@ -541,20 +571,22 @@ impl Set {
             .find(|name| !self.taken.contains(name))
             .unwrap_or(text);
         self.taken.insert(free.clone());
-        identifier(&free)
+        to_identifier(&free)
     }
 }
 
-/// An identifier. Keywords become raw identifiers.
-fn identifier(text: &str) -> Ident {
-    // The parser does not know the keyword of the edition 2024.
-    let plain = syn::parse_str(text).ok().filter(|_| text != "gen");
-    plain.unwrap_or_else(|| Ident::new_raw(text, Span::call_site()))
+/// Converts `text` to an identifier. Keywords become raw identifiers.
+fn to_identifier(text: &str) -> Ident {
+    // `syn` does not treat `gen`, a keyword since edition 2024, as a keyword.
+    match syn::parse_str::<Ident>(text) {
+        Ok(plain) if text != "gen" => plain,
+        _ => Ident::new_raw(text, Span::call_site()),
+    }
 }
 
-/// Splits a name into lower-case words: at `_`, `-`, `.` and where a capital follows a small
-/// letter. A prime becomes a word, and so does the symbol of an operator.
-fn words(name: &str) -> Vec<String> {
+/// Splits `name` into lower-case words at `_`, `-`, `.` and where a capital follows a small letter.
+/// A prime becomes the word `prime`, and an operator symbol becomes `op`.
+fn split_into_words(name: &str) -> Vec<String> {
     let mut words: Vec<String> = Vec::new();
     let mut word = String::new();
     let mut last_small = false;

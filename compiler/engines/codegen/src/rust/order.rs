@@ -1,31 +1,31 @@
 //! Selects the order of steps in a block where the specification leaves it open.
 //!
 //! Spawned machines neither read nor change the state of the machine that steps them. So they can
-//! be stepped before the state changes, and their faults then need no rollback. Their messages are
-//! kept until their turn.
+//! be stepped before the state changes, and their run-time errors then need no rollback. Their
+//! messages are buffered until the original position of the step.
 
 use evc_ir::{ExprKind, GroupId, Stmt, StmtKind, Trigger, visit};
 
 use super::machine_context::MachineContext;
 
-/// The next step of a block.
+/// One item in the execution order of a block.
 #[derive(Clone, Copy)]
 pub enum Next<'s> {
     /// A statement.
     Do(&'s Stmt),
-    /// Steps the machines of a group, and keeps what they send.
+    /// Steps the machines of a group early, and buffers the messages that they send.
     Ahead(GroupId),
-    /// Sends what was kept.
+    /// Sends the buffered messages.
     Append,
 }
 
 impl MachineContext<'_> {
-    /// The steps of a block in order, for the action of a trigger. At most one group is stepped
-    /// ahead.
-    pub fn in_order(self, block: &[Stmt], trigger: Trigger) -> Vec<Next<'_>> {
+    /// Returns the statements of `block` in the order in which the action for `trigger` executes
+    /// them. At most one group is stepped earlier than in the IR.
+    pub fn execution_order(self, block: &[Stmt], trigger: Trigger) -> Vec<Next<'_>> {
         let step = block.iter().enumerate().find_map(|(place, stmt)| match stmt.kind {
             StmtKind::Step { group, message: None, into: None } => {
-                let from = self.ahead(block.get(..place)?, group, trigger)?;
+                let from = self.early_step_index(block.get(..place)?, group, trigger)?;
                 Some((place, from, group))
             }
             _ => None,
@@ -38,11 +38,14 @@ impl MachineContext<'_> {
         order
     }
 
-    /// If a group is stepped after some statements, returns the earliest position where it can be
-    /// stepped instead, if that is useful.
-    fn ahead(self, before: &[Stmt], group: GroupId, trigger: Trigger) -> Option<usize> {
-        let faults = |message| self.group_faults(group, message, &mut Vec::new());
-        if self.machine.yields.is_some() || !self.messages_at(trigger).into_iter().any(faults) {
+    /// Returns the earliest index in `before` at which `group` can be stepped, instead of after
+    /// these statements. Returns `None` unless that moves a step that may fail before a change of
+    /// the state.
+    fn early_step_index(self, before: &[Stmt], group: GroupId, trigger: Trigger) -> Option<usize> {
+        let faults = |message| self.group_may_fault(group, message, &mut Vec::new());
+        if self.machine.yields.is_some()
+            || !self.messages_handled_by(trigger).into_iter().any(faults)
+        {
             return None;
         }
         let touches = |stmt: &Stmt| {

@@ -1,4 +1,4 @@
-//! Properties of types: `Copy`, and their parts.
+//! Queries on IR types, such as whether they are `Copy` in Rust, and which parts they have.
 
 use evc_ir::{System, Ty, TypeKind};
 
@@ -7,7 +7,8 @@ pub fn is_copy(ty: &Ty) -> bool {
     ty.is_plain()
 }
 
-/// The components of a type: those of a tuple, none for `()`, otherwise the type itself.
+/// Returns the components of `ty` if it is a tuple, nothing if it is `()`, and otherwise `ty`
+/// itself.
 pub fn components(ty: &Ty) -> &[Ty] {
     match ty {
         Ty::Tuple(components) => components,
@@ -16,32 +17,35 @@ pub fn components(ty: &Ty) -> &[Ty] {
     }
 }
 
-/// The types of the parts that a pattern can bind: like [`components`], but for a record the types
-/// of its fields.
-pub fn parts(ty: &Ty) -> &[Ty] {
+/// Returns the types of the parts that a pattern can bind: like [`components`], but for a record
+/// the types of its fields.
+pub fn bindable_parts(ty: &Ty) -> &[Ty] {
     ty.components().unwrap_or_else(|| components(ty))
 }
 
-/// Whether the components of the value follow the key directly in a map entry of this type. They do
-/// not if the value is a tuple only because an abstract type has been revealed.
+/// Returns whether a map entry of this type is flattened, as `(key, a, b)` rather than
+/// `(key, (a, b))`. It is not flattened if the value is a tuple only because an abstract type has
+/// been revealed.
 pub fn is_flat_entry(entry: &Ty) -> bool {
     components(entry).len() > 2
 }
 
-/// The number of types in a tuple or sum, including nested ones.
-pub fn leaves(ty: &Ty) -> usize {
+/// Counts the types in `ty` that are neither tuples nor sums, looking through nested tuples and
+/// sums.
+pub fn count_leaves(ty: &Ty) -> usize {
     match ty {
-        Ty::Tuple(parts) => parts.iter().map(leaves).sum(),
-        Ty::Sum(left, right) => leaves(left) + leaves(right),
+        Ty::Tuple(parts) => parts.iter().map(count_leaves).sum(),
+        Ty::Sum(left, right) => count_leaves(left) + count_leaves(right),
         _ => 1,
     }
 }
 
-/// Whether values of a type may contain those of a declared type, also inside messages.
-pub fn contains(system: &System, ty: &Ty, name: &str) -> bool {
+/// Returns whether values of `ty` may contain values of the declared type `name`, including inside
+/// messages.
+pub fn contains_declared_type(system: &System, ty: &Ty, name: &str) -> bool {
     let is_it = |part: &Ty| matches!(part, Ty::Named(other) if other == name);
-    let is_in = |body: &Ty| system.any_type(body, &mut |part| is_it(part));
-    system.any_type(ty, &mut |part| {
+    let is_in = |body: &Ty| system.any_nested_type(body, &mut |part| is_it(part));
+    system.any_nested_type(ty, &mut |part| {
         is_it(part) || (*part == Ty::Msg && system.messages.iter().any(|it| is_in(&it.ty)))
     })
 }
@@ -49,5 +53,5 @@ pub fn contains(system: &System, ty: &Ty, name: &str) -> bool {
 /// Whether a type contains a type parameter.
 pub fn is_generic(system: &System, ty: &Ty) -> bool {
     let mut params = system.types.iter().filter(|def| def.kind == TypeKind::Parameter);
-    params.any(|def| contains(system, ty, &def.name))
+    params.any(|def| contains_declared_type(system, ty, &def.name))
 }

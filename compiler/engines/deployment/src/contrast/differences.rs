@@ -1,46 +1,53 @@
-//! The parts in which one text differs from another.
+//! Finds the parts in which one text differs from another.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::outline::{Part, Path};
 
-/// The differences of a text from another one, in the order of the text.
+/// The parts in which a text differs from another text, from left to right.
 #[derive(Default)]
 pub(super) struct Differences<'p> {
-    /// The parts that the other text does not have at their place.
+    /// The parts that the other text does not have at the same position.
     pub(super) parts: Vec<Path<'p>>,
-    /// The sequences that only lack something that the other text has there.
+    /// The sequences that differ only by lacking some items of the other text's sequence.
     pub(super) shorter: Vec<Path<'p>>,
-    /// The parts of these sequences that stand on either side of what is lacking.
+    /// The items on either side of the point where a `shorter` sequence lacks something.
     pub(super) borders: Vec<Path<'p>>,
 }
 
 impl<'p> Differences<'p> {
-    pub(super) fn of(this: &'p Part<'p>, other: &Part<'_>) -> Self {
+    /// Finds the parts of `this` that differ from `other`.
+    pub(super) fn between(this: &'p Part<'p>, other: &Part<'_>) -> Self {
         let mut differences = Self::default();
-        differences.compare(&[], this, Some(other));
+        differences.compare_part(&[], this, Some(other));
         differences
     }
 
     /// The number of bytes that differ.
-    pub(super) fn size(&self) -> usize {
+    pub(super) fn differing_bytes(&self) -> usize {
         self.parts.iter().filter_map(|path| path.last()).map(|part| part.text().len()).sum()
     }
 
-    /// The difference that is inside the fewest brackets, a word if possible.
-    pub(super) fn simplest(&self) -> Option<&Path<'p>> {
+    /// Returns the least deeply nested difference, and prefers a word among equally deep ones.
+    pub(super) fn shallowest_difference(&self) -> Option<&Path<'p>> {
         self.parts.iter().chain(&self.shorter).min_by_key(|path| (path.len(), !is_word(path)))
     }
 
-    /// The differences that are words directly inside the whole text, such as numbers in fields.
-    /// There are none if the text is a collection, whose elements are equally important.
-    pub(super) fn outer_words(&self) -> Vec<Path<'p>> {
+    /// Returns the differing words that are directly inside the whole text, such as numbers in
+    /// fields. Returns none if the text is a collection, whose elements are equally important.
+    pub(super) fn top_level_words(&self) -> Vec<Path<'p>> {
         let is_outer = |path: &Path<'p>| matches!(path[..], [whole, _] if !whole.is_collection());
         self.parts.iter().filter(|path| is_outer(path) && is_word(path)).cloned().collect()
     }
 
-    /// Adds the differences of a part, which lies in the parts `outer`, from its counterpart.
-    fn compare(&mut self, outer: &[&'p Part<'p>], this: &'p Part<'p>, other: Option<&Part<'_>>) {
+    /// Records how the part `this` differs from its counterpart `other`. `outer` lists the parts
+    /// that enclose `this`.
+    fn compare_part(
+        &mut self,
+        outer: &[&'p Part<'p>],
+        this: &'p Part<'p>,
+        other: Option<&Part<'_>>,
+    ) {
         if other.is_some_and(|other| other.text() == this.text()) {
             return;
         }
@@ -56,7 +63,8 @@ impl<'p> Differences<'p> {
             self.compare_unordered(&path, these, those);
         } else {
             for (at, part) in these.iter().enumerate() {
-                self.compare(&path, part, those.get(at).filter(|_| these.len() == those.len()));
+                let replaced = if these.len() == those.len() { those.get(at) } else { None };
+                self.compare_part(&path, part, replaced);
             }
         }
         if self.parts.len() + self.shorter.len() == known {
@@ -71,8 +79,9 @@ impl<'p> Differences<'p> {
         }
     }
 
-    /// Compares the items that only one side has. A field or an entry is compared with the one that
-    /// has its label, and a member with the one that it replaces.
+    /// Records the differences among the items that only one of two unordered sequences has. A
+    /// field or map entry is compared with the item that has the same label, and any other element
+    /// with the item that it replaces.
     fn compare_unordered(&mut self, outer: &Path<'p>, these: &'p [Part<'p>], those: &[Part<'_>]) {
         let added = missing_from(those, these);
         let removed = missing_from(these, those);
@@ -82,23 +91,24 @@ impl<'p> Differences<'p> {
             .filter(|(label, _)| label.contains(" := ") || label.contains(" -> "))
             .collect();
         for (at, part) in added.iter().enumerate() {
-            let replaced = removed.get(at).filter(|_| added.len() == removed.len());
-            self.compare(outer, part, replaced.or(labelled.get(part.opening())).copied());
+            let replaced = if added.len() == removed.len() { removed.get(at) } else { None };
+            self.compare_part(outer, part, replaced.or(labelled.get(part.opening())).copied());
         }
     }
 }
 
+/// Returns whether `path` ends in a part that has no inner parts.
 fn is_word(path: &Path<'_>) -> bool {
     path.last().is_some_and(|part| part.parts.is_empty())
 }
 
-/// The parts whose texts are not among those of the others.
+/// Returns those `parts` whose text does not occur in `others`.
 fn missing_from<'p>(others: &[Part<'_>], parts: &'p [Part<'p>]) -> Vec<&'p Part<'p>> {
     let texts: BTreeSet<&str> = others.iter().map(Part::text).collect();
     parts.iter().filter(|part| !texts.contains(part.text())).collect()
 }
 
-/// Two sequences without the parts at their starts and at their ends that are equal in both.
+/// Removes the common prefix and the common suffix from two sequences of parts.
 fn without_equal_ends<'a, 'b>(
     mut these: &'a [Part<'a>],
     mut those: &'b [Part<'b>],

@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use evc_runtime::rng::Rng;
 
-use super::{Widths, contrasted, shortened};
+use super::{Widths, shorten_together, shortened};
 use crate::columns::columns;
 
 fn at_most(columns: usize) -> Widths {
@@ -44,7 +44,7 @@ fn shared_parts_are_left_out() {
         ),
     ];
     for (columns_max, texts, shown) in cases {
-        assert_eq!(contrasted(&texts, at_most(columns_max)), shown, "{texts:?}");
+        assert_eq!(shorten_together(&texts, at_most(columns_max)), shown, "{texts:?}");
     }
 }
 
@@ -75,7 +75,7 @@ fn very_long_and_very_deep_values_are_shortened_like_others() {
     let list = |odd: &str| format!("[{}]", vec![format!("100; {odd}"); 20_000].join("; "));
     assert_eq!(shortened(&list("1"), 16), "[100; 1; …; 1]");
     assert_eq!(
-        contrasted(&[list("1"), list("2")], at_most(16)),
+        shorten_together(&[list("1"), list("2")], at_most(16)),
         ["[…; 1; …; 1; …]", "[…; 2; …; 2; …]"]
     );
     let deep = format!("{}Zero{}", "Succ (".repeat(50_000), ")".repeat(50_000));
@@ -88,7 +88,7 @@ fn differences_may_be_wider_than_shared_parts() {
     let first = "{node := a; since := 1}";
     let views = [view(&format!("{first}; {{node := b; since := 1}}")), view(first)];
     assert_eq!(
-        contrasted(&views, Widths { shared: 32, differing: 200, distinct: 200 }),
+        shorten_together(&views, Widths { shared: 32, differing: 200, distinct: 200 }),
         ["{…; chain := […; {node := b; since := 1}]}", "{…; chain := [{node := a; since := 1}]}"]
     );
 }
@@ -97,10 +97,10 @@ fn differences_may_be_wider_than_shared_parts() {
 fn texts_that_would_read_alike_become_wider_or_get_numbers() {
     let texts = ["{a := 1; long_name := some 1}", "{a := 1; long_name := some 2}"];
     assert_eq!(
-        contrasted(&texts, Widths { shared: 12, differing: 12, distinct: 25 }),
+        shorten_together(&texts, Widths { shared: 12, differing: 12, distinct: 25 }),
         ["{…; long_name := some 1}", "{…; long_name := some 2}"]
     );
-    assert_eq!(contrasted(&texts, at_most(15)), ["{a := 1; …} #1", "{a := 1; …} #2"]);
+    assert_eq!(shorten_together(&texts, at_most(15)), ["{a := 1; …} #1", "{a := 1; …} #2"]);
 }
 
 /// No word is a part of another one, so a piece of a word is not in this list.
@@ -157,7 +157,7 @@ fn short_forms_fit_have_whole_words_and_differ() {
         let shared = rng.within(8, 60) as usize;
         let differing = shared + rng.below(20) as usize;
         let widths = Widths { shared, differing, distinct: differing + rng.below(20) as usize };
-        let short = contrasted(&texts, widths);
+        let short = shorten_together(&texts, widths);
         let count = |texts: &[String]| BTreeSet::from_iter(texts).len();
         assert_eq!(count(&short), count(&texts), "seed {seed}: {short:?}");
         for (text, short) in texts.iter().zip(&short) {
@@ -178,7 +178,7 @@ fn short_forms_fit_have_whole_words_and_differ() {
 fn the_word_that_differs_is_shown() {
     for seed in 0..1_000 {
         let texts = [random_text(seed, 0), random_text(seed, 1 + seed % 30)];
-        let short = contrasted(&texts, Widths { shared: 20, differing: 120, distinct: 120 });
+        let short = shorten_together(&texts, Widths { shared: 20, differing: 120, distinct: 120 });
         let has_other = |texts: &[String]| texts.iter().any(|text| text.contains("other"));
         assert_eq!(has_other(&short), has_other(&texts), "seed {seed}: {short:?}");
     }

@@ -4,17 +4,17 @@ use evc_ir::{Expr, ExprKind, Primitive, Stmt, StmtKind, VarId, visit};
 use evc_runtime::record::Fields;
 use evc_runtime::{FaultKind, Value};
 
-use super::expr::product;
-use super::library::{keys_seen, seen};
+use super::expr::product_code;
+use super::library::{require_closed, require_closed_keys};
 use super::operand::Operand;
 use super::{Code, Compiler};
 use crate::execution::edit::{Edit, Target};
-use crate::execution::open::unusable;
+use crate::execution::open::unusable_value_error;
 
 impl Compiler<'_> {
-    /// Compiles a statement. If it reads the new values of variables, its code first applies their
+    /// Compiles `stmt`. If it reads the new values of variables, its code first applies their
     /// deferred changes.
-    pub(super) fn after_edits(&self, stmt: &Stmt) -> Code<()> {
+    pub(super) fn compile_stmt_after_edits(&self, stmt: &Stmt) -> Code<()> {
         let mut read = Vec::new();
         let mut exprs = visit::exprs(stmt);
         // A loop around one statement may be compiled as a whole, as a broadcast.
@@ -24,13 +24,13 @@ impl Compiler<'_> {
             exprs.extend(visit::exprs(only));
         }
         for expr in exprs {
-            visit::each(expr, &mut |part| {
+            visit::each_subexpr(expr, &mut |part| {
                 if let ExprKind::After(var) = part.kind {
                     read.push(var);
                 }
             });
         }
-        let code = self.stmt(stmt);
+        let code = self.compile_stmt(stmt);
         if read.is_empty() {
             return code;
         }
@@ -40,64 +40,71 @@ impl Compiler<'_> {
         })
     }
 
-    /// An assignment. It discards the value and the deferred changes of an earlier assignment to
-    /// the variable.
-    pub(super) fn assignment(&self, var: VarId, value: &Expr) -> Code<()> {
-        let value = self.deferring(value, Target { var, component: None });
+    /// Compiles an assignment of `value` to `var`. It discards the value and the deferred changes
+    /// of an earlier assignment to the variable.
+    pub(super) fn compile_assignment(&self, var: VarId, value: &Expr) -> Code<()> {
+        let value = self.compile_with_deferred_edits(value, Target { var, component: None });
         Box::new(move |frame| {
             frame.scratch.edits.retain(|edit| edit.target.var != var);
-            let value = value.value(frame)?;
-            frame.set(var, value);
+            let value = value.evaluate(frame)?;
+            frame.set_var(var, value);
             Ok(())
         })
     }
 
-    /// An expression whose value goes to a place in the state, and nowhere else.
-    fn deferring(&self, expr: &Expr, target: Target) -> Operand {
+    /// Compiles `expr`, whose value is only stored in `target`, so that its changes to maps are
+    /// deferred.
+    fn compile_with_deferred_edits(&self, expr: &Expr, target: Target) -> Operand {
         Operand::Computed(match &expr.kind {
             ExprKind::Tuple(parts) if target.component.is_none() => {
                 let part = |(index, part)| {
-                    self.deferring(part, Target { component: Some(index), ..target })
+                    self.compile_with_deferred_edits(
+                        part,
+                        Target { component: Some(index), ..target },
+                    )
                 };
                 let parts = parts.iter().enumerate().map(part).collect();
-                product(expr.ty.fields().map(Fields::new), parts)
+                product_code(expr.ty.field_names().map(Fields::new), parts)
             }
             ExprKind::If(condition, yes, no) => {
-                let condition = self.test(condition);
+                let condition = self.compile_bool(condition);
                 let arm = |arm| {
-                    let value = self.deferring(arm, target);
+                    let value = self.compile_with_deferred_edits(arm, target);
                     match self.branches {
                         Some(_) => Operand::Computed(
-                            self.branch(Box::new(move |frame| value.value(frame))),
+                            self.instrument_branch(Box::new(move |frame| value.evaluate(frame))),
                         ),
                         None => value,
                     }
                 };
                 let yes = arm(yes);
                 let no = arm(no);
-                Box::new(move |frame| if condition(frame)? { &yes } else { &no }.value(frame))
+                Box::new(move |frame| if condition(frame)? { &yes } else { &no }.evaluate(frame))
             }
             ExprKind::Primitive(Primitive::MapPut | Primitive::MapRemove, args) => {
-                self.edit(expr, args, target)
+                self.compile_deferred_edit(expr, args, target)
             }
-            _ => return self.operand(expr),
+            _ => return self.compile_operand(expr),
         })
     }
 
-    /// An application of `map-put` or `map-remove`, whose value is the map without the change.
-    fn edit(&self, expr: &Expr, args: &[Expr], target: Target) -> Code<Value> {
+    /// Compiles `map-put` or `map-remove` to code that records the change for `target` and returns
+    /// the unchanged map.
+    fn compile_deferred_edit(&self, expr: &Expr, args: &[Expr], target: Target) -> Code<Value> {
         let [key, value @ .., map] = args else { panic!("verified IR changes a key of a map") };
-        let key = self.operand(key);
-        let value = value.first().map(|value| self.operand(value));
-        let map = self.deferring(map, target);
-        let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
+        let key = self.compile_operand(key);
+        let value = value.first().map(|value| self.compile_operand(value));
+        let map = self.compile_with_deferred_edits(map, target);
+        let ill_typed = self.fault_at(FaultKind::IllTyped, expr.span);
         Box::new(move |frame| {
-            let key = key.value(frame)?;
-            let value = value.as_ref().map(|value| value.value(frame)).transpose()?;
-            let map = map.value(frame)?;
-            let Value::Map(entries) = &map else { return Err(unusable(&map, &ill_typed)) };
-            seen(frame, &key, &ill_typed)?;
-            keys_seen(frame, entries, &ill_typed)?;
+            let key = key.evaluate(frame)?;
+            let value = value.as_ref().map(|value| value.evaluate(frame)).transpose()?;
+            let map = map.evaluate(frame)?;
+            let Value::Map(entries) = &map else {
+                return Err(unusable_value_error(&map, &ill_typed));
+            };
+            require_closed(frame, &key, &ill_typed)?;
+            require_closed_keys(frame, entries, &ill_typed)?;
             frame.scratch.edits.push(Edit { target, key, value });
             Ok(map)
         })

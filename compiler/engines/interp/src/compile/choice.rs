@@ -1,4 +1,4 @@
-//! Matches on the shape of a value.
+//! Compiles matches on the shape of a value.
 
 use std::sync::Arc;
 
@@ -6,21 +6,21 @@ use evc_ir::{Expr, Pat, Shape};
 use evc_runtime::{FaultKind, Value};
 
 use super::{Code, Compiler};
-use crate::execution::copy;
-use crate::execution::open::unusable;
+use crate::execution::fast_clone;
+use crate::execution::open::unusable_value_error;
 
 /// The compiled arms of a match, with their patterns.
 enum Arms<T> {
-    /// Left and right.
+    /// The arms for `inl` and `inr`.
     Sum((Pat, Code<T>), (Pat, Code<T>)),
-    /// For the empty list, and for a first element and the list of all others.
+    /// The arm for the empty list, and the arm for a head and a tail.
     List(Code<T>, ((Pat, Pat), Code<T>)),
-    /// The constructors of a data type.
+    /// An arm for each constructor of a data type.
     Data(Vec<(String, Pat, Code<T>)>),
 }
 
 impl<T> Arms<T> {
-    /// Sorts the arms by shape. The verifier guarantees that there is one for each.
+    /// Sorts `arms` by shape. The verifier guarantees that each shape has an arm.
     fn new(arms: Vec<(&Shape, Code<T>)>) -> Self {
         if let Some((Shape::Data(..), _)) = arms.first() {
             let arms = arms.into_iter().filter_map(|(shape, code)| match shape {
@@ -44,25 +44,32 @@ impl<T> Arms<T> {
 
 impl Compiler<'_> {
     /// Compiles a match on the shape of a value.
-    pub(super) fn choice<T: 'static>(&self, value: &Expr, arms: Vec<(&Shape, Code<T>)>) -> Code<T> {
+    pub(super) fn compile_match<T: 'static>(
+        &self,
+        value: &Expr,
+        arms: Vec<(&Shape, Code<T>)>,
+    ) -> Code<T> {
         let arms = Arms::new(arms);
-        if let Some(find) = self.lookup(value) {
+        // A match on a lookup branches on the result directly, without building a sum value.
+        if let Some(find) = self.try_compile_lookup(value) {
             let Arms::Sum((pat, found), (unit, missing)) = arms else {
                 panic!("verified IR matches the result of a lookup as a sum")
             };
-            return Box::new(move |frame| match find.inspect(frame, |value| value.map(copy))? {
-                Some(value) => {
-                    frame.bind_owned(&pat, value);
-                    found(frame)
-                }
-                None => {
-                    frame.bind_owned(&unit, Value::Unit);
-                    missing(frame)
+            return Box::new(move |frame| {
+                match find.with_result(frame, |value| value.map(fast_clone))? {
+                    Some(value) => {
+                        frame.bind_owned(&pat, value);
+                        found(frame)
+                    }
+                    None => {
+                        frame.bind_owned(&unit, Value::Unit);
+                        missing(frame)
+                    }
                 }
             });
         }
-        let code = self.expr(value);
-        let ill_typed = self.fault(FaultKind::IllTyped, value.span);
+        let code = self.compile_expr(value);
+        let ill_typed = self.fault_at(FaultKind::IllTyped, value.span);
         Box::new(move |frame| {
             let value = code(frame)?;
             match (&arms, value) {
@@ -85,7 +92,7 @@ impl Compiler<'_> {
                     frame.bind_owned(pat, Arc::unwrap_or_clone(part));
                     arm(frame)
                 }
-                (_, value) => Err(unusable(&value, &ill_typed)),
+                (_, value) => Err(unusable_value_error(&value, &ill_typed)),
             }
         })
     }

@@ -4,41 +4,41 @@ use std::cmp::Ordering;
 use std::mem::ManuallyDrop;
 use std::sync::Arc;
 
-use evc_ir::{Binary, Expr, ExprKind, Pat, Reason, Ty, Unary};
+use evc_ir::{Binary, Expr, ExprKind, Pat, Reason, Ty, Unary, literal};
 use evc_runtime::record::Fields;
 use evc_runtime::{Fault, FaultKind, Loc, Tok, Value};
 
 use super::operand::{Operand, Place};
 use super::{Code, Compiler};
-use crate::execution::{copy, open};
+use crate::execution::{fast_clone, open};
 
-/// The integer in a value. The verifier guarantees that it is one.
+/// Returns the integer in `value`. The verifier guarantees the type.
 #[inline(always)]
-pub(super) fn int(value: &Value) -> Result<i64, Fault> {
+pub(super) fn expect_int(value: &Value) -> Result<i64, Fault> {
     match value {
         Value::Int(value) => Ok(*value),
-        other => Err(open::instead_of("an integer", other)),
+        other => Err(open::open_value_error("an integer", other)),
     }
 }
 
-/// The location in a value. The verifier guarantees that it is one.
+/// Returns the location in `value`. The verifier guarantees the type.
 #[inline(always)]
-pub(super) fn loc(value: &Value) -> Result<Loc, Fault> {
+pub(super) fn expect_loc(value: &Value) -> Result<Loc, Fault> {
     match value {
         Value::Loc(loc) => Ok(*loc),
-        other => Err(open::instead_of("a location", other)),
+        other => Err(open::open_value_error("a location", other)),
     }
 }
 
-fn truth(value: &Value) -> Result<bool, Fault> {
+fn expect_bool(value: &Value) -> Result<bool, Fault> {
     match value {
         Value::Bool(value) => Ok(*value),
-        other => Err(open::instead_of("a boolean", other)),
+        other => Err(open::open_value_error("a boolean", other)),
     }
 }
 
-/// The value of a literal.
-fn literal(kind: &ExprKind) -> Option<Value> {
+/// Returns the value of `kind`, if it is a literal.
+fn literal_value(kind: &ExprKind) -> Option<Value> {
     Some(match kind {
         ExprKind::Unit => Value::Unit,
         ExprKind::Bool(value) => Value::Bool(*value),
@@ -51,69 +51,68 @@ fn literal(kind: &ExprKind) -> Option<Value> {
 }
 
 impl Compiler<'_> {
-    /// An expression of any type.
+    /// Compiles `expr`, of any type, to code that returns its value.
     #[deny(clippy::wildcard_enum_match_arm)]
-    pub fn expr(&self, expr: &Expr) -> Code<Value> {
+    pub fn compile_expr(&self, expr: &Expr) -> Code<Value> {
         if expr.ty == Ty::Int && is_arithmetic(&expr.kind) {
-            let number = self.int(expr);
+            let number = self.compile_int(expr);
             return Box::new(move |frame| Ok(Value::Int(number(frame)?)));
         }
-        if let Some(value) = literal(&expr.kind) {
-            return constant(value);
+        if let Some(value) = literal_value(&expr.kind) {
+            return constant_code(value);
         }
         match &expr.kind {
             ExprKind::SelfLoc => Box::new(|frame| Ok(Value::Loc(frame.loc))),
-            _ if let Some(place) = Place::of(expr) => {
-                Box::new(move |frame| Ok(copy(place.read(frame))))
+            _ if let Some(place) = Place::from_expr(expr) => {
+                Box::new(move |frame| Ok(fast_clone(place.read(frame))))
             }
             ExprKind::Lazy(id) => {
                 let id = *id;
-                Box::new(move |frame| frame.lazy(id))
+                Box::new(move |frame| frame.lazy_local(id))
             }
             ExprKind::Tuple(parts) => {
-                let parts = parts.iter().map(|part| self.operand(part)).collect();
-                product(expr.ty.fields().map(Fields::new), parts)
+                let parts = parts.iter().map(|part| self.compile_operand(part)).collect();
+                product_code(expr.ty.field_names().map(Fields::new), parts)
             }
-            ExprKind::Unary(Unary::Field(at), record) => self.field(record, *at as usize),
+            ExprKind::Unary(Unary::Field(at), record) => self.compile_field(record, *at as usize),
             ExprKind::List(parts) | ExprKind::Bag(parts) if parts.is_empty() => {
                 let is_list = matches!(expr.ty, Ty::List(_));
-                constant(if is_list { Value::list([]) } else { Value::bag([]) })
+                constant_code(if is_list { Value::list([]) } else { Value::bag([]) })
             }
             ExprKind::List(_)
             | ExprKind::Bag(_)
             | ExprKind::Each(..)
-            | ExprKind::Binary(Binary::Append | Binary::Cons, ..) => self.collection(expr),
-            ExprKind::Inl(part) => self.wrapped(part, Value::Inl),
-            ExprKind::Inr(part) => self.wrapped(part, Value::Inr),
+            | ExprKind::Binary(Binary::Append | Binary::Cons, ..) => self.compile_collection(expr),
+            ExprKind::Inl(part) => self.compile_constructor(part, Value::Inl),
+            ExprKind::Inr(part) => self.compile_constructor(part, Value::Inr),
             ExprKind::Data(name, part) => {
                 let name = Tok::new(name);
-                self.wrapped(part, move |part| Value::Data(name.clone(), part))
+                self.compile_constructor(part, move |part| Value::Data(name.clone(), part))
             }
-            ExprKind::Message(id, body, signed) => self.message(id.index(), body, *signed),
+            ExprKind::Message(id, body, signed) => self.compile_message(id.index(), body, *signed),
             ExprKind::Case(value, arms) => {
-                let arms = arms.iter().map(|(shape, arm)| (shape, self.branch(self.expr(arm))));
-                self.choice(value, arms.collect())
+                let arms = arms
+                    .iter()
+                    .map(|(shape, arm)| (shape, self.instrument_branch(self.compile_expr(arm))));
+                self.compile_match(value, arms.collect())
             }
-            ExprKind::Let(pat, value, body) => self.binding(pat, value, || self.expr(body)),
+            ExprKind::Let(pat, value, body) => {
+                self.compile_let(pat, value, || self.compile_expr(body))
+            }
             ExprKind::If(condition, yes, no) => {
-                self.conditional(condition, yes, no, |branch| self.expr(branch))
+                self.compile_if(condition, yes, no, |branch| self.compile_expr(branch))
             }
             ExprKind::Unary(op @ (Unary::ToBag | Unary::ToList), list) => {
-                self.reordered(*op, expr, list)
+                self.compile_list_bag_cast(*op, expr, list)
             }
-            ExprKind::Fold(fold) => self.fold(expr, fold),
-            ExprKind::Primitive(primitive, args) => self.primitive(expr, *primitive, args),
-            ExprKind::Invoke(id, args) => self.invoke(expr, *id, args),
-            ExprKind::Lambda(pat, body) => self.lambda(expr, pat, body),
-            ExprKind::Call(function, argument) => self.call(expr, function, argument),
-            ExprKind::Fault(reason) => self.faulting(expr, reason),
-            // The arms above leave only those of these forms that have the type `Bool`.
-            ExprKind::Unit
-            | ExprKind::Bool(_)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            ExprKind::Fold(fold) => self.compile_fold(expr, fold),
+            ExprKind::Primitive(primitive, args) => self.compile_primitive(expr, *primitive, args),
+            ExprKind::Invoke(id, args) => self.compile_invoke(expr, *id, args),
+            ExprKind::Lambda(pat, body) => self.compile_lambda(expr, pat, body),
+            ExprKind::Call(function, argument) => self.compile_call(expr, function, argument),
+            ExprKind::Fault(reason) => self.compile_failure(expr, reason),
+            // The arms above have handled every use of these forms except the Boolean ones.
+            literal!()
             | ExprKind::First
             | ExprKind::Authentic
             | ExprKind::Childless(_)
@@ -125,21 +124,21 @@ impl Compiler<'_> {
             | ExprKind::Or(..)
             | ExprKind::Unary(..)
             | ExprKind::Binary(..) => {
-                let test = self.test(expr);
+                let test = self.compile_bool(expr);
                 Box::new(move |frame| Ok(Value::Bool(test(frame)?)))
             }
         }
     }
 
-    /// A `let`, whose body `compile` compiles.
-    pub(super) fn binding<T: 'static>(
+    /// Compiles `let pat = value in …`. `compile` returns the code of the body.
+    pub(super) fn compile_let<T: 'static>(
         &self,
         pat: &Pat,
         value: &Expr,
         compile: impl FnOnce() -> Code<T>,
     ) -> Code<T> {
         let pat = pat.clone();
-        let value = self.expr(value);
+        let value = self.compile_expr(value);
         let body = compile();
         Box::new(move |frame| {
             let value = value(frame)?;
@@ -148,40 +147,44 @@ impl Compiler<'_> {
         })
     }
 
-    /// An `if`, whose branches `compile` compiles.
-    pub(super) fn conditional<T: 'static>(
+    /// Compiles an `if`, using `compile` for its branches.
+    pub(super) fn compile_if<T: 'static>(
         &self,
         condition: &Expr,
         yes: &Expr,
         no: &Expr,
         compile: impl Fn(&Expr) -> Code<T>,
     ) -> Code<T> {
-        let condition = self.test(condition);
-        let yes = self.branch(compile(yes));
-        let no = self.branch(compile(no));
+        let condition = self.compile_bool(condition);
+        let yes = self.instrument_branch(compile(yes));
+        let no = self.instrument_branch(compile(no));
         Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
     }
 
-    /// An expression as an operand.
-    pub(super) fn operand(&self, expr: &Expr) -> Operand {
-        Place::of(expr).map_or_else(|| Operand::Computed(self.expr(expr)), Operand::Place)
+    /// Compiles `expr` to an operand, which is read in place if `expr` names a stored value, and
+    /// computed otherwise.
+    pub(super) fn compile_operand(&self, expr: &Expr) -> Operand {
+        Place::from_expr(expr)
+            .map_or_else(|| Operand::Computed(self.compile_expr(expr)), Operand::Place)
     }
 
-    /// The field of a record at a place.
-    fn field(&self, record: &Expr, at: usize) -> Code<Value> {
-        let record = self.operand(record);
+    /// Compiles an access to field number `at` of `record`.
+    fn compile_field(&self, record: &Expr, at: usize) -> Code<Value> {
+        let record = self.compile_operand(record);
         Box::new(move |frame| {
-            record.inspect(frame, |_, record| {
+            record.with_value(frame, |_, record| {
                 match record.components().and_then(|fields| fields.get(at)) {
-                    Some(field) => Ok(copy(field)),
-                    None => Err(open::instead_of("a record", record)),
+                    Some(field) => Ok(fast_clone(field)),
+                    None => Err(open::open_value_error("a record", record)),
                 }
             })
         })
     }
 
-    fn message(&self, index: usize, body: &Expr, authentic: bool) -> Code<Value> {
-        let body = self.expr(body);
+    /// Compiles the construction of a message value with `body` and the header of the declared
+    /// message number `index`.
+    fn compile_message(&self, index: usize, body: &Expr, authentic: bool) -> Code<Value> {
+        let body = self.compile_expr(body);
         Box::new(move |frame| {
             let body = body(frame)?;
             let header = frame.event.compiled.headers.get(index).cloned();
@@ -190,33 +193,35 @@ impl Compiler<'_> {
         })
     }
 
-    /// Converts a list to a bag, or a bag to a list. The elements stay the same.
-    fn reordered(&self, op: Unary, expr: &Expr, inner: &Expr) -> Code<Value> {
-        let inner = self.expr(inner);
-        let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
+    /// Compiles a conversion from a list to a bag, or from a bag to a list. The elements stay the
+    /// same.
+    fn compile_list_bag_cast(&self, op: Unary, expr: &Expr, inner: &Expr) -> Code<Value> {
+        let inner = self.compile_expr(inner);
+        let ill_typed = self.fault_at(FaultKind::IllTyped, expr.span);
         let to_bag = op == Unary::ToBag;
         Box::new(move |frame| match inner(frame)? {
             Value::List(elements) | Value::Bag(elements) if to_bag => Ok(Value::Bag(elements)),
             Value::List(elements) | Value::Bag(elements) => Ok(Value::List(elements)),
-            other => Err(open::unusable(&other, &ill_typed)),
+            other => Err(open::unusable_value_error(&other, &ill_typed)),
         })
     }
 
-    fn wrapped(
+    /// Compiles a constructor application: the code evaluates `part` and passes it to `wrap`.
+    fn compile_constructor(
         &self,
         part: &Expr,
         wrap: impl Fn(Arc<Value>) -> Value + Send + Sync + 'static,
     ) -> Code<Value> {
-        let part = self.expr(part);
+        let part = self.compile_expr(part);
         Box::new(move |frame| Ok(wrap(Arc::new(part(frame)?))))
     }
 
-    /// An expression without a value: a fault.
-    fn faulting(&self, expr: &Expr, reason: &Reason) -> Code<Value> {
+    /// Compiles an expression that always fails at run time, for the given `reason`.
+    fn compile_failure(&self, expr: &Expr, reason: &Reason) -> Code<Value> {
         let kind = match reason {
             Reason::Raised(text) => {
-                let text = self.expr(text);
-                let site = self.site(expr.span);
+                let text = self.compile_expr(text);
+                let site = self.error_site(expr.span);
                 return Box::new(move |frame| {
                     let text = match text(frame)? {
                         Value::Str(text) => text.to_string(),
@@ -229,12 +234,12 @@ impl Compiler<'_> {
             Reason::NoValue(name) => FaultKind::NoValue(name.to_string()),
             Reason::WrongConstructor(name) => FaultKind::WrongConstructor(name.to_string()),
         };
-        let fault = self.fault(kind, expr.span);
+        let fault = self.fault_at(kind, expr.span);
         Box::new(move |_| Err(fault.clone()))
     }
 
-    /// An expression of type `Bool`.
-    pub fn test(&self, expr: &Expr) -> Code<bool> {
+    /// Compiles the Boolean `expr` to code that returns a `bool`.
+    pub fn compile_bool(&self, expr: &Expr) -> Code<bool> {
         match &expr.kind {
             ExprKind::Bool(value) => {
                 let value = *value;
@@ -247,61 +252,67 @@ impl Compiler<'_> {
                 Box::new(move |frame| Ok(frame.group(id).is_childless()))
             }
             // Few events are the first, so this conjunct is tested before the others.
-            ExprKind::And(a, b) if b.needs_first() && !a.may_fault() => {
-                let a = self.test(a);
-                let b = self.branch(self.test(b));
+            ExprKind::And(a, b) if b.requires_first_event() && !a.may_fault() => {
+                let a = self.compile_bool(a);
+                let b = self.instrument_branch(self.compile_bool(b));
                 Box::new(move |frame| Ok(frame.event.first && a(frame)? && b(frame)?))
             }
             ExprKind::And(a, b) => {
-                let a = self.test(a);
-                let b = self.branch(self.test(b));
+                let a = self.compile_bool(a);
+                let b = self.instrument_branch(self.compile_bool(b));
                 Box::new(move |frame| Ok(a(frame)? && b(frame)?))
             }
             ExprKind::Or(a, b) => {
-                let a = self.test(a);
-                let b = self.branch(self.test(b));
+                let a = self.compile_bool(a);
+                let b = self.instrument_branch(self.compile_bool(b));
                 Box::new(move |frame| Ok(a(frame)? || b(frame)?))
             }
             ExprKind::If(condition, yes, no) => {
-                self.conditional(condition, yes, no, |branch| self.test(branch))
+                self.compile_if(condition, yes, no, |branch| self.compile_bool(branch))
             }
             ExprKind::Unary(Unary::Not, operand) => {
-                let operand = self.test(operand);
+                let operand = self.compile_bool(operand);
                 Box::new(move |frame| Ok(!operand(frame)?))
             }
-            ExprKind::Unary(Unary::IsLeft, operand) if let Some(find) = self.lookup(operand) => {
-                Box::new(move |frame| find.inspect(frame, |found| found.is_some()))
+            ExprKind::Unary(Unary::IsLeft, operand)
+                if let Some(find) = self.try_compile_lookup(operand) =>
+            {
+                Box::new(move |frame| find.with_result(frame, |found| found.is_some()))
             }
             ExprKind::Unary(Unary::IsLeft, operand) => {
-                let operand = self.expr(operand);
+                let operand = self.compile_expr(operand);
                 Box::new(move |frame| match operand(frame)? {
                     Value::Inl(_) => Ok(true),
                     Value::Inr(_) => Ok(false),
-                    other => Err(open::instead_of("a sum", &other)),
+                    other => Err(open::open_value_error("a sum", &other)),
                 })
             }
             ExprKind::Unary(Unary::IsEmpty, operand) => {
-                let operand = self.operand(operand);
+                let operand = self.compile_operand(operand);
                 Box::new(move |frame| {
-                    operand.inspect(frame, |_, value| match value {
+                    operand.with_value(frame, |_, value| match value {
                         Value::List(elements) | Value::Bag(elements) => Ok(elements.is_empty()),
-                        other => Err(open::instead_of("a list or bag", other)),
+                        other => Err(open::open_value_error("a list or bag", other)),
                     })
                 })
             }
             ExprKind::Case(value, arms) => {
-                let arms = arms.iter().map(|(shape, arm)| (shape, self.branch(self.test(arm))));
-                self.choice(value, arms.collect())
+                let arms = arms
+                    .iter()
+                    .map(|(shape, arm)| (shape, self.instrument_branch(self.compile_bool(arm))));
+                self.compile_match(value, arms.collect())
             }
-            ExprKind::Binary(op, a, b) => self.comparison(*op, expr, a, b),
+            ExprKind::Binary(op, a, b) => self.compile_comparison(*op, expr, a, b),
             _ => {
-                let value = self.operand(expr);
-                Box::new(move |frame| value.inspect(frame, |_, value| truth(value)))
+                let value = self.compile_operand(expr);
+                Box::new(move |frame| value.with_value(frame, |_, value| expect_bool(value)))
             }
         }
     }
 
-    fn comparison(&self, op: Binary, expr: &Expr, a: &Expr, b: &Expr) -> Code<bool> {
+    /// Compiles the binary test `op` on `a` and `b`: an ordering of integers, an equality, or
+    /// membership in a bag.
+    fn compile_comparison(&self, op: Binary, expr: &Expr, a: &Expr, b: &Expr) -> Code<bool> {
         let accepts: fn(Ordering) -> bool = match op {
             Binary::Less => Ordering::is_lt,
             Binary::Greater => Ordering::is_gt,
@@ -309,9 +320,9 @@ impl Compiler<'_> {
             Binary::AtLeast => Ordering::is_ge,
             Binary::Equal if a.ty == Ty::Int => Ordering::is_eq,
             Binary::Unequal if a.ty == Ty::Int => Ordering::is_ne,
-            Binary::Equal => return self.equality(expr, a, b, true),
-            Binary::Unequal => return self.equality(expr, a, b, false),
-            Binary::Contains => return self.contains(expr, a, b),
+            Binary::Equal => return self.compile_equality(expr, a, b, true),
+            Binary::Unequal => return self.compile_equality(expr, a, b, false),
+            Binary::Contains => return self.compile_bag_contains(expr, a, b),
             Binary::Add
             | Binary::Subtract
             | Binary::Multiply
@@ -320,11 +331,11 @@ impl Compiler<'_> {
             | Binary::Append => panic!("verified IR tests no number and no list"),
         };
         let accepted = [Ordering::Less, Ordering::Equal, Ordering::Greater].map(accepts);
-        let a = self.number(a);
-        let b = self.number(b);
+        let a = self.compile_int_operand(a);
+        let b = self.compile_int_operand(b);
         Box::new(move |frame| {
             let [less, equal, greater] = accepted;
-            Ok(match a.value(frame)?.cmp(&b.value(frame)?) {
+            Ok(match a.evaluate(frame)?.cmp(&b.evaluate(frame)?) {
                 Ordering::Less => less,
                 Ordering::Equal => equal,
                 Ordering::Greater => greater,
@@ -332,28 +343,30 @@ impl Compiler<'_> {
         })
     }
 
-    fn equality(&self, expr: &Expr, a: &Expr, b: &Expr, wanted: bool) -> Code<bool> {
-        let a = self.operand(a);
-        let b = self.operand(b);
-        let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
+    /// Compiles a test of whether `a` equals `b` if `wanted` is true, or differs from `b` if it is
+    /// false.
+    fn compile_equality(&self, expr: &Expr, a: &Expr, b: &Expr, wanted: bool) -> Code<bool> {
+        let a = self.compile_operand(a);
+        let b = self.compile_operand(b);
+        let ill_typed = self.fault_at(FaultKind::IllTyped, expr.span);
         Box::new(move |frame| {
-            a.inspect_with(&b, frame, |_, a, b| Ok(equal(a, b, &ill_typed)? == wanted))
+            a.with_both_values(&b, frame, |_, a, b| Ok(values_equal(a, b, &ill_typed)? == wanted))
         })
     }
 
-    fn contains(&self, expr: &Expr, bag: &Expr, element: &Expr) -> Code<bool> {
-        let bag = self.operand(bag);
-        let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
+    fn compile_bag_contains(&self, expr: &Expr, bag: &Expr, element: &Expr) -> Code<bool> {
+        let bag = self.compile_operand(bag);
+        let ill_typed = self.fault_at(FaultKind::IllTyped, expr.span);
         if element.kind == ExprKind::SelfLoc {
             return Box::new(move |frame| {
-                bag.inspect(frame, |frame, bag| {
+                bag.with_value(frame, |frame, bag| {
                     has_element(bag, &ManuallyDrop::new(Value::Loc(frame.loc)), &ill_typed)
                 })
             });
         }
-        let element = self.operand(element);
+        let element = self.compile_operand(element);
         Box::new(move |frame| {
-            bag.inspect_with(&element, frame, |_, bag, element| {
+            bag.with_both_values(&element, frame, |_, bag, element| {
                 has_element(bag, element, &ill_typed)
             })
         })
@@ -362,31 +375,38 @@ impl Compiler<'_> {
 
 #[inline(always)]
 fn has_element(bag: &Value, element: &Value, ill_typed: &Fault) -> Result<bool, Fault> {
-    let Value::Bag(elements) = bag else { return Err(open::unusable(bag, ill_typed)) };
+    let Value::Bag(elements) = bag else { return Err(open::unusable_value_error(bag, ill_typed)) };
     for other in elements.iter() {
-        if equal(other, element, ill_typed)? {
+        if values_equal(other, element, ill_typed)? {
             return Ok(true);
         }
     }
     Ok(false)
 }
 
-/// A tuple, or a record with these fields.
-pub(super) fn product(fields: Option<Fields>, parts: Vec<Operand>) -> Code<Value> {
+/// Returns code that builds a record with `fields` from `parts`, or a tuple if there are no fields.
+pub(super) fn product_code(fields: Option<Fields>, parts: Vec<Operand>) -> Code<Value> {
     Box::new(move |frame| {
         // The components of most products are collected on the stack.
         let fields = fields.as_ref();
         Ok(match &parts[..] {
-            [a, b] => small_product(fields, [a.value(frame)?, b.value(frame)?]),
-            [a, b, c] => small_product(fields, [a.value(frame)?, b.value(frame)?, c.value(frame)?]),
+            [a, b] => small_product(fields, [a.evaluate(frame)?, b.evaluate(frame)?]),
+            [a, b, c] => {
+                small_product(fields, [a.evaluate(frame)?, b.evaluate(frame)?, c.evaluate(frame)?])
+            }
             [a, b, c, d] => {
-                let all = [a.value(frame)?, b.value(frame)?, c.value(frame)?, d.value(frame)?];
+                let all = [
+                    a.evaluate(frame)?,
+                    b.evaluate(frame)?,
+                    c.evaluate(frame)?,
+                    d.evaluate(frame)?,
+                ];
                 small_product(fields, all)
             }
             _ => {
                 let mut values = Vec::with_capacity(parts.len());
                 for part in &parts {
-                    values.push(part.value(frame)?);
+                    values.push(part.evaluate(frame)?);
                 }
                 Value::product(fields, values)
             }
@@ -394,7 +414,7 @@ pub(super) fn product(fields: Option<Fields>, parts: Vec<Operand>) -> Code<Value
     })
 }
 
-/// A tuple, or a record with these fields.
+/// Builds a record with `fields` from `values`, or a tuple if there are no fields.
 #[inline(always)]
 fn small_product<const N: usize>(fields: Option<&Fields>, values: [Value; N]) -> Value {
     match fields {
@@ -403,18 +423,24 @@ fn small_product<const N: usize>(fields: Option<&Fields>, values: [Value; N]) ->
     }
 }
 
+/// Compares `a` and `b`. Fails if they cannot be compared, and then records an open part in them as
+/// needed.
 #[inline]
-fn equal(a: &Value, b: &Value, ill_typed: &Fault) -> Result<bool, Fault> {
+fn values_equal(a: &Value, b: &Value, ill_typed: &Fault) -> Result<bool, Fault> {
     if let (Value::Loc(a), Value::Loc(b)) = (a, b) {
         return Ok(a == b);
     }
     a.equals(b).ok_or_else(|| {
-        if open::wants(a) { ill_typed.clone() } else { open::unusable(b, ill_typed) }
+        if open::request_open_part(a) {
+            ill_typed.clone()
+        } else {
+            open::unusable_value_error(b, ill_typed)
+        }
     })
 }
 
-fn constant(value: Value) -> Code<Value> {
-    Box::new(move |_| Ok(copy(&value)))
+fn constant_code(value: Value) -> Code<Value> {
+    Box::new(move |_| Ok(fast_clone(&value)))
 }
 
 /// Whether an expression computes an integer from integers.

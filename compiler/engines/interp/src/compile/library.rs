@@ -1,4 +1,4 @@
-//! The library functions that engines implement.
+//! Compiles the primitives: the library functions that engines implement themselves.
 
 use evc_ir::{Expr, ExprKind, Primitive, Ty};
 use evc_runtime::{Digest, Fault, FaultKind, Function, Map, Signed, Value, list};
@@ -6,9 +6,9 @@ use evc_runtime::{Digest, Fault, FaultKind, Function, Map, Signed, Value, list};
 use super::operand::Operand;
 use super::{Code, Compiler};
 use crate::execution::Frame;
-use crate::execution::open::{entries_of, unusable, wants};
+use crate::execution::open::{ordered_entries, request_open_part, unusable_value_error};
 
-/// An application of `map-find`. Code that uses it need not build a sum for the result.
+/// A compiled call of `map-find`. Code that uses it need not build a sum for the result.
 pub(super) struct Lookup {
     key: Operand,
     map: Operand,
@@ -16,42 +16,46 @@ pub(super) struct Lookup {
 }
 
 impl Lookup {
-    /// Calls a function with the value of the key, if it has one.
+    /// Looks up the key, and calls `look` with its value, or with `None` if the map lacks the key.
     #[inline(always)]
-    pub fn inspect<T>(
+    pub fn with_result<T>(
         &self,
         frame: &mut Frame<'_>,
         look: impl FnOnce(Option<&Value>) -> T,
     ) -> Result<T, Fault> {
-        self.key.inspect_with(&self.map, frame, |frame, key, map| {
-            let Value::Map(entries) = map else { return Err(unusable(map, &self.ill_typed)) };
-            seen(frame, key, &self.ill_typed)?;
-            keys_seen(frame, entries, &self.ill_typed)?;
+        self.key.with_both_values(&self.map, frame, |frame, key, map| {
+            let Value::Map(entries) = map else {
+                return Err(unusable_value_error(map, &self.ill_typed));
+            };
+            require_closed(frame, key, &self.ill_typed)?;
+            require_closed_keys(frame, entries, &self.ill_typed)?;
             Ok(look(entries.get(key)))
         })
     }
 }
 
 impl Compiler<'_> {
-    /// An expression as a lookup, if it is one.
-    pub(super) fn lookup(&self, expr: &Expr) -> Option<Lookup> {
+    /// Compiles `expr` to a `Lookup`, if it is a call of `map-find`.
+    pub(super) fn try_compile_lookup(&self, expr: &Expr) -> Option<Lookup> {
         let ExprKind::Primitive(Primitive::MapFind, args) = &expr.kind else { return None };
         let [key, map] = &args[..] else { panic!("verified IR looks for a key in a map") };
-        let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
-        Some(Lookup { key: self.operand(key), map: self.operand(map), ill_typed })
+        let ill_typed = self.fault_at(FaultKind::IllTyped, expr.span);
+        Some(Lookup { key: self.compile_operand(key), map: self.compile_operand(map), ill_typed })
     }
 
-    pub(super) fn primitive(
+    pub(super) fn compile_primitive(
         &self,
         expr: &Expr,
         primitive: Primitive,
         args: &[Expr],
     ) -> Code<Value> {
-        if let Some(find) = self.lookup(expr) {
-            return Box::new(move |frame| find.inspect(frame, |value| found(value.cloned())));
+        if let Some(find) = self.try_compile_lookup(expr) {
+            return Box::new(move |frame| {
+                find.with_result(frame, |value| option_to_sum(value.cloned()))
+            });
         }
-        let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
-        let mut codes = args.iter().map(|arg| self.expr(arg));
+        let ill_typed = self.fault_at(FaultKind::IllTyped, expr.span);
+        let mut codes = args.iter().map(|arg| self.compile_expr(arg));
         let mut next = || codes.next().unwrap_or_else(|| Box::new(|_| Ok(Value::Unit)));
         let a = next();
         let b = next();
@@ -61,7 +65,7 @@ impl Compiler<'_> {
                 let count = match a(frame)? {
                     Value::List(elements) => elements.len(),
                     Value::Map(entries) => entries.len(),
-                    other => return Err(unusable(&other, &ill_typed)),
+                    other => return Err(unusable_value_error(&other, &ill_typed)),
                 };
                 // No computer can store more elements than an `i64` can count.
                 Ok(Value::Int(count as i64))
@@ -69,9 +73,9 @@ impl Compiler<'_> {
             Primitive::Nth => Box::new(move |frame| match (a(frame)?, b(frame)?) {
                 (Value::Int(index), Value::List(elements)) => {
                     let index = usize::try_from(index).ok();
-                    Ok(found(index.and_then(|index| elements.get(index)).cloned()))
+                    Ok(option_to_sum(index.and_then(|index| elements.get(index)).cloned()))
                 }
-                (index, list) => Err(neither(&[index, list], &ill_typed)),
+                (index, list) => Err(unusable_arguments(&[index, list], &ill_typed)),
             }),
             Primitive::Take | Primitive::Drop => {
                 let sublist = if primitive == Primitive::Take { list::take } else { list::drop };
@@ -79,18 +83,18 @@ impl Compiler<'_> {
                     (Value::Int(count), Value::List(elements)) => {
                         Ok(Value::list(sublist(count, &elements).iter().cloned()))
                     }
-                    (count, list) => Err(neither(&[count, list], &ill_typed)),
+                    (count, list) => Err(unusable_arguments(&[count, list], &ill_typed)),
                 })
             }
             Primitive::FromUpto => Box::new(move |frame| match (a(frame)?, b(frame)?) {
                 (Value::Int(from), Value::Int(to)) => Ok(Value::list((from..to).map(Value::Int))),
-                (from, to) => Err(neither(&[from, to], &ill_typed)),
+                (from, to) => Err(unusable_arguments(&[from, to], &ill_typed)),
             }),
             Primitive::Identical => Box::new(move |frame| {
                 let a = a(frame)?;
                 let b = b(frame)?;
-                seen(frame, &a, &ill_typed)?;
-                seen(frame, &b, &ill_typed)?;
+                require_closed(frame, &a, &ill_typed)?;
+                require_closed(frame, &b, &ill_typed)?;
                 // Only a value with functions in it is not equal to itself.
                 let same = a.equals(&a).and(b.equals(&b)).and(a.equals(&b));
                 same.map(Value::Bool).ok_or_else(|| ill_typed.clone())
@@ -99,31 +103,37 @@ impl Compiler<'_> {
             | Primitive::MapFind
             | Primitive::MapPut
             | Primitive::MapRemove
-            | Primitive::MapEntries => of_maps(expr, primitive, [a, b, c], ill_typed),
+            | Primitive::MapEntries => map_primitive_code(expr, primitive, [a, b, c], ill_typed),
             Primitive::Sign | Primitive::Signer | Primitive::Content | Primitive::Digest => {
-                of_signed(primitive, [a, b], ill_typed)
+                crypto_primitive_code(primitive, [a, b], ill_typed)
             }
             Primitive::SameLists => {
                 Box::new(move |frame| match (a(frame)?, b(frame)?, c(frame)?) {
                     (Value::Function(decider), Value::List(these), Value::List(those)) => {
-                        let same = |a: &Value, b: &Value| decide(&decider, a, b, &ill_typed);
+                        let same = |a: &Value, b: &Value| call_decider(&decider, a, b, &ill_typed);
                         list::lists_agree(&these, &those, same).map(Value::Bool)
                     }
-                    (decider, these, those) => Err(neither(&[decider, these, those], &ill_typed)),
+                    (decider, these, those) => {
+                        Err(unusable_arguments(&[decider, these, those], &ill_typed))
+                    }
                 })
             }
             Primitive::SameBags => Box::new(move |frame| match (a(frame)?, b(frame)?, c(frame)?) {
                 (Value::Function(decider), Value::Bag(these), Value::Bag(those)) => {
-                    let same = |a: &Value, b: &Value| decide(&decider, a, b, &ill_typed);
+                    let same = |a: &Value, b: &Value| call_decider(&decider, a, b, &ill_typed);
                     list::bags_agree(&these, &those, same).map(Value::Bool)
                 }
-                (decider, these, those) => Err(neither(&[decider, these, those], &ill_typed)),
+                (decider, these, those) => {
+                    Err(unusable_arguments(&[decider, these, those], &ill_typed))
+                }
             }),
         }
     }
 }
 
-fn of_maps(
+/// Returns the code for a map primitive other than `map-find` and `map-size`, given the code of its
+/// `args`.
+fn map_primitive_code(
     expr: &Expr,
     primitive: Primitive,
     args: [Code<Value>; 3],
@@ -138,83 +148,95 @@ fn of_maps(
         Primitive::MapFind => unreachable!("it is compiled as a lookup"),
         Primitive::MapPut => Box::new(move |frame| match (a(frame)?, b(frame)?, c(frame)?) {
             (key, value, Value::Map(mut entries)) => {
-                seen(frame, &key, &ill_typed)?;
-                keys_seen(frame, &entries, &ill_typed)?;
+                require_closed(frame, &key, &ill_typed)?;
+                require_closed_keys(frame, &entries, &ill_typed)?;
                 entries.insert(key, value);
                 Ok(Value::Map(entries))
             }
-            (_, _, map) => Err(unusable(&map, &ill_typed)),
+            (_, _, map) => Err(unusable_value_error(&map, &ill_typed)),
         }),
         Primitive::MapRemove => Box::new(move |frame| match (a(frame)?, b(frame)?) {
             (key, Value::Map(mut entries)) => {
-                seen(frame, &key, &ill_typed)?;
-                keys_seen(frame, &entries, &ill_typed)?;
+                require_closed(frame, &key, &ill_typed)?;
+                require_closed_keys(frame, &entries, &ill_typed)?;
                 entries.remove(&key);
                 Ok(Value::Map(entries))
             }
-            (_, map) => Err(unusable(&map, &ill_typed)),
+            (_, map) => Err(unusable_value_error(&map, &ill_typed)),
         }),
         _ => {
             // If the value is a tuple, its components become components of the entry.
-            let entry_ty = expr.ty.element();
+            let entry_ty = expr.ty.element_type();
             let joined = matches!(entry_ty, Some(Ty::Tuple(parts)) if parts.len() > 2);
             Box::new(move |frame| match a(frame)? {
                 Value::Map(entries) if frame.event.is_vague => {
-                    let entries = entries_of(&entries).into_iter();
-                    Ok(Value::list(entries.map(|(k, v)| entry(k, v, joined))))
+                    let entries = ordered_entries(&entries).into_iter();
+                    Ok(Value::list(entries.map(|(k, v)| entry_tuple(k, v, joined))))
                 }
                 Value::Map(entries) => {
-                    Ok(Value::list(entries.iter().map(|(k, v)| entry(k, v, joined))))
+                    Ok(Value::list(entries.iter().map(|(k, v)| entry_tuple(k, v, joined))))
                 }
-                other => Err(unusable(&other, &ill_typed)),
+                other => Err(unusable_value_error(&other, &ill_typed)),
             })
         }
     }
 }
 
-fn of_signed(primitive: Primitive, args: [Code<Value>; 2], ill_typed: Fault) -> Code<Value> {
+/// Returns the code for `sign`, `signer`, `content` or `digest`, given the code of its `args`.
+fn crypto_primitive_code(
+    primitive: Primitive,
+    args: [Code<Value>; 2],
+    ill_typed: Fault,
+) -> Code<Value> {
     let [a, b] = args;
     Box::new(move |frame| match (primitive, a(frame)?) {
         (Primitive::Sign, Value::Loc(signer)) => Ok(Value::Signed(Signed::new(signer, b(frame)?))),
         (Primitive::Signer, Value::Signed(signed)) => Ok(Value::Loc(*signed.signer())),
         (Primitive::Content, Value::Signed(signed)) => Ok(signed.content().clone()),
         (Primitive::Digest, value) => {
-            seen(frame, &value, &ill_typed)?;
+            require_closed(frame, &value, &ill_typed)?;
             Ok(Value::Digest(Digest::of(&value)))
         }
-        (_, value) => Err(unusable(&value, &ill_typed)),
+        (_, value) => Err(unusable_value_error(&value, &ill_typed)),
     })
 }
 
-/// Ensures that a primitive can look at all of a value.
-pub(super) fn seen(frame: &Frame<'_>, value: &Value, ill_typed: &Fault) -> Result<(), Fault> {
-    if frame.event.is_open && wants(value) { Err(ill_typed.clone()) } else { Ok(()) }
+/// Fails if `value` contains an open (not yet read) part, and records that part as needed.
+pub(super) fn require_closed(
+    frame: &Frame<'_>,
+    value: &Value,
+    ill_typed: &Fault,
+) -> Result<(), Fault> {
+    if frame.event.is_open && request_open_part(value) { Err(ill_typed.clone()) } else { Ok(()) }
 }
 
-/// Ensures that a primitive can look for a key. Only keys from messages may be open.
-pub(super) fn keys_seen(
+/// Fails if a key of `entries` contains an open (not yet read) part, and records that part as
+/// needed. Only keys from messages can be open.
+pub(super) fn require_closed_keys(
     frame: &Frame<'_>,
     entries: &Map<Value, Value>,
     ill_typed: &Fault,
 ) -> Result<(), Fault> {
-    let is_open = frame.event.is_vague && entries.iter().any(|(key, _)| wants(key));
+    let is_open = frame.event.is_vague && entries.iter().any(|(key, _)| request_open_part(key));
     if is_open { Err(ill_typed.clone()) } else { Ok(()) }
 }
 
-/// The fault of a primitive that cannot use one of its arguments.
-fn neither(args: &[Value], ill_typed: &Fault) -> Fault {
-    // Notes the first argument that is open.
-    args.iter().any(wants);
+/// Returns the error for a primitive that cannot use one of its `args`, and records the first open
+/// argument as needed.
+fn unusable_arguments(args: &[Value], ill_typed: &Fault) -> Fault {
+    // Called for its side effect: `any` stops at the first argument with an open part.
+    args.iter().any(request_open_part);
     ill_typed.clone()
 }
 
-/// `inl value`, or `inr ()` for `None`.
-fn found(value: Option<Value>) -> Value {
+/// Converts `Some(value)` to `inl value`, and `None` to `inr ()`.
+fn option_to_sum(value: Option<Value>) -> Value {
     value.map_or_else(|| Value::Inr(Value::Unit.into()), |value| Value::Inl(value.into()))
 }
 
-/// A map entry as a flat tuple.
-fn entry(key: &Value, value: &Value, joined: bool) -> Value {
+/// Builds the tuple for a map entry. If `joined` is set and `value` is a tuple, its components are
+/// spliced in after `key`.
+fn entry_tuple(key: &Value, value: &Value, joined: bool) -> Value {
     match value {
         Value::Tuple(rest) if joined => {
             Value::tuple(std::iter::once(key.clone()).chain(rest.iter().cloned()))
@@ -225,8 +247,8 @@ fn entry(key: &Value, value: &Value, joined: bool) -> Value {
 
 type Decider = Function<Value, Value>;
 
-/// Whether two values are equal according to a decider.
-fn decide(decider: &Decider, a: &Value, b: &Value, ill_typed: &Fault) -> Result<bool, Fault> {
+/// Returns whether `a` and `b` are equal according to the curried equality function `decider`.
+fn call_decider(decider: &Decider, a: &Value, b: &Value, ill_typed: &Fault) -> Result<bool, Fault> {
     let site = || ill_typed.site;
     let Value::Function(with_one) = decider.call_at(a.clone(), site())? else {
         return Err(ill_typed.clone());

@@ -1,9 +1,9 @@
-//! Integer expressions, which are computed without a `Value`.
+//! Compiles integer expressions, which are computed without building a `Value`.
 
 use evc_ir::{Binary, Expr, ExprKind, LocalId, Unary};
 use evc_runtime::{Fault, FaultKind};
 
-use super::expr::int;
+use super::expr::expect_int;
 use super::operand::Place;
 use super::{Code, Compiler};
 use crate::execution::Frame;
@@ -17,72 +17,76 @@ pub(super) enum Number {
 
 impl Number {
     #[inline(always)]
-    pub fn value(&self, frame: &mut Frame<'_>) -> Result<i64, Fault> {
+    pub fn evaluate(&self, frame: &mut Frame<'_>) -> Result<i64, Fault> {
         match self {
             Self::Literal(number) => Ok(*number),
-            Self::Local(id) => int(frame.local(*id)),
+            Self::Local(id) => expect_int(frame.local(*id)),
             Self::Computed(code) => code(frame),
         }
     }
 }
 
 impl Compiler<'_> {
-    /// An expression of type `Int` as an operand.
-    pub(super) fn number(&self, expr: &Expr) -> Number {
+    /// Compiles the integer `expr` to an operand. Literals and locals are read without calling a
+    /// closure.
+    pub(super) fn compile_int_operand(&self, expr: &Expr) -> Number {
         match expr.kind {
             ExprKind::Int(number) => Number::Literal(number),
             ExprKind::Local(id) => Number::Local(id),
-            _ => Number::Computed(self.int(expr)),
+            _ => Number::Computed(self.compile_int(expr)),
         }
     }
 
-    /// An expression of type `Int`.
-    pub(super) fn int(&self, expr: &Expr) -> Code<i64> {
+    /// Compiles the integer `expr` to code that returns an `i64`.
+    pub(super) fn compile_int(&self, expr: &Expr) -> Code<i64> {
         match &expr.kind {
             ExprKind::Int(value) => {
                 let value = *value;
                 Box::new(move |_| Ok(value))
             }
-            _ if let Some(place) = Place::of(expr) => Box::new(move |frame| int(place.read(frame))),
+            _ if let Some(place) = Place::from_expr(expr) => {
+                Box::new(move |frame| expect_int(place.read(frame)))
+            }
             ExprKind::If(condition, yes, no) => {
-                self.conditional(condition, yes, no, |branch| self.int(branch))
+                self.compile_if(condition, yes, no, |branch| self.compile_int(branch))
             }
             ExprKind::Unary(Unary::Negate, operand) => {
-                let operand = self.int(operand);
-                let overflow = self.fault(FaultKind::Overflow, expr.span);
+                let operand = self.compile_int(operand);
+                let overflow = self.fault_at(FaultKind::Overflow, expr.span);
                 Box::new(move |frame| operand(frame)?.checked_neg().ok_or_else(|| overflow.clone()))
             }
             ExprKind::Binary(
                 op @ (Binary::Add | Binary::Subtract | Binary::Multiply | Binary::Divide),
                 a,
                 b,
-            ) => self.arithmetic(*op, expr, a, b),
+            ) => self.compile_arithmetic(*op, expr, a, b),
             _ => {
-                let value = self.expr(expr);
-                Box::new(move |frame| int(&value(frame)?))
+                let value = self.compile_expr(expr);
+                Box::new(move |frame| expect_int(&value(frame)?))
             }
         }
     }
 
-    fn arithmetic(&self, op: Binary, expr: &Expr, a: &Expr, b: &Expr) -> Code<i64> {
-        let a = self.number(a);
-        let b = self.number(b);
-        let overflow = self.fault(FaultKind::Overflow, expr.span);
+    /// Compiles `a op b` for an arithmetic `op`. Overflow and division by zero are run-time errors.
+    fn compile_arithmetic(&self, op: Binary, expr: &Expr, a: &Expr, b: &Expr) -> Code<i64> {
+        let a = self.compile_int_operand(a);
+        let b = self.compile_int_operand(b);
+        let overflow = self.fault_at(FaultKind::Overflow, expr.span);
         match op {
             Binary::Add => Box::new(move |frame| {
-                a.value(frame)?.checked_add(b.value(frame)?).ok_or_else(|| overflow.clone())
+                a.evaluate(frame)?.checked_add(b.evaluate(frame)?).ok_or_else(|| overflow.clone())
             }),
             Binary::Subtract => Box::new(move |frame| {
-                a.value(frame)?.checked_sub(b.value(frame)?).ok_or_else(|| overflow.clone())
+                a.evaluate(frame)?.checked_sub(b.evaluate(frame)?).ok_or_else(|| overflow.clone())
             }),
             Binary::Multiply => Box::new(move |frame| {
-                a.value(frame)?.checked_mul(b.value(frame)?).ok_or_else(|| overflow.clone())
+                a.evaluate(frame)?.checked_mul(b.evaluate(frame)?).ok_or_else(|| overflow.clone())
             }),
             _ => {
-                let zero = self.fault(FaultKind::DivisionByZero, expr.span);
+                let zero = self.fault_at(FaultKind::DivisionByZero, expr.span);
                 Box::new(move |frame| {
-                    let a = a.value(frame)?;
-                    let b = b.value(frame)?;
+                    let a = a.evaluate(frame)?;
+                    let b = b.evaluate(frame)?;
                     if b == 0 {
                         return Err(zero.clone());
                     }

@@ -3,9 +3,9 @@
 use evc_ir::{Expr, ExprKind, LocalId, ParamId, VarId};
 use evc_runtime::{Fault, Value};
 
-use crate::execution::{Code, Frame, copy};
+use crate::execution::{Code, Frame, fast_clone};
 
-/// A place that holds a value.
+/// A local, a parameter, or a state variable before or after the event.
 #[derive(Clone, Copy)]
 pub(super) enum Place {
     Local(LocalId),
@@ -15,8 +15,8 @@ pub(super) enum Place {
 }
 
 impl Place {
-    /// The place that an expression reads, if it does nothing else.
-    pub fn of(expr: &Expr) -> Option<Self> {
+    /// Returns the place that `expr` reads, if it is just a local, a parameter or a state variable.
+    pub fn from_expr(expr: &Expr) -> Option<Self> {
         Some(match expr.kind {
             ExprKind::Local(id) => Self::Local(id),
             ExprKind::Param(id) => Self::Param(id),
@@ -34,8 +34,8 @@ impl Place {
                 let params = frame.event.params();
                 params.get(id.index()).expect("every parameter has a value")
             }
-            Self::When(id) => frame.var(id),
-            Self::After(id) => frame.after(id),
+            Self::When(id) => frame.var_before_event(id),
+            Self::After(id) => frame.var_after_event(id),
         }
     }
 }
@@ -47,18 +47,18 @@ pub(super) enum Operand {
 }
 
 impl Operand {
-    /// Its value.
+    /// Returns the operand's value, by copying it from its place or by running its code.
     #[inline(always)]
-    pub fn value(&self, frame: &mut Frame<'_>) -> Result<Value, Fault> {
+    pub fn evaluate(&self, frame: &mut Frame<'_>) -> Result<Value, Fault> {
         match self {
-            Self::Place(place) => Ok(copy(place.read(frame))),
+            Self::Place(place) => Ok(fast_clone(place.read(frame))),
             Self::Computed(code) => code(frame),
         }
     }
 
-    /// Calls a function with a reference to its value.
+    /// Calls `look` with a reference to the operand's value, which avoids a clone.
     #[inline(always)]
-    pub fn inspect<T>(
+    pub fn with_value<T>(
         &self,
         frame: &mut Frame<'_>,
         look: impl FnOnce(&Frame<'_>, &Value) -> Result<T, Fault>,
@@ -74,9 +74,9 @@ impl Operand {
         look(frame, value)
     }
 
-    /// Calls a function with references to its value and that of a second operand.
+    /// Calls `look` with references to the values of this operand and of `second`.
     #[inline(always)]
-    pub fn inspect_with<T>(
+    pub fn with_both_values<T>(
         &self,
         second: &Self,
         frame: &mut Frame<'_>,
@@ -85,11 +85,11 @@ impl Operand {
         match self {
             // No expression changes a place that is in scope, so it can be read last.
             Self::Place(place) => {
-                second.inspect(frame, |frame, other| look(frame, place.read(frame), other))
+                second.with_value(frame, |frame, other| look(frame, place.read(frame), other))
             }
             Self::Computed(code) => {
                 let value = code(frame)?;
-                second.inspect(frame, |frame, other| look(frame, &value, other))
+                second.with_value(frame, |frame, other| look(frame, &value, other))
             }
         }
     }

@@ -13,7 +13,8 @@ use crate::stored::Stored;
 /// A compiled system with the values of its parameters.
 pub(crate) struct Compiled {
     pub params: Vec<Value>,
-    /// The parameters for code whose values may be [open](super::open).
+    /// The parameters for code whose values may be [open](super::open). Their functions reject open
+    /// arguments.
     pub guarded: Vec<Value>,
     /// The header of each declared message.
     pub headers: Vec<Header>,
@@ -27,7 +28,7 @@ pub(crate) struct Compiled {
     pub asks_first: bool,
     /// How states are stored, if they are.
     pub stored: Option<Stored>,
-    /// The actions of the root machine, divided into parts for searches that cache their results.
+    /// The actions of the root machine, divided into slices whose results a search can cache.
     pub plan: Option<Plan>,
 }
 
@@ -59,7 +60,8 @@ pub(crate) struct GroupKind {
     pub name: String,
     /// The kinds of machines in it.
     pub kinds: Vec<usize>,
-    /// How machines are looked up: the kind, and the arguments that are the key.
+    /// The indexes by which machines are looked up: each has a kind, and the arguments that form
+    /// the key.
     pub indexes: Vec<(usize, Vec<usize>)>,
 }
 
@@ -77,21 +79,23 @@ pub(crate) struct Action {
 }
 
 impl Kind {
-    /// The action for a message, which may be undeclared.
-    pub fn on(&self, message: &Message) -> Option<&Action> {
+    /// Returns the action that handles `message`: its own action if there is one, and otherwise the
+    /// action for any other message.
+    pub fn action_for(&self, message: &Message) -> Option<&Action> {
         let action = message.index.and_then(|index| self.actions.get(index as usize)?.as_ref());
         action.or(self.other.as_ref())
     }
 }
 
 impl Compiled {
-    /// A kind of machine.
+    /// Returns the kind of machine with this `index`.
     pub fn kind(&self, index: usize) -> &Kind {
         self.kinds.get(index).expect("verified IR names machines of its own")
     }
 
-    /// The message that machines receive, from a message value.
-    pub fn received(&self, message: &evc_runtime::value::Msg) -> Message {
+    /// Converts a message value to the form that machines receive, in which the header is replaced
+    /// by its index.
+    pub fn to_received_message(&self, message: &evc_runtime::value::Msg) -> Message {
         let index = self.by_header.get(&message.header).copied();
         Message { index, body: message.body.clone(), authentic: message.authentic }
     }

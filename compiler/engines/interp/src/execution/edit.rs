@@ -1,14 +1,14 @@
 //! Deferred changes of the maps in state variables.
 //!
-//! The old state must outlast every statement that may fault, and it shares its maps with the new
-//! one. A change would copy a path of the map's tree. So the new value of a variable gets the old
-//! map, and the change is applied when the old state is dropped, or when a statement reads the new
-//! value.
+//! The old state must outlast every statement that may fail, and it shares its maps with the new
+//! state. Changing a shared map would copy a path of its tree. So the new value of a variable gets
+//! the old map, and the change is applied when the old state is dropped, or when a statement reads
+//! the new value.
 
 use evc_ir::VarId;
 use evc_runtime::Value;
 
-/// A change of one entry, which cannot fault.
+/// A deferred change of one map entry, which cannot fail.
 #[derive(Debug)]
 pub(crate) struct Edit {
     pub target: Target,
@@ -26,7 +26,7 @@ pub(crate) struct Target {
 }
 
 impl Edit {
-    /// Changes the new value of its variable.
+    /// Applies the change to the map in `variable`, the new value of the target variable.
     pub fn apply(self, variable: &mut Value) {
         let map = match self.target.component {
             Some(index) => variable.components_mut().and_then(|all| all.get_mut(index)),

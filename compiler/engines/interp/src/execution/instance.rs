@@ -1,7 +1,7 @@
 //! A machine at a location, with its state.
 //!
 //! An event is atomic: it changes the states of a machine and of its spawned machines together or,
-//! if anything faults, changes none of them. So every machine except the root keeps its old state
+//! if anything fails, changes none of them. So every machine except the root keeps its old state
 //! until the event is over.
 
 pub(crate) mod group;
@@ -30,7 +30,7 @@ impl Instance {
     /// Creates a machine with its arguments. Returns `None` if its placement does not hold.
     ///
     /// # Errors
-    /// A fault in its placement or initial values.
+    /// If its placement or an initial value fails to evaluate.
     pub fn new(
         kind: usize,
         loc: Loc,
@@ -40,7 +40,7 @@ impl Instance {
     ) -> Result<Option<Self>, Fault> {
         let machine = event.compiled.kind(kind);
         let scratch = pool.take(machine.locals, 0);
-        let mut frame = Frame::closed(event, loc, &args, scratch, pool);
+        let mut frame = Frame::without_effects(event, loc, &args, scratch, pool);
         if !(machine.placement)(&mut frame)? {
             return Ok(None);
         }
@@ -49,12 +49,12 @@ impl Instance {
         vars.reserve_exact(machine.vars.len().saturating_sub(vars.len()));
         for (_, init) in &machine.vars {
             let Some(init) = init else { continue };
-            let mut frame = Frame::closed(event, loc, &vars, scratch, pool);
+            let mut frame = Frame::without_effects(event, loc, &vars, scratch, pool);
             let value = init(&mut frame)?;
             scratch = frame.scratch;
             vars.push(value);
         }
-        pool.give(scratch);
+        pool.recycle(scratch);
         let groups = machine.groups.iter().map(Group::new).collect();
         Ok(Some(Self { kind, loc, vars, groups, stopped: false, before: Vec::new() }))
     }
@@ -67,46 +67,52 @@ impl Instance {
         Self { kind, loc, vars, groups, stopped: false, before }
     }
 
-    /// Handles an event. Returns whether the machine has an action for it. If `undoable`, keeps the
-    /// old state.
+    /// Handles `event`, and returns whether the machine has an action for it. If `undoable` is set,
+    /// keeps the old state for a rollback.
     ///
     /// # Errors
-    /// The fault of the event. The machine's variables then have their old values; machines that it
-    /// spawned may not, until [`Self::undo`].
-    pub fn handle(
+    /// If the event fails at run time. The machine's variables then have their old values; machines
+    /// that it spawned may not, until [`Self::roll_back`].
+    pub fn handle_event(
         &mut self,
         event: Event<'_>,
         undoable: bool,
         out: Out<'_>,
         pool: &mut Pool,
     ) -> Result<bool, Fault> {
+        if self.stopped {
+            return Ok(false);
+        }
         let kind = event.compiled.kind(self.kind);
-        let action = kind.on(event.message).filter(|_| !self.stopped);
-        let Some(action) = action else { return Ok(false) };
-        self.run(action, event, undoable, out, pool)?;
+        let Some(action) = kind.action_for(event.message) else { return Ok(false) };
+        self.run_action(action, event, undoable, out, pool)?;
         Ok(true)
     }
 
-    /// Records the actions that may happen now, each as a send to its own location.
+    /// Adds the currently enabled actions to `fx`, each as a send to the machine's own location.
     ///
     /// # Errors
-    /// A fault in the code that computes the offers.
+    /// If the code that computes the offers fails.
     pub fn offer(&self, event: Event<'_>, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        let action = event.compiled.kind(self.kind).offers.as_ref().filter(|_| !self.stopped);
-        let Some(action) = action else { return Ok(()) };
+        if self.stopped {
+            return Ok(());
+        }
+        let Some(action) = &event.compiled.kind(self.kind).offers else { return Ok(()) };
         Pool::with(|pool| {
             let scratch = pool.take(action.locals, 0);
-            let frame = Frame::closed(event, self.loc, &self.vars, scratch, pool);
+            let frame = Frame::without_effects(event, self.loc, &self.vars, scratch, pool);
             let mut frame = Frame { out: Out::Sends(fx), ..frame };
             let offers = action.guard.as_ref().map_or(Ok(true), |guard| guard(&mut frame))?;
             let offered = if offers { (action.body)(&mut frame) } else { Ok(()) };
             let scratch = frame.scratch;
-            pool.give(scratch);
+            pool.recycle(scratch);
             offered
         })
     }
 
-    fn run(
+    /// Runs `action` if its guard holds, and then stores the new values of the variables. If
+    /// `undoable` is set, saves the old values.
+    fn run_action(
         &mut self,
         action: &Action,
         event: Event<'_>,
@@ -125,7 +131,7 @@ impl Instance {
             && !guard(&mut frame)?
         {
             let scratch = frame.scratch;
-            pool.give(scratch);
+            pool.recycle(scratch);
             return Ok(());
         }
         (action.body)(&mut frame)?;
@@ -144,24 +150,25 @@ impl Instance {
             let var = self.vars.get_mut(edit.target.var.index());
             edit.apply(var.expect("verified IR sets variables of its machine"));
         }
-        pool.give(scratch);
+        pool.recycle(scratch);
         Ok(())
     }
 
-    /// Commits an event that has not faulted anywhere.
-    pub fn keep(&mut self) {
+    /// Commits the current event in this machine and its spawned machines. Call it only if no
+    /// machine has failed.
+    pub fn commit(&mut self) {
         self.before.clear();
-        self.groups.iter_mut().for_each(Group::keep);
+        self.groups.iter_mut().for_each(Group::commit);
     }
 
-    /// Rolls an event back, as far as this machine has handled it.
-    pub fn undo(&mut self) {
+    /// Rolls back the current event in this machine and its spawned machines.
+    pub fn roll_back(&mut self) {
         for (index, before) in self.before.drain(..).rev() {
             if let Some(var) = self.vars.get_mut(index) {
                 *var = before;
             }
         }
         self.stopped = false;
-        self.groups.iter_mut().for_each(Group::undo);
+        self.groups.iter_mut().for_each(Group::roll_back);
     }
 }

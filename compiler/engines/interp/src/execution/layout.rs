@@ -1,4 +1,4 @@
-//! The parts of a process's state.
+//! Divides the state of a process into parts.
 //!
 //! A variable often holds the whole state of an algorithm, as a tuple. The effect of an event
 //! depends on few of its components, so each component is a part of its own.
@@ -25,24 +25,26 @@ enum Shape {
 }
 
 impl Shape {
-    /// How values of a type are divided. An abstract type may have both values that are tuples and
-    /// values that are not.
-    fn of(ty: &Ty) -> Self {
+    /// Returns how values of `ty` are divided: tuples and records by component, recursively. An
+    /// abstract type is not divided, because only some of its values may be tuples.
+    fn for_type(ty: &Ty) -> Self {
         match ty.components() {
-            Some(parts) => {
-                Self::Tuple(ty.fields().map(Fields::new), parts.iter().map(Self::of).collect())
-            }
+            Some(parts) => Self::Tuple(
+                ty.field_names().map(Fields::new),
+                parts.iter().map(Self::for_type).collect(),
+            ),
             None => Self::Part,
         }
     }
 
-    fn count(&self) -> usize {
+    fn part_count(&self) -> usize {
         match self {
             Self::Part => 1,
-            Self::Tuple(_, components) => components.iter().map(Self::count).sum(),
+            Self::Tuple(_, components) => components.iter().map(Self::part_count).sum(),
         }
     }
 
+    /// Appends the parts of `value` to `parts`, in order.
     fn split<'v>(&self, value: &'v Value, parts: &mut Vec<&'v Value>) {
         match (self, value.components()) {
             (Self::Part, _) => parts.push(value),
@@ -55,6 +57,7 @@ impl Shape {
         }
     }
 
+    /// Rebuilds a value of this shape from its parts, which `next` returns in order.
     fn join<E>(&self, next: &mut dyn FnMut() -> Result<Value, E>) -> Result<Value, E> {
         match self {
             Self::Part => next(),
@@ -72,8 +75,8 @@ impl Layout {
         let mut count = 0;
         let place = |ty| {
             let first = count;
-            let shape = Shape::of(ty);
-            count += shape.count();
+            let shape = Shape::for_type(ty);
+            count += shape.part_count();
             (first, shape)
         };
         let vars = vars.into_iter().map(place).collect();
@@ -81,15 +84,15 @@ impl Layout {
     }
 
     /// The number of variables.
-    pub fn vars(&self) -> usize {
+    pub fn var_count(&self) -> usize {
         self.vars.len()
     }
 
-    /// The parts of a variable. The factors, which follow the variables of the process, have one
-    /// part each.
-    pub fn parts(&self, var: usize) -> Range<usize> {
+    /// Returns the indices of the parts of variable `var`. Factors are numbered after the variables
+    /// of the process, and have one part each.
+    pub fn part_range(&self, var: usize) -> Range<usize> {
         match self.vars.get(var) {
-            Some((first, shape)) => *first..first + shape.count(),
+            Some((first, shape)) => *first..first + shape.part_count(),
             None => {
                 let part = self.count + var - self.vars.len();
                 part..part + 1
@@ -97,14 +100,14 @@ impl Layout {
         }
     }
 
-    /// Divides the value of a variable.
+    /// Splits `value`, the value of variable `var`, into its parts.
     pub fn split<'v>(&self, var: usize, value: &'v Value) -> Vec<&'v Value> {
         let mut parts = Vec::new();
         self.vars.get(var).map_or(&Shape::Part, |(_, shape)| shape).split(value, &mut parts);
         parts
     }
 
-    /// The value of a variable, from its parts.
+    /// Rebuilds the value of variable `var`, calling `part` with the index of each of its parts.
     ///
     /// # Errors
     /// If a part has no value.
@@ -114,16 +117,17 @@ impl Layout {
         mut part: impl FnMut(usize) -> Result<Value, E>,
     ) -> Result<Value, E> {
         let shape = self.vars.get(var).map_or(&Shape::Part, |(_, shape)| shape);
-        let mut parts = self.parts(var);
+        let mut parts = self.part_range(var);
         shape.join(&mut || part(parts.next().expect("a value has all its parts")))
     }
 
     /// Whether the value of a variable is a single part.
-    pub fn is_whole(&self, var: usize) -> bool {
+    pub fn is_single_part(&self, var: usize) -> bool {
         !matches!(self.vars.get(var), Some((_, Shape::Tuple(..))))
     }
 
-    /// Whether a variable is a factor rather than a variable of the process.
+    /// Returns whether `var` is a factor (an intermediate value that slices read) rather than a
+    /// variable of the process.
     pub fn is_factor(&self, var: usize) -> bool {
         var >= self.vars.len()
     }

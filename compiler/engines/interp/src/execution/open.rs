@@ -1,9 +1,9 @@
-//! Parts of a state or of a message that code has not looked at.
+//! Placeholders for the parts of a state or a message that code has not read yet.
 //!
-//! The step of a process depends on few parts of its state. To find out which these are, a search
-//! first runs code with *open* parts: values that only say which part they stand for. Code may pass
-//! them on. If the code looks at one, it ends with a fault, and runs again with the real value of
-//! that part.
+//! The step of a process depends on few parts of its state. To find out which, a search first runs
+//! code with *open* parts: placeholders that only say which part they stand for. Code may pass them
+//! on. If the code inspects one, it stops with a run-time error, and runs again with the real value
+//! of that part.
 
 use std::cell::Cell;
 use std::sync::LazyLock;
@@ -24,11 +24,11 @@ static OPEN: LazyLock<Vec<Function<Value, Value>>> = LazyLock::new(|| {
 });
 
 thread_local! {
-    /// The open part at which code has looked last.
+    /// The open part that code last tried to inspect.
     static WANTED: Cell<Option<usize>> = const { Cell::new(None) };
 }
 
-/// The parts of a value that are not data.
+/// What a value contains besides plain data.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Contents {
     /// An open part.
@@ -37,97 +37,102 @@ pub(crate) struct Contents {
     pub has_function: bool,
 }
 
-/// The value that stands for the open part with this number. The parts of a message are numbered
-/// after those of a state.
-pub(crate) fn open(part: usize) -> Value {
+/// Returns the placeholder for open part number `part`. The parts of a message are numbered after
+/// the parts of a state.
+pub(crate) fn placeholder(part: usize) -> Value {
     Value::Function(OPEN.get(part).expect("few parts are open").clone())
 }
 
-/// The open part that a value stands for.
-pub(crate) fn is_open(value: &Value) -> Option<usize> {
-    if let Value::Function(function) = value { part(function) } else { None }
+/// If `value` is a placeholder, returns the number of the open part that it stands for.
+pub(crate) fn as_open_part(value: &Value) -> Option<usize> {
+    if let Value::Function(function) = value { placeholder_number(function) } else { None }
 }
 
-fn part(function: &Function<Value, Value>) -> Option<usize> {
+/// If `function` is a placeholder, returns the number of the open part that it stands for.
+fn placeholder_number(function: &Function<Value, Value>) -> Option<usize> {
     OPEN.iter().position(|open| open == function)
 }
 
-/// Looks for an open part in a value, and for functions.
-pub(crate) fn contents(value: &Value) -> Contents {
+/// Searches `value` for an open part, and for functions.
+pub(crate) fn scan_contents(value: &Value) -> Contents {
     let mut found = Contents::default();
-    look(value, &mut found);
+    scan_into(value, &mut found);
     found
 }
 
-fn look(value: &Value, found: &mut Contents) {
+/// Searches `value` recursively, and records in `found` the first open part and whether there is a
+/// function.
+fn scan_into(value: &Value, found: &mut Contents) {
     if found.open.is_some() {
         return;
     }
     if let Value::Function(function) = value {
-        found.open = part(function);
+        found.open = placeholder_number(function);
         found.has_function = true;
     }
-    value.each_inside(&mut |inner| look(inner, found));
+    value.each_inside(&mut |inner| scan_into(inner, found));
 }
 
-/// The entries of a map in the order of their keys. Among keys with the same signer, those with
-/// open parts come last, in the order of these parts. Keys that are entirely open come after all
-/// others.
-pub(crate) fn entries_of(map: &Map<Value, Value>) -> Vec<(&Value, &Value)> {
+/// Returns the entries of `map` in key order. Among keys with the same signer, keys with open parts
+/// come last, in the order of these parts. Keys that are entirely open come after all others.
+pub(crate) fn ordered_entries(map: &Map<Value, Value>) -> Vec<(&Value, &Value)> {
     let mut entries: Vec<_> = map.iter().collect();
     entries.sort_by_key(|(key, _)| {
         let signer = if let Value::Signed(signed) = key { Some(*signed.signer()) } else { None };
-        (is_open(key).is_some(), signer, contents(key).open)
+        (as_open_part(key).is_some(), signer, scan_contents(key).open)
     });
     entries
 }
 
-/// Notes that code has to look at an open part in `value`. Returns whether `value` has one.
-pub(crate) fn wants(value: &Value) -> bool {
-    let part = contents(value).open;
+/// If `value` contains an open part, records that the code needs that part. Returns whether it
+/// contains one.
+pub(crate) fn request_open_part(value: &Value) -> bool {
+    let part = scan_contents(value).open;
     if part.is_some() {
         WANTED.set(part);
     }
     part.is_some()
 }
 
-/// The fault of code that cannot use a value: it is open, or not of the right type.
-pub(crate) fn unusable(value: &Value, ill_typed: &Fault) -> Fault {
-    wants(value);
+/// Returns the error for code that cannot use `value`, because it is open or has the wrong type. An
+/// open part is recorded as needed.
+pub(crate) fn unusable_value_error(value: &Value, ill_typed: &Fault) -> Fault {
+    request_open_part(value);
     ill_typed.clone()
 }
 
-/// The fault of code that got an open value instead of what it needs.
+/// Returns the error for code that expected `what` but got the open `value`, and records that part
+/// as needed.
 ///
 /// # Panics
-/// If it is not open: the verifier guarantees its type.
-pub(crate) fn instead_of(what: &str, value: &Value) -> Fault {
-    assert!(wants(value), "verified IR computes {what} here, not {value}");
+/// If `value` is not open, because the verifier guarantees its type.
+pub(crate) fn open_value_error(what: &str, value: &Value) -> Fault {
+    assert!(request_open_part(value), "verified IR computes {what} here, not {value}");
     Fault::new(FaultKind::IllTyped, Site::UNKNOWN)
 }
 
-/// Forgets which part was looked at, and returns it.
+/// Returns the open part that code last tried to inspect, and clears the record.
 pub(crate) fn take_wanted() -> Option<usize> {
     WANTED.take()
 }
 
-/// A parameter as code with open parts sees it: if it is a function, it is applied only to fully
-/// known values.
-pub(crate) fn guarded(value: Value) -> Value {
+/// Wraps the parameter `value`, if it is a function, so that it is applied only to fully known
+/// values. Code with open parts uses the wrapped parameter.
+pub(crate) fn guard_parameter(value: Value) -> Value {
     let Value::Function(function) = value else { return value };
     Value::Function(Function::new(move |argument| {
-        known(&argument)?;
+        require_fully_known(&argument)?;
         match function.call(argument)? {
-            result @ Value::Function(_) => Ok(guarded(result)),
-            result => known(&result).map(|()| result),
+            result @ Value::Function(_) => Ok(guard_parameter(result)),
+            result => require_fully_known(&result).map(|()| result),
         }
     }))
 }
 
-/// Ensures that a value has no open part and no function. A function may have captured any open
-/// part, or get one as its argument.
-fn known(value: &Value) -> Result<(), Fault> {
-    let contents = contents(value);
+/// Fails unless `value` has no open part and no function. A function may have captured any open
+/// part, or receive one as its argument.
+fn require_fully_known(value: &Value) -> Result<(), Fault> {
+    let contents = scan_contents(value);
     if contents.open.is_none() && !contents.has_function {
         return Ok(());
     }

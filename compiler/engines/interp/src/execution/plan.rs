@@ -1,4 +1,4 @@
-//! The actions of a machine in parts, most of which have one effect.
+//! The actions of a machine, divided into parts (slices), most of which have one effect.
 
 use evc_ir::Pat;
 use evc_ir::slices::Effect;
@@ -17,7 +17,7 @@ pub(crate) struct Plan {
     pub other: Option<Sliced>,
     /// The code that offers actions between events.
     pub offers: Option<Sliced>,
-    /// The parts of the variables of the machine.
+    /// How the machine's variables are divided into parts.
     pub stored: Layout,
     /// The same parts, grouped by the [variables](evc_ir::slices::Scattered) that the actions use.
     pub layout: Layout,
@@ -25,13 +25,14 @@ pub(crate) struct Plan {
     pub opens: bool,
 }
 
-/// An action.
+/// An action that is divided into parts.
 pub(crate) struct Sliced {
     pub pattern: Pat,
     /// The number of its locals.
     pub locals: usize,
     pub guard: Option<Part>,
-    /// The factors: values that the parts read besides variables. Each sets one extra variable.
+    /// The factors: intermediate values that the parts read besides variables. Each sets one extra
+    /// variable.
     pub factors: Vec<Part>,
     pub parts: Vec<Part>,
 }
@@ -42,22 +43,24 @@ pub(crate) struct Part {
     pub number: u32,
     /// The variables and factors that it reads.
     pub reads: Vec<usize>,
-    /// Whether it reads few variables and factors, each of which is a single part.
+    /// Whether it reads at most `SHORT_MAX` variables and factors, each of which is a single part
+    /// of the state.
     pub is_short: bool,
     pub code: Code,
 }
 
 /// The code of a part.
 pub(crate) enum Code {
-    /// Whether the action happens.
+    /// The guard, which returns whether the action happens.
     Test(super::Code<bool>),
-    /// Some of its effects.
+    /// Code that performs these effects of the action.
     Effects(Vec<Effect>, super::Code<()>),
 }
 
 impl Plan {
-    /// The action for a message, which may be undeclared.
-    pub fn on(&self, message: &Message) -> Option<&Sliced> {
+    /// Returns the action that handles `message`: its own action if there is one, and otherwise the
+    /// action for any other message.
+    pub fn action_for(&self, message: &Message) -> Option<&Sliced> {
         let action = message.index.and_then(|index| self.actions.get(index as usize)?.as_ref());
         action.or(self.other.as_ref())
     }

@@ -22,7 +22,7 @@ pub(crate) struct Buffers {
     pub after: Vec<Option<Value>>,
     /// The deferred changes of the values in `after`, in order.
     pub edits: Vec<Edit>,
-    /// The locals that hold a fault instead of a value.
+    /// The lazy locals that hold a run-time error instead of a value.
     pub faulty: Vec<(LocalId, Fault)>,
 }
 
@@ -61,14 +61,15 @@ impl Buffers {
             return;
         }
         let is_owner = !is_scalar(&value);
-        // An assignment would call the destructor of values.
+        // The old value owns no memory, so skip the destructor that an assignment would call.
         mem::forget(mem::replace(slot, value));
         if is_owner {
             self.owners.push(id);
         }
     }
 
-    /// Applies the deferred changes of some variables to their new values.
+    /// Applies the deferred map changes of the variables that satisfy `is_needed` to their new
+    /// values.
     #[inline]
     pub fn apply_edits(&mut self, is_needed: impl Fn(VarId) -> bool) {
         if self.edits.is_empty() {
@@ -99,7 +100,7 @@ thread_local! {
 }
 
 impl Pool {
-    /// Does something with buffers of this thread.
+    /// Calls `act` with a pool of this thread's spare buffers.
     #[inline]
     pub fn with<T>(act: impl FnOnce(&mut Self) -> T) -> T {
         let mut pool = SPARE.with_borrow_mut(Vec::pop).unwrap_or_default();
@@ -119,9 +120,9 @@ impl Pool {
         scratch
     }
 
-    /// Returns a buffer.
+    /// Clears `scratch` and puts it back in the pool.
     #[inline]
-    pub fn give(&mut self, mut scratch: Scratch) {
+    pub fn recycle(&mut self, mut scratch: Scratch) {
         scratch.release_locals();
         scratch.after.clear();
         scratch.edits.clear();

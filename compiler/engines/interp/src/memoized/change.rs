@@ -9,7 +9,7 @@ use super::{Row, Shared};
 pub(super) struct Change {
     /// The parts of the state that it sets, and to what.
     pub sets: Vec<(usize, Source)>,
-    /// The number that identifies the list of messages that it sends, if there are any.
+    /// The ID of the list of messages that it sends, if there are any.
     pub sends: Option<u32>,
     /// Whether it halts the machine.
     pub stops: bool,
@@ -18,37 +18,38 @@ pub(super) struct Change {
 /// Where a part of the next state comes from.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Source {
-    /// It was at this place before.
+    /// The value that was at this place in the old state.
     Before(Place),
-    /// It is the value with this number.
+    /// The value with this ID.
     Value(u32),
-    /// It is a map with an outline and parts.
+    /// A map, given by the ID of its outline and the sources of its parts.
     Map(u32, Vec<Source>),
 }
 
 impl Source {
-    /// The number of the value.
-    pub fn of(&self, before: &[u32], contents: &Contents) -> u32 {
+    /// Returns the ID of the new value, given the old state `before`.
+    pub fn resolve_id(&self, before: &[u32], contents: &Contents) -> u32 {
         match self {
-            Self::Before(place) => place.of(before, contents).expect("it was there before"),
+            Self::Before(place) => place.value_id(before, contents).expect("it was there before"),
             Self::Value(number) => *number,
-            Self::Map(outline, parts) => {
-                contents.joined(*outline, parts.iter().map(|it| it.of(before, contents)).collect())
-            }
+            Self::Map(outline, parts) => contents.intern_rebuilt_map(
+                *outline,
+                parts.iter().map(|it| it.resolve_id(before, contents)).collect(),
+            ),
         }
     }
 }
 
-/// The state after some changes, and whether the machine has halted.
-pub(super) fn after(before: &[u32], changes: &[u32], shared: &Shared) -> (Row, bool) {
+/// Applies `changes` to the state `before`. Returns the new state, and whether the machine halts.
+pub(super) fn apply_changes(before: &[u32], changes: &[u32], shared: &Shared) -> (Row, bool) {
     let Shared { contents, changes: known, .. } = shared;
     let mut parts = Row::from(before);
     let mut stops = false;
     for change in changes {
-        known.with(*change, |change| {
+        known.with_value(*change, |change| {
             for (part, source) in &change.sets {
                 let slot = parts.get_mut(*part).expect("a state has all its parts");
-                *slot = source.of(before, contents);
+                *slot = source.resolve_id(before, contents);
             }
             stops |= change.stops;
         });

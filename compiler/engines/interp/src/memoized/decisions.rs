@@ -7,26 +7,26 @@ use super::place::Place;
 use super::tables::Table;
 use crate::execution::plan::SHORT_MAX;
 
-/// A node of a decision tree: its root, or a child of another node.
+/// Identifies a node of a decision tree.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Known {
-    /// The number of a part of an action, and that of the message.
+    /// The root for a part of an action and a message, both by ID.
     Begin(u32, u32),
-    /// The parent node, and the number of the value that was read there.
+    /// A child: the ID of the parent node, and the ID of the value that was read there.
     Also(u32, u32),
 }
 
-/// The next step towards the result of a part of an action.
+/// What to do at a node of a decision tree.
 #[derive(Clone, Copy)]
 pub(super) enum Next {
-    /// Look at a place. The number stands for what is known so far.
+    /// An inner node with this ID: read the place, and go to the child for its value.
     Look(Place, u32),
-    /// Nothing: this is the result.
+    /// A leaf with the result.
     Result(u32),
 }
 
-/// The key of the result of a short part of an action: the numbers of the part, of the message, and
-/// of all values that the part reads.
+/// The cache key for a part of an action that reads few values: the IDs of the part, of the
+/// message, and of all values that the part reads.
 pub(super) type Short = [u32; SHORT_MAX + 2];
 
 /// Decision trees for the parts of actions.
@@ -38,7 +38,7 @@ pub(super) struct Decisions {
     /// The places that each part of an action read when it first ran for a message. It usually has
     /// to read the same places again.
     pub usual: Table<(u32, u32), Arc<[Place]>>,
-    /// The number of inner nodes so far; they are numbered.
+    /// The number of inner nodes so far, which is the ID of the next one.
     known: AtomicU32,
 }
 
@@ -52,8 +52,8 @@ impl Decisions {
         }
     }
 
-    /// The step that reads a place.
-    pub fn look(&self, place: Place) -> Next {
+    /// Creates an inner node, with a new ID, that reads `place`.
+    pub fn new_read_node(&self, place: Place) -> Next {
         let known = self.known.fetch_add(1, Relaxed);
         assert!(known < u32::MAX, "memory ends before the numbers");
         Next::Look(place, known)

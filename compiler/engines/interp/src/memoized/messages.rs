@@ -1,4 +1,4 @@
-//! The numbers of messages.
+//! Interns messages.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -7,14 +7,14 @@ use evc_runtime::dynamic::Message;
 
 use super::tables::Values;
 
-/// How many of the last messages are remembered by their places in memory.
+/// The number of recent messages that are cached by the address of their body.
 const RECENT: usize = 1 << 10;
 
-/// Distinct messages with their numbers. A search steps many processes with the same messages, so
-/// it seldom has to look at all of a message.
+/// The interned messages. A search steps many processes with the same messages, so a cache by
+/// address usually avoids hashing a whole message.
 pub(super) struct Messages {
     all: Values<Message>,
-    /// Messages by the place of their body.
+    /// Recent messages with their IDs, by the address of their body.
     recent: Vec<Mutex<Option<(Message, u32)>>>,
 }
 
@@ -23,9 +23,9 @@ impl Messages {
         Self { all: Values::new(), recent: (0..RECENT).map(|_| Mutex::default()).collect() }
     }
 
-    /// The number of a message. A new message gets a new number.
-    pub fn number(&self, message: &Message) -> u32 {
-        let Some(place) = place(&message.body) else { return self.all.number(message) };
+    /// Returns the ID of `message`, and assigns a new ID if the message is new.
+    pub fn intern(&self, message: &Message) -> u32 {
+        let Some(place) = heap_address(&message.body) else { return self.all.intern(message) };
         // Allocations are at least 16 bytes apart.
         let recent = self.recent.get(place / 16 % RECENT).expect("the rest is smaller");
         let mut recent = recent.lock().unwrap_or_else(PoisonError::into_inner);
@@ -34,14 +34,15 @@ impl Messages {
         if let Some((_, number)) = known {
             return *number;
         }
-        let number = self.all.number(message);
+        let number = self.all.intern(message);
         *recent = Some((message.clone(), number));
         number
     }
 }
 
-/// Where a large value is.
-fn place(value: &Value) -> Option<usize> {
+/// Returns the address of the heap allocation of `value`, if it is a tuple, list, bag, record,
+/// signed value or constructor application.
+fn heap_address(value: &Value) -> Option<usize> {
     match value {
         Value::Tuple(parts) | Value::List(parts) | Value::Bag(parts) => {
             Some(Arc::as_ptr(parts).addr())

@@ -1,4 +1,4 @@
-//! Places in a state or a message, and what code has seen of them.
+//! Places in a state or a message, and which of them code has read.
 
 use evc_runtime::Value;
 use smallvec::SmallVec;
@@ -16,57 +16,60 @@ pub(super) struct Place {
 }
 
 impl Place {
-    /// A part of a state.
+    /// Returns the place of the state's part number `part`.
     pub fn part(part: usize) -> Self {
         Self { component: 0, part: part as u32 }
     }
 
-    /// An open part of the message, which is no part of a state.
+    /// Returns the place of the message's open part with this `number`.
     fn unknown(number: usize) -> Self {
         Self { component: u32::MAX, part: number as u32 }
     }
 
-    /// The number of this place as an open part of the message; `None` for a place in a state.
+    /// If this place is an open part of the message, returns its number.
     pub fn as_unknown(self) -> Option<usize> {
         (self.component == u32::MAX).then_some(self.part as usize)
     }
 
-    /// Whether it is in the value of a factor, which follows the parts of the state.
+    /// Returns whether this place is in the value of a factor. Factors are numbered after the parts
+    /// of the state.
     pub fn is_in_factor(self, layout: &Layout) -> bool {
-        self.as_unknown().is_none() && self.part as usize >= layout.parts(layout.vars()).start
+        self.as_unknown().is_none()
+            && self.part as usize >= layout.part_range(layout.var_count()).start
     }
 
-    /// The component with that number.
+    /// Returns the place of component `number` in the map at this place.
     pub fn component(self, number: usize) -> Self {
         Self { component: number as u32 + 1, ..self }
     }
 
-    /// The part of the state in which it is.
-    pub fn whole(self) -> Self {
+    /// Returns the place of the state part that contains this place.
+    pub fn enclosing_part(self) -> Self {
         Self { component: 0, ..self }
     }
 
-    /// The id of the value at this place in a state; `None` if the state has no such component.
-    pub fn of(self, parts: &[u32], contents: &Contents) -> Option<u32> {
+    /// Returns the ID of the value at this place in the state `parts`, or `None` if the state has
+    /// no such component.
+    pub fn value_id(self, parts: &[u32], contents: &Contents) -> Option<u32> {
         let part = *parts.get(self.part as usize).expect("a state has all its parts");
         match self.component.checked_sub(1) {
             None => Some(part),
-            Some(number) => contents.divided(part)?.parts.get(number as usize).copied(),
+            Some(number) => contents.divided_map(part)?.parts.get(number as usize).copied(),
         }
     }
 
-    /// The number of the value that code sees at this place; for a divided map, that of its
-    /// outline.
-    pub fn seen(self, parts: &[u32], contents: &Contents) -> u32 {
-        let number = self.of(parts, contents).expect("one only looks at what is there");
+    /// Returns the ID of what code sees when it reads this place: the value, or for a divided map,
+    /// only its outline.
+    pub fn visible_id(self, parts: &[u32], contents: &Contents) -> u32 {
+        let number = self.value_id(parts, contents).expect("one only looks at what is there");
         match self.component {
-            0 => contents.divided(number).map_or(number, |map| map.outline),
+            0 => contents.divided_map(number).map_or(number, |map| map.outline),
             _ => number,
         }
     }
 }
 
-/// Places at which code has looked.
+/// Places that code has read.
 pub(super) type Places = SmallVec<[Place; 16]>;
 
 /// The places of a state that were read.
@@ -77,7 +80,7 @@ pub(super) enum Seen<'a> {
 }
 
 impl Seen<'_> {
-    pub fn has(self, place: Place) -> bool {
+    pub fn contains(self, place: Place) -> bool {
         match self {
             Self::All => true,
             Self::Only(places) => places.contains(&place),
@@ -85,42 +88,44 @@ impl Seen<'_> {
     }
 }
 
-/// A place that has to be seen.
+/// A place whose real value the code needs before it can continue.
 pub(super) struct Needed(pub Place);
 
-/// The places that are open in a run.
+/// The places that placeholders stand for in one run of the code, by placeholder number.
 #[derive(Default)]
 pub(super) struct Opened(Vec<Place>);
 
 impl Opened {
-    /// Whether everything was seen.
+    /// Returns whether no place is open.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// The value that stands for a place, if one more may be open.
-    pub fn open(&mut self, place: Place) -> Result<Value, Needed> {
+    /// Returns a new placeholder for `place`. If the limit on open parts is reached, reports the
+    /// place as needed instead.
+    pub fn new_placeholder(&mut self, place: Place) -> Result<Value, Needed> {
         if self.0.len() == OPEN_MAX {
             return Err(Needed(place));
         }
         self.0.push(place);
-        Ok(open::open(self.0.len() - 1))
+        Ok(open::placeholder(self.0.len() - 1))
     }
 
-    /// The place for which the open value with a number stands.
-    pub fn place(&self, number: usize) -> Place {
+    /// Returns the place that the placeholder with this `number` stands for.
+    pub fn place_of_placeholder(&self, number: usize) -> Place {
         if let Some(number) = number.checked_sub(OPEN_MAX) {
             return Place::unknown(number);
         }
         *self.0.get(number).expect("code sees only what was opened")
     }
 
-    /// Ensures that a value depends on nothing that is open.
-    pub fn closed(&self, value: &Value) -> Result<(), Needed> {
-        let contents = open::contents(value);
+    /// Checks that `value` depends on no open place, and otherwise reports such a place as needed.
+    pub fn require_closed(&self, value: &Value) -> Result<(), Needed> {
+        let contents = open::scan_contents(value);
         // A function may have captured anything.
-        let captured = self.0.first().filter(|_| contents.has_function);
-        let needed = contents.open.map(|number| self.place(number)).or(captured.copied());
+        let captured = if contents.has_function { self.0.first() } else { None };
+        let needed =
+            contents.open.map(|number| self.place_of_placeholder(number)).or(captured.copied());
         needed.map_or(Ok(()), |place| Err(Needed(place)))
     }
 }

@@ -1,6 +1,6 @@
 //! Tables that several threads fill and read.
 //!
-//! Which number a value gets depends on the threads, so no result may depend on it.
+//! The ID that a value gets depends on the scheduling of threads, so no result may depend on it.
 
 use std::hash::{BuildHasher, Hash};
 use std::sync::{PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
@@ -8,20 +8,20 @@ use std::sync::{PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use foldhash::fast::FixedState;
 use hashbrown::HashTable;
 
-/// The number of parts of a table. Each part has its own lock, so that threads seldom wait.
+/// The number of shards of a table. Each shard has its own lock, so that threads seldom wait.
 const PARTS: usize = 1 << PART_BITS;
 
-/// The number of bits of a value's number that select its part.
+/// The number of bits of a value's ID that select its shard.
 const PART_BITS: u32 = 6;
 
-/// The maximum number of values in a part. The numbers above those of values have other meanings.
+/// The maximum number of values in a shard. Higher IDs are reserved for other meanings.
 const PLACES_MAX: u32 = (1 << (31 - PART_BITS)) - 1;
 
-fn read<T>(part: &RwLock<T>) -> RwLockReadGuard<'_, T> {
+fn read_lock<T>(part: &RwLock<T>) -> RwLockReadGuard<'_, T> {
     part.read().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn write<T>(part: &RwLock<T>) -> RwLockWriteGuard<'_, T> {
+fn write_lock<T>(part: &RwLock<T>) -> RwLockWriteGuard<'_, T> {
     part.write().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -29,19 +29,20 @@ fn hash(key: &(impl Hash + ?Sized)) -> u64 {
     FixedState::default().hash_one(key)
 }
 
-/// The part of a table for a hash. Within the part, other bits of the hash matter.
-fn part_of<T>(parts: &[RwLock<T>], hash: u64) -> (usize, &RwLock<T>) {
+/// Returns the index of the shard for `hash`, and the shard. Within the shard, other bits of the
+/// hash are used.
+fn shard_for_hash<T>(parts: &[RwLock<T>], hash: u64) -> (usize, &RwLock<T>) {
     let part = (hash >> 24) as usize % PARTS;
     (part, parts.get(part).expect("a table has all its parts"))
 }
 
-/// Distinct values with their numbers.
+/// A concurrent interner, which gives each distinct value an ID.
 pub(super) struct Values<T> {
     parts: Vec<RwLock<Part<T>>>,
 }
 
 struct Part<T> {
-    /// The place of each value among all.
+    /// The index of each value in `all`.
     places: HashTable<u32>,
     all: Vec<T>,
 }
@@ -68,29 +69,30 @@ impl<T: Clone + Eq + Hash> Values<T> {
         Self { parts: (0..PARTS).map(part).collect() }
     }
 
-    /// The number of a value, whose highest bit is 0. A new value gets a new number.
-    pub fn number(&self, value: &T) -> u32 {
+    /// Returns the ID of `value`, and assigns a new ID if the value is new. The highest bit of an
+    /// ID is 0.
+    pub fn intern(&self, value: &T) -> u32 {
         let hash = hash(&Some(value));
-        let (at, part) = part_of(&self.parts, hash);
-        let known = read(part).find(hash, value);
+        let (at, part) = shard_for_hash(&self.parts, hash);
+        let known = read_lock(part).find(hash, value);
         let place = known.unwrap_or_else(|| {
-            let mut part = write(part);
+            let mut part = write_lock(part);
             // Another thread may have added it.
             part.find(hash, value).unwrap_or_else(|| part.add(hash, value.clone()))
         });
         place << PART_BITS | at as u32
     }
 
-    /// Looks at the value with a number.
-    pub fn with<R>(&self, number: u32, look: impl FnOnce(&T) -> R) -> R {
+    /// Calls `look` with the value that has the ID `number`.
+    pub fn with_value<R>(&self, number: u32, look: impl FnOnce(&T) -> R) -> R {
         let part = self.parts.get(number as usize % PARTS).expect("a table has all its parts");
-        let part = read(part);
+        let part = read_lock(part);
         look(part.all.get((number >> PART_BITS) as usize).expect("a number has a value"))
     }
 
-    /// The value with a number.
+    /// Returns a clone of the value that has the ID `number`.
     pub fn get(&self, number: u32) -> T {
-        self.with(number, T::clone)
+        self.with_value(number, T::clone)
     }
 }
 
@@ -102,15 +104,15 @@ impl<K: Eq + Hash, V: Clone> Table<K, V> {
         Self((0..PARTS).map(|_| RwLock::default()).collect())
     }
 
-    /// The result for a key, computed if it is not known.
-    pub fn get(&self, key: K, compute: impl FnOnce(&K) -> V) -> V {
+    /// Returns the cached result for `key`, and calls `compute` if there is none yet.
+    pub fn get_or_compute(&self, key: K, compute: impl FnOnce(&K) -> V) -> V {
         let hash = hash(&key);
-        let (_, part) = part_of(&self.0, hash);
-        if let Some((_, result)) = read(part).find(hash, |(known, _)| *known == key) {
+        let (_, part) = shard_for_hash(&self.0, hash);
+        if let Some((_, result)) = read_lock(part).find(hash, |(known, _)| *known == key) {
             return result.clone();
         }
         let result = compute(&key);
-        let mut part = write(part);
+        let mut part = write_lock(part);
         // Another thread may have computed it, too. The first result counts.
         match part.find(hash, |(known, _)| *known == key) {
             Some((_, first)) => first.clone(),

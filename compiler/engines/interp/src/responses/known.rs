@@ -1,4 +1,4 @@
-//! Computes what does not depend on the state of a process.
+//! Evaluates the expressions that do not depend on the state of a process.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +18,7 @@ use crate::execution::{Code, Event, Frame, Pool};
 use crate::program::Program;
 use crate::typed::Types;
 
-/// An expression that was looked at.
+/// The cached analysis of an expression.
 pub(super) struct Expression {
     /// The locals that it reads but does not bind.
     pub free: Vec<LocalId>,
@@ -35,7 +35,7 @@ pub(super) struct Known<'s> {
     recursion: Recursion,
     sources: &'s SourceMap,
     calls: Calls,
-    /// The expressions that were looked at, by their addresses.
+    /// The analysed expressions, by address.
     expressions: RefCell<BTreeMap<usize, Rc<Expression>>>,
 }
 
@@ -44,37 +44,38 @@ impl<'s> Known<'s> {
         Self {
             compiled: program.compiled.clone(),
             types: Types::new(system),
-            recursion: Recursion::of(&system.functions),
+            recursion: Recursion::analyse(&system.functions),
             sources,
             calls: Calls::new(),
             expressions: RefCell::default(),
         }
     }
 
-    /// Whether a function may apply itself.
-    pub fn recurs(&self, function: FunctionId) -> bool {
-        self.recursion.recurs(function)
+    /// Returns whether `function` may call itself.
+    pub fn is_recursive(&self, function: FunctionId) -> bool {
+        self.recursion.may_recurse(function)
     }
 
-    /// The cached facts about an expression of the system.
-    pub fn expression(&self, expr: &Expr) -> Rc<Expression> {
+    /// Returns the analysis of `expr`, which is computed on first use.
+    pub fn cached_analysis(&self, expr: &Expr) -> Rc<Expression> {
         let place = std::ptr::from_ref(expr).addr();
         if let Some(known) = self.expressions.borrow().get(&place) {
             return Rc::clone(known);
         }
-        let expression = Rc::new(self.look_at(expr));
+        let expression = Rc::new(self.analyse_expression(expr));
         self.expressions.borrow_mut().insert(place, Rc::clone(&expression));
         expression
     }
 
-    fn look_at(&self, expr: &Expr) -> Expression {
+    /// Finds the free locals of `expr`, and compiles it if it does not depend on the state.
+    fn analyse_expression(&self, expr: &Expr) -> Expression {
         let mut bound = BTreeSet::new();
         let mut free = BTreeSet::new();
         bound_in_expr(expr, &mut |local| {
             bound.insert(local);
         });
         let mut is_stateless = expr.ty.is_data();
-        visit::each(expr, &mut |part| match part.kind {
+        visit::each_subexpr(expr, &mut |part| match part.kind {
             ExprKind::Local(local) if !bound.contains(&local) => {
                 free.insert(local);
             }
@@ -83,15 +84,16 @@ impl<'s> Known<'s> {
             ExprKind::First | ExprKind::Authentic => is_stateless = false,
             _ => {}
         });
-        let code = is_stateless
-            .then(|| Compiler::new(self.sources, &self.types, self.recursion.clone()).expr(expr));
+        let code = is_stateless.then(|| {
+            Compiler::new(self.sources, &self.types, self.recursion.clone()).compile_expr(expr)
+        });
         let locals = bound.iter().chain(&free).map(|local| local.index() + 1).max().unwrap_or(0);
         Expression { free: free.into_iter().collect(), code, locals }
     }
 
-    /// The value of an expression at a location; `None` if it depends on the state, or on a local
-    /// for which `value` has none.
-    pub fn value(
+    /// Evaluates `expression` at location `at`. Returns `None` if it depends on the state, or on a
+    /// local for which `value` returns `None`.
+    pub fn try_evaluate(
         &self,
         expression: &Expression,
         at: Loc,
@@ -105,11 +107,13 @@ impl<'s> Known<'s> {
         let event = Event { calls: Some(&self.calls), ..event };
         Some(Pool::with(|pool| {
             let mut scratch = pool.take(expression.locals, 0);
-            free.into_iter().for_each(|(local, value)| scratch.set_local(local, value));
-            let mut frame = Frame::closed(event, at, &[], scratch, pool);
+            for (local, value) in free {
+                scratch.set_local(local, value);
+            }
+            let mut frame = Frame::without_effects(event, at, &[], scratch, pool);
             let result = code(&mut frame);
             let scratch = frame.scratch;
-            pool.give(scratch);
+            pool.recycle(scratch);
             result
         }))
     }

@@ -1,15 +1,15 @@
-//! Values of which parts are known.
+//! Partially known values.
 
 use std::rc::Rc;
 
 use evc_ir::{Expr, LocalId, Pat, Shape};
 use evc_runtime::{Map, Value};
 
-/// A value of which parts are known.
+/// A partially known value.
 #[derive(Clone)]
 pub(super) enum Part<'a> {
     Known(Value),
-    /// The result of an operation.
+    /// The unknown result of the residual operation with this index.
     Open(usize),
     Tuple(Rc<[Part<'a>]>),
     Inl(Rc<Part<'a>>),
@@ -48,8 +48,11 @@ impl Part<'_> {
 /// its body.
 pub(super) type Chosen<'a, T> = (Vec<(&'a Pat, Part<'a>)>, &'a T);
 
-/// The arm for a value, if the form of the value is known.
-pub(super) fn chosen<'a, T>(value: &Part<'a>, arms: &'a [(Shape, T)]) -> Option<Chosen<'a, T>> {
+/// Returns the arm that matches `value`, with its bindings, if the shape of `value` is known.
+pub(super) fn select_known_arm<'a, T>(
+    value: &Part<'a>,
+    arms: &'a [(Shape, T)],
+) -> Option<Chosen<'a, T>> {
     let known = |value: &Value| Part::Known(value.clone());
     let fits = |shape: &'a Shape| match (value, shape) {
         (Part::Inl(inner), Shape::Inl(pat)) | (Part::Inr(inner), Shape::Inr(pat)) => {

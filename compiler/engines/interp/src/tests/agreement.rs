@@ -200,7 +200,7 @@ fn compare(
         let expected = ReferenceProcess::<Message>::at(&reference, loc);
         let got = program.at(loc);
         let context = || {
-            let ir = evc_ir::text::print(&system);
+            let ir = evc_ir::text::print_system(&system);
             format!("seed {seed} without {without} at {name} with {params:?}\n{spec}\n{ir}")
         };
         match (expected, got) {
@@ -267,7 +267,7 @@ fn steps(
         if let Some(memoized) = &mut memoized {
             assert_eq!(offers(memoized), offers(&before), "after {history:?}: {}", context());
             assert_eq!(step(memoized, &msg), done, "after {history:?}: {}", context());
-            assert_eq!(memoized.machine(), got, "after {history:?}: {}", context());
+            assert_eq!(memoized.to_machine(), got, "after {history:?}: {}", context());
             run.remembered += 1;
         }
         match (step(&mut expected, &msg), done) {
@@ -296,8 +296,11 @@ fn alike(
 ) -> Option<Message> {
     let other = evc_random::message(system, rng);
     let is_other = (other.index, other.authentic) == (msg.index, msg.authentic) && other != *msg;
-    let response = responses.of(at, msg).filter(|_| is_other)?;
-    (responses.of(at, &other)? == response).then_some(other)
+    if !is_other {
+        return None;
+    }
+    let response = responses.response_to(at, msg)?;
+    (responses.response_to(at, &other)? == response).then_some(other)
 }
 
 /// An action that the process offers, if both engines agree on that, or a random message.

@@ -46,7 +46,7 @@ pub fn with_library(text: &str, params: Vec<Value>) -> Machine {
     let mut memory = Memory::default();
     memory.insert(FILE, text);
     let analysis = evc_driver::analyse(&memory, FILE).unwrap();
-    assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{:#?}", analysis.diagnostics);
     let system = evc_lower::lower(&analysis.hir, FILE).unwrap();
     let program = Program::new(&system, params, &analysis.sources).unwrap();
     program.at(Loc::new("n")).unwrap().unwrap()

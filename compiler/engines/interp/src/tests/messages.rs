@@ -137,7 +137,7 @@ proptest! {
     #[test]
     fn what_is_encoded_is_decoded((ty, value) in typed()) {
         let types = Types::default();
-        prop_assert!(types.has(&value, &ty));
+        prop_assert!(types.has_type(&value, &ty));
         let mut bytes = Vec::new();
         types.encode(&value, &ty, &mut bytes);
         let mut reader = Reader::new(&bytes);
@@ -154,7 +154,7 @@ proptest! {
     fn no_bytes_make_it_panic((ty, _) in typed(), bytes in vec(any::<u8>(), 0..40)) {
         let types = Types::default();
         if let Ok(value) = types.decode(&ty, &mut Reader::new(&bytes)) {
-            prop_assert!(types.has(&value, &ty));
+            prop_assert!(types.has_type(&value, &ty));
         }
         let messages = messages();
         if let Ok(msg) = messages.decode(&mut Reader::new(&bytes)) {

@@ -226,7 +226,7 @@ fn what_no_effect_needs_is_no_part_of_a_remembered_step() {
     );
     let passes = Passes { simplify: evc_ir::simplify::Passes::NONE, ..Passes::ALL };
     let system = evc_lower::lower_with(&hir, FILE, &passes).unwrap();
-    assert!(evc_ir::text::print(&system).contains("    let unneeded"));
+    assert!(evc_ir::text::print_system(&system).contains("    let unneeded"));
     let program = Program::new(&system, vec![], &sources).unwrap();
     let machine = program.at(Loc::new("n")).unwrap().unwrap();
     let step = |process: &mut dyn FnMut(&mut Effects<Message>) -> Result<(), Fault>| {
@@ -239,5 +239,5 @@ fn what_no_effect_needs_is_no_part_of_a_remembered_step() {
     let mut plain = machine;
     let sent = step(&mut |fx| remembered.step(ask.clone(), fx));
     assert_eq!(sent, step(&mut |fx| plain.step(ask.clone(), fx)));
-    assert_eq!(remembered.machine(), plain);
+    assert_eq!(remembered.to_machine(), plain);
 }

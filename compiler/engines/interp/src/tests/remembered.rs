@@ -121,7 +121,7 @@ fn a_step_is_computed_once_for_all_states_that_differ_elsewhere() {
                 let sent = step(&mut remembered, msg.clone());
                 let calls = count.load(Ordering::Relaxed) - before;
                 assert_eq!(sent, step(&mut plain, msg.clone()));
-                assert_eq!(remembered.machine(), plain);
+                assert_eq!(remembered.to_machine(), plain);
                 if msg == own {
                     return calls;
                 }
@@ -151,7 +151,7 @@ fn what_is_remembered_is_what_happens() {
             let done = step(&mut plain, msg.clone());
             faults += usize::from(done.is_err());
             assert_eq!(step(&mut remembered, msg.clone()), done, "{seed}: {msg:?}");
-            assert_eq!(remembered.machine(), plain, "{seed}: {msg:?}");
+            assert_eq!(remembered.to_machine(), plain, "{seed}: {msg:?}");
         }
     }
     assert!(faults > 0, "some divide by zero");
@@ -164,16 +164,16 @@ fn what_a_function_returns_is_remembered_for_a_signed_value_and_its_copies() {
     let [checks, other] = [evc_ir::FunctionId(0), evc_ir::FunctionId(1)];
     let signed = |content| Value::Signed(Signed::new(at, content));
     let value = signed(int(5));
-    calls.remember(checks, at, value.clone(), &Value::Bool(true));
-    assert_eq!(calls.result(checks, at, &value.clone()), Some(Value::Bool(true)));
-    assert_eq!(calls.result(other, at, &value), None);
-    assert_eq!(calls.result(checks, Loc::new("m"), &value), None);
+    calls.cache_result(checks, at, value.clone(), &Value::Bool(true));
+    assert_eq!(calls.cached_result(checks, at, &value.clone()), Some(Value::Bool(true)));
+    assert_eq!(calls.cached_result(other, at, &value), None);
+    assert_eq!(calls.cached_result(checks, Loc::new("m"), &value), None);
     // What is open stands for something else in the next run.
     let open = signed(Value::tuple([unknown(0).expect("it may be unknown"), int(5)]));
-    calls.remember(checks, at, open.clone(), &Value::Bool(true));
-    calls.remember(other, at, value.clone(), &open);
-    assert_eq!(calls.result(checks, at, &open), None);
-    assert_eq!(calls.result(other, at, &value), None);
+    calls.cache_result(checks, at, open.clone(), &Value::Bool(true));
+    calls.cache_result(other, at, value.clone(), &open);
+    assert_eq!(calls.cached_result(checks, at, &open), None);
+    assert_eq!(calls.cached_result(other, at, &value), None);
 }
 
 /// The map without the key is a factor of the next state, which reads more variables.
@@ -213,7 +213,7 @@ fn a_state_can_take_the_entries_of_a_factor() {
         let before = machine.clone();
         let expected = step(&mut machine, message(0, int(key)));
         assert_eq!(step(&mut memoized, message(0, int(key))), expected);
-        assert_eq!(memoized.machine(), machine);
+        assert_eq!(memoized.to_machine(), machine);
         assert_ne!(machine, before);
     }
 }

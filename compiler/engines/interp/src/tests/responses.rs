@@ -58,7 +58,7 @@ fn only_what_a_process_takes_from_a_message_matters() {
     with_responses(WITNESSES, |responses| {
         let of = |index, body| {
             let message = Message { index: Some(index), body, authentic: false };
-            responses.of(Loc::new("n"), &message).expect("the process spawns no others")
+            responses.response_to(Loc::new("n"), &message).expect("the process spawns no others")
         };
         let told = |signed: &[(&str, i64)]| of(0, proof(signed));
         let known = told(&[("a", 10), ("b", 20)]);
@@ -96,7 +96,8 @@ main ((\slf. \_. \n. {told'send judge n}) o (count'base, Count))
 #[test]
 fn an_action_may_not_depend_on_the_message() {
     with_responses(ANSWERS, |responses| {
-        let looks = [0, 1, 2].map(|index| responses.look_at(Loc::new("n"), MessageId(index)));
+        let looks =
+            [0, 1, 2].map(|index| responses.depends_on_body(Loc::new("n"), MessageId(index)));
         assert_eq!(looks, [false, true, false]);
     });
 }

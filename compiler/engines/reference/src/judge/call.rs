@@ -1,4 +1,4 @@
-//! Calls of helpers whose arguments contain variables without values.
+//! Looks into calls of helper functions whose arguments contain unbound variables.
 
 use evc_hir::{Expr, ExprKind, LocalId, PatKind};
 
@@ -11,14 +11,15 @@ pub(super) struct Call<'e> {
     pub body: &'e Expr,
     /// The values of the parameters that have one.
     pub env: Env,
-    /// The other parameters, with their arguments.
+    /// The parameters whose arguments contain unbound variables, with those arguments.
     pub open: Vec<(LocalId, &'e Expr)>,
 }
 
 impl Judge<'_> {
-    /// Applies a function to the body of the helper that an expression calls; `None` if the helper
-    /// is not known, is recursive, or destructures an argument that has no value.
-    pub(super) fn in_call<T: Send>(
+    /// Calls `visit` on the body of the helper function that `expr` calls. Returns `None` if the
+    /// helper is unknown, is recursive, or destructures an argument that contains one of the
+    /// `unbound` variables.
+    pub(super) fn visit_callee<T: Send>(
         &mut self,
         expr: &Expr,
         unbound: &[LocalId],
@@ -27,7 +28,7 @@ impl Judge<'_> {
     ) -> Option<T> {
         let is_known =
             |expr: &Expr| !expr.free_variables().iter().any(|local| unbound.contains(local));
-        let (head, args) = expr.spine();
+        let (head, args) = expr.head_and_args();
         if !is_known(head) {
             return None;
         }
@@ -41,13 +42,13 @@ impl Judge<'_> {
             call.body = body;
             if is_known(arg) {
                 let value = self.reference.eval(arg, env).ok()?;
-                call.env = self.reference.bind(pat, value, call.env).ok()?;
+                call.env = self.reference.bind_pattern(pat, value, call.env).ok()?;
             } else {
                 let PatKind::Var(param) = pat.kind else { return None };
                 call.open.push((param, arg));
             }
         }
         let _level = Level::enter()?;
-        Some(stack::go_on(|| visit(self, call)))
+        Some(stack::grow_if_needed(|| visit(self, call)))
     }
 }

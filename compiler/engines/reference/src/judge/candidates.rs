@@ -1,4 +1,5 @@
-//! Finds the candidates for a variable: the values for which a proposition can have a truth value.
+//! Finds the candidates for a variable: the values for which a proposition can have a given truth
+//! value.
 //!
 //! This file follows the structure of the proposition; `conditions` has the rules for its atoms.
 
@@ -9,18 +10,18 @@ use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, Pat, Quantifier};
 
 use super::Judge;
 use super::call::Call;
-use super::conditions::{Order, parts};
-use super::path::{locals, occurs};
+use super::conditions::{Order, parts_at_path};
+use super::path::{mentioned_locals, selects_occurring_value};
 use super::query::{Basis, Query};
 use crate::comparable::Datum;
 use crate::extent::Extent;
 use crate::meaning::{Env, Meaning};
 use crate::stack;
 
-/// The cost of looking at a part of a proposition, in expressions that are evaluated.
+/// The cost of examining one part of a proposition, counted in evaluated expressions.
 const WORK_OF_GOAL: u64 = 4;
 
-/// A proposition with the truth value that it has to have.
+/// A proposition and the truth value that is required of it.
 #[derive(Clone, Copy)]
 pub(super) struct Goal<'e> {
     pub expr: &'e Expr,
@@ -28,21 +29,22 @@ pub(super) struct Goal<'e> {
 }
 
 impl Judge<'_> {
-    /// The values for which a goal is met for some values of the `others`.
+    /// Returns the candidates for the queried variable: an extent that contains every value for
+    /// which `goal` is met with some values of the variables `others`.
     ///
-    /// If they depend on another variable, as those of `n` do in `C observes x @ e /\ n = f x`,
-    /// each candidate for that variable is tried.
-    pub(super) fn solutions(
+    /// The candidates may depend on another variable, as `n` depends on `x` in
+    /// `C observes x @ e /\ n = f x`. Then each candidate for that variable is tried.
+    pub(super) fn solve_goal(
         &mut self,
         others: &[LocalId],
         goal: Goal<'_>,
         query: &Query,
         env: &Env,
     ) -> Extent {
-        let found = self.within(others, goal, query, env);
+        let found = self.candidates_in_scope(others, goal, query, env);
         if query.is_direct()
             || found.count().is_some()
-            || !locals(goal.expr).contains(&query.variable)
+            || !mentioned_locals(goal.expr).contains(&query.variable)
         {
             return found;
         }
@@ -50,14 +52,15 @@ impl Judge<'_> {
         add_witnesses(goal, &mut open);
         open.retain(|other| *other != query.variable && !query.chosen.contains(other));
         for other in open {
-            let Some(values) = self.choices(others, goal, &query.about(other), env) else {
+            let Some(values) = self.list_candidates(others, goal, &query.for_variable(other), env)
+            else {
                 continue;
             };
-            let inner = query.choosing(other);
+            let inner = query.with_chosen(other);
             let mut all = Extent::EMPTY;
             for value in values {
                 let env = env.clone().with(other, value);
-                all = all.join(self.solutions(others, goal, &inner, &env));
+                all = all.join(self.solve_goal(others, goal, &inner, &env));
                 if all.count().is_none() && all.clone().meet(found.clone()) == found {
                     return found;
                 }
@@ -67,8 +70,9 @@ impl Judge<'_> {
         found
     }
 
-    /// The candidates for a variable of the text, if they can be listed.
-    fn choices(
+    /// Returns the candidates for the queried variable as a list, if they can be listed. If the
+    /// goal does not bound the variable, falls back to all events or to all values of a small type.
+    fn list_candidates(
         &mut self,
         others: &[LocalId],
         goal: Goal<'_>,
@@ -76,32 +80,48 @@ impl Judge<'_> {
         env: &Env,
     ) -> Option<Vec<Meaning>> {
         let ty = self.reference.program.hir[query.variable].scheme.ty;
-        let extent = self.within(others, goal, query, env).meet(self.reference.extent_of(ty));
+        let extent =
+            self.candidates_in_scope(others, goal, query, env).meet(self.reference.extent_of(ty));
         match extent.listed() {
             Some(values) => Some(values.into_iter().map(|value| value.meaning).collect()),
-            None if self.is_event(query.variable) => {
+            None if self.is_event_variable(query.variable) => {
                 (query.basis == Basis::Run).then(|| self.events.to_vec())
             }
-            None => self.reference.few(ty),
+            None => self.reference.values_if_few(ty),
         }
     }
 
-    /// The candidates in the scope of further variables, whose bounds are found first: `j < 3`
-    /// bounds `i` in `i < j`.
-    fn within(&mut self, others: &[LocalId], goal: Goal<'_>, query: &Query, env: &Env) -> Extent {
-        let mut query = query.under(others);
-        let chained =
-            if query.is_direct() { BTreeSet::new() } else { self.chained(others, goal, &query) };
+    /// Returns the candidates for the queried variable, with the unbound variables `others` in
+    /// scope. Their bounds are computed first, because `j < 3` also bounds `i` in `i < j`.
+    fn candidates_in_scope(
+        &mut self,
+        others: &[LocalId],
+        goal: Goal<'_>,
+        query: &Query,
+        env: &Env,
+    ) -> Extent {
+        let mut query = query.with_unbound(others);
+        let chained = if query.is_direct() {
+            BTreeSet::new()
+        } else {
+            self.chained_variables(others, goal, &query)
+        };
         for other in chained.iter().cycle().take(chained.len().pow(2)) {
-            let extent = self.candidates(goal, &query.about(*other), env);
+            let extent = self.candidates(goal, &query.for_variable(*other), env);
             let of_type = self.reference.extent_of(self.reference.hir()[*other].scheme.ty);
             query.bounds.insert(*other, extent.meet(of_type).hull());
         }
         self.candidates(goal, &query, env)
     }
 
-    /// Those of the `others` that a goal compares with the variable, directly or in a chain.
-    fn chained(&self, others: &[LocalId], goal: Goal<'_>, query: &Query) -> BTreeSet<LocalId> {
+    /// Returns the integer variables among `others` that `goal` compares with the queried variable,
+    /// directly or through a chain of comparisons.
+    fn chained_variables(
+        &self,
+        others: &[LocalId],
+        goal: Goal<'_>,
+        query: &Query,
+    ) -> BTreeSet<LocalId> {
         let hir = self.reference.hir();
         let is_number = |id: &LocalId| {
             matches!(hir.types.view(hir[*id].scheme.ty), View::Con(Con::Int | Con::Nat, _))
@@ -112,7 +132,9 @@ impl Judge<'_> {
             return numbers;
         }
         let mut compared = Vec::new();
-        goal.expr.each(&mut |part| compared.extend(Order::of(part, true).map(|_| locals(part))));
+        goal.expr.for_each_subexpr(&mut |part| {
+            compared.extend(Order::from_comparison(part, true).map(|_| mentioned_locals(part)))
+        });
         let mut found = BTreeSet::from([query.variable]);
         for used in compared.iter().cycle().take(compared.len() * numbers.len()) {
             if used.iter().any(|id| found.contains(id)) {
@@ -122,20 +144,22 @@ impl Judge<'_> {
         &found & &numbers
     }
 
-    /// The values of the variable for which a goal can be met.
+    /// Returns an extent that contains every value of the queried variable for which `goal` can be
+    /// met.
     pub(super) fn candidates(&mut self, goal: Goal<'_>, query: &Query, env: &Env) -> Extent {
         let Goal { expr, truth } = goal;
         let is_direct = query.is_direct();
         if !is_direct {
-            stack::spend(WORK_OF_GOAL);
-            if stack::is_spent() {
+            stack::spend_work(WORK_OF_GOAL);
+            if stack::is_out_of_work() {
                 return Extent::ALL;
             }
         }
-        if let Some((needs_both, [a, b])) = operands(goal) {
-            return match needs_both {
-                true => self.for_both(a, b, query, env),
-                false => self.for_either(a, b, query, env),
+        if let Some((needs_both, [a, b])) = split_goal(goal) {
+            return if needs_both {
+                self.candidates_for_both(a, b, query, env)
+            } else {
+                self.candidates_for_either(a, b, query, env)
             };
         }
         if !is_direct && let Some(holds) = self.known_truth(expr, query, env) {
@@ -143,13 +167,13 @@ impl Judge<'_> {
         }
         match &expr.kind {
             ExprKind::Observes(class, value, event) if truth && query.basis != Basis::Text => {
-                let values = self.observable(class, value, event, query, env);
+                let values = self.candidates_for_observes(class, value, event, query, env);
                 values.map_or(Extent::ALL, Extent::Values)
             }
             ExprKind::Quantified(quantifier, variables, body)
                 if truth == (*quantifier == Quantifier::Exists) =>
             {
-                self.within(variables, Goal { expr: body, truth }, query, env)
+                self.candidates_in_scope(variables, Goal { expr: body, truth }, query, env)
             }
             ExprKind::Apply(function, operand)
                 if let ExprKind::Builtin(Builtin::Negation | Builtin::Not) = function.kind =>
@@ -158,95 +182,136 @@ impl Judge<'_> {
             }
             ExprKind::Holds(inner) => self.candidates(Goal { expr: inner, truth }, query, env),
             ExprKind::Member(..) | ExprKind::Apply(..) => {
-                if let Some(extent) = self.condition(expr, truth, query, env) {
+                if let Some(extent) = self.candidates_for_atom(expr, truth, query, env) {
                     return extent;
                 }
                 let view = self.reference.hir().types.view(expr.ty);
                 if is_direct && !matches!(view, View::Con(Con::Prop, _)) {
                     return Extent::ALL;
                 }
-                let visit = |judge: &mut Self, call: Call<'_>| judge.for_call(&call, truth, query);
-                self.in_call(expr, &query.unbound, env, visit).flatten().unwrap_or(Extent::ALL)
+                let visit = |judge: &mut Self, call: Call<'_>| {
+                    judge.candidates_for_call(&call, truth, query)
+                };
+                self.visit_callee(expr, &query.unbound, env, visit).flatten().unwrap_or(Extent::ALL)
             }
             _ if is_direct => Extent::ALL,
-            ExprKind::Logic(Connective::Iff, a, b) => {
-                self.for_choice(a, [goal.of(b), Goal { expr: b, truth: !truth }], query, env)
-            }
-            ExprKind::If(condition, yes, no) => {
-                self.for_choice(condition, [goal.of(yes), goal.of(no)], query, env)
-            }
+            ExprKind::Logic(Connective::Iff, a, b) => self.candidates_for_if(
+                a,
+                [goal.with_expr(b), Goal { expr: b, truth: !truth }],
+                query,
+                env,
+            ),
+            ExprKind::If(condition, yes, no) => self.candidates_for_if(
+                condition,
+                [goal.with_expr(yes), goal.with_expr(no)],
+                query,
+                env,
+            ),
             ExprKind::Let(pat, value, body) => {
-                self.for_arms(value, [(&**pat, goal.of(body))], query, env)
+                self.candidates_for_arms(value, [(&**pat, goal.with_expr(body))], query, env)
             }
-            ExprKind::Case(value, arms) => {
-                self.for_arms(value, arms.iter().map(|(pat, arm)| (pat, goal.of(arm))), query, env)
-            }
+            ExprKind::Case(value, arms) => self.candidates_for_arms(
+                value,
+                arms.iter().map(|(pat, arm)| (pat, goal.with_expr(arm))),
+                query,
+                env,
+            ),
             _ => Extent::ALL,
         }
     }
 
-    fn for_both(&mut self, a: Goal<'_>, b: Goal<'_>, query: &Query, env: &Env) -> Extent {
+    /// Returns the candidates for meeting both goals `a` and `b`.
+    fn candidates_for_both(
+        &mut self,
+        a: Goal<'_>,
+        b: Goal<'_>,
+        query: &Query,
+        env: &Env,
+    ) -> Extent {
         match self.candidates(a, query, env) {
             found @ Extent::Values(_) => found,
             found => found.meet(self.candidates(b, query, env)),
         }
     }
 
-    fn for_either(&mut self, a: Goal<'_>, b: Goal<'_>, query: &Query, env: &Env) -> Extent {
-        match self.solutions(&[], a, query, env) {
+    /// Returns the candidates for meeting at least one of the goals `a` and `b`.
+    fn candidates_for_either(
+        &mut self,
+        a: Goal<'_>,
+        b: Goal<'_>,
+        query: &Query,
+        env: &Env,
+    ) -> Extent {
+        match self.solve_goal(&[], a, query, env) {
             found if found == Extent::ALL => found,
-            found => found.join(self.solutions(&[], b, query, env)),
+            found => found.join(self.solve_goal(&[], b, query, env)),
         }
     }
 
-    /// The candidates if a condition chooses between two goals.
-    fn for_choice(
+    /// Returns the candidates for meeting `if_true` where `condition` holds, or `if_false` where it
+    /// does not.
+    fn candidates_for_if(
         &mut self,
         condition: &Expr,
         [if_true, if_false]: [Goal<'_>; 2],
         query: &Query,
         env: &Env,
     ) -> Extent {
-        let met = self.for_both(Goal { expr: condition, truth: true }, if_true, query, env);
-        met.join(self.for_both(Goal { expr: condition, truth: false }, if_false, query, env))
+        let met =
+            self.candidates_for_both(Goal { expr: condition, truth: true }, if_true, query, env);
+        met.join(self.candidates_for_both(
+            Goal { expr: condition, truth: false },
+            if_false,
+            query,
+            env,
+        ))
     }
 
-    /// The candidates if the first pattern that matches a value chooses the goal.
-    fn for_arms<'e>(
+    /// Returns the candidates for a `case` or `let`, where the first of `arms` whose pattern
+    /// matches `value` determines the goal.
+    fn candidates_for_arms<'e>(
         &mut self,
         value: &Expr,
         arms: impl IntoIterator<Item = (&'e Pat, Goal<'e>)>,
         query: &Query,
         env: &Env,
     ) -> Extent {
-        // Outside its keys, a lookup finds nothing.
-        let (keys, known) = match self.keys(value, query, env) {
-            Some(keys) => (keys, Some(Meaning::found(None))),
+        // If `value` is a lookup, all its keys are candidates; for any other key it returns `none`.
+        let (keys, known) = match self.candidates_for_lookup(value, query, env) {
+            Some(keys) => (keys, Some(Meaning::from_option(None))),
             None => (Extent::EMPTY, self.known_value(value, query, env)),
         };
         let mut found = keys;
         for (pat, goal) in arms {
-            match known.as_ref().map(|known| self.reference.matches(pat, known, env.clone())) {
-                Some(Ok(Some(env))) => return found.join(self.solutions(&[], goal, query, &env)),
+            match known.as_ref().map(|known| self.reference.match_pattern(pat, known, env.clone()))
+            {
+                Some(Ok(Some(env))) => return found.join(self.solve_goal(&[], goal, query, &env)),
                 Some(Ok(None)) => {}
                 Some(Err(_)) => return Extent::ALL,
                 None => {
                     let mut inner = query.clone();
-                    pat.each_variable(&mut |id| inner.unbound.push(id));
-                    found = found.join(self.solutions(&[], goal, &inner, env));
+                    pat.for_each_variable(&mut |id| inner.unbound.push(id));
+                    found = found.join(self.solve_goal(&[], goal, &inner, env));
                 }
             }
         }
         found
     }
 
-    /// The candidates for an argument of a helper: those for its parameter in the helper's body.
-    fn for_call(&mut self, call: &Call<'_>, truth: bool, query: &Query) -> Option<Extent> {
+    /// Returns the candidates for a variable that is passed to a helper function, by solving the
+    /// helper's body for the corresponding parameter.
+    fn candidates_for_call(
+        &mut self,
+        call: &Call<'_>,
+        truth: bool,
+        query: &Query,
+    ) -> Option<Extent> {
         let reference = self.reference;
         let mut open = call.open.iter();
-        let (param, steps) =
-            open.find_map(|(param, arg)| Some((*param, reference.path(arg, query.variable)?)))?;
-        if query.basis == Basis::Parts && !occurs(&steps) {
+        let (param, steps) = open.find_map(|(param, arg)| {
+            Some((*param, reference.path_to_variable(arg, query.variable)?))
+        })?;
+        if query.basis == Basis::Parts && !selects_occurring_value(&steps) {
             return None;
         }
         let mut inner = Query::new(param, query.basis);
@@ -256,35 +321,37 @@ impl Judge<'_> {
                 inner.bounds.extend(query.bounds.get(&id).map(|bounds| (*param, *bounds)));
             }
         }
-        let extent = self.solutions(&[], Goal { expr: call.body, truth }, &inner, &call.env);
+        let extent = self.solve_goal(&[], Goal { expr: call.body, truth }, &inner, &call.env);
         if steps.is_empty() && matches!(extent, Extent::Between(_)) {
             return Some(extent);
         }
         let ty = reference.program.hir[param].scheme.ty;
         let values = extent.listed()?.into_iter().map(|value| value.meaning);
-        let values = values.filter(|value| reference.contains(ty, value));
-        parts(reference, values, &steps).map(Extent::Values)
+        let values = values.filter(|value| reference.type_contains(ty, value));
+        parts_at_path(reference, values, &steps).map(Extent::Values)
     }
 
-    /// The truth value of an atom whose variables have values.
+    /// Returns the truth value of the atom `expr`, if all its variables are bound and the result is
+    /// certain.
     fn known_truth(&mut self, expr: &Expr, query: &Query, env: &Env) -> Option<bool> {
         if matches!(expr.kind, ExprKind::Quantified(..)) || !query.is_known(expr) {
             return None;
         }
         if query.basis == Basis::Text {
-            // A proposition may speak of events.
+            // Without a run, only Booleans are decided, because a proposition may refer to events.
             return self.reference.eval(expr, env).ok()?.as_bool();
         }
         let samples = self.samples.clone();
         let counterexample = std::mem::take(&mut self.counterexample);
-        let truth = self.truth(expr, env);
+        let truth = self.truth_value(expr, env);
         self.samples = samples;
         self.counterexample = counterexample;
         truth.ok().filter(|truth| truth.certain).map(|truth| truth.holds)
     }
 
-    /// The values for which `c observes v @ e` is true.
-    fn observable(
+    /// Returns the values of the queried variable for which `class observes value @ event` can be
+    /// true.
+    fn candidates_for_observes(
         &mut self,
         class: &Expr,
         value: &Expr,
@@ -296,34 +363,33 @@ impl Judge<'_> {
             return None;
         }
         if matches!(event.kind, ExprKind::Local(id, _) if id == query.variable) {
-            return self.recognised(class, env);
+            return self.producing_events(class, env);
         }
-        let steps = self.reference.path(value, query.variable)?;
-        if query.basis == Basis::Parts && !occurs(&steps) {
+        let steps = self.reference.path_to_variable(value, query.variable)?;
+        if query.basis == Basis::Parts && !selects_occurring_value(&steps) {
             return None;
         }
-        let class = self.class(class, env).ok()?;
-        let events = match query.is_known(event) {
-            true => {
-                let at = self.event(event, env).ok()?;
-                at..at + 1
-            }
-            false => 0..self.run.events().len(),
+        let class = self.cached_class(class, env).ok()?;
+        let events = if query.is_known(event) {
+            let at = self.eval_event(event, env).ok()?;
+            at..at + 1
+        } else {
+            0..self.run.events().len()
         };
         let mut found = BTreeSet::new();
         for at in events {
-            let seen = self.observed(&class, at).ok()?;
-            found.extend(parts(self.reference, seen.iter().cloned(), &steps)?);
+            let seen = self.values_at_event(&class, at).ok()?;
+            found.extend(parts_at_path(self.reference, seen.iter().cloned(), &steps)?);
         }
         Some(found)
     }
 
-    /// The events at which a class produces anything.
-    fn recognised(&mut self, class: &Expr, env: &Env) -> Option<BTreeSet<Datum>> {
-        let class = self.class(class, env).ok()?;
+    /// Returns the events at which `class` produces at least one value.
+    fn producing_events(&mut self, class: &Expr, env: &Env) -> Option<BTreeSet<Datum>> {
+        let class = self.cached_class(class, env).ok()?;
         let mut found = BTreeSet::new();
         for (at, event) in self.events.clone().iter().enumerate() {
-            if !self.observed(&class, at).ok()?.is_empty() {
+            if !self.values_at_event(&class, at).ok()?.is_empty() {
                 found.insert(Datum::new(event.clone())?);
             }
         }
@@ -332,34 +398,44 @@ impl Judge<'_> {
 }
 
 impl Goal<'_> {
-    /// The goal that another proposition has the same truth value.
-    fn of(self, expr: &Expr) -> Goal<'_> {
+    /// Returns the goal that `expr` has the truth value that `self` requires.
+    fn with_expr(self, expr: &Expr) -> Goal<'_> {
         Goal { expr, truth: self.truth }
     }
 }
 
-/// Whether a connective needs both of two goals or only one, and these goals.
-fn operands(goal: Goal<'_>) -> Option<(bool, [Goal<'_>; 2])> {
+/// Splits a goal on a conjunction, disjunction or implication into two subgoals. The flag is true
+/// if both must be met, and false if one suffices. For example, making `a => b` false needs both
+/// `a` true and `b` false.
+fn split_goal(goal: Goal<'_>) -> Option<(bool, [Goal<'_>; 2])> {
     let Goal { expr, truth } = goal;
     match &expr.kind {
-        ExprKind::Logic(Connective::And(_), a, b) => Some((truth, [goal.of(a), goal.of(b)])),
-        ExprKind::Logic(Connective::Or(_), a, b) => Some((!truth, [goal.of(a), goal.of(b)])),
+        ExprKind::Logic(Connective::And(_), a, b) => {
+            Some((truth, [goal.with_expr(a), goal.with_expr(b)]))
+        }
+        ExprKind::Logic(Connective::Or(_), a, b) => {
+            Some((!truth, [goal.with_expr(a), goal.with_expr(b)]))
+        }
         ExprKind::Logic(Connective::Implies, a, b) => {
-            Some((!truth, [Goal { expr: a, truth: !truth }, goal.of(b)]))
+            Some((!truth, [Goal { expr: a, truth: !truth }, goal.with_expr(b)]))
         }
         _ => None,
     }
 }
 
-/// Adds the variables of the quantifiers for which a goal needs a witness in any case.
+/// Adds to `found` the quantified variables for which every way to meet `goal` needs a witness.
 fn add_witnesses(goal: Goal<'_>, found: &mut Vec<LocalId>) {
-    match (&goal.expr.kind, operands(goal)) {
-        (_, Some((true, both))) => both.into_iter().for_each(|part| add_witnesses(part, found)),
+    match (&goal.expr.kind, split_goal(goal)) {
+        (_, Some((true, both))) => {
+            for part in both {
+                add_witnesses(part, found);
+            }
+        }
         (ExprKind::Quantified(quantifier, variables, body), _)
             if goal.truth == (*quantifier == Quantifier::Exists) =>
         {
             found.extend(variables);
-            add_witnesses(goal.of(body), found);
+            add_witnesses(goal.with_expr(body), found);
         }
         (ExprKind::Apply(function, operand), _)
             if matches!(function.kind, ExprKind::Builtin(Builtin::Negation)) =>

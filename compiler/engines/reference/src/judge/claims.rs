@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use evc_base::Span;
-use evc_hir::semantics::name_of;
+use evc_hir::semantics::referenced_name;
 use evc_hir::ty::{Con, View};
 use evc_hir::{
     Connective, DefId, Expr, ExprKind, Guarantee, Property, PropertyId, PropertyKind, Quantifier,
@@ -34,7 +34,8 @@ impl Reference {
         (0..self.program.hir.properties.len() as u32).map(|at| Claim::Property(PropertyId(at)))
     }
 
-    /// The propositions that the specification defines without a `guarantee`.
+    /// Returns the names of the propositions that the specification defines but no `guarantee`
+    /// mentions.
     pub fn unclaimed(&self) -> Vec<String> {
         let hir = &self.program.hir;
         let is_claimed = |id: DefId| {
@@ -50,7 +51,7 @@ impl Reference {
         defs.map(|(_, def)| def.name.to_string()).collect()
     }
 
-    /// The property or proposition of that name.
+    /// Returns the property or proposition called `name`.
     ///
     /// # Errors
     /// If there is none, or the name denotes something else.
@@ -96,7 +97,7 @@ impl Reference {
         include.map_or_else(|| name.to_string(), |id| format!("{}_{name}", hir[id].name))
     }
 
-    /// The place at which the text states a claim.
+    /// Returns the source span at which `claim` is stated.
     pub fn span(&self, claim: Claim) -> Span {
         let hir = &self.program.hir;
         match claim {
@@ -117,7 +118,8 @@ impl Reference {
         }
     }
 
-    /// The assumptions that restrict a claim: those above a property or a guarantee.
+    /// Returns the assumptions that restrict `claim`, which are the ones declared above the
+    /// property or guarantee.
     ///
     /// # Panics
     /// If the claim comes from another specification.
@@ -134,34 +136,39 @@ impl Reference {
 
     /// The names of the assumptions of a claim.
     pub fn assumed(&self, claim: Claim) -> Vec<&str> {
-        self.assumptions(claim).iter().map(|expr| name_of(&self.program.hir, expr)).collect()
+        self.assumptions(claim)
+            .iter()
+            .map(|expr| referenced_name(&self.program.hir, expr))
+            .collect()
     }
 
-    /// Whether a claim says what holds from some time on.
+    /// Returns whether `claim` is a convergence property, which says what holds from some time on.
     pub fn is_convergence(&self, claim: Claim) -> bool {
         let Claim::Property(id) = claim else { return false };
         self.program.hir[id].kind.is_convergence()
     }
 
-    /// Whether a claim stands for a condition.
+    /// Returns whether `claim` is a condition, that is, a situation that a run may reach.
     pub fn is_condition(&self, claim: Claim) -> bool {
         let Claim::Property(id) = claim else { return false };
         self.program.hir[id].kind == PropertyKind::Condition
     }
 
-    /// Whether a claim reads the current states of the nodes that run its classes: it is a global
-    /// invariant, or a convergence `on all`.
+    /// Returns whether `claim` reads the current states of the nodes that run its classes. Global
+    /// invariants and convergence properties `on all` do so.
     pub fn is_global(&self, claim: Claim) -> bool {
         let Claim::Property(id) = claim else { return false };
         self.program.hir[id].kind.is_global()
     }
 
-    /// Returns the headers `m` for which the head of a claim has `m'undelivered`.
+    /// Returns the header of each message `m` for which the head of `claim` binds `m'undelivered`.
     pub fn undelivered_headers(&self, claim: Claim) -> BTreeSet<Header> {
         let Claim::Property(id) = claim else { return BTreeSet::new() };
         self.undelivered_headers_of(&self.program.hir[id])
     }
 
+    /// Returns the header of each message `m` for which the head of `property` binds
+    /// `m'undelivered`.
     pub(super) fn undelivered_headers_of(&self, property: &Property) -> BTreeSet<Header> {
         let messages = property.binders().filter_map(|binder| binder.undelivered);
         messages.map(|message| self.header(message).clone()).collect()
@@ -173,7 +180,8 @@ impl Reference {
         self.program.hir[id].kind.is_global_invariant()
     }
 
-    /// Whether a convergence or a global invariant relates the values at two locations.
+    /// Returns whether `claim` is a convergence property or a global invariant that relates the
+    /// values at two locations.
     pub fn relates_two(&self, claim: Claim) -> bool {
         let Claim::Property(id) = claim else { return false };
         self.program.hir[id].second.is_some()
@@ -189,26 +197,34 @@ impl Reference {
         }
     }
 
+    /// The word before the name of the claim in a report. It is the [keyword](Self::kind), except
+    /// that `let` would read as a command.
+    pub fn kind_in_words(&self, claim: Claim) -> &'static str {
+        if matches!(claim, Claim::Definition(_)) { "proposition" } else { self.kind(claim) }
+    }
+
     /// The statement of a claim as evml text on one line; for a property, only its body.
     pub fn statement(&self, claim: Claim) -> String {
-        self.stated(claim).map_or_else(|text| text, |expr| self.text(expr))
+        self.proposition_or_text(claim).map_or_else(|text| text, |expr| self.one_line_text(expr))
     }
 
     /// The conclusion of a claim as evml text on one line: the part after `forall` and `=>`.
     pub fn conclusion(&self, claim: Claim) -> String {
-        self.stated(claim).map_or_else(|text| text, |expr| self.text(conclusion(expr)))
+        self.proposition_or_text(claim)
+            .map_or_else(|text| text, |expr| self.one_line_text(conclusion(expr)))
     }
 
-    /// The proposition of a claim; for a property, only the text of its body.
-    fn stated(&self, claim: Claim) -> Result<&Expr, String> {
+    /// Returns the proposition that `claim` states. A property or a refinement has none, so `Err`
+    /// holds the text of its body or of its steps.
+    fn proposition_or_text(&self, claim: Claim) -> Result<&Expr, String> {
         let hir = &self.program.hir;
         match claim {
-            Claim::Property(id) => Err(self.spelled(&hir[id].text.body, &hir[id].body)),
+            Claim::Property(id) => Err(self.formatted_or_source(&hir[id].text.body, &hir[id].body)),
             Claim::Definition(id) => Ok(&hir[id].body),
             Claim::Refinement(at) => {
                 let Refinement { spec, steps, .. } = self.refinement(at);
                 let steps = steps.iter().map(|step| {
-                    format!("{} from {}", spec[step.action].name, self.text(&step.class))
+                    format!("{} from {}", spec[step.action].name, self.one_line_text(&step.class))
                 });
                 Err(steps.collect::<Vec<_>>().join(" and "))
             }
@@ -220,14 +236,16 @@ impl Reference {
         }
     }
 
-    pub(super) fn text(&self, expr: &Expr) -> String {
+    /// Returns the source text of `expr` on one line.
+    pub(super) fn one_line_text(&self, expr: &Expr) -> String {
         self.program.sources.quote(expr.span).split_whitespace().collect::<Vec<_>>().join(" ")
     }
 
-    /// Returns the `formatted` text of an expression, or its own text if that is inside Rust.
-    pub(super) fn spelled(&self, formatted: &str, expr: &Expr) -> String {
-        if self.program.sources.is_respelled(expr.span) {
-            self.text(expr)
+    /// Returns `formatted`, or the source text of `expr` if the expression is written inside Rust
+    /// code.
+    pub(super) fn formatted_or_source(&self, formatted: &str, expr: &Expr) -> String {
+        if self.program.sources.uses_host_syntax(expr.span) {
+            self.one_line_text(expr)
         } else {
             formatted.into()
         }
@@ -239,7 +257,8 @@ impl Reference {
     }
 }
 
-/// The part of a proposition after `forall` and `=>`.
+/// Strips the leading `forall`s and premises from `expr`. For example, `forall x. p => q` gives
+/// `q`.
 pub(super) fn conclusion(mut expr: &Expr) -> &Expr {
     while let ExprKind::Quantified(Quantifier::Forall, _, body)
     | ExprKind::Logic(Connective::Implies, _, body) = &expr.kind

@@ -23,14 +23,15 @@ pub(super) struct Order<'e> {
     gap: i128,
 }
 
-/// An application of a relation of the library in which a value has finitely many parts.
+/// A call of a library relation between a part and a whole, such as list membership, where each
+/// whole has finitely many parts.
 pub struct Containment<'e> {
     kind: Contained,
     part: &'e Expr,
     whole: &'e Expr,
 }
 
-/// The kinds of part.
+/// How the part is contained in the whole.
 #[derive(Clone, Copy)]
 enum Contained {
     Element,
@@ -39,9 +40,10 @@ enum Contained {
 }
 
 impl<'e> Order<'e> {
-    /// What a comparison says if it has that truth value.
-    pub fn of(expr: &'e Expr, truth: bool) -> Option<Self> {
-        let (head, args) = expr.spine();
+    /// If `expr` compares numbers, returns the inequality that holds when `expr` has the value
+    /// `truth`. For example, a false `a < b` gives `b + 0 <= a`.
+    pub fn from_comparison(expr: &'e Expr, truth: bool) -> Option<Self> {
+        let (head, args) = expr.head_and_args();
         let (ExprKind::Builtin(builtin), [a, b]) = (&head.kind, &args[..]) else { return None };
         let order = match builtin {
             Builtin::Less => Self { less: a, greater: b, gap: 1 },
@@ -56,9 +58,10 @@ impl<'e> Order<'e> {
 }
 
 impl<'e> Containment<'e> {
-    /// The relation that an expression applies, if it is one of these.
-    pub fn of(reference: &Reference, expr: &'e Expr) -> Option<Self> {
-        let (head, args) = expr.spine();
+    /// Returns the containment that `expr` states, if it calls one of the library's membership,
+    /// prefix or sub-bag relations.
+    pub fn from_call(reference: &Reference, expr: &'e Expr) -> Option<Self> {
+        let (head, args) = expr.head_and_args();
         let ExprKind::Global(id, _) = head.kind else { return None };
         let is_structural = |decider: &Expr, part: &Expr| {
             matches!(decider.kind, ExprKind::Builtin(Builtin::Decider))
@@ -82,9 +85,9 @@ impl<'e> Containment<'e> {
 }
 
 impl Judge<'_> {
-    /// The values of the variable for which an atom can have a truth value; `None` if no rule
-    /// applies.
-    pub(super) fn condition(
+    /// Returns the candidates for which the atom `expr` can have the value `truth`, or `None` if no
+    /// rule applies.
+    pub(super) fn candidates_for_atom(
         &mut self,
         expr: &Expr,
         truth: bool,
@@ -93,41 +96,54 @@ impl Judge<'_> {
     ) -> Option<Extent> {
         if let ExprKind::Member(part, whole) = &expr.kind {
             let membership = Containment { kind: Contained::Element, part, whole };
-            return truth.then(|| self.contained(&membership, query, env))?;
+            return truth.then(|| self.solve_containment(&membership, query, env))?;
         }
         let is_direct = query.is_direct();
-        let (head, args) = expr.spine();
+        let (head, args) = expr.head_and_args();
         match (&head.kind, &args[..]) {
             (ExprKind::Builtin(builtin @ (Builtin::Equal | Builtin::Unequal)), &[a, b]) => {
                 match truth == (*builtin == Builtin::Equal) {
-                    true => {
-                        self.equated(a, b, query, env).or_else(|| self.equated(b, a, query, env))
-                    }
+                    true => self
+                        .solve_equation(a, b, query, env)
+                        .or_else(|| self.solve_equation(b, a, query, env)),
                     false if is_direct => None,
-                    false => Some(self.found(a, query, env)?.join(self.found(b, query, env)?)),
+                    false => Some(
+                        self.candidates_for_some(a, query, env)?
+                            .join(self.candidates_for_some(b, query, env)?),
+                    ),
                 }
             }
             _ if is_direct => None,
             (ExprKind::Builtin(Builtin::IsLeft), [lookup]) if truth => {
-                self.keys(lookup, query, env)
+                self.candidates_for_lookup(lookup, query, env)
             }
-            _ if let Some(order) = Order::of(expr, truth) => self.ordered(&order, query, env),
-            _ if truth => self.contained(&Containment::of(self.reference, expr)?, query, env),
+            _ if let Some(order) = Order::from_comparison(expr, truth) => {
+                self.solve_inequality(&order, query, env)
+            }
+            _ if truth => {
+                self.solve_containment(&Containment::from_call(self.reference, expr)?, query, env)
+            }
             _ => None,
         }
     }
 
-    /// The values of the variable in `side` for which it equals `other`.
-    fn equated(&mut self, side: &Expr, other: &Expr, query: &Query, env: &Env) -> Option<Extent> {
+    /// Solves the equation `side = other` for the queried variable, which occurs in `side`.
+    fn solve_equation(
+        &mut self,
+        side: &Expr,
+        other: &Expr,
+        query: &Query,
+        env: &Env,
+    ) -> Option<Extent> {
         let hir = self.reference.hir();
         if self.reference.is_compared_by_structure(side.ty)
-            && let Some(steps) = self.reference.path(side, query.variable)
+            && let Some(steps) = self.reference.path_to_variable(side, query.variable)
         {
             let known = self.known_value(other, query, env)?;
-            return parts(self.reference, [known], &steps).map(Extent::Values);
+            return parts_at_path(self.reference, [known], &steps).map(Extent::Values);
         }
-        let keys = (!query.is_direct()).then(|| self.keys(side, query, env))??;
-        let is_left = match (Constructor::of(other), &other.spine().0.kind) {
+        let keys = (!query.is_direct()).then(|| self.candidates_for_lookup(side, query, env))??;
+        let is_left = match (Constructor::of(other), &other.head_and_args().0.kind) {
             (Some((constructor, _)), _) => constructor == Constructor::Left,
             (None, ExprKind::Global(id, _)) if library_name(hir, *id) == Some("some") => true,
             (None, _) => matches!(self.known_value(other, query, env)?, Meaning::Inl(_)),
@@ -135,25 +151,33 @@ impl Judge<'_> {
         is_left.then_some(keys)
     }
 
-    /// The values of the variable outside which an option is `none`.
-    fn found(&mut self, option: &Expr, query: &Query, env: &Env) -> Option<Extent> {
-        self.keys(option, query, env).or_else(|| match self.known_value(option, query, env)? {
-            Meaning::Inr(_) if is_option(self.reference.hir(), option) => Some(Extent::EMPTY),
-            _ => None,
+    /// Returns the values of the queried variable for which `option` can differ from `none`.
+    fn candidates_for_some(&mut self, option: &Expr, query: &Query, env: &Env) -> Option<Extent> {
+        self.candidates_for_lookup(option, query, env).or_else(|| {
+            match self.known_value(option, query, env)? {
+                Meaning::Inr(_) if is_option(self.reference.hir(), option) => Some(Extent::EMPTY),
+                _ => None,
+            }
         })
     }
 
-    /// The values of the variable for which `map-find` or `nth` finds something.
-    pub(super) fn keys(&mut self, lookup: &Expr, query: &Query, env: &Env) -> Option<Extent> {
-        let (head, args) = lookup.spine();
+    /// Returns the values of the queried variable for which `lookup`, a call of `map-find` or
+    /// `nth`, succeeds.
+    pub(super) fn candidates_for_lookup(
+        &mut self,
+        lookup: &Expr,
+        query: &Query,
+        env: &Env,
+    ) -> Option<Extent> {
+        let (head, args) = lookup.head_and_args();
         let (ExprKind::Constant(id, _), &[key, whole]) = (&head.kind, &args[..]) else {
             return None;
         };
         let constant =
             Some(&self.reference.program.hir[*id]).filter(|constant| constant.library)?;
-        let steps = self.reference.path(key, query.variable)?;
+        let steps = self.reference.path_to_variable(key, query.variable)?;
         let keys: Vec<Meaning> =
-            match (Primitive::named(&constant.name)?, self.known_value(whole, query, env)?) {
+            match (Primitive::from_name(&constant.name)?, self.known_value(whole, query, env)?) {
                 (Primitive::MapFind, Meaning::Map(entries)) => {
                     entries.values().map(|(key, _)| key.clone()).collect()
                 }
@@ -162,12 +186,18 @@ impl Judge<'_> {
                 }
                 _ => return None,
             };
-        parts(self.reference, keys, &steps).map(Extent::Values)
+        parts_at_path(self.reference, keys, &steps).map(Extent::Values)
     }
 
-    /// The values of the variable for which a value is a part of a known one.
-    fn contained(&mut self, relation: &Containment, query: &Query, env: &Env) -> Option<Extent> {
-        let steps = self.reference.path(relation.part, query.variable)?;
+    /// Returns the values of the queried variable for which `relation` holds, if the value of its
+    /// whole is known.
+    fn solve_containment(
+        &mut self,
+        relation: &Containment,
+        query: &Query,
+        env: &Env,
+    ) -> Option<Extent> {
+        let steps = self.reference.path_to_variable(relation.part, query.variable)?;
         let whole = self.known_value(relation.whole, query, env)?;
         let elements = match &whole {
             Meaning::List(list) => list.elements(),
@@ -182,46 +212,53 @@ impl Judge<'_> {
             }
             Contained::SubBag => sub_bags(elements)?,
         };
-        parts(self.reference, values, &steps).map(Extent::Values)
+        parts_at_path(self.reference, values, &steps).map(Extent::Values)
     }
 
-    /// The numbers for which a comparison is true.
-    fn ordered(&mut self, order: &Order, query: &Query, env: &Env) -> Option<Extent> {
+    /// Returns the interval of values of the queried variable for which the inequality `order` can
+    /// hold.
+    fn solve_inequality(&mut self, order: &Order, query: &Query, env: &Env) -> Option<Extent> {
         let Order { less, greater, gap } = *order;
-        let interval = match self.offset(less, query, env) {
+        let interval = match self.offset_from_variable(less, query, env) {
             Some(offset) => {
-                let high = self.bounds(greater, query, env)?.high;
+                let high = self.value_bounds(greater, query, env)?.high;
                 Interval { low: None, high }.shifted(-offset - gap)
             }
             None => {
-                let offset = self.offset(greater, query, env)?;
-                let low = self.bounds(less, query, env)?.low;
+                let offset = self.offset_from_variable(greater, query, env)?;
+                let low = self.value_bounds(less, query, env)?.low;
                 Interval { low, high: None }.shifted(gap - offset)
             }
         };
         Some(Extent::Between(interval))
     }
 
-    /// The number that an expression adds to the variable, if that is all it does.
-    fn offset(&mut self, expr: &Expr, query: &Query, env: &Env) -> Option<i128> {
-        let (base, offset) = self.split(expr, query, env)?;
+    /// If `expr` is the queried variable plus a known number, returns that number.
+    fn offset_from_variable(&mut self, expr: &Expr, query: &Query, env: &Env) -> Option<i128> {
+        let (base, offset) = self.split_offset(expr, query, env)?;
         matches!(base.kind, ExprKind::Local(id, _) if id == query.variable).then_some(offset)
     }
 
-    /// The bounds of the value of an expression.
-    fn bounds(&mut self, expr: &Expr, query: &Query, env: &Env) -> Option<Interval> {
+    /// Returns an interval that contains the value of the integer expression `expr`.
+    fn value_bounds(&mut self, expr: &Expr, query: &Query, env: &Env) -> Option<Interval> {
         if query.is_known(expr) {
             let number = self.known_number(expr, query, env);
             return Some(Interval { low: number, high: number });
         }
-        let (base, offset) = self.split(expr, query, env)?;
+        let (base, offset) = self.split_offset(expr, query, env)?;
         let ExprKind::Local(id, _) = base.kind else { return None };
         Some(query.bounds.get(&id)?.shifted(offset))
     }
 
-    /// An expression without the known numbers that are added to it, and their sum.
-    fn split<'e>(&mut self, expr: &'e Expr, query: &Query, env: &Env) -> Option<(&'e Expr, i128)> {
-        let (head, args) = expr.spine();
+    /// Splits `expr` into a base expression and the sum of the known numbers added to it. For
+    /// example, `n + 3 - 1` gives `n` and 2.
+    fn split_offset<'e>(
+        &mut self,
+        expr: &'e Expr,
+        query: &Query,
+        env: &Env,
+    ) -> Option<(&'e Expr, i128)> {
+        let (head, args) = expr.head_and_args();
         let (rest, added) = match (&head.kind, &args[..]) {
             (ExprKind::ToInt(inner), []) => (&**inner, 0),
             (ExprKind::Builtin(Builtin::Add), &[a, b]) if query.is_known(a) => {
@@ -233,29 +270,35 @@ impl Judge<'_> {
             }
             _ => return Some((expr, 0)),
         };
-        self.split(rest, query, env).map(|(base, offset)| (base, offset + added))
+        self.split_offset(rest, query, env).map(|(base, offset)| (base, offset + added))
     }
 
     fn known_number(&self, expr: &Expr, query: &Query, env: &Env) -> Option<i128> {
         self.known_value(expr, query, env)?.as_int().map(i128::from)
     }
 
-    /// The value of an expression, if its variables have values and it does not fault.
+    /// Returns the value of `expr`, if all its variables are bound and its evaluation does not
+    /// fail.
     pub(super) fn known_value(&self, expr: &Expr, query: &Query, env: &Env) -> Option<Meaning> {
         query.is_known(expr).then(|| self.reference.eval(expr, env).ok())?
     }
 }
 
-/// The parts of some values at a path; `None` if they cannot be compared.
-pub(super) fn parts(
+/// Returns the part that the path `steps` selects from each of `values`, skipping values that have
+/// no such part. Returns `None` if the parts cannot be compared.
+pub(super) fn parts_at_path(
     reference: &Reference,
     values: impl IntoIterator<Item = Meaning>,
     steps: &[Step],
 ) -> Option<BTreeSet<Datum>> {
-    values.into_iter().filter_map(|value| reference.taken(&value, steps)).map(Datum::new).collect()
+    values
+        .into_iter()
+        .filter_map(|value| reference.follow_path(&value, steps))
+        .map(Datum::new)
+        .collect()
 }
 
-/// All bags that a bag contains, if there are few.
+/// Returns all sub-bags of the bag `elements`, if there are at most `LISTED_MAX`.
 fn sub_bags(elements: &[Meaning]) -> Option<Vec<Meaning>> {
     let mut copies: BTreeMap<_, Vec<Meaning>> = BTreeMap::new();
     for element in elements {
@@ -275,7 +318,7 @@ fn sub_bags(elements: &[Meaning]) -> Option<Vec<Meaning>> {
     Some(bags.into_iter().map(|bag| Meaning::Bag(bag.into())).collect())
 }
 
-/// The name of a definition of the library.
+/// Returns the name of definition `id`, if it belongs to the library.
 fn library_name(hir: &Hir, id: DefId) -> Option<&str> {
     ((id.0 as usize) < hir.library).then(|| hir[id].name.as_str())
 }

@@ -1,4 +1,5 @@
-//! Finds the first values that make the body of a property false for a given second value.
+//! For a property about pairs of values, finds the first values that make its body false together
+//! with a given second value.
 //!
 //! An ordering property is about every pair of values of a class, and a long run has millions of
 //! pairs. Usually its body compares a part of the first value with a part of the second (`n < m`).
@@ -13,16 +14,16 @@ use evc_hir::{Builtin, Connective, Expr, ExprKind};
 use evc_runtime::Value;
 
 use super::index::Comparison;
-use super::path::locals;
+use super::path::mentioned_locals;
 use crate::Reference;
 use crate::equality::structure;
 use crate::meaning::Env;
 
-/// An index of the first values of pairs, by each part of them that a body compares.
+/// An index over the first values of pairs, keyed by each part that the property's body compares.
 pub(super) struct Conflicts<'p> {
     /// The comparisons. If the body is false, at least one comparison with `is_sought` is true.
     clauses: Vec<Clause<'p>>,
-    /// How many values there are.
+    /// The number of first values added so far.
     len: usize,
 }
 
@@ -31,27 +32,34 @@ struct Clause<'p> {
     first: &'p Expr,
     comparison: Comparison,
     second: &'p Expr,
-    /// Whether values are looked up by this clause. The other clauses are kept only because they
-    /// could fault.
+    /// Whether values are looked up by this clause. The other clauses are kept only because their
+    /// evaluation could fail.
     is_sought: bool,
-    /// The first values, by their compared part.
+    /// The indices of the first values, by their compared part.
     values: BTreeMap<Value, Vec<usize>>,
 }
 
 impl<'p> Conflicts<'p> {
-    /// The comparisons of a body. `first` and `second` bind the variables of the two values. `None`
-    /// if the comparisons do not determine when the body is false.
-    pub fn of(reference: &Reference, body: &'p Expr, first: &Env, second: &Env) -> Option<Self> {
-        let clauses = Sides { reference, first, second }.clauses(body, false)?;
+    /// Creates an empty index for the comparisons in `body`. `first` and `second` bind the
+    /// variables of the two values. Returns `None` if the comparisons do not determine when `body`
+    /// is false.
+    pub fn for_body(
+        reference: &Reference,
+        body: &'p Expr,
+        first: &Env,
+        second: &Env,
+    ) -> Option<Self> {
+        let clauses = Sides { reference, first, second }.implied_clauses(body, false)?;
         Some(Self { clauses, len: 0 })
     }
 
-    /// How many values there are.
+    /// Returns the number of first values added so far.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Adds the next first value; `None` if one of its compared parts has no value.
+    /// Adds the next first value, whose variables `env` binds. Returns `None` if one of its
+    /// compared parts fails to evaluate.
     pub fn add(&mut self, reference: &Reference, env: &Env) -> Option<()> {
         for clause in &mut self.clauses {
             let part = structure(&reference.eval(clause.first, env).ok()?)?;
@@ -63,9 +71,10 @@ impl<'p> Conflicts<'p> {
         Some(())
     }
 
-    /// The candidates in `range`: they include every first value that makes the body false with the
-    /// second value in `env`. `None` if a compared part of the second value has no value.
-    pub fn with(
+    /// Returns the indices in `range` of the first values that may make the body false together
+    /// with the second value in `env`. No such value is left out. Returns `None` if a compared part
+    /// of the second value fails to evaluate.
+    pub fn candidates_against(
         &self,
         reference: &Reference,
         env: &Env,
@@ -74,8 +83,8 @@ impl<'p> Conflicts<'p> {
         let mut found = BTreeSet::new();
         for clause in &self.clauses {
             let part = structure(&reference.eval(clause.second, env).ok()?)?;
-            // Clauses that are kept only because they could fault have no values.
-            for values in clause.comparison.select(&clause.values, &part) {
+            // Clauses that are kept only because they could fail have no indexed values.
+            for values in clause.comparison.matching_entries(&clause.values, &part) {
                 let from = values.partition_point(|value| *value < range.start);
                 found.extend(values.iter().skip(from).take_while(|value| **value < range.end));
             }
@@ -85,13 +94,14 @@ impl<'p> Conflicts<'p> {
 }
 
 impl Clause<'_> {
-    /// Whether it is about both values.
-    fn joins(&self) -> bool {
-        !locals(self.first).is_empty() && !locals(self.second).is_empty()
+    /// Returns whether the comparison uses variables of both values.
+    fn relates_both_values(&self) -> bool {
+        !mentioned_locals(self.first).is_empty() && !mentioned_locals(self.second).is_empty()
     }
 }
 
-/// Tells which expressions are about which of two values.
+/// The variables of the first and the second value, which determine the value that an expression
+/// refers to.
 struct Sides<'a> {
     reference: &'a Reference,
     first: &'a Env,
@@ -99,42 +109,47 @@ struct Sides<'a> {
 }
 
 impl Sides<'_> {
-    /// Comparisons such that at least one is true if `expr` has the value `truth`. These
-    /// comparisons are evaluated before any part that may fault.
-    fn clauses<'p>(&self, expr: &'p Expr, truth: bool) -> Option<Vec<Clause<'p>>> {
+    /// Returns comparisons of which at least one is true whenever `expr` has the value `truth`.
+    /// `expr` evaluates them before any other part that may fail.
+    fn implied_clauses<'p>(&self, expr: &'p Expr, truth: bool) -> Option<Vec<Clause<'p>>> {
         let (mut a, b, both) = match &expr.kind {
-            ExprKind::Holds(inner) => return self.clauses(inner, truth),
+            ExprKind::Holds(inner) => return self.implied_clauses(inner, truth),
             ExprKind::Apply(function, operand)
                 if matches!(function.kind, ExprKind::Builtin(Builtin::Negation | Builtin::Not)) =>
             {
-                return self.clauses(operand, !truth);
+                return self.implied_clauses(operand, !truth);
             }
             ExprKind::Logic(Connective::And(_), a, b) => {
-                (self.clauses(a, truth)?, self.clauses(b, truth), truth)
+                (self.implied_clauses(a, truth)?, self.implied_clauses(b, truth), truth)
             }
             ExprKind::Logic(Connective::Or(_), a, b) => {
-                (self.clauses(a, truth)?, self.clauses(b, truth), !truth)
+                (self.implied_clauses(a, truth)?, self.implied_clauses(b, truth), !truth)
             }
             ExprKind::Logic(Connective::Implies, a, b) => {
-                (self.clauses(a, !truth)?, self.clauses(b, truth), !truth)
+                (self.implied_clauses(a, !truth)?, self.implied_clauses(b, truth), !truth)
             }
-            _ => return Some(vec![self.clause(expr, truth)?]),
+            _ => return Some(vec![self.comparison_clause(expr, truth)?]),
         };
         let Some(mut b) = b else { return both.then_some(a) };
         if both {
             // The clauses of one operand are enough. Prefer clauses that relate both values.
-            let joins = |clauses: &[Clause<'_>]| clauses.iter().all(Clause::joins);
+            let joins = |clauses: &[Clause<'_>]| clauses.iter().all(Clause::relates_both_values);
             let others = if joins(&b) && !joins(&a) { &mut a } else { &mut b };
-            others.iter_mut().for_each(|clause| clause.is_sought = false);
+            for clause in others.iter_mut() {
+                clause.is_sought = false;
+            }
         }
         a.extend(b);
         Some(a)
     }
 
-    fn clause<'p>(&self, expr: &'p Expr, truth: bool) -> Option<Clause<'p>> {
-        let (head, args) = expr.spine();
+    /// Converts `expr` to the clause that holds when `expr` has the value `truth`. Returns `None`
+    /// unless `expr` compares a part of the first value with a part of the second in a way that can
+    /// be indexed.
+    fn comparison_clause<'p>(&self, expr: &'p Expr, truth: bool) -> Option<Clause<'p>> {
+        let (head, args) = expr.head_and_args();
         let (ExprKind::Builtin(builtin), [a, b]) = (&head.kind, &args[..]) else { return None };
-        let comparison = Comparison::of(*builtin)?;
+        let comparison = Comparison::from_builtin(*builtin)?;
         let comparison = if truth { comparison } else { comparison.not() };
         let types = &self.reference.program.hir.types;
         let is_ordered = match comparison {
@@ -143,11 +158,14 @@ impl Sides<'_> {
             }
             _ => matches!(types.view(a.ty), View::Con(Con::Int | Con::Nat, _)),
         };
-        let is_of =
-            |expr: &Expr, env: &Env| locals(expr).iter().all(|local| env.get(*local).is_some());
+        let is_of = |expr: &Expr, env: &Env| {
+            mentioned_locals(expr).iter().all(|local| env.get(*local).is_some())
+        };
         let (first, comparison, second) = match (a, b) {
             (a, b) if is_of(a, self.first) && is_of(b, self.second) => (a, comparison, b),
-            (a, b) if is_of(b, self.first) && is_of(a, self.second) => (b, comparison.turned(), a),
+            (a, b) if is_of(b, self.first) && is_of(a, self.second) => {
+                (b, comparison.converse(), a)
+            }
             _ => return None,
         };
         let is_sought = true;

@@ -2,9 +2,9 @@
 //!
 //! A claim requires three things of an event: some parts of its value equal those of a known value,
 //! another part is less or greater, and the event is earlier or later. The equal parts are the key.
-//! The events of a location with the same key are stored in order, so those before or after a known
-//! event are contiguous. A tree over these events holds the least and the greatest of the compared
-//! parts. So the time of a look-up hardly depends on the number of other events.
+//! The events of a location with the same key are stored in order, so the events before or after a
+//! known event are contiguous. A segment tree over these events holds the minimum and maximum of
+//! the compared parts. So the time of a lookup hardly depends on the number of other events.
 
 #![allow(clippy::indexing_slicing, reason = "a wrong index would leave out events")]
 
@@ -27,14 +27,14 @@ pub(super) enum Comparison {
     Greater,
 }
 
-/// The relation of a sought event to a known one.
+/// An ordering constraint between the event being looked up and a known event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Moment {
-    /// The place of the known event.
+    /// The index of the known event in the run.
     pub known: usize,
-    /// Whether the sought event comes after the known one, rather than before it.
+    /// Whether the event being looked up comes after the known event, rather than before it.
     pub is_later: bool,
-    /// Whether it happens at the same location.
+    /// Whether both events must happen at the same location.
     pub is_local: bool,
 }
 
@@ -48,15 +48,15 @@ pub(super) struct Index {
 #[derive(Debug, Default)]
 struct Track {
     events: Vec<usize>,
-    /// The parts that are compared, if any are.
+    /// The compared part of each event's value. Empty if the index compares no part.
     parts: Vec<Value>,
-    /// The places of the least and the greatest part of a range, then of its halves and so on: the
-    /// halves of the range at `n` are at `2 n + 1` and `2 n + 2`.
+    /// A segment tree: each node holds the indices of the minimum and the maximum part in its
+    /// range. The children of node `n` are `2 n + 1` and `2 n + 2`.
     bounds: Vec<(usize, usize)>,
 }
 
 impl Comparison {
-    pub fn of(builtin: Builtin) -> Option<Self> {
+    pub fn from_builtin(builtin: Builtin) -> Option<Self> {
         Some(match builtin {
             Builtin::Less => Self::Less,
             Builtin::AtMost => Self::AtMost,
@@ -80,8 +80,8 @@ impl Comparison {
         }
     }
 
-    /// The converse of the relation.
-    pub fn turned(self) -> Self {
+    /// Returns the comparison with its operands swapped. For example, `<` becomes `>`.
+    pub fn converse(self) -> Self {
         match self {
             Self::Less => Self::Greater,
             Self::AtMost => Self::AtLeast,
@@ -91,8 +91,8 @@ impl Comparison {
         }
     }
 
-    /// The entries of the values that have this relation to a known one.
-    pub fn select<'m, T>(self, all: &'m BTreeMap<Value, T>, known: &Value) -> Vec<&'m T> {
+    /// Returns the entries of `all` whose key has this relation to `known`.
+    pub fn matching_entries<'m, T>(self, all: &'m BTreeMap<Value, T>, known: &Value) -> Vec<&'m T> {
         let below = (Bound::Unbounded, Bound::Excluded(known));
         let above = (Bound::Excluded(known), Bound::Unbounded);
         let ranges = match self {
@@ -109,7 +109,7 @@ impl Comparison {
 
     /// Whether some value from `least` to `greatest` may have this relation to `known`. The answer
     /// is exact if `least` equals `greatest`.
-    fn is_among(self, least: &Value, greatest: &Value, known: &Value) -> bool {
+    fn may_hold_between(self, least: &Value, greatest: &Value, known: &Value) -> bool {
         match self {
             Self::Less => least < known,
             Self::AtMost => least <= known,
@@ -122,7 +122,7 @@ impl Comparison {
 }
 
 impl Index {
-    /// Appends an event, with its compared part if there is one.
+    /// Appends `event` under `key`, with its compared `part` if there is one.
     pub fn add(&mut self, key: Vec<Value>, loc: Loc, event: usize, part: Option<Value>) {
         let track = self.of.entry(key).or_default().entry(loc).or_default();
         track.events.push(event);
@@ -130,19 +130,19 @@ impl Index {
     }
 
     /// Prepares the index for look-ups, after all events have been added.
-    pub fn finish(&mut self) {
+    pub fn build_trees(&mut self) {
         for track in self.of.values_mut().flat_map(BTreeMap::values_mut) {
             if !track.parts.is_empty() {
                 assert_eq!(track.parts.len(), track.events.len(), "each event has a part or none");
                 track.bounds = vec![(0, 0); 4 * track.parts.len()];
-                track.bound(0, 0..track.parts.len());
+                track.build_subtree(0, 0..track.parts.len());
             }
         }
     }
 
-    /// Adds to `found` the events that have `key`, have the relations `moments` to known events,
-    /// and whose compared part may satisfy `compared`.
-    pub fn find(
+    /// Adds to `found` the events that have `key`, satisfy the ordering constraints `moments`, and
+    /// whose compared part may satisfy `compared`.
+    pub fn find_events(
         &self,
         run: &Run,
         key: &[Value],
@@ -151,10 +151,10 @@ impl Index {
         found: &mut BTreeSet<usize>,
     ) {
         for (loc, track) in self.of.get(key).into_iter().flatten() {
-            let range = track.range(run, *loc, moments);
+            let range = track.range_for_order(run, *loc, moments);
             match compared {
                 Some((comparison, known)) => {
-                    track.find(0, 0..track.events.len(), &range, comparison, known, found)
+                    track.search_subtree(0, 0..track.events.len(), &range, comparison, known, found)
                 }
                 None => found.extend(&track.events[range]),
             }
@@ -163,14 +163,15 @@ impl Index {
 }
 
 impl Track {
-    /// Works out the bounds of a range and its halves.
-    fn bound(&mut self, node: usize, range: Range<usize>) -> (usize, usize) {
+    /// Builds the segment tree for `range` at `node`, and returns the indices of the minimum and
+    /// maximum part.
+    fn build_subtree(&mut self, node: usize, range: Range<usize>) -> (usize, usize) {
         let bounds = match range.len() {
             1 => (range.start, range.start),
             len => {
                 let middle = range.start + len / 2;
-                let a = self.bound(2 * node + 1, range.start..middle);
-                let b = self.bound(2 * node + 2, middle..range.end);
+                let a = self.build_subtree(2 * node + 1, range.start..middle);
+                let b = self.build_subtree(2 * node + 2, middle..range.end);
                 let least = if self.parts[b.0] < self.parts[a.0] { b.0 } else { a.0 };
                 let greatest = if self.parts[b.1] > self.parts[a.1] { b.1 } else { a.1 };
                 (least, greatest)
@@ -180,8 +181,9 @@ impl Track {
         bounds
     }
 
-    /// The range of the events that have the relations `moments` to known events.
-    fn range(&self, run: &Run, loc: Loc, moments: &[Moment]) -> Range<usize> {
+    /// Returns the range of this track's events that may satisfy the ordering constraints
+    /// `moments`.
+    fn range_for_order(&self, run: &Run, loc: Loc, moments: &[Moment]) -> Range<usize> {
         let mut from = 0;
         let mut to = self.events.len();
         for Moment { known, is_later, is_local } in moments {
@@ -192,9 +194,8 @@ impl Track {
                 continue;
             }
             // The events that may come after a known one are a suffix of each location's list.
-            let before = |one: usize, other: usize| match is_local {
-                true => one < other,
-                false => run.is_before(one, other) != Ok(false),
+            let before = |one: usize, other: usize| {
+                if *is_local { one < other } else { run.is_before(one, other) != Ok(false) }
             };
             if *is_later {
                 let first = self.events.partition_point(|event| !before(*known, *event));
@@ -207,9 +208,9 @@ impl Track {
         from..to.max(from)
     }
 
-    /// Adds the events in `range` whose part may have the relation `comparison` to `known`. `node`
-    /// is the node of the tree with the bounds of the range `covered`.
-    fn find(
+    /// Adds to `found` the events in `range` whose part may have the relation `comparison` to
+    /// `known`. `node` is the segment tree's node for the range `covered`.
+    fn search_subtree(
         &self,
         node: usize,
         covered: Range<usize>,
@@ -222,7 +223,7 @@ impl Track {
             return;
         }
         let (least, greatest) = self.bounds[node];
-        if !comparison.is_among(&self.parts[least], &self.parts[greatest], known) {
+        if !comparison.may_hold_between(&self.parts[least], &self.parts[greatest], known) {
             return;
         }
         if covered.len() == 1 {
@@ -230,7 +231,7 @@ impl Track {
             return;
         }
         let middle = covered.start + covered.len() / 2;
-        self.find(2 * node + 1, covered.start..middle, range, comparison, known, found);
-        self.find(2 * node + 2, middle..covered.end, range, comparison, known, found);
+        self.search_subtree(2 * node + 1, covered.start..middle, range, comparison, known, found);
+        self.search_subtree(2 * node + 2, middle..covered.end, range, comparison, known, found);
     }
 }

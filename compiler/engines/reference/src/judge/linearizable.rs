@@ -1,10 +1,10 @@
 //! Evaluates the library's `linearizable` on a run.
 //!
-//! The run may not tell whether an answer precedes a request: an output with a delay leaves at an
-//! unknown later time, and a log may leave the order of two nodes open. The more answers precede a
-//! request, the fewer linearizations there are. So the history is linearizable for certain if it is
-//! with each request as late as possible, and it certainly is not if it is not even with each
-//! request as early as possible.
+//! The run may not determine whether an answer precedes a request: an output with a delay leaves at
+//! an unknown later time, and a log may leave the order of two nodes open. The more answers precede
+//! a request, the fewer linearizations there are. So the history is certainly linearizable if it is
+//! linearizable with each request as late as possible. It is certainly not linearizable if the
+//! check fails even with each request as early as possible.
 
 use std::collections::{BTreeMap, btree_map};
 
@@ -12,14 +12,14 @@ use evc_base::Span;
 use evc_runtime::{Loc, Value};
 
 use super::{Decided, Judge, Shown, Sighting, Trouble};
-use crate::datum::Datum;
+use crate::comparable::Datum;
 use crate::linearizability::{Conflict, Effect, History, Stop};
 use crate::meaning::Meaning;
 use crate::partial::Gap;
 
 /// A request or an answer.
 struct Entry {
-    /// Its event, by index.
+    /// The index of its event in the run.
     at: usize,
     is_answer: bool,
     /// Whether it is an output with a delay.
@@ -29,7 +29,7 @@ struct Entry {
     value: Datum,
 }
 
-/// The first entry that no linearization explains, by index.
+/// The index of the first entry that no linearization explains, and the reason.
 type Failed = (usize, Stop<Datum, Trouble>);
 
 /// The direction in which requests are moved.
@@ -40,7 +40,8 @@ enum Bound {
 }
 
 impl Judge<'_> {
-    /// Whether the run is linearizable, for these arguments of `linearizable`.
+    /// Returns whether the run is linearizable. `args` are the arguments of `linearizable`: the
+    /// classes of requests and answers, the initial state, and the transition function.
     pub(super) fn is_linearizable(&mut self, args: &[Meaning], span: Span) -> Decided<bool> {
         let [Meaning::Class(requests), Meaning::Class(answers), first, perform] = args else {
             return Err(self.reference.ill_typed(span).into());
@@ -48,7 +49,7 @@ impl Judge<'_> {
         let mut entries = Vec::new();
         for (at, event) in self.run.events().iter().enumerate() {
             for (class, is_answer) in [(requests, false), (answers, true)] {
-                for value in self.observed(class, at)?.iter() {
+                for value in self.values_at_event(class, at)?.iter() {
                     let pair = Datum::new(value.clone()).and_then(|value| value.pair());
                     let (call, value) = pair.ok_or(Trouble::Functions)?;
                     entries.push(Entry {
@@ -76,7 +77,8 @@ impl Judge<'_> {
                     let effect = match effects.entry((operation.clone(), state.clone())) {
                         btree_map::Entry::Occupied(known) => known.into_mut(),
                         btree_map::Entry::Vacant(new) => {
-                            let effect = self.reference.effect(perform, operation, state, span)?;
+                            let effect =
+                                self.reference.apply_operation(perform, operation, state, span)?;
                             new.insert(effect.ok_or(Trouble::Functions)?)
                         }
                     };
@@ -84,26 +86,30 @@ impl Judge<'_> {
                     Ok(is_right.then(|| effect.clone()))
                 };
                 let added = match is_answer {
-                    true => history.answer(call, value, &mut object),
+                    true => history.add_answer(call, value, &mut object),
                     false if is_answered(call) => {
-                        history.request(call.clone(), value.clone()).map_err(Stop::Conflict)
+                        history.add_request(call.clone(), value.clone()).map_err(Stop::Conflict)
                     }
-                    false => history.abandon(call.clone(), value.clone()).map_err(Stop::Conflict),
+                    false => history
+                        .add_abandoned_request(call.clone(), value.clone())
+                        .map_err(Stop::Conflict),
                 };
                 added.map_err(|stop| (index, stop))?;
             }
             Ok(())
         };
-        let open = match entries.iter().any(|entry| entry.is_delayed) {
-            true => Trouble::Delayed,
-            false => Trouble::Open(Gap::Time),
+        let open = if entries.iter().any(|entry| entry.is_delayed) {
+            Trouble::Delayed
+        } else {
+            Trouble::Open(Gap::Time)
         };
         let own: Vec<&Entry> = entries.iter().collect();
         let is_own = |order: &[&Entry]| order.iter().zip(&own).all(|(a, b)| std::ptr::eq(*a, *b));
-        // The first pass knows the results that calls get later, which leaves few linearizations.
+        // The first pass uses the results that calls return later, which prunes most
+        // linearizations.
         let mut failed = match follow(&own, &results) {
             Ok(()) => {
-                let latest = self.moved(&entries, Bound::Latest);
+                let latest = self.with_requests_moved(&entries, Bound::Latest);
                 let holds = is_own(&latest) || follow(&latest, &results).is_ok();
                 return if holds { Ok(true) } else { Err(open) };
             }
@@ -111,7 +117,7 @@ impl Judge<'_> {
             Err((_, Stop::Object(trouble))) => return Err(trouble),
             Err((index, Stop::Conflict(conflict))) => (index, conflict),
         };
-        let earliest = self.moved(&entries, Bound::Earliest);
+        let earliest = self.with_requests_moved(&entries, Bound::Earliest);
         if !is_own(&earliest) {
             let Err((index, Stop::Conflict(conflict))) = follow(&earliest, &results) else {
                 return Err(open);
@@ -124,12 +130,13 @@ impl Judge<'_> {
             Err((index, Stop::Conflict(conflict))) => (index, conflict),
             _ => failed,
         };
-        self.explain(earliest.split_at(index + 1).0, conflict);
+        self.record_conflict(earliest.split_at(index + 1).0, conflict);
         Ok(false)
     }
 
-    /// The entries of a history, with each request moved past all answers that it may have passed.
-    fn moved<'e>(&self, entries: &'e [Entry], bound: Bound) -> Vec<&'e Entry> {
+    /// Returns `entries` reordered so that each request is as early or as late as the known order
+    /// of events allows, according to `bound`.
+    fn with_requests_moved<'e>(&self, entries: &'e [Entry], bound: Bound) -> Vec<&'e Entry> {
         let run = self.run;
         let end = entries.len();
         let is_last = |entry: &Entry| match bound {
@@ -139,7 +146,7 @@ impl Judge<'_> {
         let mut answers: BTreeMap<Loc, Vec<(usize, usize)>> = BTreeMap::new();
         for (index, entry) in entries.iter().enumerate() {
             if entry.is_answer && !is_last(entry) {
-                answers.entry(run.node(entry.at)).or_default().push((index, entry.at));
+                answers.entry(run.node_of_event(entry.at)).or_default().push((index, entry.at));
             }
         }
         // Entries have the positions 1, 4, 7 and so on, which leaves room before and after each.
@@ -169,18 +176,24 @@ impl Judge<'_> {
         placed.into_iter().map(|(_, entry)| entry).collect()
     }
 
-    /// Records the entries of the last call of a history, and the results that it could have had.
-    fn explain(&mut self, entries: &[&Entry], conflict: Conflict<Datum>) {
+    /// Records as the violation the request and answers of the last call in `entries`, and the
+    /// results that the call could have had.
+    fn record_conflict(&mut self, entries: &[&Entry], conflict: Conflict<Datum>) {
         let (last, earlier) = entries.split_last().expect("an entry has the conflict");
         let first = |is_answer: bool| {
             earlier.iter().find(|entry| entry.call == last.call && entry.is_answer == is_answer)
         };
-        let shown = [first(false), first(true).filter(|_| last.is_answer), Some(last)];
+        let earlier_answer = if last.is_answer { first(true) } else { None };
+        let shown = [first(false), earlier_answer, Some(last)];
         let sighting = |entry: &&Entry| {
             let name = if entry.is_answer { "answer" } else { "request" };
             let value =
                 Value::tuple([&entry.call, &entry.value].map(|datum| datum.structure().clone()));
-            Sighting { event: self.place(entry.at), name: name.into(), value: Shown::Value(value) }
+            Sighting {
+                event: self.event_place(entry.at),
+                name: name.into(),
+                value: Shown::Value(value),
+            }
         };
         self.conflict.sightings = shown.into_iter().flatten().map(sighting).collect();
         if let Conflict::Result(possible) = conflict

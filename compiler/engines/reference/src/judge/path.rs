@@ -1,4 +1,4 @@
-//! Paths from a value to its parts, and from an expression to the variable that stands for a part.
+//! Access paths into values, and the path at which a variable occurs in a pattern-like expression.
 
 use std::sync::Arc;
 
@@ -14,24 +14,24 @@ pub(super) enum Step {
     /// A component of a tuple, and whether it is the last one, which contains all remaining
     /// components.
     Component(usize, bool),
-    /// A field of a record, by its place.
+    /// A field of a record, by index.
     Field(usize),
-    /// An argument of a constructor, by its place.
+    /// An argument of a constructor, by index.
     Argument(Constructor, usize),
-    /// A number to which this one was added.
+    /// Subtracts this number, to undo an addition.
     Minus(i64),
 }
 
 impl Reference {
-    /// The path from the value of an expression to that of a variable, if the first determines the
-    /// second.
-    pub(super) fn path(&self, expr: &Expr, variable: LocalId) -> Option<Vec<Step>> {
+    /// Returns the steps that extract the value of `variable` from the value of `expr`, if `expr`
+    /// determines it. For example, `(a, n + 1)` gives for `n` the last component, minus 1.
+    pub(super) fn path_to_variable(&self, expr: &Expr, variable: LocalId) -> Option<Vec<Step>> {
         let into = |steps: &[Step], part: &Expr| {
-            self.path(part, variable).map(|rest| [steps, &rest].concat())
+            self.path_to_variable(part, variable).map(|rest| [steps, &rest].concat())
         };
         match &expr.kind {
             ExprKind::Local(id, _) => (*id == variable).then(Vec::new),
-            ExprKind::ToInt(part) => self.path(part, variable),
+            ExprKind::ToInt(part) => self.path_to_variable(part, variable),
             ExprKind::Tuple(parts) => (parts.iter().enumerate())
                 .find_map(|(at, part)| into(&[Step::Component(at, at + 1 == parts.len())], part)),
             ExprKind::Record(parts) => {
@@ -44,20 +44,25 @@ impl Reference {
             }),
             _ if let Some((constructor, args)) = Constructor::of(expr) => (args.iter().enumerate())
                 .find_map(|(at, arg)| into(&[Step::Argument(constructor, at)], arg)),
-            _ if let Some(Instruction { delay, to, message, body }) = Instruction::of(expr) => {
+            _ if let Some(Instruction { delay, to, message, body }) =
+                Instruction::from_expr(expr) =>
+            {
                 delay
                     .and_then(|delay| into(&[Step::Component(0, false)], delay))
                     .or_else(|| into(&[Step::Component(1, false)], to))
                     .or_else(|| into(&[Step::Component(2, true), Step::Argument(message, 0)], body))
             }
-            _ if let Some((part, added)) = sum(expr) => into(&[Step::Minus(added)], part),
+            _ if let Some((part, added)) = split_literal_addend(expr) => {
+                into(&[Step::Minus(added)], part)
+            }
             _ => self.path_through_helper(expr, variable),
         }
     }
 
-    /// The path through the body of a helper such as `some`, and on through one of its arguments.
+    /// If `expr` calls a helper such as `some`, returns the path through the helper's body to a
+    /// parameter, and on through that argument to `variable`.
     fn path_through_helper(&self, expr: &Expr, variable: LocalId) -> Option<Vec<Step>> {
-        let (head, args) = expr.spine();
+        let (head, args) = expr.head_and_args();
         let ExprKind::Global(id, _) = head.kind else { return None };
         let def = Some(&self.program.hir[id]).filter(|def| def.kind != DefKind::LetRec)?;
         let mut body = &def.body;
@@ -70,22 +75,25 @@ impl Reference {
             }
         }
         params.into_iter().find_map(|(param, arg)| {
-            let rest = self.path(arg, variable)?;
-            Some([self.path(body, param)?, rest].concat())
+            let rest = self.path_to_variable(arg, variable)?;
+            Some([self.path_to_variable(body, param)?, rest].concat())
         })
     }
 
-    /// The part of a value at a path; `None` if it has another form.
-    pub(super) fn taken(&self, value: &Meaning, steps: &[Step]) -> Option<Meaning> {
+    /// Returns the part of `value` that the path `steps` selects, or `None` if `value` has another
+    /// shape.
+    pub(super) fn follow_path(&self, value: &Meaning, steps: &[Step]) -> Option<Meaning> {
         let mut value = value.clone();
         for step in steps {
             value = match (step, &value) {
                 (Step::Component(at, true), Meaning::Tuple(parts)) => {
-                    Meaning::rest(parts.get(*at..)?)
+                    Meaning::tuple_tail(parts.get(*at..)?)
                 }
                 (Step::Component(at, false), Meaning::Tuple(parts))
                 | (Step::Field(at), Meaning::Record(_, parts)) => parts.get(*at)?.clone(),
-                (Step::Argument(constructor, at), _) => self.argument(*constructor, *at, &value)?,
+                (Step::Argument(constructor, at), _) => {
+                    self.constructor_argument(*constructor, *at, &value)?
+                }
                 (Step::Minus(added), _) => Meaning::int(value.as_int()?.checked_sub(*added)?),
                 _ => return None,
             };
@@ -94,14 +102,16 @@ impl Reference {
     }
 }
 
-/// Whether the part at a path counts as a value that occurs if the whole does.
-pub(super) fn occurs(steps: &[Step]) -> bool {
+/// Returns whether the part that `steps` selects counts as occurring in a run whenever the whole
+/// value does. The tail of a list and the result of a subtraction do not count.
+pub(super) fn selects_occurring_value(steps: &[Step]) -> bool {
     !matches!(steps.last(), Some(Step::Argument(Constructor::Cons, 1) | Step::Minus(_)))
 }
 
-/// The other operand of a sum with a literal, and the number that is added to it.
-fn sum(expr: &Expr) -> Option<(&Expr, i64)> {
-    let (head, args) = expr.spine();
+/// If `expr` adds or subtracts a literal, returns the other operand and the number added. For
+/// example, `n - 2` gives `n` and -2.
+fn split_literal_addend(expr: &Expr) -> Option<(&Expr, i64)> {
+    let (head, args) = expr.head_and_args();
     let [a, b] = args[..] else { return None };
     match (&head.kind, &a.kind, &b.kind) {
         (ExprKind::Builtin(Builtin::Add), _, ExprKind::Int(added)) => Some((a, *added)),
@@ -113,10 +123,10 @@ fn sum(expr: &Expr) -> Option<(&Expr, i64)> {
     }
 }
 
-/// The local variables in an expression, each once.
-pub(super) fn locals(expr: &Expr) -> Arc<[LocalId]> {
+/// Returns the local variables that `expr` mentions, without duplicates.
+pub(super) fn mentioned_locals(expr: &Expr) -> Arc<[LocalId]> {
     let mut found = Vec::new();
-    expr.each(&mut |part| {
+    expr.for_each_subexpr(&mut |part| {
         if let ExprKind::Local(id, _) = &part.kind
             && !found.contains(id)
         {

@@ -30,7 +30,7 @@ mod timeline;
 pub(super) use moment::Moment;
 pub use moment::NodeValues;
 
-/// The intermediate result of a statement.
+/// The verdict on a property so far, while its events are checked.
 struct Tally {
     /// Whether its hypotheses were ever true.
     applies: bool,
@@ -38,7 +38,7 @@ struct Tally {
     truth: Truth,
     /// Why it could not be decided everywhere.
     trouble: Option<Trouble>,
-    /// The first violation, with its last event.
+    /// The earliest violation, with the index of its last event.
     violation: Option<(usize, Violation)>,
     /// The values for which the body is false in that violation.
     assignment: Assignment,
@@ -56,15 +56,16 @@ impl Tally {
         }
     }
 
-    /// Keeps the first trouble. That a run is unfinished must not hide another one.
-    fn add(&mut self, trouble: Trouble) {
+    /// Records why a check was undecided. The first reason is kept, except that an unfinished run
+    /// must not hide another reason.
+    fn record_trouble(&mut self, trouble: Trouble) {
         if matches!(self.trouble, None | Some(Trouble::Unfinished(_))) {
             self.trouble = Some(trouble);
         }
     }
 }
 
-/// A property whose class has arguments.
+/// A property instantiated with values for the arguments of its class.
 struct Applied<'p> {
     property: &'p Property,
     class: Part,
@@ -73,17 +74,18 @@ struct Applied<'p> {
     env: Env,
 }
 
-/// A value of the class, with the variables of the pattern for the first event.
+/// A value that the class produces, as a candidate for the first of a pair. `env` binds the
+/// variables of the first pattern.
 struct Sight {
     value: Meaning,
-    /// The value of the other class of a memory property at the same event.
+    /// For a memory property, the value of the class after `with` at the same event.
     input: Option<Meaning>,
     env: Env,
-    /// The events, by their places at the location.
+    /// The events that produced the value, as positions among the location's events.
     at: Vec<usize>,
 }
 
-/// The possible first events, in order of their first occurrence.
+/// The distinct candidates for the first value of a pair, in order of their first occurrence.
 #[derive(Default)]
 struct Sights<'p> {
     all: Vec<Sight>,
@@ -94,17 +96,19 @@ struct Sights<'p> {
 }
 
 impl Judge<'_> {
-    /// Checks a property.
-    pub(super) fn property(&mut self, property: &Property) -> Decided<Verdict> {
+    /// Returns the verdict on `property`, after checking its hypotheses.
+    pub(super) fn judge_property(&mut self, property: &Property) -> Decided<Verdict> {
         let truth = Truth::certainly(true);
         // Hypotheses are about the events of a run, not about its last states.
-        let supposed = if self.states.is_some() { Ok(truth) } else { self.supposed(property)? };
+        let supposed =
+            if self.states.is_some() { Ok(truth) } else { self.check_hypotheses(property)? };
         let supposed = match supposed {
             Ok(truth) => truth,
             Err(vacuity) => return Ok(Verdict::Vacuous(vacuity)),
         };
         let mut tally = Tally::new();
-        let outcome = self.arguments(property, &property.variables, &Env::default(), &mut tally);
+        let outcome =
+            self.check_all_instances(property, &property.variables, &Env::default(), &mut tally);
         let Tally { applies, truth, trouble, violation, assignment } = tally;
         let obstacle = outcome.err().or(trouble).map(Obstacle::from);
         Ok(match (violation, obstacle) {
@@ -117,17 +121,20 @@ impl Judge<'_> {
                 Verdict::Violated(violation)
             }
             (None, Some(obstacle)) => Verdict::NotEvaluated(obstacle),
-            (None, None) if truth.holds && applies => Verdict::Held(self.sampled(truth)),
-            (None, None) if truth.holds => Verdict::Vacuous(Vacuity::Nothing(self.sampled(truth))),
+            (None, None) if truth.holds && applies => Verdict::Held(self.relevant_samples(truth)),
+            (None, None) if truth.holds => {
+                Verdict::Vacuous(Vacuity::Nothing(self.relevant_samples(truth)))
+            }
             _ => {
                 let truth = Truth { holds: false, certain: false };
-                Verdict::NotEvaluated(Obstacle::Sample(self.sampled(truth)))
+                Verdict::NotEvaluated(Obstacle::Sample(self.relevant_samples(truth)))
             }
         })
     }
 
-    /// The statement for all values of the variables of the class's arguments.
-    fn arguments(
+    /// Checks `property` for every value of `variables`, the variables in the arguments of its
+    /// class. Stops at the first violation.
+    fn check_all_instances(
         &mut self,
         property: &Property,
         variables: &[LocalId],
@@ -135,13 +142,13 @@ impl Judge<'_> {
         tally: &mut Tally,
     ) -> Decided<()> {
         let Some((variable, others)) = variables.split_first() else {
-            return self.applied(property, env, tally);
+            return self.check_instance(property, env, tally);
         };
         let range = self.range_of_argument(*variable, &property.body)?;
         tally.truth.certain &= range.complete;
         for value in range.values.iter() {
             let env = env.clone().with(*variable, value.clone());
-            self.arguments(property, others, &env, tally)?;
+            self.check_all_instances(property, others, &env, tally)?;
             if tally.violation.is_some() {
                 break;
             }
@@ -149,28 +156,28 @@ impl Judge<'_> {
         Ok(())
     }
 
-    /// The statement for given arguments.
-    fn applied(&mut self, property: &Property, env: &Env, tally: &mut Tally) -> Decided<()> {
-        let class = self.class(&property.class, env)?;
+    /// Checks `property` for the class arguments in `env`, and records the result in `tally`.
+    fn check_instance(&mut self, property: &Property, env: &Env, tally: &mut Tally) -> Decided<()> {
+        let class = self.cached_class(&property.class, env)?;
         let with = match &property.with {
-            Some(with) => Some((with, self.class(&with.class, env)?)),
+            Some(with) => Some((with, self.cached_class(&with.class, env)?)),
             None => None,
         };
         let applied = Applied { property, class, with, env: env.clone() };
         if property.kind == PropertyKind::Convergence {
-            return self.last_values(&applied, tally);
+            return self.check_convergence(&applied, tally);
         }
         if property.kind.is_global() {
-            return self.moments(&applied, tally);
+            return self.check_global_property(&applied, tally);
         }
         let run = self.run;
-        for events in run.locations() {
+        for events in run.events_by_location() {
             let outcome = match property.kind {
-                PropertyKind::Invariant => self.events(&applied, events, tally),
+                PropertyKind::Invariant => self.check_each_event(&applied, events, tally),
                 PropertyKind::Ordering
                 | PropertyKind::Consistency
                 | PropertyKind::Progress
-                | PropertyKind::Memory => self.pairs(&applied, events, tally),
+                | PropertyKind::Memory => self.check_event_pairs(&applied, events, tally),
                 PropertyKind::Convergence
                 | PropertyKind::PairInvariant
                 | PropertyKind::MapInvariant
@@ -179,31 +186,37 @@ impl Judge<'_> {
             };
             match outcome {
                 Err(Trouble::Spent) => return Err(Trouble::Spent),
-                // A fault at one location does not affect the others.
-                Err(trouble) => tally.add(trouble),
+                // A run-time error at one location does not affect the other locations.
+                Err(trouble) => tally.record_trouble(trouble),
                 Ok(()) => {}
             }
         }
         if !property.variables.is_empty() {
-            self.forget(&applied.class);
+            self.drop_cached_values(&applied.class);
         }
         Ok(())
     }
 
-    /// `v1 ∈ C(e1) => P`
-    fn events(&mut self, applied: &Applied, events: &[usize], tally: &mut Tally) -> Decided<()> {
+    /// Checks an invariant, `v1 ∈ C(e1) => P`, at each of one location's `events`.
+    fn check_each_event(
+        &mut self,
+        applied: &Applied,
+        events: &[usize],
+        tally: &mut Tally,
+    ) -> Decided<()> {
         let Applied { property, class, env, .. } = applied;
         let mut known = BTreeMap::new();
         for at in events {
-            for value in self.observed(class, *at)?.iter() {
+            for value in self.values_at_event(class, *at)?.iter() {
                 if structure(value).is_some_and(|value| known.insert(value, ()).is_some()) {
                     continue;
                 }
-                let env = self.reference.bind(&property.first, value.clone(), env.clone())?;
+                let env =
+                    self.reference.bind_pattern(&property.first, value.clone(), env.clone())?;
                 if self.is_violated(property, &env, tally)? {
                     let text = &property.text.first;
-                    let sighting = self.sighting(*at, text, value, &property.class);
-                    self.blame(applied, *at, vec![sighting], env, tally);
+                    let sighting = self.make_sighting(*at, text, value, &property.class);
+                    self.record_violation(applied, *at, vec![sighting], env, tally);
                     return Ok(());
                 }
             }
@@ -211,11 +224,16 @@ impl Judge<'_> {
         Ok(())
     }
 
-    /// `e1 <loc e2 => v1 ∈ C(e1) => v2 ∈ C(e2) => R`, with the additional hypotheses of progress
-    /// and memory.
-    fn pairs(&mut self, applied: &Applied, events: &[usize], tally: &mut Tally) -> Decided<()> {
+    /// Checks `e1 <loc e2 => v1 ∈ C(e1) => v2 ∈ C(e2) => R` for each pair of one location's
+    /// `events`. Progress and memory properties have additional hypotheses.
+    fn check_event_pairs(
+        &mut self,
+        applied: &Applied,
+        events: &[usize],
+        tally: &mut Tally,
+    ) -> Decided<()> {
         let Applied { property, class, .. } = applied;
-        if events.windows(2).any(|two| matches!(two, [a, b] if self.run.is_open(*a, *b))) {
+        if events.windows(2).any(|two| matches!(two, [a, b] if self.run.is_order_unknown(*a, *b))) {
             return Err(Trouble::Delayed);
         }
         if events
@@ -224,11 +242,11 @@ impl Judge<'_> {
         {
             return Err(Gap::Time.into());
         }
-        let witnesses = self.witnesses(applied, events, tally)?;
+        let witnesses = self.progress_triggers(applied, events, tally)?;
         let mut witnesses = witnesses.iter().peekable();
         let mut witness = None;
         let mut firsts = Sights::default();
-        // For each value, the number of first events that it has been compared with.
+        // For each second value, the number of first values that it has been compared with.
         let mut compared: BTreeMap<Value, usize> = BTreeMap::new();
         for (place, at) in events.iter().enumerate() {
             let reach = place + usize::from(property.is_state);
@@ -243,9 +261,9 @@ impl Judge<'_> {
                 (PropertyKind::Progress, None) => 0,
                 _ => place,
             };
-            let values = self.observed(class, *at)?;
+            let values = self.values_at_event(class, *at)?;
             for value in values.iter() {
-                let available = firsts.before(end);
+                let available = firsts.count_before(end);
                 let from = structure(value).and_then(|value| compared.insert(value, available));
                 let from = from.unwrap_or(0);
                 if from >= available {
@@ -253,46 +271,54 @@ impl Judge<'_> {
                 }
                 tally.applies = true;
                 let second = property.second.as_ref().unwrap_or(&property.first);
-                let known = self.reference.bind(second, value.clone(), applied.env.clone())?;
-                for first in self.conflicting(applied, &mut firsts, &known, from..available) {
+                let known =
+                    self.reference.bind_pattern(second, value.clone(), applied.env.clone())?;
+                for first in self.conflict_candidates(applied, &mut firsts, &known, from..available)
+                {
                     let first = firsts.all.get(first).expect("only those that are there conflict");
-                    let env = self.reference.bind(second, value.clone(), first.env.clone())?;
+                    let env =
+                        self.reference.bind_pattern(second, value.clone(), first.env.clone())?;
                     if self.is_violated(property, &env, tally)? {
                         let earlier = first.at.iter().rev().find(|place| **place < end);
-                        let mut sightings = self.first_of_two(applied, first, earlier, events);
+                        let mut sightings =
+                            self.first_event_sightings(applied, first, earlier, events);
                         sightings.extend(witness.and_then(|(place, input)| {
-                            self.input(applied, *events.get(*place)?, input)
+                            self.input_sighting(applied, *events.get(*place)?, input)
                         }));
                         let text = &property.text.second;
-                        sightings.push(self.sighting(*at, text, value, &property.class));
-                        self.blame(applied, *at, sightings, env, tally);
+                        sightings.push(self.make_sighting(*at, text, value, &property.class));
+                        self.record_violation(applied, *at, sightings, env, tally);
                         return Ok(());
                     }
                 }
             }
-            self.enter(applied, place, *at, &values, &mut firsts)?;
+            self.add_first_values(applied, place, *at, &values, &mut firsts)?;
         }
         Ok(())
     }
 
-    /// The candidates in `range`, in order: they include every first value that may make the body
-    /// false with the second value.
-    fn conflicting<'p>(
+    /// Returns, in order, the indices in `range` of the first values that may make the body false
+    /// together with the `second` value. Without a usable index, that is all of `range`.
+    fn conflict_candidates<'p>(
         &self,
         applied: &Applied<'p>,
         firsts: &mut Sights<'p>,
         second: &Env,
         range: Range<usize>,
     ) -> Vec<usize> {
-        // Without a pattern of its own, the second value has the variables of the first one.
+        // If the second value has no pattern of its own, it rebinds the variables of the first
+        // value.
         let Property { body, second: Some(_), .. } = applied.property else {
             return range.collect();
         };
         let Sights { all, conflicts, .. } = firsts;
         let is_worth = !self.is_excerpt && !self.tries_all;
         let conflicts = conflicts.get_or_insert_with(|| {
-            let first = all.first().filter(|_| is_worth)?;
-            Conflicts::of(self.reference, body, &first.env, second)
+            if !is_worth {
+                return None;
+            }
+            let first = all.first()?;
+            Conflicts::for_body(self.reference, body, &first.env, second)
         });
         let known = conflicts.as_mut().map(|conflicts| {
             let mut others = all.iter().take(range.end).skip(conflicts.len());
@@ -301,15 +327,16 @@ impl Judge<'_> {
         if known == Some(None) {
             *conflicts = None;
         }
-        let found = conflicts
-            .as_ref()
-            .and_then(|conflicts| conflicts.with(self.reference, second, range.clone()));
+        let found = conflicts.as_ref().and_then(|conflicts| {
+            conflicts.candidates_against(self.reference, second, range.clone())
+        });
         found.map_or_else(|| range.collect(), |found| found.into_iter().collect())
     }
 
-    /// The events that trigger a progress property, by position, with the values of the class after
-    /// `with`. The condition, if there is one, is about the state before the event.
-    fn witnesses(
+    /// Returns the events that trigger a progress property, as positions in `events`, each with the
+    /// value of the class after `with`. The condition, if there is one, is about the state before
+    /// the event.
+    fn progress_triggers(
         &mut self,
         applied: &Applied,
         events: &[usize],
@@ -317,15 +344,14 @@ impl Judge<'_> {
     ) -> Decided<Vec<(usize, Meaning)>> {
         let Applied { property, class, with, env } = applied;
         let mut found = Vec::new();
-        let Some((with, inputs)) =
-            with.as_ref().filter(|_| property.kind == PropertyKind::Progress)
-        else {
+        if property.kind != PropertyKind::Progress {
             return Ok(found);
-        };
+        }
+        let Some((with, inputs)) = with.as_ref() else { return Ok(found) };
         let mut before = None;
         for (place, at) in events.iter().enumerate() {
             let state_at = if property.is_state { before.replace(*at) } else { Some(*at) };
-            let inputs = self.observed(inputs, *at)?;
+            let inputs = self.values_at_event(inputs, *at)?;
             let Some((state, condition)) = &with.condition else {
                 found.extend(inputs.first().map(|input| (place, input.clone())));
                 continue;
@@ -333,16 +359,19 @@ impl Judge<'_> {
             let Some(state_at) = state_at else { continue };
             for input in inputs.iter() {
                 let env = match &with.pattern {
-                    Some(pattern) => self.reference.bind(pattern, input.clone(), env.clone())?,
+                    Some(pattern) => {
+                        self.reference.bind_pattern(pattern, input.clone(), env.clone())?
+                    }
                     None => env.clone(),
                 };
-                let states = match property.is_state && self.run.event(*at).place == 0 {
-                    true => self.state_at_restart(class, *at)?,
-                    false => self.observed(class, state_at)?,
+                let states = if property.is_state && self.run.event(*at).place == 0 {
+                    self.state_at_restart(class, *at)?
+                } else {
+                    self.values_at_event(class, state_at)?
                 };
                 for value in states.iter() {
-                    let env = self.reference.bind(state, value.clone(), env.clone())?;
-                    let truth = self.final_truth(true, condition, &env)?;
+                    let env = self.reference.bind_pattern(state, value.clone(), env.clone())?;
+                    let truth = self.final_truth_value(true, condition, &env)?;
                     tally.truth.certain &= truth.certain;
                     if truth == Truth::certainly(true) {
                         found.push((place, input.clone()));
@@ -353,19 +382,20 @@ impl Judge<'_> {
         Ok(found)
     }
 
-    /// The value of a `State` before the first event of a life. The node has lost the value that it
-    /// had at its previous event.
+    /// Returns the value of a `State` before event `at`, the first event of a life. The node has
+    /// lost the value that it had at its previous event.
     fn state_at_restart(&mut self, class: &Part, at: usize) -> Decided<Bag> {
         let Form::State(StateKind::State, state) = &class.form else {
             return Err(Trouble::Unknown);
         };
         let past = self.pasts.get_mut(self.run.event(at).life).ok_or(Trouble::Unknown)?;
-        let order = past.order();
-        Ok(Here { reference: self.reference, past }.before(state, class, &order, 0)?)
+        let order = past.full_order();
+        Ok(Here { reference: self.reference, past }.states_before(state, class, &order, 0)?)
     }
 
-    /// Adds the values of the class at an event, as the first of two.
-    fn enter(
+    /// Adds `values`, which the class produced at event `at`, to the candidates for the first value
+    /// of a pair.
+    fn add_first_values(
         &mut self,
         applied: &Applied,
         place: usize,
@@ -374,21 +404,24 @@ impl Judge<'_> {
         sights: &mut Sights,
     ) -> Decided<()> {
         let Applied { property, with, env, .. } = applied;
-        let inputs = match with.as_ref().filter(|_| property.kind == PropertyKind::Memory) {
-            Some((with, class)) => {
-                let inputs = self.observed(class, at)?;
+        let inputs = match with.as_ref() {
+            Some((with, class)) if property.kind == PropertyKind::Memory => {
+                let inputs = self.values_at_event(class, at)?;
                 inputs.iter().map(|input| (with.pattern.as_ref(), Some(input.clone()))).collect()
             }
-            None => vec![(None, None)],
+            _ => vec![(None, None)],
         };
         for (pattern, input) in inputs {
             let env = match pattern.zip(input.clone()) {
-                Some((pattern, input)) => self.reference.bind(pattern, input, env.clone())?,
+                Some((pattern, input)) => {
+                    self.reference.bind_pattern(pattern, input, env.clone())?
+                }
                 None => env.clone(),
             };
             for value in values {
-                let env = self.reference.bind(&property.first, value.clone(), env.clone())?;
-                sights.enter(Sight {
+                let env =
+                    self.reference.bind_pattern(&property.first, value.clone(), env.clone())?;
+                sights.insert(Sight {
                     value: value.clone(),
                     input: input.clone(),
                     env,
@@ -399,34 +432,36 @@ impl Judge<'_> {
         Ok(())
     }
 
-    /// Whether the body is false for these values of its variables.
+    /// Returns whether the body of `property` is certainly false in `env`. Any other outcome is
+    /// recorded in `tally`.
     fn is_violated(&mut self, property: &Property, env: &Env, tally: &mut Tally) -> Decided<bool> {
         tally.applies = true;
         self.counterexample.clear();
-        match self.final_truth(false, &property.body, env) {
+        match self.final_truth_value(false, &property.body, env) {
             Ok(Truth { holds: false, certain: true }) => return Ok(true),
             Ok(truth) => {
                 tally.truth.holds &= truth.holds;
                 tally.truth.certain &= truth.certain;
             }
             Err(Trouble::Spent) => return Err(Trouble::Spent),
-            Err(trouble) => tally.add(trouble),
+            Err(trouble) => tally.record_trouble(trouble),
         }
         Ok(false)
     }
 
-    /// Whether a part of a property is true. The truth value that leads to a violation has to be
-    /// final.
-    fn final_truth(&mut self, violating: bool, expr: &Expr, env: &Env) -> Decided {
-        let truth = self.truth(expr, env)?;
+    /// Returns the truth value of `expr`. If it is `violating` and later events could still change
+    /// it, fails with `Trouble::Unfinished`.
+    fn final_truth_value(&mut self, violating: bool, expr: &Expr, env: &Env) -> Decided {
+        let truth = self.truth_value(expr, env)?;
         if truth == Truth::certainly(violating) && !self.is_final(violating, expr, env)? {
-            return Err(Trouble::Unfinished(self.run.pending()));
+            return Err(Trouble::Unfinished(self.run.pending_messages()));
         }
         Ok(truth)
     }
 
-    /// The observation at the first of two events.
-    fn first_of_two(
+    /// Returns the report entries for the first event of a violating pair: the `with` value, if
+    /// any, and the class's value.
+    fn first_event_sightings(
         &self,
         applied: &Applied,
         first: &Sight,
@@ -434,22 +469,26 @@ impl Judge<'_> {
         events: &[usize],
     ) -> Vec<Sighting> {
         let Some(at) = place.and_then(|place| events.get(*place)) else { return Vec::new() };
-        let input = first.input.as_ref().and_then(|input| self.input(applied, *at, input));
+        let input = first.input.as_ref().and_then(|input| self.input_sighting(applied, *at, input));
         let Property { class, text, .. } = applied.property;
-        input.into_iter().chain([self.sighting(*at, &text.first, &first.value, class)]).collect()
+        input
+            .into_iter()
+            .chain([self.make_sighting(*at, &text.first, &first.value, class)])
+            .collect()
     }
 
-    /// The value of the class after `with` at an event.
-    fn input(&self, applied: &Applied, at: usize, value: &Meaning) -> Option<Sighting> {
+    /// Returns the report entry for `value`, which the class after `with` produced at event `at`.
+    fn input_sighting(&self, applied: &Applied, at: usize, value: &Meaning) -> Option<Sighting> {
         let (with, _) = applied.with.as_ref()?;
         let text = &applied.property.text;
-        let class = self.reference.spelled(&text.with, &with.class);
+        let class = self.reference.formatted_or_source(&text.with, &with.class);
         let name = if text.input.is_empty() { &class } else { &text.input };
-        Some(self.sighting(at, name, value, &with.class))
+        Some(self.make_sighting(at, name, value, &with.class))
     }
 
-    /// Stores a violation if it happened before the known one. The body is false in `env`.
-    fn blame(
+    /// Records a violation at event `at` in `tally`, unless a violation at or before that event is
+    /// already known. The body is false in `env`.
+    fn record_violation(
         &self,
         applied: &Applied,
         at: usize,
@@ -461,8 +500,8 @@ impl Judge<'_> {
             return;
         }
         let bound = applied.property.variables.iter();
-        let bound = bound.filter_map(|id| Some(self.variable(*id, &applied.env.get(*id)?)));
-        let others = self.counterexample.iter().map(|(id, value)| self.variable(*id, value));
+        let bound = bound.filter_map(|id| Some(self.show_variable(*id, &applied.env.get(*id)?)));
+        let others = self.counterexample.iter().map(|(id, value)| self.show_variable(*id, value));
         let variables = bound.chain(others).collect();
         tally.violation = Some((at, Violation { sightings, variables, ..Violation::default() }));
         tally.assignment = Assignment { env, quantified: self.counterexample.clone() };
@@ -471,12 +510,13 @@ impl Judge<'_> {
 
 impl Sights<'_> {
     /// The number of values that first occur before the position `end`.
-    fn before(&self, end: usize) -> usize {
+    fn count_before(&self, end: usize) -> usize {
         self.all.partition_point(|sight| sight.at.first().is_some_and(|first| *first < end))
     }
 
-    /// Adds a value. A value without a structure counts as different from all others.
-    fn enter(&mut self, sight: Sight) {
+    /// Adds `sight`, or merges it into an equal entry. A value that cannot be compared counts as
+    /// different from all others.
+    fn insert(&mut self, sight: Sight) {
         let input = sight.input.as_ref().map(structure);
         let key = match (input, structure(&sight.value)) {
             (None, Some(value)) => Some(value),

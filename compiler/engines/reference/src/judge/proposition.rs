@@ -28,40 +28,40 @@ impl Truth {
 }
 
 impl Judge<'_> {
-    /// Whether an expression of type `Prop` or `Bool` is true.
-    pub(super) fn truth(&mut self, expr: &Expr, env: &Env) -> Decided {
+    /// Returns the truth value of `expr`, which has type `Prop` or `Bool`.
+    pub(super) fn truth_value(&mut self, expr: &Expr, env: &Env) -> Decided {
         let Some(_level) = Level::enter() else {
             let kind = evc_runtime::FaultKind::TooDeep;
-            return Err(self.reference.fault(kind, expr.span).into());
+            return Err(self.reference.fault_at(kind, expr.span).into());
         };
         match &expr.kind {
             ExprKind::Logic(connective, a, b) if !connective.is_boolean() => {
-                self.logic(*connective, a, b, env)
+                self.eval_connective(*connective, a, b, env)
             }
             ExprKind::Quantified(quantifier, variables, body) => {
-                self.quantified(*quantifier, variables, body, env)
+                self.eval_quantifier(*quantifier, variables, body, env)
             }
             ExprKind::Observes(class, value, event) => {
-                self.observes(class, value, event, env).map(Truth::certainly)
+                self.eval_observes(class, value, event, env).map(Truth::certainly)
             }
-            // Evaluated in place, like the next arm, so that the observed classes are those of the
-            // specification's text.
+            // This arm and the next evaluate the expression in place, so that the observed classes
+            // are the ones written in the specification.
             ExprKind::Apply(function, operand)
                 if matches!(function.kind, ExprKind::Builtin(Builtin::Negation)) =>
             {
-                self.truth(operand, env).map(Truth::not)
+                self.truth_value(operand, env).map(Truth::not)
             }
             ExprKind::Global(id, _) if self.is_proposition(*id) => {
                 let reference = self.reference;
-                self.truth(&reference.program.hir[*id].body, &Env::default())
+                self.truth_value(&reference.program.hir[*id].body, &Env::default())
             }
             ExprKind::Holds(truth) => {
                 let truth = self.reference.eval(truth, env)?;
-                self.decide(&truth, expr.span)
+                self.decide_value(&truth, expr.span)
             }
             _ => {
                 let meaning = self.reference.eval(expr, env)?;
-                self.decide(&meaning, expr.span)
+                self.decide_value(&meaning, expr.span)
             }
         }
     }
@@ -71,16 +71,17 @@ impl Judge<'_> {
         matches!(hir.types.view(hir[id].scheme.ty), View::Con(Con::Prop, _))
     }
 
-    /// Decides the value of the expression at a place.
-    pub(super) fn decide(&mut self, meaning: &Meaning, span: Span) -> Decided {
+    /// Returns the truth value of `meaning`, the value of the proposition or Boolean expression at
+    /// `span`.
+    pub(super) fn decide_value(&mut self, meaning: &Meaning, span: Span) -> Decided {
         match meaning {
-            Meaning::Proposition(closure) => self.truth(&closure.code, &closure.env),
+            Meaning::Proposition(closure) => self.truth_value(&closure.code, &closure.env),
             Meaning::Operator(Operator::Builtin(builtin, _), args) => match (builtin, &args[..]) {
-                (Builtin::Negation, [operand]) => self.decide(operand, span).map(Truth::not),
+                (Builtin::Negation, [operand]) => self.decide_value(operand, span).map(Truth::not),
                 (
                     Builtin::Before | Builtin::LocallyBefore,
                     [Meaning::Event(a, _), Meaning::Event(b, _)],
-                ) if self.run.is_open(*a, *b) => Err(Trouble::Delayed),
+                ) if self.run.is_order_unknown(*a, *b) => Err(Trouble::Delayed),
                 (Builtin::Before, [Meaning::Event(a, _), Meaning::Event(b, _)]) => {
                     Ok(Truth::certainly(self.run.is_before(*a, *b)?))
                 }
@@ -103,42 +104,66 @@ impl Judge<'_> {
         }
     }
 
-    fn logic(&mut self, connective: Connective, a: &Expr, b: &Expr, env: &Env) -> Decided {
-        let a = match self.truth(a, env) {
-            Err(open @ Trouble::Open(_)) => return self.despite(open, connective, b, env),
+    /// Returns the truth value of `a` and `b` joined by `connective`. `b` is evaluated only if
+    /// needed.
+    fn eval_connective(
+        &mut self,
+        connective: Connective,
+        a: &Expr,
+        b: &Expr,
+        env: &Env,
+    ) -> Decided {
+        let a = match self.truth_value(a, env) {
+            Err(open @ Trouble::Open(_)) => {
+                return self.decide_by_second_operand(open, connective, b, env);
+            }
             a => a?,
         };
         match connective {
-            Connective::And(_) => self.either(a.not(), b, env, Truth::not).map(Truth::not),
-            Connective::Or(_) => self.either(a, b, env, |b| b),
-            Connective::Implies => self.either(a.not(), b, env, |b| b),
+            Connective::And(_) => {
+                self.eval_disjunction(a.not(), b, env, Truth::not).map(Truth::not)
+            }
+            Connective::Or(_) => self.eval_disjunction(a, b, env, |b| b),
+            Connective::Implies => self.eval_disjunction(a.not(), b, env, |b| b),
             Connective::Iff => {
-                let b = self.truth(b, env)?;
+                let b = self.truth_value(b, env)?;
                 Ok(Truth { holds: a.holds == b.holds, certain: a.certain && b.certain })
             }
         }
     }
 
-    /// A connective whose first operand a log leaves open. As in Kleene's logic, the second operand
-    /// may decide alone.
-    fn despite(&mut self, open: Trouble, connective: Connective, b: &Expr, env: &Env) -> Decided {
+    /// Evaluates a connective whose first operand the log leaves undecided. As in Kleene's logic,
+    /// the second operand `b` may decide the result alone; otherwise the error `open` is returned.
+    fn decide_by_second_operand(
+        &mut self,
+        open: Trouble,
+        connective: Connective,
+        b: &Expr,
+        env: &Env,
+    ) -> Decided {
         let decisive = Truth::certainly(match connective {
             Connective::And(_) => false,
             Connective::Or(_) | Connective::Implies => true,
             Connective::Iff => return Err(open),
         });
-        match self.truth(b, env) {
+        match self.truth_value(b, env) {
             Ok(truth) if truth == decisive => Ok(truth),
             _ => Err(open),
         }
     }
 
-    /// `a \/ b`, where `b` is evaluated only if needed.
-    fn either(&mut self, a: Truth, b: &Expr, env: &Env, made: fn(Truth) -> Truth) -> Decided {
+    /// Returns the truth value of `a \/ made(b)`. `b` is evaluated only if needed.
+    fn eval_disjunction(
+        &mut self,
+        a: Truth,
+        b: &Expr,
+        env: &Env,
+        made: fn(Truth) -> Truth,
+    ) -> Decided {
         if a == Truth::certainly(true) {
             return Ok(a);
         }
-        let b = made(self.truth(b, env)?);
+        let b = made(self.truth_value(b, env)?);
         if b == Truth::certainly(true) {
             return Ok(b);
         }
@@ -146,8 +171,9 @@ impl Judge<'_> {
         Ok(Truth { holds, certain: !holds && a.certain && b.certain })
     }
 
-    /// `forall x y : T. P` or `exists x y : T. P`
-    pub(super) fn quantified(
+    /// Returns the truth value of `forall x y : T. P` or `exists x y : T. P`. If a `forall` is
+    /// false, records its counterexample.
+    pub(super) fn eval_quantifier(
         &mut self,
         quantifier: Quantifier,
         variables: &[LocalId],
@@ -155,18 +181,18 @@ impl Judge<'_> {
         env: &Env,
     ) -> Decided {
         let Some((variable, others)) = variables.split_first() else {
-            return self.truth(body, env);
+            return self.truth_value(body, env);
         };
         self.check_events_known(*variable)?;
         // The first value for which the body has this truth value decides.
         let decisive = quantifier == Quantifier::Exists;
-        let range = self.range(*variable, others, body, decisive, env)?;
+        let range = self.quantifier_range(*variable, others, body, decisive, env)?;
         let mut outcome = Truth { holds: !decisive, certain: range.complete };
         let mut open = None;
         for value in range.values.iter() {
             self.counterexample.clear();
             let inner = env.clone().with(*variable, value.clone());
-            let truth = match self.quantified(quantifier, others, body, &inner) {
+            let truth = match self.eval_quantifier(quantifier, others, body, &inner) {
                 // Another value may decide.
                 Err(Trouble::Open(gap)) => {
                     open.get_or_insert(gap);
@@ -193,11 +219,17 @@ impl Judge<'_> {
         open.map_or(Ok(outcome), |gap| Err(gap.into()))
     }
 
-    /// `c observes v @ e`: `v ∈ c(e)`
-    fn observes(&mut self, class: &Expr, value: &Expr, event: &Expr, env: &Env) -> Decided<bool> {
-        let at = self.event(event, env)?;
-        let class = self.class(class, env)?;
-        let bag = self.observed(&class, at)?;
+    /// Evaluates `c observes v @ e`, which means `v ∈ c(e)`.
+    fn eval_observes(
+        &mut self,
+        class: &Expr,
+        value: &Expr,
+        event: &Expr,
+        env: &Env,
+    ) -> Decided<bool> {
+        let at = self.eval_event(event, env)?;
+        let class = self.cached_class(class, env)?;
+        let bag = self.values_at_event(&class, at)?;
         if bag.is_empty() {
             return Ok(false);
         }
@@ -210,8 +242,8 @@ impl Judge<'_> {
         Ok(false)
     }
 
-    /// The event of an expression, by its index.
-    pub(super) fn event(&mut self, expr: &Expr, env: &Env) -> Decided<usize> {
+    /// Evaluates `expr` to an event, and returns the event's index in the run.
+    pub(super) fn eval_event(&mut self, expr: &Expr, env: &Env) -> Decided<usize> {
         match self.reference.eval(expr, env)? {
             Meaning::Event(at, _) => Ok(at),
             _ => Err(self.reference.ill_typed(expr.span).into()),

@@ -1,8 +1,8 @@
 //! Refinements: whether a run is also a run of another specification.
 //!
-//! The other specification takes the steps that the classes of this one see, in the order of the
-//! run. It runs as one process, which the definition evaluates like any other. If some steps are
-//! receipts of messages, it runs as one process at each location instead.
+//! The refined specification takes the steps that the classes of this specification produce, in the
+//! order of the run. It runs as one process, which the reference interpreter evaluates like any
+//! other. If some steps are receipts of messages, it runs as one process at each location instead.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
@@ -20,12 +20,12 @@ use crate::{Reference, Unusable, stack};
 /// The processes of a refined specification.
 struct Refined {
     reference: Reference,
-    /// The name of its only process; `None` if it has one at each location.
+    /// The location of its only process, or `None` if it has a process at each location.
     only: Option<Loc>,
     nodes: BTreeMap<Loc, Node>,
     /// The messages that its processes have sent, each with its destination.
     sent: Vec<(Loc, Msg)>,
-    /// For each of these messages, the event whose step has sent it, by index.
+    /// For each message in `sent`, the index of the event whose step sent it.
     senders: Vec<usize>,
 }
 
@@ -37,8 +37,9 @@ struct Node {
 }
 
 impl Judge<'_> {
-    /// Whether every step that the run takes in the other specification is enabled there.
-    pub(super) fn refinement(&mut self, refinement: &Refinement) -> Decided<Verdict> {
+    /// Checks that every step that the run takes in the refined specification is enabled there, and
+    /// returns the verdict.
+    pub(super) fn judge_refinement(&mut self, refinement: &Refinement) -> Decided<Verdict> {
         let mut refined = match self.reference.refined(&refinement.spec) {
             Ok(reference) => {
                 let only = !refinement.is_distributed();
@@ -47,26 +48,32 @@ impl Judge<'_> {
             Err(reason) => return Ok(Verdict::NotEvaluated(Obstacle::Refined(reason.to_string()))),
         };
         let mut steps = 0;
-        let unsettled = self.unsettled(refinement)?;
+        let unsettled = self.unordered_step_events(refinement)?;
         for at in 0..self.run.events().len() {
-            let loc = refined.place(self.run.event(at).loc)?;
+            let loc = refined.ensure_process(self.run.event(at).loc)?;
             for step in &refinement.steps {
-                let class = self.class(&step.class, &Env::default())?;
-                for value in self.observed(&class, at)?.iter() {
+                let class = self.cached_class(&step.class, &Env::default())?;
+                for value in self.values_at_event(&class, at)?.iter() {
                     steps += 1;
-                    if self.is_open(&refined, at, step.action, value, unsettled.contains(&at))? {
+                    if self.depends_on_unknown_order(
+                        &refined,
+                        at,
+                        step.action,
+                        value,
+                        unsettled.contains(&at),
+                    )? {
                         return Err(Gap::Time.into());
                     }
-                    if refined.may(loc, step.action, value)? {
-                        refined.take(loc, step.action, value)?;
+                    if refined.is_step_enabled(loc, step.action, value)? {
+                        refined.take_step(loc, step.action, value)?;
                         refined.senders.resize(refined.sent.len(), at);
                         continue;
                     }
                     let name = &refinement.spec[step.action].name;
-                    let variables = refined.state(loc)?;
+                    let variables = refined.named_states(loc)?;
                     return Ok(Verdict::Violated(Violation {
                         part: None,
-                        sightings: vec![self.sighting(at, name, value, &step.class)],
+                        sightings: vec![self.make_sighting(at, name, value, &step.class)],
                         variables,
                         disabled: Some((name.to_string(), refinement.name.to_string())),
                     }));
@@ -80,8 +87,9 @@ impl Judge<'_> {
         })
     }
 
-    /// The events with steps, by index, that a later step of the run may in fact have preceded.
-    fn unsettled(&mut self, refinement: &Refinement) -> Decided<BTreeSet<usize>> {
+    /// Returns the indices of the events with a refinement step whose order is uncertain: a step
+    /// that is listed later in the run may in fact have happened earlier.
+    fn unordered_step_events(&mut self, refinement: &Refinement) -> Decided<BTreeSet<usize>> {
         let run = self.run;
         let mut unsettled = BTreeSet::new();
         if !run.is_partially_ordered() {
@@ -92,22 +100,23 @@ impl Judge<'_> {
         for at in (0..run.events().len()).rev() {
             let mut has_step = false;
             for step in &refinement.steps {
-                let class = self.class(&step.class, &Env::default())?;
-                // A class without a value here is reported when the steps get this far.
-                has_step |= !self.observed(&class, at).is_ok_and(|values| values.is_empty());
+                let class = self.cached_class(&step.class, &Env::default())?;
+                // If a class fails here, the error is reported when the check reaches this event.
+                has_step |= !self.values_at_event(&class, at).is_ok_and(|values| values.is_empty());
             }
             if has_step {
                 if next.values().any(|later| !run.is_earlier(at, *later)) {
                     unsettled.insert(at);
                 }
-                next.insert(run.node(at), at);
+                next.insert(run.node_of_event(at), at);
             }
         }
         Ok(unsettled)
     }
 
-    /// Whether it depends on an order that a log leaves open if a step is possible at an event.
-    fn is_open(
+    /// Returns whether the log leaves open an order of events that decides if `step` is possible at
+    /// event `at`.
+    fn depends_on_unknown_order(
         &self,
         refined: &Refined,
         at: usize,
@@ -127,7 +136,7 @@ impl Judge<'_> {
         if refined.reference.program.hir[step].direction != Direction::Internal {
             return Ok(false);
         }
-        let msg = refined.message(step, value)?;
+        let msg = refined.step_message(step, value)?;
         let sent = refined.sent.iter().zip(&refined.senders);
         let mut sent = sent
             .filter(|((to, it), _)| *to == loc && it.header == msg.header && it.body == msg.body)
@@ -144,66 +153,75 @@ impl Refined {
         Self { reference, only, nodes: BTreeMap::new(), sent: Vec::new(), senders: Vec::new() }
     }
 
-    /// The location whose process takes the steps of an event at a location.
-    fn place(&mut self, at: Loc) -> Decided<Loc> {
+    /// Returns the location of the process that takes the steps for events at `at`, and installs
+    /// that process on first use.
+    fn ensure_process(&mut self, at: Loc) -> Decided<Loc> {
         let loc = self.only.unwrap_or(at);
         if !self.nodes.contains_key(&loc) {
             let mut past = Past::new(loc);
-            let is_absent = past.install(&self.reference)?;
+            let is_absent = past.install_and_check_absent(&self.reference)?;
             self.nodes.insert(loc, Node { past, is_there: self.only.is_some() || !is_absent });
         }
         Ok(loc)
     }
 
-    fn node(&mut self, loc: Loc) -> (&Reference, &mut Node) {
+    fn reference_and_node(&mut self, loc: Loc) -> (&Reference, &mut Node) {
         (&self.reference, self.nodes.get_mut(&loc).expect("its place was determined"))
     }
 
-    /// Whether a step with a value is possible at a location.
-    fn may(&mut self, loc: Loc, step: MessageId, value: &Meaning) -> Decided<bool> {
+    /// Returns whether the process at `loc` can take `step` with `value`.
+    fn is_step_enabled(&mut self, loc: Loc, step: MessageId, value: &Meaning) -> Decided<bool> {
         let only = self.only.is_some();
         match self.reference.program.hir[step].direction {
             Direction::Action => {
-                let (reference, Node { past, is_there }) = self.node(loc);
+                let (reference, Node { past, is_there }) = self.reference_and_node(loc);
                 if !*is_there || !only && past.halted {
                     return Ok(false);
                 }
-                Ok(stack::ample(|| Here { reference, past }.may_happen(step, value))?)
+                Ok(stack::with_large_stack(|| {
+                    Here { reference, past }.is_action_offered(step, value)
+                })?)
             }
             Direction::Input => Ok(true),
-            Direction::Internal => Ok(self.sent(loc, &self.message(step, value)?).is_some()),
+            Direction::Internal => {
+                Ok(self.find_sent(loc, &self.step_message(step, value)?).is_some())
+            }
             Direction::Output => panic!("processes receive no outputs"),
         }
     }
 
-    /// A message that was sent to a location with that content.
-    fn sent(&self, loc: Loc, msg: &Msg) -> Option<&Msg> {
+    /// Returns a message that was sent to `loc` with the same header and body as `msg`.
+    fn find_sent(&self, loc: Loc, msg: &Msg) -> Option<&Msg> {
         let is_same = |other: &Msg| other.header == msg.header && other.body == msg.body;
         let mut sent = self.sent.iter().filter(|(to, _)| *to == loc);
         sent.find(|(_, other)| is_same(other)).map(|(_, other)| other)
     }
 
-    fn message(&self, step: MessageId, value: &Meaning) -> Decided<Msg> {
+    /// Builds the unsigned message for `step` with the body `value`.
+    fn step_message(&self, step: MessageId, value: &Meaning) -> Decided<Msg> {
         let message = &self.reference.program.hir[step];
-        let body = self.reference.leave(value, message.ty, message.span);
+        let body = self.reference.export_value(value, message.ty, message.span);
         let body = body.ok_or(Trouble::Functions)?;
         Ok(Msg { header: self.reference.header(step).clone(), body, authentic: false })
     }
 
-    fn take(&mut self, loc: Loc, step: MessageId, value: &Meaning) -> Decided<()> {
-        let msg = self.message(step, value)?;
-        // It may have been signed.
-        let msg = self.sent(loc, &msg).cloned().unwrap_or(msg);
-        let (reference, node) = self.node(loc);
+    /// Delivers the message for `step` with `value` to the process at `loc`, and records the
+    /// messages that it sends.
+    fn take_step(&mut self, loc: Loc, step: MessageId, value: &Meaning) -> Decided<()> {
+        let msg = self.step_message(step, value)?;
+        // Prefer the message that was actually sent, because it may be signed.
+        let msg = self.find_sent(loc, &msg).cloned().unwrap_or(msg);
+        let (reference, node) = self.reference_and_node(loc);
         let made = node.past.receive(reference, msg)?;
         self.sent.extend(made.into_iter().map(|made| (made.to, made.content)));
         Ok(())
     }
 
-    /// The states on which the offers at a location depend, with their names in the text.
-    fn state(&mut self, loc: Loc) -> Decided<Vec<(String, Shown)>> {
-        let (reference, node) = self.node(loc);
-        let states = reference.remembered(&node.past)?;
+    /// Returns the states on which the offers at `loc` depend, with their names in the
+    /// specification.
+    fn named_states(&mut self, loc: Loc) -> Decided<Vec<(String, Shown)>> {
+        let (reference, node) = self.reference_and_node(loc);
+        let states = reference.offer_state_values(&node.past)?;
         let named = states.into_iter().filter_map(|state| Some((state.name?, state.values)));
         let shown = named.flat_map(|(name, values)| {
             let shown = |value: Option<_>| value.map_or(Shown::Opaque, Shown::Value);
@@ -214,18 +232,20 @@ impl Refined {
 }
 
 impl Here<'_> {
-    /// Whether an action may happen with a value at the next event.
-    fn may_happen(&mut self, action: MessageId, value: &Meaning) -> Result<bool, Fault> {
+    /// Returns whether an `enable` offers `action` with `value` at the next event.
+    fn is_action_offered(&mut self, action: MessageId, value: &Meaning) -> Result<bool, Fault> {
         let reference = self.reference;
-        let o = self.past.order();
+        let o = self.past.full_order();
         let e = self.past.len();
         let ty = reference.program.hir[action].ty;
-        for (class, enable) in reference.offering()?.iter().zip(&reference.program.hir.enables) {
+        for (class, enable) in
+            reference.offering_classes()?.iter().zip(&reference.program.hir.enables)
+        {
             if enable.action != action {
                 continue;
             }
-            for offered in self.class(class, &o, e)?.iter() {
-                if reference.equal(ty, offered, value, enable.span)? {
+            for offered in self.class_values(class, &o, e)?.iter() {
+                if reference.are_equal(ty, offered, value, enable.span)? {
                     return Ok(true);
                 }
             }
@@ -235,7 +255,8 @@ impl Here<'_> {
 }
 
 impl Reference {
-    /// The definition of a specification that this one refines, with the same parameters.
+    /// Creates the reference interpreter for `hir`, a specification that this one refines, with the
+    /// same parameter values.
     ///
     /// # Errors
     /// If it has no main class, or a header has no value.
@@ -244,7 +265,7 @@ impl Reference {
             return Err(Unusable::NoMain);
         }
         let params = self.program.params.get().cloned().expect("parameters have their values");
-        let reference = Self::of(hir, &self.program.sources, OnceLock::from(params));
+        let reference = Self::with_empty_caches(hir, &self.program.sources, OnceLock::from(params));
         reference.with_headers()
     }
 }

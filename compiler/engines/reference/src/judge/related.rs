@@ -1,4 +1,4 @@
-//! Finds events by the values that they have in common with known ones.
+//! Looks up events by the values that they share with known events.
 //!
 //! "No number twice" is about all pairs of events, and a long run has millions of pairs. But only a
 //! pair with the same number can make it false. So where a claim observes the value of a class at
@@ -19,7 +19,7 @@ use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, Quantifier};
 use evc_runtime::Value;
 
 use super::index::{Comparison, Index, Moment};
-use super::path::{Step, locals};
+use super::path::{Step, mentioned_locals};
 use super::{Judge, Trouble};
 use crate::Reference;
 use crate::constructor::Constructor;
@@ -29,37 +29,38 @@ use crate::meaning::{Env, Meaning, Part};
 /// The indexes of the events of a run.
 #[derive(Debug, Default)]
 pub(super) struct Relations {
-    /// The values of classes, by number; `None` if they are not known for all events.
+    /// The values of each class at all events, by class ID, or `None` if they are not known for all
+    /// events.
     bags: BTreeMap<u32, Option<Bags>>,
     indexes: BTreeMap<Sought, Arc<Index>>,
 }
 
-/// A number for the value of a class at each event; equal values have equal numbers.
+/// For each event, an ID of the bag that a class produces there. Equal bags have equal IDs.
 type Bags = Arc<[u32]>;
 
-/// The key of an index.
+/// Describes an index, and is the key under which it is cached.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Sought {
     class: u32,
-    /// The paths to each part.
+    /// The paths to the parts that form the lookup key.
     parts: Vec<Vec<Step>>,
     /// The path to the compared part, if there is one.
     compared: Option<Vec<Step>>,
-    /// The required values, if they are completely known.
+    /// Everything that the proposition reads of the event, if that is completely known.
     asked: Option<Asked>,
 }
 
-/// Everything that a proposition requires of an event.
+/// Everything that a proposition reads of an event.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Asked {
-    /// The values of these classes there.
+    /// The IDs of the classes whose values it reads at the event.
     classes: Vec<u32>,
-    /// Where it is.
+    /// Whether it reads the event's location.
     location: bool,
 }
 
 /// The premises that must hold for a proposition to have the deciding truth value. They come only
-/// from the parts of the proposition that are evaluated first and cannot fault.
+/// from the parts of the proposition that are evaluated first and cannot fail.
 #[derive(Default)]
 pub(super) struct Premises {
     /// The unbound variables.
@@ -71,7 +72,7 @@ pub(super) struct Premises {
     pub ordered: Vec<(LocalId, LocalId, bool)>,
 }
 
-/// `c observes v @ e`
+/// An observation `c observes v @ e`.
 pub(super) struct Observed {
     pub class: Part,
     pub event: LocalId,
@@ -86,14 +87,14 @@ pub(super) enum Leaf {
     Known(Value),
 }
 
-/// How a part of the required value is known.
+/// Where the value of a known part comes from.
 enum Source<'a> {
     Known(&'a Value),
-    /// The path to it in the value at a known event.
+    /// The path to the part in the value at a known event.
     Seen(&'a [Step]),
 }
 
-/// Parts of a value, by path.
+/// The known parts of a value, each with its path.
 type Shared<'a> = Vec<(&'a [Step], Source<'a>)>;
 
 /// The path to a part of the sought value, a comparison, and the value to compare the part with.
@@ -111,38 +112,40 @@ struct Link<'a> {
 }
 
 impl Observed {
-    /// The steps to a variable.
-    pub fn steps(&self, variable: LocalId) -> Option<&[Step]> {
+    /// Returns the path to `variable` in the observed value, if it occurs there.
+    pub fn path_to(&self, variable: LocalId) -> Option<&[Step]> {
         let is_it = |leaf: &Leaf| matches!(leaf, Leaf::Variable(local) if *local == variable);
         self.parts.iter().find(|(_, leaf)| is_it(leaf)).map(|(steps, _)| &steps[..])
     }
 
-    /// The parts that are known, given the observation `other`.
-    fn shared<'a>(&'a self, other: Option<&'a Self>) -> Shared<'a> {
+    /// Returns the parts of the observed value that are known: constants, and variables that the
+    /// observation `other` also binds.
+    fn known_parts<'a>(&'a self, other: Option<&'a Self>) -> Shared<'a> {
         let source = |leaf: &'a Leaf| match leaf {
             Leaf::Known(value) => Some(Source::Known(value)),
-            Leaf::Variable(variable) => other?.steps(*variable).map(Source::Seen),
+            Leaf::Variable(variable) => other?.path_to(*variable).map(Source::Seen),
         };
         let parts = self.parts.iter();
         parts.filter_map(|(steps, leaf)| Some((&steps[..], source(leaf)?))).collect()
     }
 
-    /// The first part that is compared with a known value, given the observation `other`.
-    fn compared<'a>(
+    /// Returns the first comparison in `all` between a part of the observed value and a known
+    /// value, which may come from the observation `other`.
+    fn first_comparison<'a>(
         &'a self,
         other: Option<&'a Self>,
         all: &'a [(Leaf, Comparison, Leaf)],
     ) -> Option<Compared<'a>> {
         let steps = |leaf: &Leaf| match leaf {
-            Leaf::Variable(variable) => self.steps(*variable),
+            Leaf::Variable(variable) => self.path_to(*variable),
             Leaf::Known(_) => None,
         };
         let source = |leaf: &'a Leaf| match leaf {
             Leaf::Known(value) => Some(Source::Known(value)),
-            Leaf::Variable(variable) => other?.steps(*variable).map(Source::Seen),
+            Leaf::Variable(variable) => other?.path_to(*variable).map(Source::Seen),
         };
         all.iter().find_map(|(one, comparison, two)| {
-            let turned = || Some((steps(two)?, comparison.turned(), source(one)?));
+            let turned = || Some((steps(two)?, comparison.converse(), source(one)?));
             let straight = steps(one).zip(source(two));
             straight.map(|(steps, source)| (steps, *comparison, source)).or_else(turned)
         })
@@ -150,19 +153,20 @@ impl Observed {
 }
 
 impl Source<'_> {
-    /// Its value, given the observation at the known event; `None` if that has another shape.
-    fn value(&self, reference: &Reference, seen: &Meaning) -> Option<Value> {
+    /// Returns the value of the part, given the value `seen` at the known event. Returns `None` if
+    /// `seen` has another shape.
+    fn resolve(&self, reference: &Reference, seen: &Meaning) -> Option<Value> {
         match self {
             Self::Known(value) => Some((*value).clone()),
-            Self::Seen(steps) => structure(&reference.taken(seen, steps)?),
+            Self::Seen(steps) => structure(&reference.follow_path(seen, steps)?),
         }
     }
 }
 
 impl Judge<'_> {
-    /// The candidates for the first unbound variable: all events that can give a proposition the
-    /// deciding truth value; `None` if the indexes do not help.
-    pub(super) fn related(
+    /// Uses an index to find the candidates for the first of the `unbound` variables: all events
+    /// that can give `body` the truth value `decisive`. Returns `None` if the indexes do not help.
+    pub(super) fn related_events(
         &mut self,
         unbound: &[LocalId],
         body: &Expr,
@@ -170,63 +174,65 @@ impl Judge<'_> {
         env: &Env,
     ) -> Option<Arc<[Meaning]>> {
         let variable = *unbound.first()?;
-        if self.is_excerpt || self.tries_all || !self.is_event(variable) {
+        if self.is_excerpt || self.tries_all || !self.is_event_variable(variable) {
             return None;
         }
         let mut premises = Premises { unbound: unbound.to_vec(), ..Premises::default() };
-        self.premises(body, decisive, env, &mut premises);
-        // Otherwise the result could depend on a sample.
+        self.collect_premises(body, decisive, env, &mut premises);
+        // An unbounded variable would be sampled, and the result could then depend on the sample.
         if !premises.unbound.iter().all(|local| self.is_bounded(*local, &premises.observed)) {
             return None;
         }
-        let Link { own, other, shared, compared } = premises.closest(variable)?;
+        let Link { own, other, shared, compared } = premises.best_link(variable)?;
         let seen = match other {
             Some(other) => {
                 let Meaning::Event(at, _) = env.get(other.event)? else { return None };
-                self.observed(&other.class, at).ok()?
+                self.values_at_event(&other.class, at).ok()?
             }
             None => [Meaning::UNIT].into(),
         };
-        let asked = self.asked(variable, body, &premises.unbound, env);
+        let asked = self.reads_of_event(variable, body, &premises.unbound, env);
         let sought = Sought {
             class: own.class.id,
             parts: shared.iter().map(|(steps, _)| steps.to_vec()).collect(),
             compared: compared.as_ref().map(|(steps, ..)| steps.to_vec()),
             asked,
         };
-        let index = self.index(&own.class, sought)?;
-        let moments = premises.moments(variable, env);
+        let index = self.get_or_build_index(&own.class, sought)?;
+        let moments = premises.ordering_constraints(variable, env);
         let mut found: BTreeSet<usize> = BTreeSet::new();
         for seen in seen.iter() {
-            let key = shared.iter().map(|(_, source)| source.value(self.reference, seen));
+            let key = shared.iter().map(|(_, source)| source.resolve(self.reference, seen));
             // A value of another form does not match the other observation.
             let Some(key) = key.collect::<Option<Vec<_>>>() else { continue };
             let known = match &compared {
-                Some((_, comparison, source)) => match source.value(self.reference, seen) {
+                Some((_, comparison, source)) => match source.resolve(self.reference, seen) {
                     Some(value) => Some((*comparison, value)),
                     None => continue,
                 },
                 None => None,
             };
             let known = known.as_ref().map(|(comparison, value)| (*comparison, value));
-            index.find(self.run, &key, &moments, known, &mut found);
+            index.find_events(self.run, &key, &moments, known, &mut found);
         }
         found.into_iter().map(|at| self.events.get(at).cloned()).collect()
     }
 
-    pub(super) fn is_event(&self, variable: LocalId) -> bool {
+    pub(super) fn is_event_variable(&self, variable: LocalId) -> bool {
         let hir = &self.reference.program.hir;
         matches!(hir.types.view(hir[variable].scheme.ty), View::Con(Con::Event, _))
     }
 
-    /// Whether all relevant values of a variable are tried.
+    /// Returns whether all relevant values of `variable` are tried: it ranges over events, or one
+    /// of `observed` binds it.
     pub(super) fn is_bounded(&self, variable: LocalId, observed: &[Observed]) -> bool {
-        self.is_event(variable) || observed.iter().any(|seen| seen.steps(variable).is_some())
+        self.is_event_variable(variable)
+            || observed.iter().any(|seen| seen.path_to(variable).is_some())
     }
 
-    /// Collects what an expression requires for that truth value; returns whether requirements of
-    /// later expressions may be added.
-    pub(super) fn premises(
+    /// Adds to `found` the premises that must hold for `expr` to have the value `truth`. Returns
+    /// whether the premises of later expressions may be added too.
+    pub(super) fn collect_premises(
         &mut self,
         expr: &Expr,
         truth: bool,
@@ -235,7 +241,7 @@ impl Judge<'_> {
     ) -> bool {
         match &expr.kind {
             ExprKind::Observes(class, value, event) if truth => {
-                let observed = self.premise(class, value, event, env, &found.unbound);
+                let observed = self.observation_premise(class, value, event, env, &found.unbound);
                 let is_known = observed.is_some();
                 found.observed.extend(observed);
                 is_known
@@ -247,40 +253,41 @@ impl Judge<'_> {
                     _ => None,
                 } =>
             {
-                self.premises(a, of_a, env, found) && self.premises(b, truth, env, found)
+                self.collect_premises(a, of_a, env, found)
+                    && self.collect_premises(b, truth, env, found)
             }
             ExprKind::Logic(connective, ..) if !connective.is_boolean() => false,
             ExprKind::Quantified(quantifier, variables, body)
                 if truth == (*quantifier == Quantifier::Exists) =>
             {
                 found.unbound.extend(variables);
-                self.premises(body, truth, env, found);
+                self.collect_premises(body, truth, env, found);
                 false
             }
-            ExprKind::Holds(inner) => self.premises(inner, truth, env, found),
+            ExprKind::Holds(inner) => self.collect_premises(inner, truth, env, found),
             ExprKind::Apply(function, operand)
                 if matches!(function.kind, ExprKind::Builtin(Builtin::Negation | Builtin::Not)) =>
             {
-                self.premises(operand, !truth, env, found)
+                self.collect_premises(operand, !truth, env, found)
             }
             _ => {
-                let is_plain = self.is_plain(expr, env, &found.unbound);
+                let is_plain = self.is_plain_comparison(expr, env, &found.unbound);
                 if is_plain {
-                    self.relation(expr, truth, env, found);
+                    self.add_comparison_premise(expr, truth, env, found);
                 }
                 is_plain
             }
         }
     }
 
-    /// Notes what an expression that [is plain](Self::is_plain) says of values or events if it has
-    /// that truth.
-    fn relation(&self, expr: &Expr, truth: bool, env: &Env, found: &mut Premises) {
-        let (head, args) = expr.spine();
+    /// Adds to `found` the comparison or the order of events that holds if `expr` has the value
+    /// `truth`. `expr` must be [a plain comparison](Self::is_plain_comparison).
+    fn add_comparison_premise(&self, expr: &Expr, truth: bool, env: &Env, found: &mut Premises) {
+        let (head, args) = expr.head_and_args();
         let (ExprKind::Builtin(builtin), [a, b]) = (&head.kind, &args[..]) else { return };
-        if let Some(comparison) = Comparison::of(*builtin) {
+        if let Some(comparison) = Comparison::from_builtin(*builtin) {
             let comparison = if truth { comparison } else { comparison.not() };
-            let leaf = |expr| self.leaf(expr, env, &found.unbound);
+            let leaf = |expr| self.to_leaf(expr, env, &found.unbound);
             if let (Some(a), Some(b)) = (leaf(a), leaf(b)) {
                 found.compared.push((a, comparison, b));
             }
@@ -291,8 +298,9 @@ impl Judge<'_> {
         }
     }
 
-    /// An observation whose evaluation cannot fault.
-    fn premise(
+    /// Converts `class observes value @ event` to a premise. Returns `None` if its evaluation could
+    /// fail.
+    fn observation_premise(
         &mut self,
         class: &Expr,
         value: &Expr,
@@ -303,18 +311,19 @@ impl Judge<'_> {
         let ExprKind::Local(event, _) = event.kind else { return None };
         let is_known =
             unbound.contains(&event) || matches!(env.get(event), Some(Meaning::Event(..)));
-        if !is_known || locals(class).iter().any(|local| unbound.contains(local)) {
+        if !is_known || mentioned_locals(class).iter().any(|local| unbound.contains(local)) {
             return None;
         }
         let mut parts = Vec::new();
-        self.parts(value, env, unbound, &mut Vec::new(), &mut parts)?;
-        let class = self.class(class, env).ok()?;
-        self.bags(&class)?;
+        self.collect_leaves(value, env, unbound, &mut Vec::new(), &mut parts)?;
+        let class = self.cached_class(class, env).ok()?;
+        self.bag_ids(&class)?;
         Some(Observed { class, event, parts })
     }
 
-    /// Takes a value apart; `None` if its evaluation could fault.
-    fn parts(
+    /// Splits the expression `value` into its atomic parts, and adds each to `found` with its path.
+    /// Returns `None` if its evaluation could fail.
+    fn collect_leaves(
         &self,
         value: &Expr,
         env: &Env,
@@ -324,7 +333,7 @@ impl Judge<'_> {
     ) -> Option<()> {
         let mut into = |part: &Expr, step: Step| {
             steps.push(step);
-            let known = self.parts(part, env, unbound, steps, found);
+            let known = self.collect_leaves(part, env, unbound, steps, found);
             steps.pop();
             known
         };
@@ -345,25 +354,26 @@ impl Judge<'_> {
             {
                 return into(arg, Step::Argument(constructor, 0));
             }
-            ExprKind::ToInt(part) => return self.parts(part, env, unbound, steps, found),
+            ExprKind::ToInt(part) => return self.collect_leaves(part, env, unbound, steps, found),
             _ => {}
         }
-        found.push((steps.clone(), self.leaf(value, env, unbound)?));
+        found.push((steps.clone(), self.to_leaf(value, env, unbound)?));
         Some(())
     }
 
-    /// An unbound variable or the value of an expression; `None` if it has none.
-    fn leaf(&self, expr: &Expr, env: &Env, unbound: &[LocalId]) -> Option<Leaf> {
+    /// Converts `expr` to a `Leaf`: an unbound variable, or its value. Returns `None` if it is
+    /// neither.
+    fn to_leaf(&self, expr: &Expr, env: &Env, unbound: &[LocalId]) -> Option<Leaf> {
         match expr.kind {
             ExprKind::Local(local, _) if unbound.contains(&local) => Some(Leaf::Variable(local)),
-            _ if locals(expr).iter().any(|local| unbound.contains(local)) => None,
+            _ if mentioned_locals(expr).iter().any(|local| unbound.contains(local)) => None,
             _ => Some(Leaf::Known(structure(&self.reference.eval(expr, env).ok()?)?)),
         }
     }
 
-    /// Whether an expression of type `Prop` or `Bool` only compares existing values, so that it is
-    /// certainly true or false.
-    fn is_plain(&self, expr: &Expr, env: &Env, unbound: &[LocalId]) -> bool {
+    /// Returns whether the proposition or Boolean `expr` only compares values that are available,
+    /// so that it is certainly true or false.
+    fn is_plain_comparison(&self, expr: &Expr, env: &Env, unbound: &[LocalId]) -> bool {
         let is_there = |expr: &Expr| {
             let of = match &expr.kind {
                 ExprKind::Apply(function, event)
@@ -373,9 +383,9 @@ impl Judge<'_> {
                 }
                 _ => expr,
             };
-            self.leaf(of, env, unbound).is_some()
+            self.to_leaf(of, env, unbound).is_some()
         };
-        let (head, args) = expr.spine();
+        let (head, args) = expr.head_and_args();
         let ExprKind::Builtin(builtin) = head.kind else { return false };
         let [a, b] = args[..] else { return false };
         let is_comparison = match builtin {
@@ -386,20 +396,22 @@ impl Judge<'_> {
             | Builtin::Less
             | Builtin::AtMost
             | Builtin::AtLeast
-            | Builtin::Greater => self.is_simple(a.ty),
+            | Builtin::Greater => self.is_scalar_type(a.ty),
             _ => false,
         };
         is_comparison && is_there(a) && is_there(b)
     }
 
-    fn is_simple(&self, ty: TyId) -> bool {
+    /// Returns whether `ty` is the type of events, locations, integers, natural numbers or
+    /// Booleans.
+    fn is_scalar_type(&self, ty: TyId) -> bool {
         let view = self.reference.program.hir.types.view(ty);
         matches!(view, View::Con(Con::Event | Con::Loc | Con::Int | Con::Nat | Con::Bool, _))
     }
 
-    /// The conditions of a proposition on the event of a variable, if they concern only the event's
-    /// location and the values of known classes there.
-    fn asked(
+    /// Returns what `body` reads of the event `variable`, if that is only the event's location and
+    /// the values of known classes there.
+    fn reads_of_event(
         &mut self,
         variable: LocalId,
         body: &Expr,
@@ -413,15 +425,16 @@ impl Judge<'_> {
         let mut location = false;
         let mut classes = BTreeSet::new();
         let mut trouble = false;
-        body.each(&mut |part| match &part.kind {
+        body.for_each_subexpr(&mut |part| match &part.kind {
             ExprKind::Local(local, _) if *local == variable => uses += 1,
             ExprKind::Observes(class, _, event) if is_it(event) => {
                 known += 1;
                 let is_known =
                     |local: &LocalId| !unbound.contains(local) && env.get(*local).is_some();
-                let class = Some(class).filter(|class| locals(class).iter().all(is_known));
-                let class = class.and_then(|class| self.class(class, env).ok());
-                match class.filter(|class| self.bags(class).is_some()) {
+                let class =
+                    Some(class).filter(|class| mentioned_locals(class).iter().all(is_known));
+                let class = class.and_then(|class| self.cached_class(class, env).ok());
+                match class.filter(|class| self.bag_ids(class).is_some()) {
                     Some(class) => _ = classes.insert(class.id),
                     None => trouble = true,
                 }
@@ -439,15 +452,16 @@ impl Judge<'_> {
         (uses == known && !trouble).then_some(Asked { classes, location })
     }
 
-    /// The value of a class at each event, if all are known and comparable.
-    fn bags(&mut self, class: &Part) -> Option<Bags> {
+    /// Returns an ID for the bag of `class` at each event, if all these bags are known and
+    /// comparable. The result is cached.
+    fn bag_ids(&mut self, class: &Part) -> Option<Bags> {
         if let Some(known) = self.relations.bags.get(&class.id) {
             return known.clone();
         }
         let mut numbers = BTreeMap::new();
         let mut bags = Some(Vec::new());
         for at in 0..self.run.events().len() {
-            let bag = match self.observed(class, at) {
+            let bag = match self.values_at_event(class, at) {
                 Ok(bag) => bag.iter().map(structure).collect::<Option<Vec<_>>>(),
                 Err(Trouble::Spent) => return None,
                 Err(_) => None,
@@ -467,8 +481,9 @@ impl Judge<'_> {
         bags
     }
 
-    /// The events at which a class produces, by parts of its value.
-    fn index(&mut self, class: &Part, sought: Sought) -> Option<Arc<Index>> {
+    /// Returns the index of the events at which `class` produces values, keyed by the parts that
+    /// `sought` names. It is built on first use.
+    fn get_or_build_index(&mut self, class: &Part, sought: Sought) -> Option<Arc<Index>> {
         if let Some(index) = self.relations.indexes.get(&sought) {
             return Some(index.clone());
         }
@@ -476,11 +491,12 @@ impl Judge<'_> {
         let mut known = BTreeSet::new();
         for at in 0..self.run.events().len() {
             let alike = match &sought.asked {
-                Some(asked) => Some(self.alike(asked, at)?),
+                Some(asked) => Some(self.event_signature(asked, at)?),
                 None => None,
             };
-            for value in self.observed(class, at).ok()?.iter() {
-                let part = |steps: &Vec<Step>| structure(&self.reference.taken(value, steps)?);
+            for value in self.values_at_event(class, at).ok()?.iter() {
+                let part =
+                    |steps: &Vec<Step>| structure(&self.reference.follow_path(value, steps)?);
                 let key = sought.parts.iter().map(part).collect::<Option<Vec<_>>>();
                 let compared = sought.compared.as_ref().map(part);
                 // Values of another shape do not match.
@@ -494,14 +510,19 @@ impl Judge<'_> {
                 }
             }
         }
-        index.finish();
+        index.build_trees();
         let index = Arc::new(index);
         self.relations.indexes.insert(sought, index.clone());
         Some(index)
     }
 
-    /// Groups events for which the same propositions are true.
-    fn alike(&self, asked: &Asked, at: usize) -> Option<(Vec<u32>, Option<evc_runtime::Loc>)> {
+    /// Returns what `asked` reads of event `at`. A proposition cannot distinguish events for which
+    /// the results are equal.
+    fn event_signature(
+        &self,
+        asked: &Asked,
+        at: usize,
+    ) -> Option<(Vec<u32>, Option<evc_runtime::Loc>)> {
         let number = |class: &u32| self.relations.bags.get(class)?.as_ref()?.get(at).copied();
         let numbers = asked.classes.iter().map(number).collect::<Option<Vec<_>>>()?;
         Some((numbers, asked.location.then(|| self.run.event(at).loc)))
@@ -510,21 +531,21 @@ impl Judge<'_> {
 
 impl Premises {
     /// The observations at an event.
-    pub fn at(&self, event: LocalId) -> impl Iterator<Item = &Observed> {
+    pub fn observations_at(&self, event: LocalId) -> impl Iterator<Item = &Observed> {
         self.observed.iter().filter(move |seen| seen.event == event)
     }
 
-    /// The observation at the sought event that has the most known parts. An observation at a known
-    /// event may supply some of these parts.
-    fn closest(&self, variable: LocalId) -> Option<Link<'_>> {
+    /// Chooses the best lookup for the event `variable`: the observation at that event that has the
+    /// most known parts. An observation at a known event may supply some of these parts.
+    fn best_link(&self, variable: LocalId) -> Option<Link<'_>> {
         let mut best: Option<Link<'_>> = None;
-        for own in self.at(variable) {
+        for own in self.observations_at(variable) {
             let known = self.observed.iter().filter(|other| !self.unbound.contains(&other.event));
             for other in [None].into_iter().chain(known.map(Some)) {
-                let shared = own.shared(other);
-                let compared = own.compared(other, &self.compared);
+                let shared = own.known_parts(other);
+                let compared = own.first_comparison(other, &self.compared);
                 let link = Link { own, other, shared, compared };
-                if best.as_ref().is_none_or(|best| best.known() < link.known()) {
+                if best.as_ref().is_none_or(|best| best.selectivity() < link.selectivity()) {
                     best = Some(link);
                 }
             }
@@ -532,8 +553,8 @@ impl Premises {
         best
     }
 
-    /// The relations of the event of a variable to known events.
-    fn moments(&self, variable: LocalId, env: &Env) -> Vec<Moment> {
+    /// Returns the ordering constraints between the event `variable` and known events.
+    fn ordering_constraints(&self, variable: LocalId, env: &Env) -> Vec<Moment> {
         let known = |event: LocalId| match env.get(event) {
             Some(Meaning::Event(at, _)) if !self.unbound.contains(&event) => Some(at),
             _ => None,
@@ -551,8 +572,9 @@ impl Premises {
 }
 
 impl Link<'_> {
-    /// How much is known of the event.
-    fn known(&self) -> (usize, bool) {
+    /// Returns a score for comparing links: the number of known parts, then whether there is a
+    /// comparison.
+    fn selectivity(&self) -> (usize, bool) {
         (self.shared.len(), self.compared.is_some())
     }
 }

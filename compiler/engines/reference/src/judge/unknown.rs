@@ -1,13 +1,13 @@
-//! The values of a variable that matter, as far as they are known without a run.
+//! Finds the relevant values of a variable, as far as they can be determined without a run.
 //!
-//! A search asks for them where the judge asks for a range.
+//! A search uses these values where the judge would use the range of a quantifier.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_hir::{Expr, LocalId};
 
 use super::candidates::Goal;
-use super::conditions::parts;
+use super::conditions::parts_at_path;
 use super::query::{Basis, Query};
 use super::{Judge, WORK_MAX};
 use crate::comparable::Datum;
@@ -16,7 +16,7 @@ use crate::meaning::Env;
 use crate::run::Run;
 use crate::{Reference, stack};
 
-/// A variable in an expression that says nothing of events.
+/// A variable to solve for, in an expression that does not refer to events.
 pub struct Unknown<'a> {
     /// The variable.
     pub variable: LocalId,
@@ -24,7 +24,7 @@ pub struct Unknown<'a> {
     pub expr: &'a Expr,
     /// The values of some other variables.
     pub known: BTreeMap<LocalId, &'a Datum>,
-    /// The bounds of some variables without values.
+    /// The known bounds of some unbound variables.
     pub bounds: &'a BTreeMap<LocalId, Interval>,
 }
 
@@ -40,12 +40,13 @@ pub enum Demand<'a> {
 }
 
 impl Reference {
-    /// The values of a variable for which its expression can meet a demand.
+    /// Returns an extent that contains every value of the `unknown` variable for which its
+    /// expression can meet `demand`.
     ///
     /// Must run inside [`Reference::at_ease`].
     pub fn extent(&self, unknown: &Unknown<'_>, demand: Demand<'_>) -> Extent {
         let Unknown { variable, expr, known, bounds } = unknown;
-        stack::allow(WORK_MAX);
+        stack::set_work_limit(WORK_MAX);
         let run = Run::default();
         let mut judge = Judge::new(self, &run);
         let mut query = Query { bounds: (*bounds).clone(), ..Query::new(*variable, Basis::Text) };
@@ -54,18 +55,18 @@ impl Reference {
             |env: Env, (id, value): (&LocalId, &&Datum)| env.with(*id, value.meaning.clone());
         let env = known.iter().fold(Env::default(), bind);
         let extent = match demand {
-            Demand::Truth(truth) => Some(judge.solutions(&[], Goal { expr, truth }, &query, &env)),
-            Demand::Value(value) if let Some(steps) = self.path(expr, *variable) => {
-                parts(self, [value.meaning.clone()], &steps).map(Extent::Values)
+            Demand::Truth(truth) => Some(judge.solve_goal(&[], Goal { expr, truth }, &query, &env)),
+            Demand::Value(value) if let Some(steps) = self.path_to_variable(expr, *variable) => {
+                parts_at_path(self, [value.meaning.clone()], &steps).map(Extent::Values)
             }
             Demand::Value(value) if !value.is_left() => None,
-            Demand::Value(_) | Demand::Something => judge.keys(expr, &query, &env),
+            Demand::Value(_) | Demand::Something => judge.candidates_for_lookup(expr, &query, &env),
         };
         extent.unwrap_or(Extent::ALL)
     }
 
-    /// The values of a variable for which a proposition can be false, if its text lists them. The
-    /// `others` have no values.
+    /// Returns the values of `variable` for which the proposition `body` can be false, if they can
+    /// be listed without a run. The variables `others` are unbound.
     ///
     /// Must run inside [`Reference::at_ease`].
     pub fn listed_exceptions(
@@ -74,11 +75,11 @@ impl Reference {
         others: &[LocalId],
         body: &Expr,
     ) -> Option<BTreeSet<Datum>> {
-        self.exceptions(others, body, &Query::new(variable, Basis::Text))
+        self.falsifying_values(others, body, &Query::new(variable, Basis::Text))
     }
 
-    /// The same values, apart from those that an observation in the proposition gives to the
-    /// variable.
+    /// Returns the values of `variable` for which `body` can be false, like `listed_exceptions`,
+    /// but without the values that an observation in `body` gives to the variable.
     ///
     /// Must run inside [`Reference::at_ease`].
     pub fn unobserved_exceptions(
@@ -87,22 +88,24 @@ impl Reference {
         others: &[LocalId],
         body: &Expr,
     ) -> Option<BTreeSet<Datum>> {
-        self.exceptions(others, body, &Query::new(variable, Basis::Parts))
+        self.falsifying_values(others, body, &Query::new(variable, Basis::Parts))
     }
 
-    fn exceptions(
+    /// Returns the values of the queried variable for which `expr` can be false, if they can be
+    /// listed without a run.
+    fn falsifying_values(
         &self,
         others: &[LocalId],
         expr: &Expr,
         query: &Query,
     ) -> Option<BTreeSet<Datum>> {
-        stack::allow(WORK_MAX);
+        stack::set_work_limit(WORK_MAX);
         let run = Run::default();
         let goal = Goal { expr, truth: false };
-        let extent = Judge::new(self, &run).solutions(others, goal, query, &Env::default());
+        let extent = Judge::new(self, &run).solve_goal(others, goal, query, &Env::default());
         let ty = self.program.hir[query.variable].scheme.ty;
         let mut values = extent.meet(self.extent_of(ty)).listed()?;
-        values.retain(|value| self.contains(ty, &value.meaning));
+        values.retain(|value| self.type_contains(ty, &value.meaning));
         Some(values)
     }
 }

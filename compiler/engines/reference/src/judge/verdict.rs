@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use evc_base::joined;
+use evc_base::join_with_and;
 use evc_hir::Hir;
 use evc_runtime::text::Written;
 use evc_runtime::{Fault, Loc, Value};
@@ -43,8 +43,8 @@ pub struct Violation {
     /// For a refinement: the action that is not enabled, and the specification that declares it.
     /// `variables` then holds the state of that specification.
     pub disabled: Option<(String, String)>,
-    /// The part of the claim that is false, if it is not the whole conclusion or has further
-    /// values.
+    /// The part of the claim that is false. It is left out if it is the whole conclusion and shows
+    /// no further values.
     pub part: Option<FalsePart>,
 }
 
@@ -79,15 +79,15 @@ pub struct Place {
     pub step: u64,
     /// Where it happened.
     pub loc: Loc,
-    /// For an output: the index of the send in that event, from
-    /// 0. Then `loc` is where it was sent.
+    /// For an output, the zero-based index of the send in that event. `loc` is then the
+    /// destination.
     pub send: Option<usize>,
 }
 
-/// The value of a variable.
+/// A value as a report shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Shown {
-    /// A value that can leave the specification.
+    /// An ordinary run-time value.
     Value(Value),
     /// An event.
     Event(Place),
@@ -98,8 +98,8 @@ pub enum Shown {
 /// Why a claim applies to no event of the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Vacuity {
-    /// Its hypotheses are true of no event, or of no pair of events. Of some types, only the values
-    /// that occur in the run were tried.
+    /// The claim's hypotheses hold at no event, or at no pair of events. The samples name the types
+    /// for which only the values that occur in the run were tried.
     Nothing(Vec<Sample>),
     /// A hypothesis of the property is false of the run.
     Supposition(Supposition, Violation),
@@ -112,21 +112,22 @@ pub enum Supposition {
     Assumption(String),
     /// The constraint of a parameter, by its name.
     Constraint(String),
-    /// That the class parameter of that name is single-valued.
+    /// The hypothesis that the class parameter with this name is single-valued.
     SingleValued(String),
 }
 
 /// Why it is unknown whether a claim is true of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle {
-    /// A fault in it.
+    /// Evaluating the claim causes a run-time error.
     Fault(Fault),
-    /// The specification that it refines, or the states that it reads, are unknown for this reason.
+    /// The refined specification, or the states that the claim reads, are not available for this
+    /// reason.
     Refined(String),
     /// It takes more work than is allowed.
     TooMuchWork,
-    /// It quantifies over a type of which no value occurs in the run, or whose definition is open;
-    /// contains the type as evml text.
+    /// The claim quantifies over this type, given as evml text. No value of the type occurs in the
+    /// run, or its definition is open.
     Type(String),
     /// It depends on the equality of functions.
     Functions,
@@ -136,16 +137,17 @@ pub enum Obstacle {
     Delayed,
     /// It depends on a part of the order that the log of the run leaves open.
     Open(Gap),
-    /// Its truth depends on later events, and the run has not ended; contains the number of
-    /// messages in flight, as far as the trace knows them.
+    /// The result depends on later events, and the run has not ended. Contains the number of
+    /// messages in flight, as far as the trace records them.
     Unfinished(u64),
-    /// It depends on values that do not occur in the run; contains the types for which only
-    /// occurring ones were tried.
+    /// The result depends on values that do not occur in the run. Contains the types for which only
+    /// the occurring values were tried.
     Sample(Vec<Sample>),
 }
 
 impl Verdict {
-    /// Whether the claim was not evaluated for another reason than that the run may go on.
+    /// Returns whether the claim was not evaluated, for a reason other than that the run has not
+    /// ended.
     pub fn is_refusal(&self) -> bool {
         matches!(self, Self::NotEvaluated(obstacle) if !matches!(obstacle, Obstacle::Unfinished(_)))
     }
@@ -161,27 +163,28 @@ impl Vacuity {
     }
 }
 
-/// Writes a value, given the name that a violation has for it.
+/// A function that formats a value, given its name in the violation.
 type Writer<'a> = &'a dyn Fn(&str, &Shown) -> String;
 
-fn without_types(_name: &str, value: &Shown) -> String {
+fn format_untyped(_name: &str, value: &Shown) -> String {
     value.to_string()
 }
 
 impl Verdict {
-    /// The text, with values as the specification writes them.
-    pub fn spelled(&self, hir: &Hir) -> String {
-        self.written(&|name, value| value.spelled(name, hir))
+    /// Formats the verdict, with values in the syntax of the specification.
+    pub fn to_typed_text(&self, hir: &Hir) -> String {
+        self.format_with(&|name, value| value.to_typed_text(name, hir))
     }
 
-    /// The details of a violation follow on separate lines.
-    fn written(&self, write: Writer<'_>) -> String {
+    /// Formats the verdict, using `write` for values. The details of a violation follow on separate
+    /// lines.
+    fn format_with(&self, write: Writer<'_>) -> String {
         match self {
             Self::Held(samples) if samples.is_empty() => "held".to_owned(),
-            Self::Held(samples) => format!("held for {}", listed(samples)),
-            Self::Violated(violation) => format!("violated{}", violation.written(write)),
+            Self::Held(samples) => format!("held for {}", describe_samples(samples)),
+            Self::Violated(violation) => format!("violated{}", violation.format_with(write)),
             Self::Vacuous(vacuity) => {
-                let violation = vacuity.violation().map(|violation| violation.written(write));
+                let violation = vacuity.violation().map(|violation| violation.format_with(write));
                 format!("vacuous: {vacuity}{}", violation.unwrap_or_default())
             }
             Self::NotEvaluated(obstacle) => format!("not evaluated: {obstacle}"),
@@ -190,7 +193,9 @@ impl Verdict {
 }
 
 impl Violation {
-    fn written(&self, write: Writer<'_>) -> String {
+    /// Formats the violation as indented lines, each preceded by a newline, using `write` for
+    /// values.
+    fn format_with(&self, write: Writer<'_>) -> String {
         let mut text = String::new();
         for Sighting { event, name, value } in &self.sightings {
             text += &format!("\n  {event}: {name} = {}", write(name, value));
@@ -203,58 +208,60 @@ impl Violation {
             text += &format!("{start} {name} = {}", write(name, value));
         }
         if let Some(part) = &self.part {
-            text += &format!("\n  {}", part.written(write));
+            text += &format!("\n  {}", part.format_with(write));
         }
         text
     }
 }
 
 impl FalsePart {
-    /// A sentence without a full stop, with values as the specification writes them.
-    pub fn spelled(&self, hir: &Hir) -> String {
-        self.written(&|name, value| value.spelled(name, hir))
+    /// Formats the false part as a sentence without a full stop, with values in the syntax of the
+    /// specification.
+    pub fn to_typed_text(&self, hir: &Hir) -> String {
+        self.format_with(&|name, value| value.to_typed_text(name, hir))
     }
 
-    fn written(&self, write: Writer<'_>) -> String {
+    /// Formats the false part as a sentence without a full stop, using `write` for values.
+    fn format_with(&self, write: Writer<'_>) -> String {
         let place = self.definition.as_ref().map(|name| format!(" in `{name}`"));
         let sentence = format!("`{}`{} is false", self.text, place.unwrap_or_default());
         let values = self.values.iter();
         let values: Vec<_> =
             values.map(|(term, value)| format!("`{term}` is {}", write(term, value))).collect();
-        if values.is_empty() { sentence } else { format!("{sentence}: {}", joined(&values)) }
+        if values.is_empty() { sentence } else { format!("{sentence}: {}", join_with_and(&values)) }
     }
 }
 
 impl Shown {
-    /// The value that a violation calls `name`, as the specification writes it: `some 4`, not
-    /// `inl 4`.
-    pub fn spelled(&self, name: &str, hir: &Hir) -> String {
+    /// Formats the value called `name` in the syntax of the specification, such as `some 4` rather
+    /// than `inl 4`.
+    pub fn to_typed_text(&self, name: &str, hir: &Hir) -> String {
         match self {
-            Self::Value(value) => spelling::text_of_named(hir, name, value),
+            Self::Value(value) => spelling::format_named_value(hir, name, value),
             Self::Event(_) | Self::Opaque => self.to_string(),
         }
     }
 }
 
-/// As text. The details of a violation follow on separate lines.
+/// Formats the verdict. The details of a violation follow on separate lines.
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.written(&without_types))
+        f.write_str(&self.format_with(&format_untyped))
     }
 }
 
-/// A line for each observed value, one for the variables, and one for the false part; each starts
-/// with a line end.
+/// Writes a line for each observed value, one for the variables, and one for the false part. Each
+/// line is preceded by a newline.
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.written(&without_types))
+        f.write_str(&self.format_with(&format_untyped))
     }
 }
 
-/// As a sentence without a full stop.
+/// Writes a sentence without a full stop.
 impl fmt::Display for FalsePart {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.written(&without_types))
+        f.write_str(&self.format_with(&format_untyped))
     }
 }
 
@@ -263,7 +270,7 @@ impl fmt::Display for Place {
         let Self { event, loc, send, .. } = self;
         match send {
             None => write!(f, "event {event} at {loc}"),
-            Some(_) => write!(f, "the output of event {event} to {loc}"),
+            Some(_) => write!(f, "the message that event {event} sends to {loc}"),
         }
     }
 }
@@ -293,7 +300,9 @@ impl fmt::Display for Vacuity {
             Self::Nothing(samples) if samples.is_empty() => {
                 f.write_str("it applies to no event of this run")
             }
-            Self::Nothing(samples) => write!(f, "it applies to no event, for {}", listed(samples)),
+            Self::Nothing(samples) => {
+                write!(f, "it applies to no event, for {}", describe_samples(samples))
+            }
             Self::Supposition(supposition, _) => write!(f, "{supposition}"),
         }
     }
@@ -323,7 +332,7 @@ impl fmt::Display for Obstacle {
             Self::Delayed => {
                 f.write_str("it depends on the order of outputs, and one of them is delayed")
             }
-            Self::Open(gap) => write!(f, "it depends on {gap}, which the log leaves open"),
+            Self::Open(gap) => write!(f, "it depends on {gap}, which the log does not determine"),
             Self::Unfinished(pending) => {
                 f.write_str("it is about the end of a run, and this run has not ended: ")?;
                 match pending {
@@ -333,14 +342,14 @@ impl fmt::Display for Obstacle {
                 }
             }
             Self::Sample(samples) => {
-                write!(f, "it depends on more than {}", listed(samples))
+                write!(f, "it depends on values other than {}", describe_samples(samples))
             }
         }
     }
 }
 
-/// Samples in words.
-fn listed(samples: &[Sample]) -> String {
+/// Describes `samples` in words, such as "the 3 values of type `Int` that occur in the run".
+fn describe_samples(samples: &[Sample]) -> String {
     let occur = if matches!(samples, [Sample { values: 1, .. }]) { "occurs" } else { "occur" };
     let samples: Vec<_> = samples.iter().map(ToString::to_string).collect();
     format!("{} that {occur} in the run", samples.join(" and "))

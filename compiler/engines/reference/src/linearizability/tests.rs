@@ -30,12 +30,12 @@ fn follow_with(entries: &[Entry], is_abandoned: &dyn Fn(u64) -> bool) -> Result<
     let mut object = |_: &u64, operation: &u64, state: &u64| Ok(Some(perform(*operation, *state)));
     entries.iter().try_for_each(|entry| match entry {
         Entry::Request(call, operation) if is_abandoned(*call) => {
-            history.abandon(*call, *operation).map_err(Stop::Conflict)
+            history.add_abandoned_request(*call, *operation).map_err(Stop::Conflict)
         }
         Entry::Request(call, operation) => {
-            history.request(*call, *operation).map_err(Stop::Conflict)
+            history.add_request(*call, *operation).map_err(Stop::Conflict)
         }
-        Entry::Answer(call, result) => history.answer(call, result, &mut object),
+        Entry::Answer(call, result) => history.add_answer(call, result, &mut object),
     })
 }
 

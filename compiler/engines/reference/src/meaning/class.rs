@@ -75,18 +75,19 @@ pub(crate) enum Form {
 pub(crate) struct State {
     pub init: Arc<Expr>,
     pub pairs: Vec<(Arc<Expr>, Part)>,
-    /// For a volatile state, the input for a restart, and the function `r` that resets the state.
+    /// For a volatile state, the input message that signals a restart, and the function `r` that
+    /// resets the state.
     pub reset: Option<(MessageId, Arc<Expr>)>,
 }
 
-/// The `X` of `X @ ls` or of `Local(X, l, h)`, which is made only where it runs.
+/// The class `X` inside `X @ ls` or `Local(X, l, h)`. It is created lazily, only where it runs.
 #[derive(Debug)]
 pub(crate) struct There {
     pub class: Arc<Expr>,
     pub made: OnceLock<Part>,
 }
 
-/// The `F` of an `OnLoc`, with the class that it is at each location.
+/// The function `F` of an `OnLoc(F)`, with the cached class that it returns for each location.
 #[derive(Debug)]
 pub(crate) struct OnLoc {
     pub function: Arc<Expr>,

@@ -1,4 +1,4 @@
-//! The functions that the text of the library declares and engines know by name.
+//! The primitives: functions that the library declares and that each engine implements, by name.
 
 /// A primitive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,7 +59,7 @@ const ALL: [(&str, Primitive, usize); 24] = [
 
 impl Primitive {
     /// The primitive of that name.
-    pub fn named(name: &str) -> Option<Self> {
+    pub fn from_name(name: &str) -> Option<Self> {
         ALL.iter().find(|(known, ..)| *known == name).map(|(_, primitive, _)| *primitive)
     }
 

@@ -602,7 +602,7 @@ fn work_is_bounded() {
     let reference = reference(text, vec![]);
     let all = ["endless", "slow", "quick"].map(|name| reference.claim(name).unwrap());
     let verdicts = reference
-        .judge_by(&Run::default(), &all, Effort { work_max: 1_000_000, ..Effort::USUAL })
+        .judge_with_effort(&Run::default(), &all, Effort { work_max: 1_000_000, ..Effort::USUAL })
         .verdicts;
     expect![[r#"
         not evaluated: test.evml:2:47: the recursion is too deep

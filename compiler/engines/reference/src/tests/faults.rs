@@ -3,6 +3,7 @@
 use evc_runtime::{Fault, FaultKind, Function, Site, Value};
 
 use super::kit::{at_n, evaluate, function, int, loc, reference};
+use crate::meaning::Env;
 
 #[test]
 fn every_fault_names_its_kind_and_place() {
@@ -98,4 +99,16 @@ fn functions_from_outside_are_checked_and_their_faults_passed_on() {
         let reference = reference(text, vec![loc("c"), faulting]);
         assert_eq!(at_n(&reference, &[("a", int(1))]), [expected]);
     }
+}
+
+#[test]
+#[should_panic = "without being adopted"]
+fn a_function_is_not_mistaken_for_an_earlier_one_at_its_address() {
+    let text = r"let next = \n. n + 1 ;; let previous = \n. n - 1 ;; main Null";
+    let reference = reference(text, Vec::new());
+    let [.., next, previous] = &reference.hir().defs[..] else { panic!("there are two") };
+    let mut place = Box::new(next.body.clone());
+    reference.make_closure(&place, &Env::default());
+    *place = previous.body.clone();
+    reference.make_closure(&place, &Env::default());
 }

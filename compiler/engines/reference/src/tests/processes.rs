@@ -39,7 +39,7 @@ fn the_simulator_runs_it_as_the_equations_say() {
     let reference = rally();
     let mut world = world(&reference, Schedule::Random);
     for number in [5, -1, 8] {
-        world.post(Loc::new("n"), Message::of(0, int(number), false));
+        world.post(Loc::new("n"), Message::from_parts(0, int(number), false));
     }
     let trace = world.run(12);
     let run = trace.records().iter().map(|record| Receipt {
@@ -129,12 +129,12 @@ fn processes_are_equal_if_their_histories_are() {
     let mut one = start.clone();
     let mut two = start.clone();
     let mut fx = Effects::new();
-    one.step(Message::of(0, int(3), false), &mut fx).unwrap();
+    one.step(Message::from_parts(0, int(3), false), &mut fx).unwrap();
     assert_ne!(one, two);
     // A fault leaves no trace.
-    two.step(Message::of(0, int(-1), false), &mut fx).unwrap_err();
+    two.step(Message::from_parts(0, int(-1), false), &mut fx).unwrap_err();
     assert_eq!(two, start);
-    two.step(Message::of(0, int(3), false), &mut fx).unwrap();
+    two.step(Message::from_parts(0, int(3), false), &mut fx).unwrap();
     assert_eq!(one, two);
     assert_eq!(one.cmp(&two), std::cmp::Ordering::Equal);
     assert!(one.state().is_empty());
@@ -143,7 +143,7 @@ fn processes_are_equal_if_their_histories_are() {
 #[test]
 fn a_thousand_events_are_no_burden() {
     let mut world = world(&rally(), Schedule::Fifo);
-    world.post(Loc::new("n"), Message::of(0, int(2000), false));
+    world.post(Loc::new("n"), Message::from_parts(0, int(2000), false));
     let trace = world.run(2004);
     assert_eq!(trace.records().len(), 2004);
     let last = &trace.records()[2003].sends[0];

@@ -236,10 +236,10 @@ fn verdicts_are_those_of_trying_all_events() {
         for _ in 0..6 {
             let run = writer.run();
             let quick = reference
-                .judge_by(&run, &claims, Effort { work_max: u64::MAX, tries_all: false })
+                .judge_with_effort(&run, &claims, Effort { work_max: u64::MAX, tries_all: false })
                 .verdicts;
             let thorough = reference
-                .judge_by(&run, &claims, Effort { work_max: u64::MAX, tries_all: true })
+                .judge_with_effort(&run, &claims, Effort { work_max: u64::MAX, tries_all: true })
                 .verdicts;
             for ((text, quick), thorough) in texts.iter().zip(&quick).zip(&thorough) {
                 assert_eq!(quick, thorough, "seed {seed}: {text}\n{run:#?}");
@@ -297,7 +297,7 @@ fn work_grows_with_the_events() {
         let run = Run::of(&trace((0..rounds).flat_map(round).collect())).unwrap();
         let verdicts = |tries_all| {
             let verdicts = reference
-                .judge_by(&run, &claims, Effort { work_max: 300 * rounds, tries_all })
+                .judge_with_effort(&run, &claims, Effort { work_max: 300 * rounds, tries_all })
                 .verdicts;
             verdicts.iter().map(|verdict| format!("{verdict}\n")).collect::<String>()
         };

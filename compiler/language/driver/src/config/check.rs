@@ -1,9 +1,9 @@
-//! The parameters and messages that a configuration gives to its specification.
+//! Checks the parameter values of a configuration against its specification.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use evc_base::{Diagnostic, FileId, Severity, Span, alternatives, codes};
+use evc_base::{Diagnostic, FileId, Severity, Span, codes, unknown_name_hint};
 use evc_config::{Document, Failures, Format, Given, Parameter, Places, Suite, Text, Verify, Word};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Expr, ExprKind, Hir, ParamId, TypeDefId, TypeDefKind};
@@ -11,24 +11,26 @@ use evc_runtime::stack;
 use evc_sema::{ExprContext, OuterExpr};
 use smol_str::SmolStr;
 
-use super::forms::{Expression, as_written, qualified, words};
+use super::forms::{Expression, mangled_location_name, restore_loc_syntax, tokens_from};
 use super::naming;
 use super::{Configuration, Value};
 
-/// The greatest height of a value's tree, on a thread's usual stack and on a large one. Values may
-/// come from a trace, so evc must be able to read what it has written.
+/// The maximum height of a value's syntax tree, on a normal thread stack and on a large one. Values
+/// may come from a trace, so evc must be able to read what it has written.
 const HEIGHT_MAX: (u32, u32) = (400, 36_000);
 
-/// The state of a check.
+/// Checks a configuration against its specification, and collects the result and the diagnostics.
 pub(super) struct Checker {
     pub(super) configuration: Configuration,
     pub(super) found: Vec<Diagnostic>,
-    /// The type parameters without a type. Values whose types mention them are not checked.
+    /// The type parameters that the configuration gives no valid type. Values whose types mention
+    /// them are not checked.
     open: Vec<TypeDefId>,
 }
 
 impl Checker {
-    /// The initial state for a file.
+    /// Creates a checker for the configuration `file` of the specification `hir`, with all settings
+    /// at their defaults.
     pub(super) fn new(hir: &Hir, file: FileId) -> Self {
         let configuration = Configuration {
             file,
@@ -56,9 +58,9 @@ impl Checker {
         Self { configuration, found: Vec::new(), open: Vec::new() }
     }
 
-    /// The state for another file that belongs to a configuration, without the configuration's
-    /// messages.
-    pub(super) fn of(configuration: &Configuration, file: FileId) -> Self {
+    /// Creates a checker for a further `file` that belongs to `configuration`. It starts from a
+    /// copy of the configuration without its messages.
+    pub(super) fn from_configuration(configuration: &Configuration, file: FileId) -> Self {
         let configuration = Configuration { file, messages: Vec::new(), ..configuration.clone() };
         Self { configuration, found: Vec::new(), open: Vec::new() }
     }
@@ -67,8 +69,8 @@ impl Checker {
         &self.configuration.hir
     }
 
-    /// Checks a configuration.
-    pub(super) fn document(&mut self, document: &Document) {
+    /// Checks all sections of the parsed configuration `document` and stores the results.
+    pub(super) fn check_document(&mut self, document: &Document) {
         self.configuration.boot = document.boot;
         self.configuration.restart = document.restart;
         self.configuration.only_inputs = document.only_inputs;
@@ -79,33 +81,36 @@ impl Checker {
         self.configuration.keys.clone_from(&document.keys);
         self.configuration.verify.clone_from(&document.verify);
         self.configuration.environment.clone_from(&document.environment);
-        let (places, found) = Places::of(document);
+        let (places, found) = Places::resolve(document);
         self.configuration.places = places;
         self.found.extend(found);
-        self.types(document);
+        self.bind_type_parameters(document);
         if !document.parameters_unread {
-            self.parameters(document);
+            self.check_parameters(document);
         }
-        self.messages(document);
-        document.clients.iter().for_each(|client| self.client(client));
-        self.only(document);
-        self.forget(document);
-        self.failing(document);
-        self.byzantine();
+        self.check_initial_messages(document);
+        for client in &document.clients {
+            self.check_client(client);
+        }
+        self.check_only_predicates(document);
+        self.check_forget_functions(document);
+        self.check_failing_nodes(document);
+        self.check_byzantine_nodes();
         self.configuration.suite.clone_from(&document.suite);
         for (name, value) in document.suite.scenarios.iter().flat_map(|scenario| &scenario.with) {
-            self.replacement(name, value);
+            self.check_scenario_override(name, value);
         }
     }
 
-    /// Checks a message file.
-    pub(super) fn message_file(&mut self, document: &Document) {
+    /// Checks the messages of the parsed message file `document` and stores them.
+    pub(super) fn check_message_file(&mut self, document: &Document) {
         self.configuration.places.format = document.format;
-        self.messages(document);
+        self.check_initial_messages(document);
     }
 
-    /// Reads the type parameters. This comes first, because types of values mention them.
-    fn types(&mut self, document: &Document) {
+    /// Resolves the types that `document` gives for the type parameters, and substitutes them. This
+    /// must come first, because the types of values mention them.
+    fn bind_type_parameters(&mut self, document: &Document) {
         let defs = self.hir().type_defs.iter().enumerate();
         let parameters = defs.filter(|(_, def)| matches!(def.kind, TypeDefKind::Parameter { .. }));
         let parameters: Vec<_> = parameters
@@ -117,17 +122,17 @@ impl Checker {
             let ty = match written {
                 _ if arity > 0 => {
                     let place = written.map_or(document.parameters_at, |given| given.name.span);
-                    self.not_configurable(
+                    self.report_not_configurable(
                         &name,
                         place,
                         "a type parameter that takes type arguments",
                     );
                     None
                 }
-                Some(parameter) => self.ty_of(parameter),
+                Some(parameter) => self.resolve_type_argument(parameter),
                 None => {
                     if !document.parameters_unread {
-                        self.missing(document, &name, None);
+                        self.report_missing_parameter(document, &name, None);
                     }
                     None
                 }
@@ -140,7 +145,7 @@ impl Checker {
         given.sort_by_key(|(place, ..)| *place);
         for (place, id, ty) in given {
             if self.mentions_any(ty, &[id]) {
-                self.circular(id, place);
+                self.report_circular_type(id, place);
                 self.open.push(id);
                 continue;
             }
@@ -149,8 +154,9 @@ impl Checker {
         }
     }
 
-    /// Reports a type parameter whose type contains it, by way of a record or an abbreviation.
-    fn circular(&mut self, id: TypeDefId, place: Span) {
+    /// Reports that the type given for the type parameter `id` contains that parameter, through a
+    /// record or an abbreviation.
+    fn report_circular_type(&mut self, id: TypeDefId, place: Span) {
         let name = &self.hir()[id].name;
         let message = format!("the type of `{name}` contains `{name}` itself");
         let help = format!("give it a type whose declaration does not mention `{name}`");
@@ -158,13 +164,14 @@ impl Checker {
         self.found.push(found.here("only a data type can be recursive").help(help));
     }
 
-    /// The type given to a type parameter; reports an error if it is not a type.
-    fn ty_of(&mut self, parameter: &Parameter) -> Option<TyId> {
+    /// Resolves the type that the configuration gives for the type `parameter`. Reports an error if
+    /// it gives a value instead.
+    fn resolve_type_argument(&mut self, parameter: &Parameter) -> Option<TyId> {
         let name = &parameter.name.text;
         match &parameter.given {
-            Given::Type(text) | Given::Any(text) => self.ty(text),
+            Given::Type(text) | Given::Any(text) => self.parse_and_resolve_type(text),
             Given::Expr(text) => {
-                let message = format!("`{name}` is a type, and is given a value");
+                let message = format!("`{name}` is a type parameter, but is given a value");
                 let found = Diagnostic::error(codes::CONFIG_SYNTAX, text.span(), message);
                 let help = format!("write it as in `{name} : TYPE(Int)`");
                 self.found.push(found.here("not `TYPE(…)`").help(help));
@@ -174,20 +181,22 @@ impl Checker {
         }
     }
 
-    /// The type that a text denotes; reports an error if it is not a type.
-    pub(super) fn ty(&mut self, text: &Text) -> Option<TyId> {
+    /// Parses `text` as a type and resolves it. Reports the errors and returns `None` if it is
+    /// invalid.
+    pub(super) fn parse_and_resolve_type(&mut self, text: &Text) -> Option<TyId> {
         let (ty, found) = evc_syntax::parse_type(text.span().file, text.as_str(), 0);
-        let mut sound = self.report(text, found, &[]);
+        let mut sound = self.report_relocated(text, found, &[]);
         let (hir, ty, found) = evc_sema::analyse_type(self.hir(), &ty);
         if sound {
             self.configuration.hir = hir;
-            sound = self.report(text, found, &[]);
+            sound = self.report_relocated(text, found, &[]);
         }
         sound.then_some(ty)
     }
 
-    /// The values of the parameters.
-    fn parameters(&mut self, document: &Document) {
+    /// Checks the values that `document` gives for the parameters, and reports duplicate, unknown
+    /// and missing parameters.
+    fn check_parameters(&mut self, document: &Document) {
         let mut given: Vec<ParamId> = Vec::new();
         let mut first: BTreeMap<&str, Span> = BTreeMap::new();
         for parameter in &document.parameters {
@@ -204,36 +213,38 @@ impl Checker {
             match params.iter().position(|param| param.name == *name) {
                 Some(index) => {
                     let id = ParamId(index as u32);
-                    self.parameter(parameter, id, &given);
+                    self.check_parameter(parameter, id, &given);
                     given.push(id);
                 }
                 None if self.hir().parameter_names().contains(&name.as_str()) => {}
-                None => self.unknown_parameter(document, &parameter.name),
+                None => self.warn_unknown_parameter(document, &parameter.name),
             }
         }
-        self.left_out(document, &given);
+        self.handle_omitted_parameters(document, &given);
     }
 
-    fn parameter(&mut self, parameter: &Parameter, id: ParamId, given: &[ParamId]) {
+    /// Type-checks and stores the value of the parameter `id`, which may use the parameters in
+    /// `given`.
+    fn check_parameter(&mut self, parameter: &Parameter, id: ParamId, given: &[ParamId]) {
         let Word { text: name, span } = &parameter.name;
         let ty = self.hir()[id].ty;
         if self.mentions_class(ty) {
-            self.not_configurable(name, *span, "its type contains an event class");
+            self.report_not_configurable(name, *span, "its type contains an event class");
             return;
         }
         match &parameter.given {
             Given::Expr(text) | Given::Any(text) => {
-                let errors = self.errors();
-                if self.is_open(ty) {
+                let errors = self.error_count();
+                if self.mentions_unset_type(ty) {
                     return;
                 }
-                let value = self.parameter_value(text, ty, given);
-                if self.errors() == errors {
+                let value = self.check_parameter_value(text, ty, given);
+                if self.error_count() == errors {
                     self.configuration.parameters.push((id, value));
                 }
             }
             Given::Type(text) => {
-                let message = format!("`{name}` is a value, and is given a type");
+                let message = format!("`{name}` is a value parameter, but is given a type");
                 let found = Diagnostic::error(codes::CONFIG_SYNTAX, text.span(), message);
                 let wanted = self.hir().types.show(ty);
                 let help = format!("write an expression of type `{wanted}`");
@@ -243,18 +254,19 @@ impl Checker {
         }
     }
 
-    /// Checks the value that a scenario gives to a parameter. It may use the earlier parameters.
-    fn replacement(&mut self, word: &Word, value: &Text) {
+    /// Checks the `value` that a scenario gives to the parameter `word`, without storing it. The
+    /// value may use the earlier parameters.
+    fn check_scenario_override(&mut self, word: &Word, value: &Text) {
         let Word { text: name, span } = word;
         let names = self.hir().parameter_names();
         if !names.contains(&name.as_str()) {
-            let help = alternatives(name, "parameter", "parameters", &names);
+            let help = unknown_name_hint(name, "parameter", "parameters", &names);
             let message = format!("the specification has no parameter `{name}`");
             let error = Diagnostic::error(codes::CONFIG_SYNTAX, *span, message);
             self.found.push(error.here("unknown").help(help));
             return;
         }
-        let mut trial = Self::of(&self.configuration, span.file);
+        let mut trial = Self::from_configuration(&self.configuration, span.file);
         trial.open.clone_from(&self.open);
         let parameter = &Parameter { name: word.clone(), given: Given::Any(value.clone()) };
         match self.hir().params.iter().position(|param| param.name == *name) {
@@ -262,35 +274,38 @@ impl Checker {
                 let id = ParamId(index as u32);
                 let all = self.configuration.parameters.iter().map(|(given, _)| *given);
                 let earlier: Vec<ParamId> = all.take_while(|given| *given != id).collect();
-                trial.parameter(parameter, id, &earlier);
+                trial.check_parameter(parameter, id, &earlier);
             }
-            None => _ = trial.ty_of(parameter),
+            None => _ = trial.resolve_type_argument(parameter),
         }
         self.found.append(&mut trial.found);
     }
 
-    /// The value of a parameter. A list may stand for a bag, so that an array of TOML can.
-    fn parameter_value(&mut self, text: &Text, ty: TyId, given: &[ParamId]) -> Value {
+    /// Type-checks `text` as the value of a parameter of type `ty`. A list is accepted for a bag,
+    /// so that a TOML array can be used.
+    fn check_parameter_value(&mut self, text: &Text, ty: TyId, given: &[ParamId]) -> Value {
         let is_list = text.as_str().starts_with('[') && text.as_str().ends_with(']');
         let types = &mut self.configuration.hir.types;
         let (View::Con(Con::Bag, &[element]), true) = (types.view(ty), is_list) else {
-            return self.value(text, ty, given);
+            return self.check_value_expr(text, ty, given);
         };
         let list = types.con(Con::List, [element]);
-        let value = self.value(text, list, given);
+        let value = self.check_value_expr(text, list, given);
         let span = value.expr.span;
         Value { expr: Expr { kind: ExprKind::ToBag(value.expr.into()), ty, span }, ..value }
     }
 
-    /// Reports the use of a bag that is given as a list. A node computes values without types, so
-    /// it would see the list.
-    fn refuse_listed_bags(&mut self, text: &Text) {
+    /// Reports an error if `text` uses a bag parameter whose value is given as a list. A node
+    /// evaluates values without types, so it would see the list and not a bag.
+    fn reject_use_of_listed_bags(&mut self, text: &Text) {
         let Configuration { file, hir, parameters, .. } = &self.configuration;
         for (id, value) in parameters {
             let name = &hir[*id].name;
             let is_listed =
                 matches!(value.expr.kind, ExprKind::ToBag(_)) && value.text.as_str().ends_with(']');
-            if is_listed && words(*file, text.as_str(), 0).iter().any(|(_, word)| word == name) {
+            if is_listed
+                && tokens_from(*file, text.as_str(), 0).iter().any(|(_, word)| word == name)
+            {
                 let message =
                     format!("`{name}` is given as an array, so other values cannot use it");
                 let found = Diagnostic::error(codes::CONFIG_SYNTAX, text.span(), message);
@@ -300,9 +315,9 @@ impl Checker {
         }
     }
 
-    /// Handles parameters that the file omits. Deciders and implementations of sets and maps have
-    /// defaults; others are reported.
-    fn left_out(&mut self, document: &Document, given: &[ParamId]) {
+    /// Handles the parameters that are not in `given`. Deciders and implementations of sets and
+    /// maps get their defaults; other parameters are reported as missing.
+    fn handle_omitted_parameters(&mut self, document: &Document, given: &[ParamId]) {
         for index in 0..self.hir().params.len() {
             let id = ParamId(index as u32);
             if given.contains(&id) {
@@ -317,18 +332,18 @@ impl Checker {
             };
             if self.mentions_class(ty) {
                 let place = document.parameters_at;
-                self.not_configurable(&name, place, "its type contains an event class");
+                self.report_not_configurable(&name, place, "its type contains an event class");
             } else if let Some(implementation) = implementation {
-                self.default_value(document, id, implementation);
-            } else if !self.is_open(ty) && !self.default_decider(document, id) {
-                self.missing(document, &name, Some(ty));
+                self.try_default_value(document, id, implementation);
+            } else if !self.mentions_unset_type(ty) && !self.try_default_decider(document, id) {
+                self.report_missing_parameter(document, &name, Some(ty));
             }
         }
     }
 
-    /// Gives the decider of a type parameter the equality of the type. Returns whether the type has
-    /// one.
-    fn default_decider(&mut self, document: &Document, id: ParamId) -> bool {
+    /// If `id` is the decider of a type parameter, sets it to `(op =)`. Returns whether that
+    /// succeeded, which needs a given type that has equality.
+    fn try_default_decider(&mut self, document: &Document, id: ParamId) -> bool {
         let mut defs = self.hir().type_defs.iter().enumerate();
         let decides = |kind: &TypeDefKind| match kind {
             TypeDefKind::Parameter { decider } => *decider == Some(id),
@@ -339,17 +354,17 @@ impl Checker {
             return false;
         }
         // If the type has no equality, the caller reports a missing decider.
-        self.default_value(document, id, "(op =)")
+        self.try_default_value(document, id, "(op =)")
     }
 
-    /// Gives a parameter a value that is not written in a file. Returns whether the value has the
-    /// parameter's type.
-    fn default_value(&mut self, document: &Document, id: ParamId, text: &str) -> bool {
+    /// Sets the parameter `id` to the default expression `text` if that has the parameter's type,
+    /// and returns whether it does. Reports no errors.
+    fn try_default_value(&mut self, document: &Document, id: ParamId, text: &str) -> bool {
         let place = document.parameters_at.start as usize;
         let text = Text::new(self.configuration.file, text.to_owned(), Vec::new(), place);
         let ty = self.hir()[id].ty;
         let before = self.found.len();
-        let value = self.value(&text, ty, &[]);
+        let value = self.check_value_expr(&text, ty, &[]);
         let fits = self.found.len() == before;
         self.found.truncate(before);
         if fits {
@@ -359,7 +374,7 @@ impl Checker {
     }
 
     /// Reports a parameter without a value, or a type parameter without a type.
-    fn missing(&mut self, document: &Document, name: &str, ty: Option<TyId>) {
+    fn report_missing_parameter(&mut self, document: &Document, name: &str, ty: Option<TyId>) {
         let what = if ty.is_some() { "value" } else { "type" };
         let wanted = match ty {
             Some(ty) => format!("with an expression of type `{}`", self.hir().types.show(ty)),
@@ -377,7 +392,7 @@ impl Checker {
     }
 
     /// Reports a parameter that only an including specification can set, not a configuration.
-    fn not_configurable(&mut self, name: &str, place: Span, why: &str) {
+    fn report_not_configurable(&mut self, name: &str, place: Span, why: &str) {
         let message = format!("the parameter `{name}` cannot be given by a configuration");
         let found = Diagnostic::error(codes::NOT_CONFIGURABLE, place, message).here(why);
         let included = self.hir().name.clone().unwrap_or_else(|| "…".into());
@@ -387,12 +402,13 @@ impl Checker {
         )));
     }
 
-    fn unknown_parameter(&mut self, document: &Document, word: &Word) {
+    /// Warns that the specification has no parameter `word`, and suggests a similar name.
+    fn warn_unknown_parameter(&mut self, document: &Document, word: &Word) {
         let Word { text: name, span } = word;
         let mut names = self.hir().parameter_names();
         // A parameter that has its own value cannot be the one that was misspelt.
         names.retain(|known| document.parameters.iter().all(|given| given.name.text != *known));
-        let help = match evc_base::similar(name, names.iter().copied()) {
+        let help = match evc_base::closest_name(name, names.iter().copied()) {
             Some(similar) => format!("did you mean `{similar}`?"),
             None => "remove the line".to_owned(),
         };
@@ -401,14 +417,21 @@ impl Checker {
         self.found.push(warning.here("ignored").help(help));
     }
 
-    /// Reads an expression of the type `expected`. The parameters `given` already have values.
-    pub(super) fn value(&mut self, text: &Text, expected: TyId, given: &[ParamId]) -> Value {
-        self.refuse_listed_bags(text);
+    /// Parses `text` as an expression and type-checks it against `expected`. It may use the
+    /// locations and the parameters in `given`, which already have values.
+    pub(super) fn check_value_expr(
+        &mut self,
+        text: &Text,
+        expected: TyId,
+        given: &[ParamId],
+    ) -> Value {
+        self.reject_use_of_listed_bags(text);
         let file = text.span().file;
         let forms = Expression::new(file, text);
         for (name, range) in &forms.locations {
-            let word = Word { text: name.to_string(), span: text.place(range.start, range.end) };
-            if !self.is_location(&word) {
+            let word =
+                Word { text: name.to_string(), span: text.span_of_bytes(range.start, range.end) };
+            if !self.require_location(&word) {
                 // This avoids further errors for the same cause.
                 self.configuration.places.declare(name);
             }
@@ -418,8 +441,8 @@ impl Checker {
         let fields = self.hir().types.field_names().cloned().collect();
         let (expr, found) =
             evc_syntax::parse_expr_within(&fields, height_max, file, forms.read.as_str(), 0);
-        let is_read = self.report(&forms.read, found, &forms.locations);
-        let as_form = |(name, _): &(SmolStr, _)| (qualified(name), name.clone());
+        let is_read = self.report_relocated(&forms.read, found, &forms.locations);
+        let as_form = |(name, _): &(SmolStr, _)| (mangled_location_name(name), name.clone());
         let in_forms: BTreeMap<SmolStr, SmolStr> = forms.locations.iter().map(as_form).collect();
         let places = &self.configuration.places;
         let analyse = |hir: Hir, locations: &BTreeSet<&str>, constructors_are_functions| {
@@ -431,9 +454,9 @@ impl Checker {
             };
             evc_sema::analyse_expr(hir, &context, &expr, expected)
         };
-        // There can be thousands of locations and of values. Only the hints of errors need the
-        // locations that a value does not mention.
-        let words = words(file, forms.read.as_str(), 0).into_iter().map(|(_, word)| word);
+        // There can be thousands of locations and of values, so only the locations that the value
+        // mentions are bound. The others are needed only for the hints in errors.
+        let words = tokens_from(file, forms.read.as_str(), 0).into_iter().map(|(_, word)| word);
         let mentioned = words.filter(|word| places.contains(word)).collect();
         let is_wrong = |found: &[Diagnostic]| found.iter().any(Diagnostic::is_error);
         let hir = std::mem::take(&mut self.configuration.hir);
@@ -447,25 +470,28 @@ impl Checker {
         let OuterExpr { hir, locations, mut expr } = outer;
         self.configuration.hir = hir;
         if is_read {
-            self.report(&forms.read, found, &forms.locations);
+            self.report_relocated(&forms.read, found, &forms.locations);
         }
         if let Some(found) = self.found.get_mut(before..) {
             let is_location = |view: View<'_>| matches!(view, View::Con(Con::Loc, _));
-            let has_locations = self.configuration.hir.types.any(expected, &is_location);
+            let has_locations = self.configuration.hir.types.any_part(expected, &is_location);
             let names = self.configuration.places.names();
-            naming::explain(file, &forms.read, names, has_locations, found);
+            naming::suggest_loc_syntax(file, &forms.read, names, has_locations, found);
         }
-        expr.relocate(&|span| match span.file == file {
-            true => forms.read.place(span.start as usize, span.end as usize),
-            false => span,
+        expr.map_spans(&|span| {
+            if span.file == file {
+                forms.read.span_of_bytes(span.start as usize, span.end as usize)
+            } else {
+                span
+            }
         });
         let plain = |(id, name): (_, SmolStr)| (id, in_forms.get(&name).cloned().unwrap_or(name));
         Value { expr, locations: locations.into_iter().map(plain).collect(), text: forms.run }
     }
 
-    /// Moves diagnostics about a text to their places in the file, and rewords them for
-    /// configurations. Returns whether none is an error.
-    fn report(
+    /// Adds the diagnostics `found` about `text`, with their spans mapped to the configuration file
+    /// and their wording adapted. Returns whether none of them is an error.
+    fn report_relocated(
         &mut self,
         text: &Text,
         found: Vec<Diagnostic>,
@@ -473,19 +499,21 @@ impl Checker {
     ) -> bool {
         let sound = !found.iter().any(Diagnostic::is_error);
         for mut finding in found {
-            text.relocate(&mut finding);
-            self.reword(&mut finding, locations);
+            text.relocate_diagnostic(&mut finding);
+            self.reword_diagnostic(&mut finding, locations);
             self.found.push(finding);
         }
         sound
     }
 
     /// Rewords a compiler diagnostic for configurations.
-    fn reword(&self, finding: &mut Diagnostic, locations: &[(SmolStr, Range<usize>)]) {
-        let words = |text: &mut String| *text = as_written(text, locations);
+    fn reword_diagnostic(&self, finding: &mut Diagnostic, locations: &[(SmolStr, Range<usize>)]) {
+        let words = |text: &mut String| *text = restore_loc_syntax(text, locations);
         words(&mut finding.message);
         words(&mut finding.primary.text);
-        finding.labels.iter_mut().for_each(|label| words(&mut label.text));
+        for label in &mut finding.labels {
+            words(&mut label.text);
+        }
         finding.notes.iter_mut().for_each(words);
         finding.help.iter_mut().for_each(words);
         let is_advice = |help: &String| !help.starts_with("did you mean");
@@ -495,7 +523,7 @@ impl Checker {
         let quoted = finding.message.split('`').nth(1).unwrap_or("…");
         match finding.code {
             codes::UNKNOWN_LOCATION if finding.message.starts_with("unknown location") => {
-                finding.help = Some(self.configuration.places.how_to_add(quoted));
+                finding.help = Some(self.configuration.places.declaration_hint(quoted));
             }
             codes::UNKNOWN_TYPE => {
                 finding.help = Some(
@@ -508,32 +536,33 @@ impl Checker {
         }
     }
 
-    /// Whether a location is declared; reports an error if not.
-    pub(super) fn is_location(&mut self, word: &Word) -> bool {
-        let error = self.configuration.places.undeclared(word);
+    /// Returns whether `word` is a declared location, and reports an error if it is not.
+    pub(super) fn require_location(&mut self, word: &Word) -> bool {
+        let error = self.configuration.places.undeclared_error(word);
         let is_known = error.is_none();
         self.found.extend(error);
         is_known
     }
 
-    pub(super) fn errors(&self) -> usize {
+    pub(super) fn error_count(&self) -> usize {
         self.found.iter().filter(|finding| finding.severity == Severity::Error).count()
     }
 
     fn mentions_class(&self, ty: TyId) -> bool {
-        self.hir().types.any(ty, &|view| matches!(view, View::Con(Con::Class, _)))
+        self.hir().types.any_part(ty, &|view| matches!(view, View::Con(Con::Class, _)))
     }
 
-    /// Whether a type mentions a type parameter without a type.
-    pub(super) fn is_open(&self, ty: TyId) -> bool {
+    /// Returns whether `ty` mentions a type parameter that the configuration gives no valid type.
+    pub(super) fn mentions_unset_type(&self, ty: TyId) -> bool {
         self.mentions_any(ty, &self.open)
     }
 
+    /// Returns whether `ty` mentions any of the type `parameters`.
     fn mentions_any(&self, ty: TyId, parameters: &[TypeDefId]) -> bool {
         let is_one = |view: View<'_>| match view {
             View::Con(Con::Named(id, _), _) => parameters.contains(id),
             _ => false,
         };
-        self.hir().types.any(ty, &is_one)
+        self.hir().types.any_part(ty, &is_one)
     }
 }

@@ -1,4 +1,5 @@
-//! The initial messages and the clients of a configuration, and the nodes that fail or lie.
+//! Checks a configuration's initial messages and clients, and the nodes that it declares as failing
+//! or Byzantine.
 
 use evc_base::{Diagnostic, Span, codes};
 use evc_config::{Byzantine, Content, Document, Format, Header, Text, Word};
@@ -11,12 +12,12 @@ use super::check::Checker;
 use super::{Initial, Value};
 
 impl Checker {
-    /// Checks the messages of a document.
-    pub(super) fn messages(&mut self, document: &Document) {
+    /// Checks the initial messages of `document` and stores those without errors.
+    pub(super) fn check_initial_messages(&mut self, document: &Document) {
         for message in &document.messages {
-            let errors = self.errors();
+            let errors = self.error_count();
             if let Some(to) = &message.to {
-                self.destination(to);
+                self.check_destination(to);
             }
             let content = match &message.content {
                 Content::Empty => Some(None),
@@ -24,19 +25,21 @@ impl Checker {
                     if header.tokens == UNRECOGNISED =>
                 {
                     let unit = self.configuration.hir.types.atom(Con::Unit);
-                    self.value(value, unit, &[]);
+                    self.check_value_expr(value, unit, &[]);
                     Some(None)
                 }
-                Content::Full { header, ty, value } => {
-                    self.content(header.as_ref(), ty.as_ref(), value.as_ref()).map(Some)
-                }
+                Content::Full { header, ty, value } => self
+                    .check_message_content(header.as_ref(), ty.as_ref(), value.as_ref())
+                    .map(Some),
             };
-            if let Some(error) = self.configuration.places.unsignable(message.signed) {
+            if let Some(error) = self.configuration.places.unsignable_error(message.signed) {
                 self.found.push(error);
             } else if let (Some(span), Some(content)) = (message.signed, &content) {
-                self.signature_matters(content.as_ref().map(|(id, _)| *id), span);
+                self.require_signature_check(content.as_ref().map(|(id, _)| *id), span);
             }
-            if let Some(content) = content.filter(|_| self.errors() == errors) {
+            if let Some(content) = content
+                && self.error_count() == errors
+            {
                 self.configuration.messages.push(Initial {
                     to: message.to.as_ref().map(|to| to.text.clone()),
                     message: content,
@@ -48,20 +51,25 @@ impl Checker {
         }
     }
 
-    /// Checks the requests of a client.
-    pub(super) fn client(&mut self, client: &evc_config::Client) {
-        let errors = self.errors();
-        client.to.iter().for_each(|to| self.destination(to));
+    /// Checks the destinations and request bodies of `client`, and stores the client if they have
+    /// no errors.
+    pub(super) fn check_client(&mut self, client: &evc_config::Client) {
+        let errors = self.error_count();
+        for to in &client.to {
+            self.check_destination(to);
+        }
         let header = client.header.as_ref();
-        let bodies =
-            client.values.iter().map_while(|value| self.content(header, None, Some(value)));
+        let bodies = client
+            .values
+            .iter()
+            .map_while(|value| self.check_message_content(header, None, Some(value)));
         let bodies: Vec<(MessageId, Value)> = bodies.collect();
-        if let Some(error) = self.configuration.places.unsignable(client.signed) {
+        if let Some(error) = self.configuration.places.unsignable_error(client.signed) {
             self.found.push(error);
         } else if let (Some(span), Some((id, _))) = (client.signed, bodies.first()) {
-            self.signature_matters(Some(*id), span);
+            self.require_signature_check(Some(*id), span);
         }
-        if self.errors() > errors {
+        if self.error_count() > errors {
             return;
         }
         let mut requests = Vec::new();
@@ -78,68 +86,72 @@ impl Checker {
         self.configuration.clients.push(Client { requests, times: client.times, at });
     }
 
-    /// Checks that a location is a node if it stops, crashes or has a link that is cut.
-    pub(super) fn failing(&mut self, document: &Document) {
-        document.failing.iter().for_each(|name| self.node(name, "fail"));
+    /// Checks that every location that `document` stops, crashes or disconnects is a node.
+    pub(super) fn check_failing_nodes(&mut self, document: &Document) {
+        for name in &document.failing {
+            self.require_node(name, "fail");
+        }
     }
 
-    /// Checks the predicates that select which messages are followed.
-    pub(super) fn only(&mut self, document: &Document) {
+    /// Type-checks and stores the `only` predicates of `document`, which select by their bodies the
+    /// messages that are followed.
+    pub(super) fn check_only_predicates(&mut self, document: &Document) {
         for (header, holds) in &document.only {
-            let Some(id) = self.declared(&header.tokens) else {
-                self.unknown_header(header, "message");
+            let Some(id) = self.find_message_by_header(&header.tokens) else {
+                self.report_unknown_header(header, "message");
                 continue;
             };
             let body = self.hir()[id].ty;
-            if self.is_open(body) {
+            if self.mentions_unset_type(body) {
                 continue;
             }
-            let errors = self.errors();
+            let errors = self.error_count();
             let types = &mut self.configuration.hir.types;
             let truth = types.atom(Con::Bool);
             let ty = types.arrow(body, truth);
-            let holds = self.value(holds, ty, &[]);
-            if self.errors() == errors {
+            let holds = self.check_value_expr(holds, ty, &[]);
+            if self.error_count() == errors {
                 self.configuration.only.push((id, holds));
             }
         }
     }
 
-    /// Checks the functions that say what may be forgotten.
-    pub(super) fn forget(&mut self, document: &Document) {
+    /// Type-checks and stores the functions of `[verify.forget]`, which say what may be forgotten.
+    pub(super) fn check_forget_functions(&mut self, document: &Document) {
         for (header, function) in &document.forget {
-            let Some((forgotten, value)) = self.forgotten(header) else {
-                self.unknown_header(header, "message");
+            let Some((forgotten, value)) = self.resolve_forget_key(header) else {
+                self.report_unknown_header(header, "message");
                 let found = self.found.last_mut().expect("it was reported");
                 found.notes.push(
                     "a key of `[verify.forget]` must be a header or the name of a class".into(),
                 );
                 continue;
             };
-            if self.is_open(value) {
+            if self.mentions_unset_type(value) {
                 continue;
             }
-            let errors = self.errors();
+            let errors = self.error_count();
             let types = &mut self.configuration.hir.types;
             let round = types.atom(Con::Int);
-            let parts = [types.con(Con::List, [round]), types.fresh(0)];
+            let parts = [types.con(Con::List, [round]), types.fresh_variable(0)];
             let result = types.product(&parts);
             let ty = types.arrow(value, result);
-            let function = self.value(function, ty, &[]);
-            if self.errors() == errors {
+            let function = self.check_value_expr(function, ty, &[]);
+            if self.error_count() == errors {
                 self.configuration.forget.push((forgotten, function));
             }
         }
     }
 
-    /// The message with a header, or the class with that name, and the type of its values.
-    fn forgotten(&self, header: &Header) -> Option<(Forgotten, TyId)> {
+    /// Resolves a key of `[verify.forget]` to the message with that `header` or the class with that
+    /// name, and returns it with the type of its values.
+    fn resolve_forget_key(&self, header: &Header) -> Option<(Forgotten, TyId)> {
         let hir = self.hir();
-        if let Some(id) = self.declared(&header.tokens) {
+        if let Some(id) = self.find_message_by_header(&header.tokens) {
             return Some((Forgotten::Message(id), hir[id].ty));
         }
         let class = hir.defs.iter().rfind(|def| header.tokens == [def.name.as_str()])?;
-        // The variable of a process has the values of its state, not of what it sends.
+        // For a process, the relevant values are those of its state, not those that it sends.
         let state = format!("{}'state", class.name);
         let state =
             hir.defs.iter().rfind(|def| class.kind == hir::DefKind::Process && def.name == state);
@@ -149,21 +161,22 @@ impl Checker {
         }
     }
 
-    /// Checks that each liar is the location of a process.
-    pub(super) fn byzantine(&mut self) {
+    /// Checks that each location that is declared Byzantine is a node.
+    pub(super) fn check_byzantine_nodes(&mut self) {
         let Some(Byzantine::These(liars)) = self.configuration.verify.byzantine.clone() else {
             return;
         };
         for (text, span) in liars {
-            self.node(&Word { text, span }, "lie");
+            self.require_node(&Word { text, span }, "lie");
         }
     }
 
-    /// Checks that a location is a node. `verb` says what its process would do.
-    fn node(&mut self, word: &Word, verb: &str) {
+    /// Reports an error unless `word` is a declared location that is not external. `verb` says in
+    /// the message what its process would do, such as "fail".
+    fn require_node(&mut self, word: &Word, verb: &str) {
         let Word { text: name, span } = word;
-        if self.is_location(word)
-            && let Some(group) = self.configuration.places.external(name)
+        if self.require_location(word)
+            && let Some(group) = self.configuration.places.external_span(name)
         {
             let message = format!("`{name}` is external: no process runs there that could {verb}");
             let found = Diagnostic::error(codes::EXTERNAL_LOCATION, *span, message);
@@ -172,12 +185,14 @@ impl Checker {
         }
     }
 
-    fn destination(&mut self, to: &Word) {
-        if !self.is_location(to) {
+    /// Reports an error unless `to`, the destination of a message, is a declared location that is
+    /// not external.
+    fn check_destination(&mut self, to: &Word) {
+        if !self.require_location(to) {
             return;
         }
         let Word { text: name, span } = to;
-        if let Some(group) = self.configuration.places.external(name) {
+        if let Some(group) = self.configuration.places.external_span(name) {
             let message = format!("`{name}` is external: no process handles its messages");
             let found = Diagnostic::error(codes::EXTERNAL_LOCATION, *span, message);
             let help = match self.configuration.places.format {
@@ -189,18 +204,18 @@ impl Checker {
         }
     }
 
-    /// Checks that the specification has a class that recognises a message only if it is signed;
-    /// reports an error at `span` if not.
-    fn signature_matters(&mut self, message: Option<MessageId>, span: Span) {
+    /// Reports an error at `span` unless some class checks the signature of `message` with
+    /// `'verify`.
+    fn require_signature_check(&mut self, message: Option<MessageId>, span: Span) {
         let hir = self.hir();
         let mut found = false;
-        hir.defs.iter().map(|def| &def.body).chain(&hir.main).for_each(|expr| {
-            expr.each(&mut |part| {
+        for expr in hir.defs.iter().map(|def| &def.body).chain(&hir.main) {
+            expr.for_each_subexpr(&mut |part| {
                 if let ExprKind::Component(id, Component::Verify) = part.kind {
                     found |= Some(id) == message;
                 }
             });
-        });
+        }
         if !found {
             let text = "no class checks whether this message is signed";
             let found = Diagnostic::error(codes::BAD_SIGNATURE, span, text);
@@ -212,16 +227,17 @@ impl Checker {
         }
     }
 
-    /// Checks the header, the optional type and the body of a message.
-    fn content(
+    /// Checks the `header`, the optional type `ty` and the body `value` of a message. Returns the
+    /// declared message and the typed body.
+    fn check_message_content(
         &mut self,
         header: Option<&Header>,
         ty: Option<&Text>,
         value: Option<&Text>,
     ) -> Option<(MessageId, Value)> {
         let header = header?;
-        let Some(id) = self.declared(&header.tokens) else {
-            self.unknown_header(header, "input");
+        let Some(id) = self.find_message_by_header(&header.tokens) else {
+            self.report_unknown_header(header, "input");
             return None;
         };
         let message = &self.hir()[id];
@@ -241,18 +257,19 @@ impl Checker {
             self.found.push(found.help("send an `input`"));
             return None;
         }
-        if self.is_open(body) {
+        if self.mentions_unset_type(body) {
             return None;
         }
         if let Some(ty) = ty {
-            self.written_type(ty, body, declared);
+            self.check_written_type(ty, body, declared);
         }
-        Some((id, self.value(value?, body, &[])))
+        Some((id, self.check_value_expr(value?, body, &[])))
     }
 
-    /// Checks that the type written beside a body is the declared one, and reports a mismatch.
-    fn written_type(&mut self, written: &Text, wanted: TyId, declared: Span) {
-        let Some(ty) = self.ty(written) else { return };
+    /// Reports an error if the type `written` beside a message's body is not `wanted`, the declared
+    /// body type.
+    fn check_written_type(&mut self, written: &Text, wanted: TyId, declared: Span) {
+        let Some(ty) = self.parse_and_resolve_type(written) else { return };
         let mut types = self.hir().types.clone();
         if types.unify(wanted, ty).is_ok() {
             return;
@@ -266,23 +283,23 @@ impl Checker {
         self.found.push(found.help(format!("write `{wanted}`")));
     }
 
-    /// The message with the given header.
-    fn declared(&self, tokens: &[String]) -> Option<MessageId> {
+    /// Returns the declared message whose header consists of `tokens`.
+    fn find_message_by_header(&self, tokens: &[String]) -> Option<MessageId> {
         let same = |message: &hir::Message| {
-            self.configuration.tokens_of(message).is_some_and(|header| header == tokens)
+            self.configuration.header_tokens(message).is_some_and(|header| header == tokens)
         };
         let at = self.hir().messages.iter().position(same)?;
         Some(MessageId(at as u32))
     }
 
-    /// Whether some class receives the messages with a header.
+    /// Returns whether some class may receive messages with the header `tokens`.
     fn is_received(&self, tokens: &[String]) -> bool {
         let hir = self.hir();
         let mut is_received = false;
         for body in hir.defs.iter().map(|def| &def.body).chain(&hir.main) {
-            body.each(&mut |part| {
+            body.for_each_subexpr(&mut |part| {
                 if let ExprKind::Component(id, Component::Base | Component::Verify) = part.kind {
-                    let header = self.configuration.tokens_of(&hir[id]);
+                    let header = self.configuration.header_tokens(&hir[id]);
                     is_received |= header.is_none_or(|header| header == tokens);
                 }
             });
@@ -290,19 +307,20 @@ impl Checker {
         is_received
     }
 
-    /// Reports that no message has a header, and lists the existing ones; `what` names their kind:
-    /// inputs, or any message.
-    fn unknown_header(&mut self, header: &Header, what: &str) {
+    /// Reports that no message has `header`, and lists the existing headers. If `what` is "input",
+    /// only those of inputs are listed.
+    fn report_unknown_header(&mut self, header: &Header, what: &str) {
         let text = header.tokens.join(" ");
         let declared = self.hir().messages.iter();
         let is_meant = |direction| what != "input" || direction == Direction::Input;
         let inputs = declared.clone().filter(|message| is_meant(message.direction));
         let inputs: Vec<SmolStr> = inputs
-            .filter_map(|message| Some(self.configuration.tokens_of(message)?.join(" ").into()))
+            .filter_map(|message| Some(self.configuration.header_tokens(message)?.join(" ").into()))
             .collect();
-        let unknown = declared.filter(|message| self.configuration.tokens_of(message).is_none());
+        let unknown =
+            declared.filter(|message| self.configuration.header_tokens(message).is_none());
         let unknown: Vec<_> = unknown.map(|message| &message.name).collect();
-        let help = evc_base::alternatives(&text, what, &format!("{what}s"), &inputs);
+        let help = evc_base::unknown_name_hint(&text, what, &format!("{what}s"), &inputs);
         let message = match text.as_str() {
             "" => "the header is empty".to_owned(),
             text => format!("no message has the header `{text}`"),
@@ -311,7 +329,7 @@ impl Checker {
         if !unknown.is_empty() {
             found = found.note(format!(
                 "the headers of {} are not known here: their parameters are not token lists",
-                evc_base::listed(&unknown)
+                evc_base::quoted_list(&unknown)
             ));
         }
         self.found.push(found.here("unknown header").help(help));

@@ -1,15 +1,16 @@
-//! Hints for values that name a location which only `LOC(name)` can name.
+//! Adds hints for location names that are not evml identifiers and so must be written as
+//! `LOC(name)`.
 
 use evc_base::{Diagnostic, FileId, Span, codes};
 use evc_config::Text;
 use evc_runtime::text::{RESERVED, named};
 
-use super::forms::words;
+use super::forms::tokens_from;
 
-/// Adds a hint to each error that is caused by writing such a name without `LOC`. A name that is
-/// also a number counts as a number, unless the error is a type mismatch in a text that
-/// `has_locations`.
-pub(super) fn explain<'n>(
+/// Adds a hint to each error in `found` that is caused by a location name that needs `LOC(…)` but
+/// is written without it. A name that is also a number counts as a number, unless the error is a
+/// type mismatch and the expected type `has_locations`.
+pub(super) fn suggest_loc_syntax<'n>(
     file: FileId,
     text: &Text,
     locations: impl Iterator<Item = &'n str>,
@@ -21,13 +22,15 @@ pub(super) fn explain<'n>(
     }
     let locations: Vec<_> = locations.filter(|name| named(name) != *name).collect();
     let mut bare: Vec<(&str, Span)> = Vec::new();
-    for (start, word) in words(file, text.as_str(), 0) {
+    for (start, word) in tokens_from(file, text.as_str(), 0) {
         let rest = text.as_str().get(start..).unwrap_or("");
-        // An evml word must match completely; any other name may span several words.
-        let is_here =
-            |name: &str| if is_word(name) { word == name } else { rest.starts_with(name) };
+        // A name that is a single evml token must match the whole token; any other name may span
+        // several tokens.
+        let is_here = |name: &str| {
+            if is_number_or_reserved(name) { word == name } else { rest.starts_with(name) }
+        };
         let here = locations.iter().filter(|name| is_here(name)).max_by_key(|name| name.len());
-        bare.extend(here.map(|name| (*name, text.place(start, start + name.len()))));
+        bare.extend(here.map(|name| (*name, text.span_of_bytes(start, start + name.len()))));
     }
     for finding in found.iter_mut().filter(|finding| finding.is_error()) {
         let place = finding.primary.span;
@@ -54,6 +57,7 @@ fn is_number(name: &str) -> bool {
     name.chars().all(|c| c.is_ascii_digit())
 }
 
-fn is_word(name: &str) -> bool {
+/// Returns whether `name` is a number or a reserved word, which evml reads as one token.
+fn is_number_or_reserved(name: &str) -> bool {
     is_number(name) || RESERVED.contains(&name)
 }

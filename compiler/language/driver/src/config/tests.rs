@@ -40,7 +40,7 @@ fn specification(text: &str) -> Analysis {
     let mut loader = Memory::default();
     loader.insert("s.evml", text);
     let analysis = analyse(&loader, "s.evml").unwrap();
-    assert!(analysis.is_sound(), "{:?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{:?}", analysis.diagnostics);
     analysis
 }
 
@@ -87,7 +87,7 @@ fn an_array_is_a_list_or_a_bag() {
           │
           = expected `Loc`
                found `Int`
-          = help: a location has a name: declare it, as in `parameter l : Loc`
+          = help: a location cannot be written as a literal: declare it, as in `parameter l : Loc`
 
     "#]]
     .assert_eq(&errors_instead("\"{n1; n2}\"", "[\"n1\", 2]"));

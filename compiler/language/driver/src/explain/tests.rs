@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use evc_base::{Code, codes};
 
-use super::{PAGES, UnknownCode, list, page};
+use super::{PAGES, UnknownCode, explanation_page, list_codes};
 use crate::{Analysis, Memory, analyse, config, lower};
 
 /// Codes that no example can show, each with the reason, which its page also states.
@@ -45,7 +45,7 @@ fn found_in_specification(text: &str, files: &[(&str, &str)]) -> Vec<Code> {
     let mut found = analysis.diagnostics.clone();
     if found.is_empty() {
         found = match lower(&analysis) {
-            Ok(system) => crate::dropped::check(&analysis.hir, &system),
+            Ok(system) => crate::dropped::warn_of_dropped_state(&analysis.hir, &system),
             Err(more) => more,
         };
     }
@@ -159,16 +159,16 @@ fn wrong_texts_give_the_code_of_their_page_and_right_ones_nothing() {
 
 #[test]
 fn a_code_is_found_however_it_is_written() {
-    let wanted = page("EV0101").expect("there is such a code");
+    let wanted = explanation_page("EV0101").expect("there is such a code");
     assert!(wanted.starts_with("# EV0101: "));
     for written in ["ev0101", "Ev101", "101", "0101", " EV0101\n"] {
-        assert_eq!(page(written), Ok(wanted), "{written:?}");
+        assert_eq!(explanation_page(written), Ok(wanted), "{written:?}");
     }
 }
 
 #[test]
 fn an_unknown_code_is_answered_with_the_nearest() {
-    let unknown = |written: &str| page(written).expect_err("there is no such code");
+    let unknown = |written: &str| explanation_page(written).expect_err("there is no such code");
     let nearest = |written| unknown(written).nearest;
     assert_eq!(nearest("EV0100"), Some(codes::UNKNOWN_NAME));
     assert_eq!(nearest("0"), Some(codes::UNKNOWN_CHARACTER));
@@ -183,17 +183,17 @@ fn an_unknown_code_is_answered_with_the_nearest() {
 
 #[test]
 fn the_answer_to_an_unknown_code_says_how_to_go_on() {
-    let unknown = page("EV0100").expect_err("there is no such code");
+    let unknown = explanation_page("EV0100").expect_err("there is no such code");
     assert_eq!(unknown.to_string(), "there is no diagnostic code `EV0100`");
     assert_eq!(unknown.help(), "the nearest code is EV0101; `evc explain` lists all codes");
-    let unknown = page("\u{7}bell").expect_err("there is no such code");
+    let unknown = explanation_page("\u{7}bell").expect_err("there is no such code");
     assert_eq!(unknown.to_string(), "there is no diagnostic code `\\u{7}bell`");
     assert_eq!(unknown.help(), "a code is written as in `EV0101`; `evc explain` lists all codes");
 }
 
 #[test]
 fn the_list_has_one_line_for_each_code() {
-    let list = list();
+    let list = list_codes();
     assert_eq!(list.lines().count(), codes::ALL.len());
     assert_eq!(list.lines().next(), Some("EV0001  an unexpected character"));
 }

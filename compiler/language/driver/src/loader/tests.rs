@@ -2,7 +2,7 @@
 
 use std::io::{Read, repeat};
 
-use super::{Disk, Loader, Memory, read_source, saved};
+use super::{Disk, Loader, Memory, decode_file, read_source};
 
 #[test]
 fn texts_in_memory() {
@@ -24,7 +24,7 @@ fn files() {
 
 #[test]
 fn bytes_that_are_no_text() {
-    let error = saved("a", Ok(b"let \xff".to_vec())).unwrap_err();
+    let error = decode_file("a", Ok(b"let \xff".to_vec())).unwrap_err();
     let wanted =
         "cannot read `a`: byte 0xFF in line 1, column 5 is not UTF-8; save the file as UTF-8";
     assert_eq!(error.to_string(), wanted);

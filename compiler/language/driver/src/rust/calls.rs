@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_base::{Embedding, FileId, Position, codes, listed};
+use evc_base::{Embedding, FileId, Position, codes, quoted_list};
 use evc_syntax::ast::Included;
 
 use super::form::Form;
@@ -15,25 +15,25 @@ const MACRO: &str = "event_class";
 #[derive(Debug)]
 pub struct Call {
     pub arguments: Arguments,
-    /// These names choose it: that of its specification, and then that of its module.
+    /// The names that select this invocation: that of its specification, then that of its module.
     names: Vec<String>,
     /// Whether it is in a `macro_rules!`, so that only rustc knows its final tokens.
     is_template: bool,
 }
 
-/// Tells what surrounds a token.
+/// The syntactic context of a token in a Rust file.
 #[derive(Clone, Copy, Default)]
 struct Scope<'t> {
-    /// The innermost `mod` has this name.
+    /// The name of the innermost enclosing `mod`.
     module: Option<&'t str>,
     is_template: bool,
 }
 
-/// Finds the calls in a text of Rust, in order.
+/// Finds all `event_class!` invocations in the Rust source `text`, in order.
 ///
 /// # Errors
 /// If the text cannot be split into tokens.
-pub fn find(text: &str) -> Result<Vec<Call>, Vec<Mistake>> {
+pub fn find_invocations(text: &str) -> Result<Vec<Call>, Vec<Mistake>> {
     let tokens = lexer::lex(text)?;
     let lengths = tree_lengths(&tokens);
     // `use evc_macros::event_class as spec` gives the macro another name.
@@ -86,13 +86,14 @@ impl Call {
     }
 }
 
-/// Returns the name after `specification`, or the name of the file that a call names.
+/// Returns the name after `specification` in the macro `arguments`, or the stem of the file that
+/// they name.
 fn specification_name(arguments: &Arguments) -> Option<String> {
     let mut embedding = Embedding::new(String::new(), None, arguments.place.start);
-    let text = match Form::of(arguments).ok()? {
+    let text = match Form::from_arguments(arguments).ok()? {
         Form::File { path, .. } => return Some(Included::Path(path.into()).stem().to_owned()),
-        Form::Text(characters) => translation::of_string(&characters, &mut embedding),
-        Form::Tokens => translation::of_valid_tokens(&arguments.tokens, &mut embedding),
+        Form::Text(characters) => translation::translate_string(&characters, &mut embedding),
+        Form::Tokens => translation::translate_valid_tokens(&arguments.tokens, &mut embedding),
     };
     let (program, _) = evc_syntax::parse(FileId(0), &text);
     program.name.map(|name| name.text.to_string())
@@ -108,32 +109,39 @@ pub fn distinct_names(calls: &[Call]) -> Vec<Option<String>> {
     calls.iter().map(|call| call.names.iter().find(is_distinct).cloned()).collect()
 }
 
-/// Returns the index of the call in `file` that has a name, or else of its only call.
+/// Returns the index of the invocation in `calls` that has the given `name` or, without a name, of
+/// the only invocation.
 ///
 /// # Errors
 /// If there is not exactly one such call, or it is in a `macro_rules!`.
-pub fn choose(calls: &[Call], file: &str, name: Option<&str>) -> Result<usize, Vec<Mistake>> {
+pub fn select_by_name(
+    calls: &[Call],
+    file: &str,
+    name: Option<&str>,
+) -> Result<usize, Vec<Mistake>> {
     let is_chosen = |call: &Call| name.is_none_or(|name| call.names.iter().any(|own| own == name));
     let chosen: Vec<_> = calls.iter().enumerate().filter(|(_, call)| is_chosen(call)).collect();
     let message = match (&chosen[..], name) {
-        ([(_, call)], _) if call.is_template => return Err(vec![in_template(call)]),
+        ([(_, call)], _) if call.is_template => return Err(vec![macro_rules_error(call)]),
         ([(index, _)], _) => return Ok(*index),
         ([], None) => format!("`{file}` has no specification"),
         ([], Some(name)) => format!("`{file}` has no specification `{name}`"),
         (several, None) => format!("`{file}` has {} specifications", several.len()),
         (several, Some(name)) => format!("`{name}` names {} specifications", several.len()),
     };
-    Err(vec![not_one(calls, file, message)])
+    Err(vec![selection_error(calls, file, message)])
 }
 
-fn in_template(call: &Call) -> Mistake {
+/// Builds the error for an invocation inside `macro_rules!`, whose final tokens only rustc knows.
+fn macro_rules_error(call: &Call) -> Mistake {
     let message = "evc cannot read a call of `event_class!` inside `macro_rules!`";
     let help = "move the specification out of that macro, or into a file of evml";
     Mistake::new(codes::BAD_MACRO_CALL, &call.arguments.place, message, help)
 }
 
-/// Makes the error that shows all calls of a file, with the paths that choose them.
-fn not_one(calls: &[Call], file: &str, message: String) -> Mistake {
+/// Builds the error for a path that does not select exactly one invocation. It labels all `calls`
+/// of the file and lists the paths that select them.
+fn selection_error(calls: &[Call], file: &str, message: String) -> Mistake {
     let Some(first) = calls.first() else {
         let start = Position { line: 1, column: 1 };
         let help = "name the Rust file that calls `event_class!`, or a file of evml";
@@ -159,7 +167,7 @@ fn not_one(calls: &[Call], file: &str, message: String) -> Mistake {
     let help = match &paths[..] {
         [] => "give each specification its own name or module, outside `macro_rules!`".to_owned(),
         [only] => format!("write `{only}`"),
-        several => format!("write one of {}", listed(several)),
+        several => format!("write one of {}", quoted_list(several)),
     };
     let place = &first.arguments.place;
     Mistake { labels, ..Mistake::new(codes::NOT_ONE_SPECIFICATION, place, message, help) }

@@ -1,4 +1,4 @@
-//! Tells the three forms of a call of `event_class!` apart.
+//! Distinguishes the three forms of an `event_class!` invocation.
 
 use evc_base::codes;
 
@@ -9,22 +9,23 @@ const FORMS: &str = "write `event_class!(file = \"spec.evml\")`, with a path fro
                      folder; `event_class!(\"…\")`, with the text of a specification; or \
                      `event_class! { specification … main … }`";
 
-/// Tells where the specification is.
+/// How an `event_class!` invocation supplies its specification.
 pub enum Form {
-    /// It is in a file, whose path stands at a place of the call.
+    /// As the `path` of a file, which is written at `place`.
     File { path: String, place: Place },
-    /// It is in a string with these characters.
+    /// As a string literal with these characters.
     Text(Vec<Character>),
-    /// It is the arguments themselves.
+    /// Directly as the macro's tokens.
     Tokens,
 }
 
 impl Form {
-    /// Recognises the form of some arguments.
+    /// Determines whether the macro `arguments` are `file = "…"`, a string literal, or the
+    /// specification's tokens.
     ///
     /// # Errors
     /// If they begin like a file or a string, but are neither.
-    pub fn of(arguments: &Arguments) -> Result<Self, Vec<Mistake>> {
+    pub fn from_arguments(arguments: &Arguments) -> Result<Self, Vec<Mistake>> {
         let tokens = arguments.tokens.as_slice();
         if let [first, rest @ ..] = tokens {
             let is_keyed = first.kind == Kind::Name && begins_with(rest, &["="]);
@@ -37,10 +38,9 @@ impl Form {
             all => all,
         };
         let form = match without_comma {
-            [text] => string::characters(text).map(Self::Text),
-            [_, _, file] if begins_with(tokens, &["file", "="]) => {
-                string::value(file).map(|path| Self::File { path, place: file.place.clone() })
-            }
+            [text] => string::decode_with_positions(text).map(Self::Text),
+            [_, _, file] if begins_with(tokens, &["file", "="]) => string::decode_literal(file)
+                .map(|path| Self::File { path, place: file.place.clone() }),
             _ => None,
         };
         form.ok_or_else(|| {

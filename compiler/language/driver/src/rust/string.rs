@@ -1,4 +1,4 @@
-//! Reads the value of a string literal of Rust.
+//! Decodes Rust string literals.
 
 use super::token::{Kind, Place, Token, position_after};
 
@@ -6,18 +6,17 @@ use super::token::{Kind, Place, Token, position_after};
 #[derive(Clone, Debug)]
 pub struct Character {
     pub value: char,
-    /// The character or its escape is written here.
+    /// The source range of the character or of its escape sequence.
     pub place: Place,
 }
 
-/// Returns the value of a token, if it is a string without a prefix other than `r`, without a
-/// suffix, and with valid escapes.
-pub fn value(token: &Token) -> Option<String> {
-    Some(characters(token)?.iter().map(|character| character.value).collect())
+/// Decodes `token` if it is a plain or raw string literal with valid escapes and no suffix.
+pub fn decode_literal(token: &Token) -> Option<String> {
+    Some(decode_with_positions(token)?.iter().map(|character| character.value).collect())
 }
 
-/// Like [`value`], with the place of each character.
-pub fn characters(token: &Token) -> Option<Vec<Character>> {
+/// Like [`decode_literal`], but returns each character with its source range.
+pub fn decode_with_positions(token: &Token) -> Option<Vec<Character>> {
     if token.kind != Kind::Literal {
         return None;
     }
@@ -28,8 +27,11 @@ pub fn characters(token: &Token) -> Option<Vec<Character>> {
     let mut start = position_after(token.place.start, &format!("{prefix}\""));
     let mut characters = Vec::new();
     while let Some(first) = rest.chars().next() {
-        let (value, length) =
-            if first == '\\' && !is_raw { escape(rest)? } else { (Some(first), first.len_utf8()) };
+        let (value, length) = if first == '\\' && !is_raw {
+            decode_escape(rest)?
+        } else {
+            (Some(first), first.len_utf8())
+        };
         let (written, after) = rest.split_at_checked(length)?;
         let end = position_after(start, written);
         characters.extend(value.map(|value| Character { value, place: start..end }));
@@ -39,9 +41,9 @@ pub fn characters(token: &Token) -> Option<Vec<Character>> {
     Some(characters)
 }
 
-/// Reads the escape that a text begins with, and returns its character and its length. A backslash
-/// at the end of a line stands for no character.
-fn escape(text: &str) -> Option<(Option<char>, usize)> {
+/// Decodes the escape sequence at the start of `text`, and returns its character and its length in
+/// bytes. A backslash at the end of a line yields no character.
+fn decode_escape(text: &str) -> Option<(Option<char>, usize)> {
     let coded = |digits: &str| char::from_u32(u32::from_str_radix(digits, 16).ok()?);
     let (value, length) = match text.chars().nth(1)? {
         'n' => ('\n', 2),

@@ -83,7 +83,7 @@ fn includes_are_found_from_the_nearest_package() {
         for folder in ["", "a/", "a/b/", "../", "/", "/a/"] {
             files.insert(format!("{folder}echo.evml"), ECHO);
         }
-        analyse(&files, path).unwrap().files().nth(1).map(str::to_owned)
+        analyse(&files, path).unwrap().file_paths().nth(1).map(str::to_owned)
     };
     let nested = [("Cargo.toml", "[package]"), ("a/Cargo.toml", "package.name = 'a'")];
     assert_eq!(included(&nested, "a/b/c.rs").unwrap(), "a/echo.evml");
@@ -126,17 +126,17 @@ fn a_name_chooses_a_specification_or_its_module() {
     for name in ["", ":", ":lock", ":comment", ":text"] {
         assert_eq!(path(name), Err(codes::NOT_ONE_SPECIFICATION), "{name}");
     }
-    let address = Address::of("p/src/main.rs:named").unwrap();
+    let address = Address::parse("p/src/main.rs:named").unwrap();
     assert_eq!(locate(&files, address).unwrap(), Located::File("p/echo.evml".to_owned()));
 }
 
 #[test]
 fn only_the_ending_of_rust_makes_an_address() {
     let file = r"C:\p\main.rs";
-    assert_eq!(Address::of(file), Some(Address { file, choice: None }));
-    assert_eq!(Address::of(r"C:\p\main.rs:a"), Some(Address { file, choice: Some("a") }));
+    assert_eq!(Address::parse(file), Some(Address { file, choice: None }));
+    assert_eq!(Address::parse(r"C:\p\main.rs:a"), Some(Address { file, choice: Some("a") }));
     for other in ["a.evml", "a.evml:b", "a.rs:b.evml", "a.rs:b/c", "-"] {
-        assert_eq!(Address::of(other), None, "{other}");
+        assert_eq!(Address::parse(other), None, "{other}");
     }
 }
 
@@ -158,8 +158,8 @@ fn a_proof_leads_back_to_its_specification() {
 fn a_snapshot_repeats_the_analysis() {
     let rust = "event_class! { specification a } event_class! { specification b include echo main echo_main }";
     let analysis = analyse(&package(rust), "p/src/main.rs:b").unwrap();
-    let texts = snapshot::texts(&analysis);
-    let again = analyse(&snapshot::memory(&texts), &texts[0].0).unwrap();
+    let texts = snapshot::capture_files(&analysis);
+    let again = analyse(&snapshot::loader_from_files(&texts), &texts[0].0).unwrap();
     assert_eq!(ir(&again), ir(&analysis));
 }
 

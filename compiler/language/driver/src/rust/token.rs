@@ -1,10 +1,10 @@
-//! Defines the tokens of Rust as a macro gets them, and the errors that are found in them.
+//! Defines Rust tokens as a macro receives them, and the errors that are found in them.
 
 use std::ops::Range;
 
 use evc_base::{Code, Diagnostic, FileId, Position, SourceMap, Span};
 
-/// A part of a Rust file.
+/// A range of positions in a Rust file.
 pub type Place = Range<Position>;
 
 /// The kind of a token.
@@ -14,7 +14,7 @@ pub enum Kind {
     Name,
     /// One character of punctuation.
     Sign {
-        /// Whether it belongs to the next token, as the first character of `=>` or of `'a` does.
+        /// Whether it is joined to the next token, as the first character of `=>` or of `'a` is.
         is_joint: bool,
     },
     /// A number, a string or a character.
@@ -25,17 +25,18 @@ pub enum Kind {
     Close,
 }
 
-/// A token. As for a macro, `/// text` is the tokens of `#[doc = " text"]`.
+/// A Rust token. As in the input of a macro, `/// text` is represented by the tokens of
+/// `#[doc = " text"]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Token {
-    /// Its kind.
+    /// The kind of the token.
     pub kind: Kind,
-    /// Its characters.
+    /// The source text of the token.
     pub text: String,
-    /// Its place.
+    /// The token's range in the Rust file.
     pub place: Place,
-    /// Whether it ends an expression that `macro_rules!` has inserted, and whose place therefore
-    /// says nothing about spaces.
+    /// Whether the token ends an expression that `macro_rules!` has inserted, so that its position
+    /// says nothing about surrounding spaces.
     pub ends_fragment: bool,
 }
 
@@ -45,24 +46,25 @@ impl Token {
         Self { kind, text: text.into(), place, ends_fragment: false }
     }
 
-    /// Whether a space stands between this token and a later one in the same line.
+    /// Returns whether the later token `next` is on the same line as this token but not adjacent to
+    /// it.
     pub(super) fn is_spaced_from(&self, next: &Self) -> bool {
         self.place.end.line == next.place.start.line && self.place.end < next.place.start
     }
 
-    /// Whether another token follows in the same line without a space.
+    /// Returns whether `next` follows this token on the same line without a space.
     pub(super) fn touches(&self, next: &Self) -> bool {
         self.place.end.line == next.place.start.line && !self.is_spaced_from(next)
     }
 }
 
-/// Whether some tokens begin with these texts.
+/// Returns whether the first tokens of `tokens` have exactly the given `texts`.
 pub(super) fn begins_with(tokens: &[Token], texts: &[&str]) -> bool {
     tokens.iter().take(texts.len()).map(|token| token.text.as_str()).eq(texts.iter().copied())
 }
 
-/// Counts for each opening bracket the tokens of its group, with both brackets. Any other token
-/// counts as one.
+/// Returns the length of the token tree that starts at each of `tokens`. For an opening bracket
+/// that is its whole group, with both brackets; for any other token it is 1.
 pub(super) fn tree_lengths(tokens: &[Token]) -> Vec<usize> {
     let mut lengths = vec![1; tokens.len()];
     let mut open = Vec::new();
@@ -80,25 +82,25 @@ pub(super) fn tree_lengths(tokens: &[Token]) -> Vec<usize> {
 /// The arguments of a call of `event_class!`.
 #[derive(Clone, Debug)]
 pub struct Arguments {
-    /// These tokens stand between the brackets of the call. Their own brackets are balanced.
+    /// The tokens between the brackets of the invocation. Their own brackets are balanced.
     pub tokens: Vec<Token>,
-    /// The call has this place.
+    /// The source range of the invocation.
     pub place: Place,
 }
 
-/// An error that leaves a Rust file without a text of evml. It has a place but no span, because the
-/// macro does not have the text of the file.
+/// An error that prevents a Rust file from being translated to evml. It has line and column
+/// positions instead of a span, because the macro does not have the file's text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mistake {
-    /// Its code.
+    /// The diagnostic code.
     pub code: Code,
-    /// Its place.
+    /// The source range of the error.
     pub place: Place,
-    /// This line says what is wrong.
+    /// The message that says what is wrong.
     pub message: String,
-    /// This line says what to write.
+    /// The help text that says what to write instead.
     pub help: String,
-    /// These places explain it, each with a few words.
+    /// Further source ranges that explain the error, each with a short label.
     pub labels: Vec<(Place, String)>,
 }
 
@@ -113,10 +115,10 @@ impl Mistake {
         Self { code, place, message: message.into(), help: help.into(), labels: Vec::new() }
     }
 
-    /// Converts it to a diagnostic about the Rust file `host`.
+    /// Converts this error to a diagnostic about the Rust file `host`.
     pub(super) fn into_diagnostic(self, sources: &SourceMap, host: FileId) -> Diagnostic {
         let span = |place: &Place| {
-            let bytes = sources.source(host).bytes_at(place);
+            let bytes = sources.source(host).byte_range_of(place);
             Span::new(host, bytes.start as u32, bytes.end as u32)
         };
         let mut error = Diagnostic::error(self.code, span(&self.place), self.message);

@@ -14,10 +14,12 @@ const TEXT: &str = "parameter tokens : Tok List
 
 fn loaded(texts: &[(&str, &str)]) -> (Memory, Analysis) {
     let mut memory = Memory::default();
-    texts.iter().for_each(|(name, text)| memory.insert(*name, *text));
+    for (name, text) in texts {
+        memory.insert(*name, *text);
+    }
     let (first, _) = texts.first().expect("there is a text");
     let analysis = analyse(&memory, first).expect("the text is there");
-    assert!(analysis.is_sound(), "{:?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{:?}", analysis.diagnostics);
     (memory, analysis)
 }
 
@@ -29,10 +31,10 @@ fn wrong(found: &[Diagnostic]) -> Vec<String> {
 
 /// The results of entries: a type, declarations, or errors.
 fn enter(toplevel: &mut Toplevel<'_>, text: &str) -> Vec<String> {
-    let answers = toplevel.enter(&Typed::whole(text, 1));
+    let answers = toplevel.analyse_entries(&Typed::whole(text, 1));
     let shown = answers.into_iter().flat_map(|Answer { diagnostics, result, .. }| match result {
-        Some(Meaning::Expr(question)) => match wrong(&question.valueless()) {
-            found if found.is_empty() => vec![question.ty()],
+        Some(Meaning::Expr(question)) => match wrong(&question.unset_parameter_errors()) {
+            found if found.is_empty() => vec![question.format_type()],
             found => found,
         },
         Some(Meaning::Declarations(lines)) => vec![lines.trim_end().to_owned()],

@@ -7,8 +7,9 @@ use evc_hir::{DefId, Expr, ExprKind, Header, Hir, ParamId};
 
 use super::Question;
 
-/// An error for each such parameter, at the first place that needs it.
-pub(super) fn find(question: &Question) -> Vec<Diagnostic> {
+/// Returns an error for each parameter without a value that `question` needs, at the first
+/// expression that needs it.
+pub(super) fn find_unset_parameters(question: &Question) -> Vec<Diagnostic> {
     let hir = &question.hir;
     let is_own = |id: ParamId| (id.0 as usize) < question.params;
     let is_valued = |id: ParamId| {
@@ -19,8 +20,10 @@ pub(super) fn find(question: &Question) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     let mut told = BTreeSet::new();
     let asked = &hir[question.asked].body;
-    asked.each(&mut |expr| {
-        let Some(id) = search.needed(expr).filter(|id| told.insert(*id)) else { return };
+    asked.for_each_subexpr(&mut |expr| {
+        let Some(id) = search.unset_parameter_of_node(expr).filter(|id| told.insert(*id)) else {
+            return;
+        };
         let param = &hir[id];
         let name = &hir[id].name;
         let here = match expr.kind {
@@ -32,7 +35,8 @@ pub(super) fn find(question: &Question) -> Vec<Diagnostic> {
         } else {
             format!("define it instead, as in `let {name} = …`")
         };
-        // For parts of a declaration, such as the implementation of a set, shows the entry itself.
+        // If the expression is part of a declaration, such as the implementation of a set, the
+        // error points at the entry itself.
         let place = if expr.span.file == asked.span.file { expr.span } else { asked.span };
         let message = format!("the parameter `{name}` has no value");
         let wrong = Diagnostic::error(codes::MISSING_PARAMETER, place, message);
@@ -49,33 +53,37 @@ struct Search<'h> {
 }
 
 impl Search<'_> {
-    /// A parameter without a value that an expression itself needs, ignoring its subexpressions.
-    fn needed(&mut self, expr: &Expr) -> Option<ParamId> {
+    /// Returns a parameter without a value that the node `expr` needs, directly or through the
+    /// definition or header that it names. Its subexpressions are not visited.
+    fn unset_parameter_of_node(&mut self, expr: &Expr) -> Option<ParamId> {
         match &expr.kind {
             ExprKind::Param(id) => Some(*id).filter(|id| !(self.is_valued)(*id)),
             ExprKind::Global(id, _) => {
                 if let Some(known) = self.known.get(id) {
                     return *known;
                 }
-                // For recursion: the definition needs what its other parts need.
+                // The placeholder ends recursion: a recursive definition needs only what its other
+                // parts need.
                 self.known.insert(*id, None);
                 let hir = self.hir;
-                let needed = self.inside(&hir[*id].body);
+                let needed = self.first_unset_parameter(&hir[*id].body);
                 self.known.insert(*id, needed);
                 needed
             }
             ExprKind::Component(id, _) | ExprKind::Msg(id, _) => match &self.hir[*id].header {
                 Header::Literal(_) => None,
-                Header::Computed(header) => self.inside(header),
+                Header::Computed(header) => self.first_unset_parameter(header),
             },
             _ => None,
         }
     }
 
-    /// The first parameter without a value that an expression or its subexpressions need.
-    fn inside(&mut self, expr: &Expr) -> Option<ParamId> {
+    /// Returns the first parameter without a value that `expr` or any of its subexpressions needs.
+    fn first_unset_parameter(&mut self, expr: &Expr) -> Option<ParamId> {
         let mut first = None;
-        expr.each(&mut |part| first = first.or_else(|| self.needed(part)));
+        expr.for_each_subexpr(&mut |part| {
+            first = first.or_else(|| self.unset_parameter_of_node(part))
+        });
         first
     }
 }

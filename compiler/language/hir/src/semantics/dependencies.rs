@@ -12,24 +12,25 @@ pub(super) struct Dependencies {
     pub(super) params: BTreeSet<ParamId>,
     /// Type parameters, in the order of their declarations.
     pub(super) types: BTreeSet<TypeDefId>,
-    /// Whether it depends on events.
+    /// Whether the expressions depend on events.
     pub(super) events: bool,
     defs: BTreeSet<DefId>,
     seen: BTreeSet<TyId>,
 }
 
 impl Dependencies {
-    /// The dependencies of some expressions.
-    pub(super) fn of<'h>(hir: &'h Hir, roots: impl IntoIterator<Item = &'h Expr>) -> Self {
+    /// Collects the dependencies of the expressions `roots`.
+    pub(super) fn from_exprs<'h>(hir: &'h Hir, roots: impl IntoIterator<Item = &'h Expr>) -> Self {
         let mut found = Self::default();
         for root in roots {
-            found.expr(hir, root);
+            found.visit_expr(hir, root);
         }
         found
     }
 
-    /// Whether it depends on a parameter, or on the definition that replaces it.
-    pub(super) fn includes(&self, parameter: &Expr) -> bool {
+    /// Returns whether the dependencies include `parameter`, which is a parameter or the definition
+    /// that replaces a parameter.
+    pub(super) fn includes_parameter(&self, parameter: &Expr) -> bool {
         match &parameter.kind {
             ExprKind::Param(id) => self.params.contains(id),
             ExprKind::Global(id, _) => self.defs.contains(id),
@@ -37,27 +38,30 @@ impl Dependencies {
         }
     }
 
-    /// The dependencies of a statement that mentions events itself.
-    pub(super) fn at_events(self) -> Self {
+    /// Adds a dependency on events, for a statement that quantifies over events itself.
+    pub(super) fn with_events(self) -> Self {
         Self { events: true, ..self }
     }
 
-    fn expr(&mut self, hir: &Hir, root: &Expr) {
-        root.each(&mut |expr| {
-            self.ty(hir, expr.ty);
+    /// Adds the dependencies of `root` and of the definitions that it uses.
+    fn visit_expr(&mut self, hir: &Hir, root: &Expr) {
+        root.for_each_subexpr(&mut |expr| {
+            self.visit_type(hir, expr.ty);
             match &expr.kind {
-                ExprKind::Param(id) => self.param(hir, *id),
+                ExprKind::Param(id) => self.visit_param(hir, *id),
                 ExprKind::Global(id, _) if self.defs.insert(*id) => {
-                    self.expr(hir, &hir[*id].body);
+                    self.visit_expr(hir, &hir[*id].body);
                 }
                 ExprKind::Component(id, component) => {
                     self.events |= matches!(component, Component::Base | Component::Verify);
                     if let crate::Header::Computed(header) = &hir[*id].header {
-                        self.expr(hir, header);
+                        self.visit_expr(hir, header);
                     }
                 }
                 ExprKind::Quantified(_, variables, _) => {
-                    variables.iter().for_each(|id| self.ty(hir, hir[*id].scheme.ty));
+                    for id in variables {
+                        self.visit_type(hir, hir[*id].scheme.ty);
+                    }
                 }
                 ExprKind::Observes(..)
                 | ExprKind::Builtin(
@@ -68,42 +72,51 @@ impl Dependencies {
         });
     }
 
-    fn param(&mut self, hir: &Hir, id: ParamId) {
+    /// Adds the parameter `id` and the dependencies of its type and constraint.
+    fn visit_param(&mut self, hir: &Hir, id: ParamId) {
         if self.params.insert(id) {
-            self.ty(hir, hir[id].ty);
+            self.visit_type(hir, hir[id].ty);
             if let Some(constraint) = &hir[id].constraint {
-                self.expr(hir, constraint);
+                self.visit_expr(hir, constraint);
             }
         }
     }
 
-    fn ty(&mut self, hir: &Hir, ty: TyId) {
-        let ty = hir.types.shallow(ty);
+    /// Adds the dependencies of `ty` and its type arguments.
+    fn visit_type(&mut self, hir: &Hir, ty: TyId) {
+        let ty = hir.types.follow_links(ty);
         if !self.seen.insert(ty) {
             return;
         }
         if let View::Con(con, args) = hir.types.view(ty) {
             self.events |= *con == Con::Event;
             if let Con::Named(id, _) = con {
-                self.type_def(hir, *id);
+                self.visit_type_def(hir, *id);
             }
-            args.iter().for_each(|arg| self.ty(hir, *arg));
+            for arg in args {
+                self.visit_type(hir, *arg);
+            }
         }
     }
 
-    fn type_def(&mut self, hir: &Hir, id: TypeDefId) {
+    /// Adds the dependencies of the declared type `id`.
+    fn visit_type_def(&mut self, hir: &Hir, id: TypeDefId) {
         match &hir[id].kind {
             TypeDefKind::Parameter { decider } => {
                 self.types.insert(id);
-                decider.iter().for_each(|decider| self.param(hir, *decider));
+                if let Some(decider) = decider {
+                    self.visit_param(hir, *decider);
+                }
             }
             TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
-                self.expr(hir, implementation);
+                self.visit_expr(hir, implementation);
             }
             TypeDefKind::Data(constructors) => {
-                constructors.iter().for_each(|constructor| self.ty(hir, constructor.ty));
+                for constructor in constructors {
+                    self.visit_type(hir, constructor.ty);
+                }
             }
-            TypeDefKind::Abstract(ty) => self.ty(hir, *ty),
+            TypeDefKind::Abstract(ty) => self.visit_type(hir, *ty),
             TypeDefKind::Constant { .. } | TypeDefKind::Unread => {}
         }
     }

@@ -5,7 +5,8 @@
 
 use crate::{Connective, DefKind, Expr, ExprKind, Hir, Quantifier, Spelling};
 
-/// A claim with `false` in place of its conclusions, the parts after `forall` and `=>`.
+/// Returns `claim` with each conclusion replaced by `false`. For example, `forall e. P => Q`
+/// becomes `forall e. P => false`.
 pub fn without_conclusion(hir: &Hir, claim: &Expr) -> Expr {
     let part = |part: &Expr| Box::new(without_conclusion(hir, part));
     let kind = match &claim.kind {
@@ -22,15 +23,16 @@ pub fn without_conclusion(hir: &Hir, claim: &Expr) -> Expr {
         ExprKind::Global(id, _) if hir[*id].kind != DefKind::LetRec => {
             return without_conclusion(hir, &hir[*id].body);
         }
-        ExprKind::Apply(..) => return applied(hir, claim),
+        ExprKind::Apply(..) => return call_without_conclusion(hir, claim),
         _ => ExprKind::Bool(false),
     };
     Expr { kind, ty: claim.ty, span: claim.span }
 }
 
-/// A predicate with its arguments, without its conclusion.
-fn applied(hir: &Hir, claim: &Expr) -> Expr {
-    let (head, args) = claim.spine();
+/// Inlines the predicate that `claim` applies, binds the arguments with `let`, and replaces the
+/// conclusion by `false`.
+fn call_without_conclusion(hir: &Hir, claim: &Expr) -> Expr {
+    let (head, args) = claim.head_and_args();
     let mut body = match &head.kind {
         ExprKind::Global(id, _) if hir[*id].kind != DefKind::LetRec => &hir[*id].body,
         _ => head,

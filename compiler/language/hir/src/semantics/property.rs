@@ -4,46 +4,51 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::Semantics;
 use super::dependencies::Dependencies;
-use super::statement::{Statement, after, conjunction};
+use super::statement::{Statement, format_conjunction, prefix_aligned};
 use crate::meaning::{Event, Hypothesis, Observation, Value};
 use crate::ty::TyId;
 use crate::{Expr, ExprKind, Hir, LocalId, Property, PropertyKind};
 
 impl Semantics<'_> {
-    /// The lemma of a property declaration.
-    pub(super) fn property(&self, property: &Property) -> Statement {
-        let name = self.name(property.include, &property.name);
-        let mut statement = Statement::new(format!("lemma {name} [{}]", tag(property)));
-        for hint in self.hints(property) {
-            statement.line(&format!("hint {hint}"));
+    /// Returns the lemma that `property` stands for.
+    pub(super) fn property_statement(&self, property: &Property) -> Statement {
+        let name = self.qualified_name(property.include, &property.name);
+        let mut statement = Statement::new(format!("lemma {name} [{}]", lemma_tag(property)));
+        for hint in self.hint_names(property) {
+            statement.push_lines(&format!("hint {hint}"));
         }
-        let depends = Dependencies::of(self.hir, parts(property)).at_events();
-        self.context(&mut statement, &depends, "forall");
-        Writer::new(self.hir, property, &depends).write(&mut statement);
+        let depends = Dependencies::from_exprs(self.hir, property_exprs(property)).with_events();
+        self.write_context(&mut statement, &depends, "forall");
+        Writer::new(self.hir, property, &depends).write_property(&mut statement);
         statement
     }
 
-    /// The earlier invariants of the same class, which help to prove a property with a condition.
-    fn hints(&self, property: &Property) -> Vec<String> {
-        if !matches!(tag(property), "progress2" | "memory") {
+    /// Returns the names of the earlier invariants of the same class, which help to prove
+    /// `property`. Only `memory` and conditional `progress` properties have hints.
+    fn hint_names(&self, property: &Property) -> Vec<String> {
+        if !matches!(lemma_tag(property), "progress2" | "memory") {
             return Vec::new();
         }
-        let class = head(&property.class);
+        let class = class_head(&property.class);
         let earlier = self.hir.properties.iter().take_while(|other| other.span != property.span);
         earlier
-            .filter(|other| other.kind == PropertyKind::Invariant && head(&other.class) == class)
-            .map(|other| self.name(other.include, &other.name))
+            .filter(|other| {
+                other.kind == PropertyKind::Invariant && class_head(&other.class) == class
+            })
+            .map(|other| self.qualified_name(other.include, &other.name))
             .collect()
     }
 }
 
-/// The name that identifies the class of a property.
-fn head(class: &Expr) -> Option<&ExprKind> {
-    Some(&class.spine().0.kind).filter(|kind| **kind != ExprKind::Error)
+/// Returns the head of the application `class`, which identifies the class, or `None` if the head
+/// has an error.
+fn class_head(class: &Expr) -> Option<&ExprKind> {
+    Some(&class.head_and_args().0.kind).filter(|kind| **kind != ExprKind::Error)
 }
 
-/// The tag of a lemma.
-fn tag(property: &Property) -> &'static str {
+/// Returns the tag in the title of a lemma: the keyword of `property`, or `progress2` for a
+/// `progress` with a condition.
+fn lemma_tag(property: &Property) -> &'static str {
     let condition = property.with.as_ref().and_then(|with| with.condition.as_ref());
     match property.kind {
         PropertyKind::Progress if condition.is_some() => "progress2",
@@ -51,8 +56,8 @@ fn tag(property: &Property) -> &'static str {
     }
 }
 
-/// The expressions of a property.
-pub(super) fn parts(property: &Property) -> Vec<&Expr> {
+/// Returns the classes, body, assumptions, node sets and condition of `property`.
+pub(super) fn property_exprs(property: &Property) -> Vec<&Expr> {
     let mut parts: Vec<&Expr> = property.classes().chain([&property.body]).collect();
     parts.extend(&property.assumptions);
     parts.extend(property.binders().filter_map(|binder| binder.nodes));
@@ -68,19 +73,19 @@ struct Writer<'a> {
     hir: &'a Hir,
     property: &'a Property,
     depends: &'a Dependencies,
-    /// The names in the property.
+    /// The names that the property uses, which generated names must avoid.
     taken: BTreeSet<String>,
-    /// Names for arguments without one in the property.
+    /// Generated names for the class arguments that the property leaves unnamed.
     named: BTreeMap<LocalId, String>,
 }
 
 impl<'a> Writer<'a> {
     fn new(hir: &'a Hir, property: &'a Property, depends: &'a Dependencies) -> Self {
-        let taken = words(property);
+        let taken = used_names(property);
         let mut writer = Self { hir, property, depends, taken, named: BTreeMap::new() };
         for id in &property.variables {
             if hir[*id].name.starts_with('_') {
-                let name = writer.fresh("x");
+                let name = writer.fresh_name("x");
                 writer.taken.insert(name.clone());
                 writer.named.insert(*id, name);
             }
@@ -88,8 +93,8 @@ impl<'a> Writer<'a> {
         writer
     }
 
-    /// A name that the property does not use, similar to the wanted one.
-    fn fresh(&self, wanted: &str) -> String {
+    /// Appends `'` to `wanted` until the name is unused in the property, and returns it.
+    fn fresh_name(&self, wanted: &str) -> String {
         let mut name = wanted.to_owned();
         while self.taken.contains(&name) {
             name.push('\'');
@@ -97,27 +102,36 @@ impl<'a> Writer<'a> {
         name
     }
 
-    fn write(&self, statement: &mut Statement) {
+    /// Writes the quantifiers, hypotheses and conclusion of the property to `statement`.
+    fn write_property(&self, statement: &mut Statement) {
         let Some(hypotheses) = self.property.hypotheses() else {
             return self.write_about_states(statement);
         };
-        statement.line(&format!("forall {} : Event.", self.events(&hypotheses)));
+        statement.push_lines(&format!("forall {} : Event.", self.event_names(&hypotheses)));
         self.write_variables(statement);
-        let (inputs, values): (Vec<&Observation<'_>>, Vec<_>) =
-            observations(&hypotheses).partition(|observation| observation.value == Value::Input);
+        let (inputs, values): (Vec<&Observation<'_>>, Vec<_>) = top_level_observations(&hypotheses)
+            .partition(|observation| observation.value == Value::Input);
         for group in [values, inputs] {
             let Some(first) = group.first() else { continue };
-            let names: Vec<_> = group.iter().map(|it| self.value(it.value)).collect();
-            statement.line(&format!("forall {} : {}.", names.join(" "), self.value_type(first)));
+            let names: Vec<_> = group.iter().map(|it| self.value_name(it.value)).collect();
+            statement.push_lines(&format!(
+                "forall {} : {}.",
+                names.join(" "),
+                self.format_value_type(first)
+            ));
         }
-        let texts = [self.assumed(), self.hypotheses(&hypotheses)].concat();
-        statement.implication(&texts, &self.matched(&hypotheses, &self.property.text.body));
+        let texts = [self.format_assumptions(), self.format_hypotheses(&hypotheses)].concat();
+        statement.push_implication(
+            &texts,
+            &self.with_pattern_bindings(&hypotheses, &self.property.text.body),
+        );
     }
 
+    /// Writes a line `forall x : T.` for each variable in the class's arguments.
     fn write_variables(&self, statement: &mut Statement) {
         for id in &self.property.variables {
-            let ty = self.show(self.hir[*id].scheme.ty);
-            statement.line(&format!("forall {} : {ty}.", self.variable(*id)));
+            let ty = self.format_type(self.hir[*id].scheme.ty);
+            statement.push_lines(&format!("forall {} : {ty}.", self.variable_name(*id)));
         }
     }
 
@@ -126,45 +140,47 @@ impl<'a> Writer<'a> {
     fn write_about_states(&self, statement: &mut Statement) {
         let property = self.property;
         let [t1, t2, l1, l2, v1, v2] =
-            ["t1", "t2", "l1", "l2", "v1", "v2"].map(|name| self.fresh(name));
+            ["t1", "t2", "l1", "l2", "v1", "v2"].map(|name| self.fresh_name(name));
         self.write_variables(statement);
-        let mut hypotheses = self.assumed();
+        let mut hypotheses = self.format_assumptions();
         if property.kind.is_convergence() {
-            statement.line(&format!("exists {t1} : Time. forall {t2} : Time."));
+            statement.push_lines(&format!("exists {t1} : Time. forall {t2} : Time."));
             hypotheses.push(format!("{t1} <= {t2}"));
         } else {
-            statement.line(&format!("forall {t2} : Time."));
+            statement.push_lines(&format!("forall {t2} : Time."));
         }
         if property.kind.is_on_all() {
             return self.write_binders(statement, hypotheses, &t2);
         }
-        let mut class = self.expr(&property.class);
+        let mut class = self.format_expr(&property.class);
         if property.nodes.is_some() {
             class = format!("({class} @ {})", property.text.nodes);
         }
         let has = |value: &str, loc: &str| format!("{class} has {value} at {loc} and {t2}");
-        let ty = self.show(property.first.ty);
+        let ty = self.format_type(property.first.ty);
         let mut bindings = vec![(property.text.first.as_str(), v1.clone())];
         if property.second.is_some() {
-            statement.line(&format!("forall {l1} {l2} : Loc."));
-            statement.line(&format!("forall {v1} {v2} : {ty}."));
+            statement.push_lines(&format!("forall {l1} {l2} : Loc."));
+            statement.push_lines(&format!("forall {v1} {v2} : {ty}."));
             hypotheses.extend([format!("{l1} <> {l2}"), has(&v1, &l1), has(&v2, &l2)]);
             bindings.push((property.text.second.as_str(), v2));
         } else {
-            statement.line(&format!("forall {l1} : Loc."));
-            statement.line(&format!("forall {v1} : {ty}."));
+            statement.push_lines(&format!("forall {l1} : Loc."));
+            statement.push_lines(&format!("forall {v1} : {ty}."));
             hypotheses.push(has(&v1, &l1));
         }
-        statement.implication(&hypotheses, &bound(&bindings, &property.text.body));
+        statement.push_implication(&hypotheses, &with_let_bindings(&bindings, &property.text.body));
     }
 
-    /// Writes the rest of a statement whose head has `all`, for the values at a `time`.
+    /// Writes the rest of the statement of a property whose head has `all`. The binders range over
+    /// the values at `time`.
     fn write_binders(&self, statement: &mut Statement, mut hypotheses: Vec<String>, time: &str) {
         let mut bindings = Vec::new();
         for (binder, number) in self.property.binders().zip(1..) {
-            let value = self.fresh(&format!("v{number}"));
-            statement.line(&format!("forall {value} : {}.", self.show(binder.pattern.ty)));
-            let mut class = self.expr(binder.class);
+            let value = self.fresh_name(&format!("v{number}"));
+            statement
+                .push_lines(&format!("forall {value} : {}.", self.format_type(binder.pattern.ty)));
+            let mut class = self.format_expr(binder.class);
             if binder.nodes.is_some() {
                 class = format!("({class} @ {})", binder.nodes_text);
             }
@@ -174,42 +190,47 @@ impl<'a> Writer<'a> {
             });
             bindings.push((binder.pattern_text, value));
         }
-        statement.implication(&hypotheses, &bound(&bindings, &self.property.text.body));
+        statement
+            .push_implication(&hypotheses, &with_let_bindings(&bindings, &self.property.text.body));
     }
 
-    /// The first hypotheses.
-    fn assumed(&self) -> Vec<String> {
-        let assumed = self.property.assumptions.iter().map(|expr| self.expr(expr));
+    /// Formats the hypotheses that come first: the property's assumptions, and that its class
+    /// parameters are single-valued.
+    fn format_assumptions(&self) -> Vec<String> {
+        let assumed = self.property.assumptions.iter().map(|expr| self.format_expr(expr));
         let single = self.property.single_valued.iter();
-        let single = single.filter(|class| self.depends.includes(class));
-        let single = single.map(|class| format!("{} is single-valued in es", self.expr(class)));
+        let single = single.filter(|class| self.depends.includes_parameter(class));
+        let single =
+            single.map(|class| format!("{} is single-valued in es", self.format_expr(class)));
         assumed.chain(single).collect()
     }
 
-    /// The texts of some hypotheses: first each `exists`, then the order of the events as one
-    /// conjunction, then the others.
-    fn hypotheses(&self, hypotheses: &[Hypothesis<'_>]) -> Vec<String> {
+    /// Formats `hypotheses`: first each `exists`, then the order of the events as one conjunction,
+    /// then the remaining hypotheses.
+    fn format_hypotheses(&self, hypotheses: &[Hypothesis<'_>]) -> Vec<String> {
         let mut texts = Vec::new();
         let mut order = Vec::new();
         let mut others = Vec::new();
-        let before = |a, b| format!("{} l-before {}", self.event(a), self.event(b));
+        let before = |a, b| format!("{} l-before {}", self.event_name(a), self.event_name(b));
         for hypothesis in hypotheses {
             match *hypothesis {
                 Hypothesis::Happens(_) => {}
-                Hypothesis::Exists(ref inner) => texts.push(self.exists(inner)),
+                Hypothesis::Exists(ref inner) => texts.push(self.format_exists(inner)),
                 Hypothesis::Before(a, b) => order.push((a, before(a, b))),
                 Hypothesis::BeforeOrSame(a, b) => {
-                    let same = format!("{} = {}", self.event(a), self.event(b));
+                    let same = format!("{} = {}", self.event_name(a), self.event_name(b));
                     order.push((a, format!("({} \\/ {same})", before(a, b))));
                 }
                 Hypothesis::Observes(Observation { class, value, event, is_before, .. }) => {
                     let pred = if is_before { "pred " } else { "" };
-                    let observes = format!("{} observes {}", self.expr(class), self.value(value));
-                    others.push(format!("{observes} @ {pred}{}", self.event(event)));
+                    let observes =
+                        format!("{} observes {}", self.format_expr(class), self.value_name(value));
+                    others.push(format!("{observes} @ {pred}{}", self.event_name(event)));
                 }
                 Hypothesis::Holds(_) => {
-                    let condition = self.matched(hypotheses, &self.property.text.condition);
-                    others.push(format!("{})", after("(", &condition)));
+                    let condition =
+                        self.with_pattern_bindings(hypotheses, &self.property.text.condition);
+                    others.push(format!("{})", prefix_aligned("(", &condition)));
                 }
             }
         }
@@ -219,17 +240,20 @@ impl<'a> Writer<'a> {
         [texts, others].concat()
     }
 
-    /// The text that says that some events and values satisfy these hypotheses.
-    fn exists(&self, hypotheses: &[Hypothesis<'_>]) -> String {
-        let values: String = observations(hypotheses)
-            .map(|it| format!("exists {} : {}. ", self.value(it.value), self.value_type(it)))
+    /// Formats an `exists` over the events and values that `hypotheses` introduce, with their
+    /// conjunction as its body.
+    fn format_exists(&self, hypotheses: &[Hypothesis<'_>]) -> String {
+        let values: String = top_level_observations(hypotheses)
+            .map(|it| {
+                format!("exists {} : {}. ", self.value_name(it.value), self.format_value_type(it))
+            })
             .collect();
-        let body = after("   ", &conjunction(&self.hypotheses(hypotheses)));
-        format!("({values}exists {} : Event.\n{body})", self.events(hypotheses))
+        let body = prefix_aligned("   ", &format_conjunction(&self.format_hypotheses(hypotheses)));
+        format!("({values}exists {} : Event.\n{body})", self.event_names(hypotheses))
     }
 
-    /// A text inside the bindings of the patterns of some hypotheses.
-    fn matched(&self, hypotheses: &[Hypothesis<'_>], body: &str) -> String {
+    /// Prefixes `body` with a line `let pattern = value in` for each observation in `hypotheses`.
+    fn with_pattern_bindings(&self, hypotheses: &[Hypothesis<'_>], body: &str) -> String {
         let text = &self.property.text;
         let binding = |observation: &Observation<'_>| {
             let pattern = match observation.value {
@@ -238,30 +262,33 @@ impl<'a> Writer<'a> {
                 Value::Input => &text.input,
                 Value::State => &text.state,
             };
-            (pattern.as_str(), self.value(observation.value))
+            (pattern.as_str(), self.value_name(observation.value))
         };
-        bound(&observations(hypotheses).map(binding).collect::<Vec<_>>(), body)
+        with_let_bindings(
+            &top_level_observations(hypotheses).map(binding).collect::<Vec<_>>(),
+            body,
+        )
     }
 
-    /// The names of the events that some hypotheses introduce.
-    fn events(&self, hypotheses: &[Hypothesis<'_>]) -> String {
+    /// Returns the names of the events that `hypotheses` introduce, separated by spaces.
+    fn event_names(&self, hypotheses: &[Hypothesis<'_>]) -> String {
         let names = hypotheses.iter().filter_map(|hypothesis| match hypothesis {
-            Hypothesis::Happens(event) => Some(self.event(*event)),
+            Hypothesis::Happens(event) => Some(self.event_name(*event)),
             _ => None,
         });
         names.collect::<Vec<_>>().join(" ")
     }
 
-    fn event(&self, event: Event) -> String {
-        self.fresh(match event {
+    fn event_name(&self, event: Event) -> String {
+        self.fresh_name(match event {
             Event::First => "e1",
             Event::Between => "e",
             Event::Second => "e2",
         })
     }
 
-    fn value(&self, value: Value) -> String {
-        self.fresh(match value {
+    fn value_name(&self, value: Value) -> String {
+        self.fresh_name(match value {
             Value::First => "v1",
             Value::Second => "v2",
             Value::Input => "a",
@@ -269,24 +296,25 @@ impl<'a> Writer<'a> {
         })
     }
 
-    fn value_type(&self, observation: &Observation<'_>) -> String {
-        self.show(self.hir.value_type(observation.class))
+    fn format_value_type(&self, observation: &Observation<'_>) -> String {
+        self.format_type(self.hir.value_type(observation.class))
     }
 
-    fn show(&self, ty: TyId) -> String {
+    fn format_type(&self, ty: TyId) -> String {
         self.hir.types.show(ty)
     }
 
-    fn variable(&self, id: LocalId) -> String {
+    fn variable_name(&self, id: LocalId) -> String {
         let declared = || self.hir[id].name.to_string();
         self.named.get(&id).cloned().unwrap_or_else(declared)
     }
 
-    /// A class or proposition named by an identifier, applied to variables.
-    fn expr(&self, expr: &Expr) -> String {
-        let (head, args) = expr.spine();
+    /// Formats `expr`, which is a named class or proposition applied to variables, as in
+    /// `(Counter x)`.
+    fn format_expr(&self, expr: &Expr) -> String {
+        let (head, args) = expr.head_and_args();
         let mut out = match &head.kind {
-            ExprKind::Local(id, _) => self.variable(*id),
+            ExprKind::Local(id, _) => self.variable_name(*id),
             ExprKind::Global(id, _) => self.hir[*id].name.to_string(),
             ExprKind::Param(id) => self.hir[*id].name.to_string(),
             ExprKind::Constant(id, _) => self.hir[*id].name.to_string(),
@@ -295,11 +323,11 @@ impl<'a> Writer<'a> {
             }
             ExprKind::Unit => "()".to_owned(),
             ExprKind::Tuple(parts) => {
-                let parts: Vec<_> = parts.iter().map(|part| self.expr(part)).collect();
+                let parts: Vec<_> = parts.iter().map(|part| self.format_expr(part)).collect();
                 format!("({})", parts.join(", "))
             }
-            ExprKind::Record(parts) if let Some(record) = self.hir.types.record(head.ty) => {
-                let field = |(field, part)| format!("{field} := {}", self.expr(part));
+            ExprKind::Record(parts) if let Some(record) = self.hir.types.as_record(head.ty) => {
+                let field = |(field, part)| format!("{field} := {}", self.format_expr(part));
                 let fields: Vec<_> = record.fields.iter().zip(parts).map(field).collect();
                 format!("{{{}}}", fields.join("; "))
             }
@@ -308,14 +336,14 @@ impl<'a> Writer<'a> {
         };
         for arg in args {
             out.push(' ');
-            out.push_str(&self.expr(arg));
+            out.push_str(&self.format_expr(arg));
         }
-        if expr.spine().1.is_empty() { out } else { format!("({out})") }
+        if expr.head_and_args().1.is_empty() { out } else { format!("({out})") }
     }
 }
 
-/// The observations among some hypotheses, without those inside an `exists`.
-fn observations<'a, 'h>(
+/// Returns the observations in `hypotheses`, except those inside an `exists`.
+fn top_level_observations<'a, 'h>(
     hypotheses: &'a [Hypothesis<'h>],
 ) -> impl Iterator<Item = &'a Observation<'h>> {
     hypotheses.iter().filter_map(|hypothesis| match hypothesis {
@@ -324,17 +352,20 @@ fn observations<'a, 'h>(
     })
 }
 
-/// A text inside the bindings of patterns to values.
-fn bound(bindings: &[(&str, String)], body: &str) -> String {
+/// Prefixes `body` with a line `let pattern = value in` for each of `bindings`.
+fn with_let_bindings(bindings: &[(&str, String)], body: &str) -> String {
     let mut out = String::new();
     for (pattern, value) in bindings {
-        out.push_str(&format!("let {} = {value} in\n", after("    ", pattern).trim_start()));
+        out.push_str(&format!(
+            "let {} = {value} in\n",
+            prefix_aligned("    ", pattern).trim_start()
+        ));
     }
     out + body
 }
 
-/// All names in the texts of a property.
-fn words(property: &Property) -> BTreeSet<String> {
+/// Returns all words that occur in the source text of `property`.
+fn used_names(property: &Property) -> BTreeSet<String> {
     let text = &property.text;
     let parts = [
         &text.first,

@@ -15,42 +15,44 @@ impl Statement {
         Self { title, lines: Vec::new(), indent: 2 }
     }
 
-    /// One line or several; those after the first keep their own indentation.
-    pub(super) fn line(&mut self, text: &str) {
+    /// Appends the lines of `text` at the current indentation. Each line also keeps its own
+    /// indentation.
+    pub(super) fn push_lines(&mut self, text: &str) {
         let indent = " ".repeat(self.indent);
         self.lines.extend(text.lines().map(|line| format!("{indent}{line}").trim_end().to_owned()));
     }
 
-    /// Adds a text that is indented further than the lines before it.
-    pub(super) fn body(&mut self, text: &str) {
+    /// Appends `text`, indented two columns further than the lines before it.
+    pub(super) fn push_indented(&mut self, text: &str) {
         self.indent += 2;
-        self.line(text);
+        self.push_lines(text);
         self.indent -= 2;
     }
 
-    /// Hypotheses and their conclusion, each on lines of its own.
-    pub(super) fn implication(&mut self, hypotheses: &[String], conclusion: &str) {
+    /// Appends `hypotheses` and `conclusion`, joined by `=>`. Each starts on a new line.
+    pub(super) fn push_implication(&mut self, hypotheses: &[String], conclusion: &str) {
         let mut lines = String::new();
         for (at, hypothesis) in hypotheses.iter().enumerate() {
-            lines.push_str(&after(if at == 0 { "" } else { "=> " }, hypothesis));
+            lines.push_str(&prefix_aligned(if at == 0 { "" } else { "=> " }, hypothesis));
             lines.push('\n');
         }
-        lines.push_str(&after("=> ", conclusion));
-        self.body(&lines);
+        lines.push_str(&prefix_aligned("=> ", conclusion));
+        self.push_indented(&lines);
     }
 }
 
-/// A text after a word; further lines are aligned with its first.
-pub(super) fn after(word: &str, text: &str) -> String {
+/// Prefixes `text` with `word`, and indents the following lines of `text` to align with its first
+/// line.
+pub(super) fn prefix_aligned(word: &str, text: &str) -> String {
     let indent = format!("\n{}", " ".repeat(word.len()));
     format!("{word}{}", text.replace('\n', &indent))
 }
 
-/// The conjunction of some texts, each on a line of its own.
-pub(super) fn conjunction(parts: &[String]) -> String {
+/// Joins `parts` with `/\`, starting each on a new line.
+pub(super) fn format_conjunction(parts: &[String]) -> String {
     let connected = |(at, part): (usize, &String)| match at {
         0 => part.clone(),
-        _ => after("/\\ ", part),
+        _ => prefix_aligned("/\\ ", part),
     };
     parts.iter().enumerate().map(connected).collect::<Vec<_>>().join("\n")
 }

@@ -1,5 +1,5 @@
-//! Record types. Two are equal if they have the same fields, with the same types and in the same
-//! order; a name is only an abbreviation.
+//! Record types. Two record types are equal if they have the same fields, with the same types and
+//! in the same order. A name is only an abbreviation.
 
 use smol_str::SmolStr;
 
@@ -15,14 +15,14 @@ pub struct Record<'t> {
 }
 
 impl Record<'_> {
-    /// The place of a field, from 0.
-    pub fn position(self, field: &str) -> Option<usize> {
+    /// Returns the zero-based index of `field`.
+    pub fn field_index(self, field: &str) -> Option<usize> {
         self.fields.iter().position(|name| name == field)
     }
 
-    /// The type of a field.
-    pub fn ty(self, field: &str) -> Option<TyId> {
-        self.types.get(self.position(field)?).copied()
+    /// Returns the type of `field`, if the record has that field.
+    pub fn field_type(self, field: &str) -> Option<TyId> {
+        self.types.get(self.field_index(field)?).copied()
     }
 }
 
@@ -33,20 +33,20 @@ pub struct NamedRecord {
     pub name: SmolStr,
     /// The type, which may have generic variables.
     pub ty: TyId,
-    /// Whether the name stands for exactly this type in the text.
+    /// Whether the name stands for exactly this type in the specification.
     pub is_alias: bool,
 }
 
 impl Types {
-    /// The fields of a type, if it is a record.
-    pub fn record(&self, ty: TyId) -> Option<Record<'_>> {
+    /// Returns the fields of `ty`, if it is a record type.
+    pub fn as_record(&self, ty: TyId) -> Option<Record<'_>> {
         match self.view(ty) {
             View::Con(Con::Record(fields), types) => Some(Record { fields, types }),
             _ => None,
         }
     }
 
-    /// The fields of all record types, possibly with repetitions.
+    /// Returns the field names of all record types in the arena, possibly with repetitions.
     pub fn field_names(&self) -> impl Iterator<Item = &SmolStr> {
         self.cons.iter().flat_map(|known| match &known.con {
             Con::Record(fields) => &fields[..],
@@ -54,8 +54,8 @@ impl Types {
         })
     }
 
-    /// Gives a record type a name.
-    pub fn name_record(&mut self, record: NamedRecord) {
+    /// Registers a name for a record type.
+    pub fn add_named_record(&mut self, record: NamedRecord) {
         self.named_records.push(record);
     }
 
@@ -64,16 +64,17 @@ impl Types {
         &self.named_records
     }
 
-    /// The first alias of a record type, unless another record has an alias of that name.
-    pub fn alias(&self, ty: TyId) -> Option<&SmolStr> {
+    /// Returns the first alias of the record type `ty`, unless a different record type has an alias
+    /// of the same name.
+    pub fn record_alias(&self, ty: TyId) -> Option<&SmolStr> {
         let aliases = || self.named_records.iter().filter(|record| record.is_alias);
         let name = &aliases().find(|record| self.is_same(record.ty, ty))?.name;
         aliases().all(|other| other.name != *name || self.is_same(other.ty, ty)).then_some(name)
     }
 
-    /// Whether two types are equal without solving variables.
+    /// Returns whether two types are equal as they are, without solving any variables.
     pub fn is_same(&self, one: TyId, other: TyId) -> bool {
-        self.shallow(one) == self.shallow(other)
+        self.follow_links(one) == self.follow_links(other)
             || match (self.view(one), self.view(other)) {
                 (View::Con(c, these), View::Con(d, those)) => {
                     c == d && these.iter().zip(those).all(|(a, b)| self.is_same(*a, *b))

@@ -1,4 +1,4 @@
-//! The state of the transformation, and the statements that its steps make and recognise.
+//! The state of the in-place transformation, and helpers that build and recognise its statements.
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
@@ -15,18 +15,21 @@ use crate::system::{Edit, InPlace, Local, LocalId, Procedure, Save, Stmt, StmtKi
 use crate::ty::Ty;
 use crate::visit;
 
-/// The places and edits that code may have. An older runtime lacks the methods for some.
+/// Which kinds of place and edit the transformed code may use. An older runtime lacks the methods
+/// for some of them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reach {
-    /// Only the payloads of data types, which need nothing of the runtime.
+    /// Allows only the payloads of data types, which need no support from the runtime.
     DataTypes,
-    /// Also those of disjoint unions, and the entries of maps. An entry keeps its old key.
+    /// Also allows the payloads of disjoint unions and the entries of maps. An updated entry keeps
+    /// its old key.
     Entries,
-    /// Also the keys of these entries, sublists, and the edits of bags.
+    /// Also allows replacing the key of an entry, sublists, and edits of bags.
     All,
 }
 
-/// A system, with the procedures that it has got so far.
+/// The system that is being transformed, with the procedures that have been generated for it so
+/// far.
 pub(super) struct Program<'s> {
     pub system: &'s System,
     pub summaries: &'s Summaries,
@@ -37,7 +40,7 @@ pub(super) struct Program<'s> {
 
 impl<'s> Program<'s> {
     pub fn new(system: &'s System, summaries: &'s Summaries, reach: Reach) -> Self {
-        let recursion = Recursion::of(&system.functions);
+        let recursion = Recursion::analyse(&system.functions);
         Self { system, summaries, reach, recursion, procedures: Vec::new() }
     }
 }
@@ -46,9 +49,9 @@ impl<'s> Program<'s> {
 pub(super) struct Body<'p, 's> {
     pub program: &'p mut Program<'s>,
     pub locals: Vec<Local>,
-    /// The home of a procedure's target.
+    /// For a procedure with a target, the place in the machine's state that the target refers to.
     pub home: Option<Place>,
-    /// The variables that it changes in place.
+    /// The variables that the code changes in place.
     pub mutable: BTreeSet<Root>,
     pub origins: Origins<'s>,
 }
@@ -59,18 +62,20 @@ impl<'p, 's> Body<'p, 's> {
         Self { program, locals, home, mutable: BTreeSet::new(), origins }
     }
 
-    /// Declares that a place is mutable, and names its first value.
-    pub fn snapshot(&mut self, of: &Expr) -> Binding {
-        self.mutable.insert(place(of).root);
+    /// Marks the variable that contains the place `of` as mutable, and returns a new local that
+    /// holds the initial value of the place.
+    pub fn take_snapshot(&mut self, of: &Expr) -> Binding {
+        self.mutable.insert(expect_place(of).root);
         let snapshot = Binding::new(&mut self.locals, ANONYMOUS.into(), of.clone());
-        self.origins.insert(snapshot.local, place(of));
+        self.origins.insert(snapshot.local, expect_place(of));
         snapshot
     }
 
-    /// The local and the place of a statement that takes a snapshot.
+    /// If `stmt` takes a snapshot (`let local = place` for a mutable place), returns the local and
+    /// the place.
     pub fn as_snapshot<'e>(&self, stmt: &'e Stmt) -> Option<(LocalId, &'e Expr)> {
         let StmtKind::Let(Pat::Local(local), value) = &stmt.kind else { return None };
-        self.mutable.contains(&Place::of(value)?.root).then_some((*local, value))
+        self.mutable.contains(&Place::from_expr(value)?.root).then_some((*local, value))
     }
 }
 
@@ -83,40 +88,45 @@ pub(super) struct Binding {
 
 impl Binding {
     pub fn new(locals: &mut Vec<Local>, name: SmolStr, value: Expr) -> Self {
-        let local = fresh(locals, name, &value.ty);
+        let local = fresh_local(locals, name, &value.ty);
         let read = Expr::new(ExprKind::Local(local), value.ty.clone(), value.span);
-        Self { local, definition: definition(Pat::Local(local), value), read }
+        Self { local, definition: let_stmt(Pat::Local(local), value), read }
     }
 }
 
-pub(super) fn fresh(locals: &mut Vec<Local>, name: SmolStr, ty: &Ty) -> LocalId {
+/// Adds a local with `name` and `ty` to `locals`, and returns its ID.
+pub(super) fn fresh_local(locals: &mut Vec<Local>, name: SmolStr, ty: &Ty) -> LocalId {
     locals.push(Local { name, ty: ty.clone() });
     LocalId(locals.len() as u32 - 1)
 }
 
-pub(super) fn name_of(locals: &[Local], id: LocalId) -> SmolStr {
+pub(super) fn local_name(locals: &[Local], id: LocalId) -> SmolStr {
     locals.get(id.index()).expect("verified IR declares its locals").name.clone()
 }
 
-/// The place of an expression that is one.
-pub(super) fn place(expr: &Expr) -> Place {
-    Place::of(expr).expect("only places are written")
+/// Returns the place that `expr` denotes. Panics if `expr` is not a place.
+pub(super) fn expect_place(expr: &Expr) -> Place {
+    Place::from_expr(expr).expect("only places are written")
 }
 
-pub(super) fn definition(pat: Pat, value: Expr) -> Stmt {
+/// Builds the statement `let pat = value`.
+pub(super) fn let_stmt(pat: Pat, value: Expr) -> Stmt {
     Stmt { span: value.span, kind: StmtKind::Let(pat, value) }
 }
 
-pub(super) fn write(place: &Expr, edit: Edit, operands: Vec<Expr>) -> Stmt {
+/// Builds the statement that applies `edit` with `operands` to `place`, without saving the old
+/// value.
+pub(super) fn write_stmt(place: &Expr, edit: Edit, operands: Vec<Expr>) -> Stmt {
     let write = InPlace::Write { place: place.clone(), edit, operands, save: Save::Needless };
     Stmt { span: place.span, kind: StmtKind::InPlace(write) }
 }
 
-pub(super) fn assignment(place: &Expr, value: Expr) -> Stmt {
-    write(place, Edit::Assign, vec![value])
+/// Builds the statement `place := value`.
+pub(super) fn assignment_stmt(place: &Expr, value: Expr) -> Stmt {
+    write_stmt(place, Edit::Assign, vec![value])
 }
 
-/// A value as the change of an earlier map, list or bag.
+/// A value that is expressed as an edit of an earlier map, list or bag.
 pub(super) struct Edited<'e> {
     pub earlier: Cow<'e, Expr>,
     pub edit: Edit,
@@ -124,17 +134,23 @@ pub(super) struct Edited<'e> {
 }
 
 impl<'e> Edited<'e> {
-    pub fn of(program: &Program<'_>, value: &'e Expr) -> Option<Self> {
+    /// Returns `value` as an edit of an earlier collection, if it is one that `program` may do in
+    /// place. For example, `map-put k v m` is an `Edit::Insert` into `m` with the operands `k` and
+    /// `v`.
+    pub fn from_value(program: &Program<'_>, value: &'e Expr) -> Option<Self> {
         let system = program.system;
         let is_bag = matches!(value.ty, Ty::Bag(_));
         if is_bag && program.reach < Reach::All {
             return None;
         }
         // The library adds to a bag as in `(bag-elements old ++ more)/~`.
-        let changed = if is_bag { value.bare() } else { value };
+        let changed = if is_bag { value.without_conversions() } else { value };
         let edit = match (&changed.kind, &value.ty) {
-            // An equal key with a bag in another order would replace the key that an undo needs.
-            (_, Ty::Map(key, _)) if system.any_type(key, &mut |it| matches!(it, Ty::Bag(_))) => {
+            // Keys that contain bags can be equal but ordered differently. An insertion would then
+            // replace the key that an undo needs.
+            (_, Ty::Map(key, _))
+                if system.any_nested_type(key, &mut |it| matches!(it, Ty::Bag(_))) =>
+            {
                 return None;
             }
             (ExprKind::Primitive(Primitive::MapPut, _), _) => Edit::Insert,
@@ -152,9 +168,9 @@ impl<'e> Edited<'e> {
     }
 }
 
-/// Returns a list or bag as a bag, of the type `ty`.
+/// Returns the list or bag `elements` as a bag of type `ty`, adding a conversion if necessary.
 fn as_bag<'e>(elements: &'e Expr, ty: &Ty) -> Cow<'e, Expr> {
-    let elements = elements.bare();
+    let elements = elements.without_conversions();
     if elements.ty == *ty {
         return Cow::Borrowed(elements);
     }
@@ -162,7 +178,7 @@ fn as_bag<'e>(elements: &'e Expr, ty: &Ty) -> Cow<'e, Expr> {
     Cow::Owned(Expr::new(converted, ty.clone(), elements.span))
 }
 
-/// The place and the value of an assignment.
+/// If `stmt` is `place := value`, returns the place and the value.
 pub(super) fn as_assignment(stmt: &Stmt) -> Option<(&Expr, &Expr)> {
     match &stmt.kind {
         StmtKind::InPlace(InPlace::Write { place, edit: Edit::Assign, operands, .. }) => {
@@ -172,27 +188,28 @@ pub(super) fn as_assignment(stmt: &Stmt) -> Option<(&Expr, &Expr)> {
     }
 }
 
-/// An *emission*: the loop that sends all instructions of a bag.
-pub(super) fn emission(locals: &mut Vec<Local>, bag: Expr) -> Stmt {
+/// Builds an *emission*: the loop that sends all instructions in `bag`.
+pub(super) fn emission_stmt(locals: &mut Vec<Local>, bag: Expr) -> Stmt {
     let span = bag.span;
-    let element = fresh(locals, ANONYMOUS.into(), &Ty::instruction());
+    let element = fresh_local(locals, ANONYMOUS.into(), &Ty::instruction());
     let kind = StmtKind::Perform(Expr::new(ExprKind::Local(element), Ty::instruction(), span));
     Stmt { kind: StmtKind::For(Pat::Local(element), bag, vec![Stmt { kind, span }]), span }
 }
 
-/// The bag of an emission.
+/// If `stmt` is an emission (a loop that sends all instructions in a bag), returns the bag.
 pub(super) fn as_emission(stmt: &Stmt) -> Option<&Expr> {
     let StmtKind::For(Pat::Local(element), bag, body) = &stmt.kind else { return None };
     let [Stmt { kind: StmtKind::Perform(sent), .. }] = &body[..] else { return None };
-    (sent.kind == ExprKind::Local(*element)).then(|| bag.bare())
+    (sent.kind == ExprKind::Local(*element)).then(|| bag.without_conversions())
 }
 
-/// Replaces the reads of a variable by an expression that does not read it.
-pub(super) fn replace_root(block: &mut [Stmt], root: Root, by: &Expr) {
+/// Replaces each read of the variable `root` in `block` with `by`, which must not read that
+/// variable itself.
+pub(super) fn replace_variable_reads(block: &mut [Stmt], root: Root, by: &Expr) {
     let whole = Some(Place::from(root));
     for stmt in block {
         visit::each_in_stmt_mut(stmt, &mut |part| {
-            if part.is_atomic() && Place::of(part) == whole {
+            if part.is_atomic() && Place::from_expr(part) == whole {
                 part.kind = by.kind.clone();
             }
         });

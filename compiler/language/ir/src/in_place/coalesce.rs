@@ -1,5 +1,5 @@
-//! Coalescing: a local shares the place to which it is assigned, and a bag that is sent gets no
-//! local at all.
+//! Coalescing: computes a value directly in the place to which it is later assigned, and sends a
+//! bag without storing it in a local.
 //!
 //! `let x = e; …; p := x` becomes `p := e; let x = p; …` if that assignment is the next access to
 //! `p` on every path. In the same way, `let b = e; …; emit b` becomes `emit e; …` if no path sends
@@ -11,11 +11,12 @@
 use std::slice;
 
 use super::body::{
-    Binding, Body, as_assignment, as_emission, definition, fresh, name_of, place, replace_root,
+    Binding, Body, as_assignment, as_emission, expect_place, fresh_local, let_stmt, local_name,
+    replace_variable_reads,
 };
 use super::expand::Destination;
-use super::footprint::{Footprint, pull};
-use super::partial::container;
+use super::footprint::{Footprint, move_last_before_first};
+use super::partial::enclosing_container;
 use crate::expr::{Expr, ExprKind, Pat};
 use crate::place::Root;
 use crate::simplify::ANONYMOUS;
@@ -25,15 +26,17 @@ use crate::{locals, moves, visit};
 
 /// The uses of a definition that can be coalesced.
 struct Uses {
-    /// The local for the value or for the state of a step, and the place that gets it.
+    /// The local that holds the value (or the state of a step), and the place to which it is later
+    /// assigned.
     stored: Option<(LocalId, Expr)>,
-    /// The local for the instructions.
+    /// The local that holds the instructions to send.
     sent: Option<LocalId>,
 }
 
 impl Body<'_, '_> {
-    /// Coalesces definitions as long as there is one that allows it.
-    pub fn coalesce(&mut self, block: &mut Vec<Stmt>) {
+    /// Coalesces the definitions in `block` with their later assignments and emissions, until
+    /// nothing changes.
+    pub fn coalesce_definitions(&mut self, block: &mut Vec<Stmt>) {
         loop {
             self.remove_idle_assignments(block);
             self.remove_dead_code(block);
@@ -43,29 +46,34 @@ impl Body<'_, '_> {
         }
     }
 
-    fn footprint(&self, stmt: &Stmt) -> Footprint {
-        Footprint::of(self.program, stmt)
+    fn footprint_of(&self, stmt: &Stmt) -> Footprint {
+        Footprint::of_stmt(self.program, stmt)
     }
 
+    /// Removes unread definitions, and conditionals, matches and loops with empty bodies, unless
+    /// they may fail at run time.
     pub fn remove_dead_code(&self, block: &mut Vec<Stmt>) {
         let mut kept = Vec::new();
         while let Some(mut stmt) = block.pop() {
-            visit::blocks_mut(&mut stmt).into_iter().for_each(|inner| self.remove_dead_code(inner));
+            for inner in visit::blocks_mut(&mut stmt) {
+                self.remove_dead_code(inner);
+            }
             let is_idle = match &stmt.kind {
-                StmtKind::Let(Pat::Local(local), _) => !visit::reads(&kept, *local),
+                StmtKind::Let(Pat::Local(local), _) => !visit::reads_local(&kept, *local),
                 StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => {
                     visit::blocks(&stmt).iter().all(|inner| inner.is_empty())
                 }
                 _ => false,
             };
-            if !is_idle || self.program.summaries.stmt_faults(&stmt) {
+            if !is_idle || self.program.summaries.stmt_may_fault(&stmt) {
                 kept.push(stmt);
             }
         }
         block.extend(kept.into_iter().rev());
     }
 
-    /// Tries each definition once, from the last. Returns whether the block has changed.
+    /// Tries to coalesce each definition in `block` once, starting with the last. Returns whether
+    /// the block has changed.
     fn coalesce_block(&mut self, block: &mut Vec<Stmt>) -> bool {
         let mut has_changed = false;
         let mut rest = Vec::new();
@@ -73,7 +81,7 @@ impl Body<'_, '_> {
             for inner in visit::blocks_mut(&mut stmt) {
                 has_changed |= self.coalesce_block(inner);
             }
-            match self.coalesced(&stmt, &rest) {
+            match self.try_coalesce(&stmt, &rest) {
                 Some(stmts) => {
                     rest = stmts;
                     has_changed = true;
@@ -85,29 +93,37 @@ impl Body<'_, '_> {
         has_changed
     }
 
-    /// The replacement for a definition and the statements after it.
-    fn coalesced(&mut self, stmt: &Stmt, rest: &[Stmt]) -> Option<Vec<Stmt>> {
+    /// Tries to coalesce the definition `stmt` with its uses in the following statements `rest`.
+    /// Returns the statements that replace both.
+    fn try_coalesce(&mut self, stmt: &Stmt, rest: &[Stmt]) -> Option<Vec<Stmt>> {
         let StmtKind::Let(pat, value) = &stmt.kind else { return None };
-        let Some(uses) = self.uses(pat, value, rest) else {
+        let Some(uses) = self.coalescable_uses(pat, value, rest) else {
             return self.merge_components(pat, value, rest);
         };
-        // A later write spares the branches a copy of the earlier version, but repeats code.
+        // If `rest` still reads the earlier version, writing later in the branches saves a copy of
+        // that version. It repeats code, so it is otherwise the second choice.
         let is_earlier =
             |id: &LocalId| self.locals.get(id.index()).is_some_and(|it| it.ty.is_large_record());
-        let is_needed =
-            moves::free(value).into_iter().filter(is_earlier).any(|id| visit::reads(rest, id));
-        let coalesced = match is_needed {
-            true => self.sunk(stmt, rest).or_else(|| self.merged(&uses, value, rest)),
-            false => self.merged(&uses, value, rest).or_else(|| self.sunk(stmt, rest)),
+        let is_needed = moves::free_locals(value)
+            .into_iter()
+            .filter(is_earlier)
+            .any(|id| visit::reads_local(rest, id));
+        let coalesced = if is_needed {
+            self.try_sink_into_branches(stmt, rest)
+                .or_else(|| self.try_merge_with_uses(&uses, value, rest))
+        } else {
+            self.try_merge_with_uses(&uses, value, rest)
+                .or_else(|| self.try_sink_into_branches(stmt, rest))
         };
         coalesced
-            .or_else(|| self.merged_after_others(&uses, stmt, value, rest))
+            .or_else(|| self.try_merge_after_reordering(&uses, stmt, value, rest))
             // The state of a step can still change in place if its instructions have to wait.
             .or_else(|| self.merge_components(pat, value, rest))
     }
 
-    /// Merges a definition after the sends and writes that are in its way but do not depend on it.
-    fn merged_after_others(
+    /// Moves the independent sends and writes that block the definition `stmt` before it, and then
+    /// tries to merge it with its `uses`.
+    fn try_merge_after_reordering(
         &mut self,
         uses: &Uses,
         stmt: &Stmt,
@@ -117,14 +133,20 @@ impl Body<'_, '_> {
         let mut stmts = [slice::from_ref(stmt), rest].concat();
         let mut at = 0;
         for last in 1..stmts.len() {
-            at += usize::from(pull(self.program, stmts.get_mut(at..=last)?, Footprint::depends_on));
+            at += usize::from(move_last_before_first(
+                self.program,
+                stmts.get_mut(at..=last)?,
+                Footprint::depends_on,
+            ));
         }
-        let merged = self.merged(uses, value, stmts.get(at + 1..)?)?;
+        let merged = self.try_merge_with_uses(uses, value, stmts.get(at + 1..)?)?;
         stmts.truncate(at);
         Some([stmts, merged].concat())
     }
 
-    fn uses(&self, pat: &Pat, value: &Expr, rest: &[Stmt]) -> Option<Uses> {
+    /// Returns which locals of `let pat = value` hold instructions, or a state that `rest` assigns
+    /// to a place. Returns `None` if the definition is no candidate for coalescing.
+    fn coalescable_uses(&self, pat: &Pat, value: &Expr, rest: &[Stmt]) -> Option<Uses> {
         let is_step = value.ty.state_of_step().is_some();
         let (state, sent) = match pat {
             _ if value.is_path() => return None,
@@ -137,16 +159,19 @@ impl Body<'_, '_> {
             }
             Pat::Tuple(_) | Pat::Wild => return None,
         };
-        let home = first_home(rest, state, &|place| is_step || self.origins.has(value, place))?;
+        let home = first_assigned_place(rest, state, &|place| {
+            is_step || self.origins.may_be_version_of(value, place)
+        })?;
         Some(Uses { stored: Some((state, home)), sent })
     }
 
-    /// Brings the components of a tuple to the places in which `rest` stores them. The branches of
-    /// the tuple initialise the locals of the other components.
+    /// Tries to compute the components of `tuple` directly in the places to which `rest` assigns
+    /// them. The locals for the other components are declared first, and initialised in the
+    /// branches of `tuple`.
     fn merge_components(&mut self, pat: &Pat, tuple: &Expr, rest: &[Stmt]) -> Option<Vec<Stmt>> {
         let (Pat::Tuple(pats), Ty::Tuple(types)) = (pat, &tuple.ty) else { return None };
         let mut defined = Vec::new();
-        visit::bound(pat, &mut |local| defined.push(local));
+        visit::each_bound_local(pat, &mut |local| defined.push(local));
         let mut rest = rest.to_vec();
         let mut homes = Vec::new();
         for (pat, ty) in pats.iter().zip(types.iter()) {
@@ -165,16 +190,18 @@ impl Body<'_, '_> {
             let span = tuple.span;
             let local = match (pat, home) {
                 (_, Some(home)) => {
-                    rest.insert(0, definition(pat.clone(), home.clone()));
+                    rest.insert(0, let_stmt(pat.clone(), home.clone()));
                     targets.push(home.clone());
                     continue;
                 }
                 (Pat::Local(local), None) => *local,
-                (Pat::Wild | Pat::Tuple(_), None) => fresh(&mut self.locals, ANONYMOUS.into(), ty),
+                (Pat::Wild | Pat::Tuple(_), None) => {
+                    fresh_local(&mut self.locals, ANONYMOUS.into(), ty)
+                }
             };
             let read = Expr::new(ExprKind::Local(local), ty.clone(), span);
             if let Pat::Tuple(_) = pat {
-                rest.insert(0, definition(pat.clone(), read.clone()));
+                rest.insert(0, let_stmt(pat.clone(), read.clone()));
             }
             let kind = StmtKind::InPlace(InPlace::Declare(Pat::Local(local)));
             declarations.push(Stmt { kind, span });
@@ -185,20 +212,24 @@ impl Body<'_, '_> {
             None => Destination::Local(target),
         });
         let destinations: Vec<_> = destinations.collect();
-        let expanded = self.expand(Destination::Components(&destinations), tuple)?;
+        let expanded = self.expand_in_place(Destination::Components(&destinations), tuple)?;
         Some([declarations, expanded, rest].concat())
     }
 
-    /// Returns the place of which a local is the next version, and removes its assignment from
-    /// `rest`. `defined` are the locals that get their values together with this one.
+    /// Finds the place whose next version `local` holds, removes the assignment of `local` to it
+    /// from `rest`, and returns the place. `defined` lists the locals that are bound together with
+    /// `local`.
     fn take_home(&self, local: LocalId, defined: &[LocalId], rest: &mut Vec<Stmt>) -> Option<Expr> {
-        let home = first_home(rest, local, &|place| self.origins.local_has(local, place))?;
+        let home = first_assigned_place(rest, local, &|place| {
+            self.origins.local_may_be_version_of(local, place)
+        })?;
         *rest = self.without_assignment(rest.clone(), local, &home, defined)?;
         Some(home)
     }
 
-    /// Returns a block without the assignment of a local to its home, if that is the first access
-    /// to the home on all paths. The keys of the home must be known before the locals `defined`.
+    /// Returns `block` without the assignment `home := local`, if that is the first access to
+    /// `home` on all paths. The keys in `home` must not depend on the locals `defined` or on locals
+    /// that `block` binds.
     fn without_assignment(
         &self,
         mut block: Vec<Stmt>,
@@ -210,20 +241,21 @@ impl Body<'_, '_> {
             as_assignment(stmt)
                 .is_some_and(|(to, it)| to.is_same(home) && it.kind == ExprKind::Local(local))
         };
-        let changed = container(place(home));
+        let changed = enclosing_container(expect_place(home));
         let mut unbound = defined.to_vec();
         locals::bound_in_block(&block, &mut |local| unbound.push(local));
-        let lacks_key = moves::free(home).iter().any(|local| unbound.contains(local));
-        let is_first =
-            !lacks_key && self.remove_first(&mut block, &|it| it.touches(&changed), &is_it);
+        let lacks_key = moves::free_locals(home).iter().any(|local| unbound.contains(local));
+        let is_first = !lacks_key
+            && self.remove_first_on_each_path(&mut block, &|it| it.touches(&changed), &is_it);
         is_first.then_some(block)
     }
 
-    /// Moves a definition that cannot fault into the branches that read it. It copies only a
+    /// Tries to move the definition `stmt` into the branches of `rest` that read it. The value must
+    /// not be able to fail, and is duplicated into several branches only if it is a tuple or bag
     /// literal.
-    fn sunk(&mut self, stmt: &Stmt, rest: &[Stmt]) -> Option<Vec<Stmt>> {
+    fn try_sink_into_branches(&mut self, stmt: &Stmt, rest: &[Stmt]) -> Option<Vec<Stmt>> {
         let StmtKind::Let(Pat::Local(local), value) = &stmt.kind else { return None };
-        let is_read = |block: &[Stmt]| visit::reads(block, *local);
+        let is_read = |block: &[Stmt]| visit::reads_local(block, *local);
         let first = rest.iter().position(|later| is_read(slice::from_ref(later)))?;
         let (before, [choice, after @ ..]) = rest.split_at(first) else { return None };
         let (StmtKind::If(tested, ..) | StmtKind::Case(tested, _)) = &choice.kind else {
@@ -231,28 +263,34 @@ impl Body<'_, '_> {
         };
         let readers = visit::blocks(choice).into_iter().filter(|branch| is_read(branch)).count();
         let is_literal = matches!(value.kind, ExprKind::Tuple(_) | ExprKind::Bag(_));
-        let footprint = self.footprint(stmt);
+        let footprint = self.footprint_of(stmt);
         if is_read(after)
-            || visit::any(tested, &|kind| *kind == ExprKind::Local(*local))
+            || visit::any_subexpr(tested, &|kind| *kind == ExprKind::Local(*local))
             || self.program.summaries.may_fault(value)
-            || (readers > 1 && (!is_literal || locals::binds(value)))
-            || before.iter().any(|passed| self.footprint(passed).depends_on(&footprint))
+            || (readers > 1 && (!is_literal || locals::binds_any_local(value)))
+            || before.iter().any(|passed| self.footprint_of(passed).depends_on(&footprint))
         {
             return None;
         }
         let mut choice = choice.clone();
         for branch in visit::blocks_mut(&mut choice).into_iter().filter(|branch| is_read(branch)) {
-            let name = name_of(&self.locals, *local);
+            let name = local_name(&self.locals, *local);
             let copy = Binding::new(&mut self.locals, name, value.clone());
-            self.origins.bind(&Pat::Local(copy.local), value);
-            replace_root(branch, Root::Local(*local), &copy.read);
+            self.origins.bind_pattern(&Pat::Local(copy.local), value);
+            replace_variable_reads(branch, Root::Local(*local), &copy.read);
             branch.insert(0, copy.definition);
         }
         Some([before, &[choice], after].concat())
     }
 
-    /// Brings a value to its destination at once, instead of where `rest` does so.
-    fn merged(&mut self, uses: &Uses, value: &Expr, rest: &[Stmt]) -> Option<Vec<Stmt>> {
+    /// Tries to store or send `value` directly, and removes the later assignment or emission from
+    /// `rest`. Returns the statements that replace the definition and `rest`.
+    fn try_merge_with_uses(
+        &mut self,
+        uses: &Uses,
+        value: &Expr,
+        rest: &[Stmt],
+    ) -> Option<Vec<Stmt>> {
         let mut rest = rest.to_vec();
         let mut to = Destination::Sent;
         if let Some(sent) = uses.sent {
@@ -260,33 +298,35 @@ impl Body<'_, '_> {
         }
         if let Some((state, home)) = &uses.stored {
             rest = self.without_assignment(rest, *state, home, &[*state])?;
-            rest.insert(0, definition(Pat::Local(*state), home.clone()));
+            rest.insert(0, let_stmt(Pat::Local(*state), home.clone()));
             to = if uses.sent.is_some() {
                 Destination::Step(home)
             } else {
                 Destination::Place(home)
             };
         }
-        Some([self.expand(to, value)?, rest].concat())
+        Some([self.expand_in_place(to, value)?, rest].concat())
     }
 
-    /// A block without the emission of a bag, if all paths send that first, and need it no more.
+    /// Returns `block` without the emission of `bag`, if that is the first send on all paths and
+    /// nothing else reads `bag`.
     pub fn without_emission(&self, mut block: Vec<Stmt>, bag: LocalId) -> Option<Vec<Stmt>> {
         let is_it =
             |stmt: &Stmt| as_emission(stmt).is_some_and(|it| it.kind == ExprKind::Local(bag));
-        let is_first = self.remove_first(&mut block, &|it| it.sends, &is_it);
-        (is_first && !visit::reads(&block, bag)).then_some(block)
+        let is_first = self.remove_first_on_each_path(&mut block, &|it| it.sends, &is_it);
+        (is_first && !visit::reads_local(&block, bag)).then_some(block)
     }
 
-    /// Removes the first relevant statement of each path. Returns whether all were as expected.
-    fn remove_first(
+    /// Removes the first statement that `is_relevant` from each path through `block`. Returns
+    /// whether each path has one and `is_expected` accepts it.
+    fn remove_first_on_each_path(
         &self,
         block: &mut Vec<Stmt>,
         is_relevant: &dyn Fn(&Footprint) -> bool,
         is_expected: &dyn Fn(&Stmt) -> bool,
     ) -> bool {
         let mut stmts = block.iter_mut().enumerate();
-        let Some((at, stmt)) = stmts.find(|(_, it)| is_relevant(&self.footprint(it))) else {
+        let Some((at, stmt)) = stmts.find(|(_, it)| is_relevant(&self.footprint_of(it))) else {
             return false;
         };
         if is_expected(stmt) {
@@ -296,13 +336,13 @@ impl Body<'_, '_> {
         matches!(stmt.kind, StmtKind::If(..) | StmtKind::Case(..))
             && visit::blocks_mut(stmt)
                 .into_iter()
-                .all(|it| self.remove_first(it, is_relevant, is_expected))
+                .all(|it| self.remove_first_on_each_path(it, is_relevant, is_expected))
     }
 }
 
-/// Returns the first place to which a block assigns a local, among the places that it
-/// `is_version_of`.
-fn first_home(
+/// Returns the first place to which `block` assigns `local`, among the places that `is_version_of`
+/// accepts.
+fn first_assigned_place(
     block: &[Stmt],
     local: LocalId,
     is_version_of: &dyn Fn(&Expr) -> bool,

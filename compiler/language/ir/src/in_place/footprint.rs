@@ -1,36 +1,39 @@
-//! The footprints of statements, which decide whether two of them may change places.
+//! The footprints of statements, which decide whether two statements may be swapped.
 
 use std::collections::BTreeSet;
 
-use super::body::{Program, as_assignment, place};
-use super::partial::container;
-use crate::borrows::mutated;
+use super::body::{Program, as_assignment, expect_place};
+use super::partial::enclosing_container;
+use crate::borrows::mutably_borrowed_places;
 use crate::expr::ExprKind;
 use crate::locals;
 use crate::place::{Place, Root};
 use crate::system::{InPlace, LocalId, Stmt, StmtKind};
 use crate::visit;
 
-/// All that a statement and its nested blocks depend on or change. Faults do not count, because
-/// an event may report any of its faults.
+/// Everything that a statement and its nested blocks depend on or change. Run-time errors do not
+/// count, because an event may report any of its errors.
 #[derive(Default)]
 pub(super) struct Footprint {
     pub binds: BTreeSet<LocalId>,
     names: BTreeSet<LocalId>,
     pub reads: Vec<Place>,
     pub writes: Vec<Place>,
-    /// The places that it borrows mutably in order to write.
+    /// The places that the statement borrows mutably in order to write.
     pub borrows: Vec<Place>,
     pub sends: bool,
-    /// Whether it sets a variable, halts, or has to do with spawned machines.
+    /// Whether the statement sets a variable, halts, or spawns, steps or tests for spawned
+    /// machines.
     acts: bool,
 }
 
 impl Footprint {
+    /// Computes the footprint of `stmt` and its nested blocks.
     #[deny(clippy::wildcard_enum_match_arm)]
-    pub fn of(program: &Program<'_>, stmt: &Stmt) -> Self {
+    pub fn of_stmt(program: &Program<'_>, stmt: &Stmt) -> Self {
         let block = std::slice::from_ref(stmt);
-        let mut all = Self { borrows: mutated(&program.procedures, stmt), ..Self::default() };
+        let mut all =
+            Self { borrows: mutably_borrowed_places(&program.procedures, stmt), ..Self::default() };
         locals::bound_in_block(block, &mut |id| all.binds.extend([id]));
         visit::each_expr(block, &mut |part| {
             all.acts |= matches!(part.kind, ExprKind::Childless(_));
@@ -56,36 +59,43 @@ impl Footprint {
                 StmtKind::InPlace(change @ InPlace::Initialise { .. }) => {
                     all.binds.extend(change.initialised_local());
                 }
-                StmtKind::InPlace(InPlace::Narrow(to)) => all.writes.push(container(place(to))),
-                StmtKind::InPlace(_) if let Some((to, _)) = as_assignment(stmt) => {
-                    all.writes.push(container(place(to)));
+                StmtKind::InPlace(InPlace::Narrow(to)) => {
+                    all.writes.push(enclosing_container(expect_place(to)))
                 }
-                StmtKind::InPlace(change) => all.writes.extend(change.writes(&program.procedures)),
+                StmtKind::InPlace(_) if let Some((to, _)) = as_assignment(stmt) => {
+                    all.writes.push(enclosing_container(expect_place(to)));
+                }
+                StmtKind::InPlace(change) => {
+                    all.writes.extend(change.written_places(&program.procedures))
+                }
             }
             if let StmtKind::InPlace(InPlace::Run(id, args)) = &stmt.kind {
-                let function = id.of(&program.procedures).function;
+                let function = id.look_up(&program.procedures).function;
                 all.sends |= !program.system[function].body.ty.is_large_record();
                 all.reads.extend(program.summaries.reads_of_call(function, args));
                 // A partial place has to exist, even if the function ignores it.
-                all.reads.extend(args.iter().filter_map(Place::of).filter(Place::is_partial));
-            } else {
                 all.reads
-                    .extend(visit::exprs(stmt).iter().flat_map(|it| program.summaries.reads(it)));
+                    .extend(args.iter().filter_map(Place::from_expr).filter(Place::is_partial));
+            } else {
+                all.reads.extend(
+                    visit::exprs(stmt).iter().flat_map(|it| program.summaries.places_read(it)),
+                );
             }
         });
         all
     }
 
+    /// Returns a footprint that has the same mutable borrows and nothing else.
     pub fn only_borrows(&self) -> Self {
         Self { borrows: self.borrows.clone(), ..Self::default() }
     }
 
-    /// Whether it reads or writes a part of a place.
+    /// Returns whether the statement reads or writes a place that overlaps `place`.
     pub fn touches(&self, place: &Place) -> bool {
         place.overlaps(&self.reads) || place.overlaps(&self.writes)
     }
 
-    /// Whether the statement has to stay behind an earlier one.
+    /// Returns whether the statement has to stay after the statement with the footprint `earlier`.
     pub fn depends_on(&self, earlier: &Self) -> bool {
         !self.names.is_disjoint(&earlier.binds)
             || (self.sends && earlier.sends)
@@ -95,16 +105,16 @@ impl Footprint {
     }
 }
 
-/// Moves the last of some statements before the first, with those on which it depends. Returns
-/// `false`, and changes nothing, if one of them depends on the first.
-pub(super) fn pull(
+/// Moves the last of `stmts`, together with the statements that it depends on, before the first.
+/// Returns `false`, and changes nothing, if one of the moved statements would depend on the first.
+pub(super) fn move_last_before_first(
     program: &Program<'_>,
     stmts: &mut [Stmt],
     depends: impl Fn(&Footprint, &Footprint) -> bool,
 ) -> bool {
     let mut pulled: Vec<(usize, Footprint)> = Vec::new();
     for (index, stmt) in stmts.iter().enumerate().rev() {
-        let footprint = Footprint::of(program, stmt);
+        let footprint = Footprint::of_stmt(program, stmt);
         if pulled.is_empty() || pulled.iter().any(|(_, later)| depends(later, &footprint)) {
             if index == 0 {
                 return false;

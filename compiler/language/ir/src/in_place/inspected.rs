@@ -4,33 +4,37 @@
 //!
 //! - A lookup gets a local, which can be a reference: `length (map-get [] k m)` becomes
 //!   `let found = map-get [] k m in length found`.
-//! - Definitions leave the operand: `length (let a = e in xs)` becomes `let a = e in length xs`.
+//! - Definitions move out of the operand: `length (let a = e in xs)` becomes
+//!   `let a = e in length xs`.
 //! - The tail in the pattern `first . rest` becomes the sublist `drop(1, xs)`.
 
 use std::collections::BTreeSet;
 
-use super::body::{Binding, definition};
+use super::body::{Binding, let_stmt};
 use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive, Shape, Unary};
 use crate::simplify::ANONYMOUS;
 use crate::system::{Local, LocalId, Stmt, StmtKind, System};
 use crate::visit;
 
-/// Brings the functions of a system, and the actions of its installed machine, into that form.
-pub(super) fn normalise(system: &mut System) {
+/// Rewrites the functions of `system` and the actions of its installed machine so that lists that
+/// are only inspected need no copy.
+pub(super) fn normalise_inspected_lists(system: &mut System) {
     for function in &mut system.functions {
         let slices = (0..).map(LocalId).take(function.params).collect();
-        Normaliser { locals: &mut function.locals, slices }.expr(&mut function.body);
+        Normaliser { locals: &mut function.locals, slices }.normalise_expr(&mut function.body);
     }
     let root = system.machines.get_mut(system.root.index()).expect("a system has its root");
     for action in &mut root.actions {
-        Normaliser { locals: &mut action.locals, slices: BTreeSet::new() }.block(&mut action.body);
+        Normaliser { locals: &mut action.locals, slices: BTreeSet::new() }
+            .normalise_block(&mut action.body);
     }
 }
 
 struct Normaliser<'a> {
     locals: &'a mut Vec<Local>,
-    /// The parameters of a function, and their tails. They keep their patterns, because a recursion
-    /// over a list passes its tails on as slices.
+    /// The parameters of the function, and the locals that are bound to their tails. Matches on
+    /// them keep their tail patterns, because a recursion over a list passes its tails on as
+    /// slices.
     slices: BTreeSet<LocalId>,
 }
 
@@ -41,10 +45,10 @@ struct Definition {
 }
 
 impl Normaliser<'_> {
-    fn block(&mut self, block: &mut Vec<Stmt>) {
+    fn normalise_block(&mut self, block: &mut Vec<Stmt>) {
         for mut stmt in std::mem::take(block) {
             for expr in visit::exprs_mut(&mut stmt) {
-                self.expr(expr);
+                self.normalise_expr(expr);
             }
             let mut before = Vec::new();
             match &mut stmt.kind {
@@ -53,23 +57,25 @@ impl Normaliser<'_> {
                 StmtKind::Case(list, arms) => {
                     self.expose_list(list, &mut before);
                     for (shape, arm) in arms {
-                        if let Some(Definition { pat, value }) = self.take_tail(list, shape) {
-                            arm.insert(0, definition(pat, value));
+                        if let Some(Definition { pat, value }) =
+                            self.extract_tail_definition(list, shape)
+                        {
+                            arm.insert(0, let_stmt(pat, value));
                         }
                     }
                 }
                 _ => {}
             }
             for inner in visit::blocks_mut(&mut stmt) {
-                self.block(inner);
+                self.normalise_block(inner);
             }
-            block.extend(before.into_iter().map(|it| definition(it.pat, it.value)));
+            block.extend(before.into_iter().map(|it| let_stmt(it.pat, it.value)));
             block.push(stmt);
         }
     }
 
-    fn expr(&mut self, expr: &mut Expr) {
-        // The arms need to know which tails are slices.
+    fn normalise_expr(&mut self, expr: &mut Expr) {
+        // Record which tails are slices before the arms are normalised.
         if let ExprKind::Case(list, arms) = &expr.kind
             && matches!(list.kind, ExprKind::Local(id) if self.slices.contains(&id))
         {
@@ -80,7 +86,7 @@ impl Normaliser<'_> {
             }
         }
         for part in visit::parts_mut(expr) {
-            self.expr(part);
+            self.normalise_expr(part);
         }
         let mut before = Vec::new();
         for list in inspected_operands(expr) {
@@ -90,21 +96,25 @@ impl Normaliser<'_> {
             ExprKind::Let(_, value, _) => take_definitions_of_sublist(value, &mut before),
             ExprKind::Case(list, arms) => {
                 for (shape, arm) in arms {
-                    if let Some(tail) = self.take_tail(list, shape) {
-                        define_before(tail, arm);
+                    if let Some(tail) = self.extract_tail_definition(list, shape) {
+                        wrap_in_let(tail, arm);
                     }
                 }
             }
             _ => {}
         }
         for definition in before.into_iter().rev() {
-            define_before(definition, expr);
+            wrap_in_let(definition, expr);
         }
     }
 
-    /// Leaves a local or a sublist of an inspected list, if the list exists already.
+    /// Reduces the inspected `list` to a local or a sublist, by moving its definitions and branches
+    /// to `before`. Does nothing unless some branch yields a list that is already stored.
     fn expose_list(&mut self, list: &mut Expr, before: &mut Vec<Definition>) {
-        if list.ty.element().is_none() || list.ty.is_instructions() || !exists_already(list) {
+        if list.ty.element_type().is_none()
+            || list.ty.is_instructions()
+            || !may_yield_stored_list(list)
+        {
             return;
         }
         match &mut list.kind {
@@ -123,8 +133,9 @@ impl Normaliser<'_> {
         }
     }
 
-    /// Removes the tail from the pattern `first . rest`, and returns its definition as a sublist.
-    fn take_tail(&self, list: &Expr, shape: &mut Shape) -> Option<Definition> {
+    /// Replaces `rest` by `_` in the pattern `first . rest` of a match on `list`, and returns the
+    /// definition `rest = drop(1, list)`. Does nothing if `list` is a slice or is costly to repeat.
+    fn extract_tail_definition(&self, list: &Expr, shape: &mut Shape) -> Option<Definition> {
         let Shape::Cons(_, tail @ Pat::Local(_)) = shape else { return None };
         let is_slice = matches!(list.kind, ExprKind::Local(id) if self.slices.contains(&id));
         if is_slice || !can_repeat(list) {
@@ -135,7 +146,8 @@ impl Normaliser<'_> {
     }
 }
 
-/// The operands of an expression that it only inspects, if they are lists or bags.
+/// Returns the operands that `expr` only inspects, provided that they are lists or bags. The caller
+/// checks their types.
 fn inspected_operands(expr: &mut Expr) -> Vec<&mut Expr> {
     match &mut expr.kind {
         ExprKind::Case(list, _)
@@ -153,15 +165,18 @@ fn inspected_operands(expr: &mut Expr) -> Vec<&mut Expr> {
     }
 }
 
-/// Whether some branch of an expression gives a list that is stored somewhere, or a part of one.
-fn exists_already(list: &Expr) -> bool {
-    list.bare().results().into_iter().any(|result| match result.bare().as_sublist() {
-        Some(sublist) => exists_already(sublist.list),
-        None => result.bare().is_path(),
+/// Returns whether some branch of `list` yields a list that is already stored somewhere, or a
+/// sublist of one.
+fn may_yield_stored_list(list: &Expr) -> bool {
+    list.without_conversions().tail_expressions().into_iter().any(|result| {
+        match result.without_conversions().as_sublist() {
+            Some(sublist) => may_yield_stored_list(sublist.list),
+            None => result.without_conversions().is_path(),
+        }
     })
 }
 
-/// Whether an expression is a path or a sublist of one, and so costs nothing if it is repeated.
+/// Returns whether `list` is a path or a sublist of one, and so costs nothing if it is repeated.
 fn can_repeat(list: &Expr) -> bool {
     match list.as_sublist() {
         Some(sublist) => sublist.count.is_path() && can_repeat(sublist.list),
@@ -180,7 +195,7 @@ fn take_definitions_of_sublist(value: &mut Expr, before: &mut Vec<Definition>) {
     }
 }
 
-/// Moves the definitions with which an expression begins to the end of `before`.
+/// Strips the leading `let`s from `expr`, and appends their definitions to `before`.
 fn take_definitions(expr: &mut Expr, before: &mut Vec<Definition>) {
     while let ExprKind::Let(pat, value, body) = &expr.kind {
         before.push(Definition { pat: pat.clone(), value: (**value).clone() });
@@ -188,7 +203,8 @@ fn take_definitions(expr: &mut Expr, before: &mut Vec<Definition>) {
     }
 }
 
-fn define_before(definition: Definition, expr: &mut Expr) {
+/// Replaces `expr` with `let pat = value in expr`, for the pattern and value of `definition`.
+fn wrap_in_let(definition: Definition, expr: &mut Expr) {
     let body = std::mem::replace(expr, Expr::new(ExprKind::Unit, expr.ty.clone(), expr.span));
     expr.kind = ExprKind::Let(definition.pat, definition.value.into(), body.into());
 }

@@ -1,67 +1,80 @@
-//! Orders code so that the read which stores a value is its last one, and can move it.
+//! Reorders code so that the read that stores a value is its last read, and can move the value
+//! instead of copying it.
 
 use std::slice;
 
 use super::body::{Binding, Body};
-use super::footprint::{Footprint, pull};
+use super::footprint::{Footprint, move_last_before_first};
 use crate::expr::{Expr, ExprKind};
 use crate::place::Place;
 use crate::system::{InPlace, LocalId, Stmt, StmtKind};
 use crate::{moves, visit};
 
-/// The large local that an expression takes as a whole, perhaps into a constructor.
-fn consumed(expr: &Expr) -> Option<LocalId> {
+/// If `expr` is a large local, possibly wrapped in constructors as in `inl x`, returns that local.
+fn consumed_local(expr: &Expr) -> Option<LocalId> {
     match &expr.kind {
         ExprKind::Local(id) if !expr.ty.is_plain() => Some(*id),
-        ExprKind::Inl(part) | ExprKind::Inr(part) | ExprKind::Data(_, part) => consumed(part),
+        ExprKind::Inl(part) | ExprKind::Inr(part) | ExprKind::Data(_, part) => consumed_local(part),
         _ => None,
     }
 }
 
 impl Body<'_, '_> {
-    pub fn move_last(&mut self, block: &mut Vec<Stmt>) {
+    /// Reorders `block` so that a write or a procedure argument that consumes a local comes after
+    /// the other reads of that local, where possible.
+    pub fn order_consuming_reads_last(&mut self, block: &mut Vec<Stmt>) {
         let mut rest = Vec::new();
         while let Some(mut stmt) = block.pop() {
-            visit::blocks_mut(&mut stmt).into_iter().for_each(|inner| self.move_last(inner));
-            let definitions = self.early_arguments(&mut stmt);
+            for inner in visit::blocks_mut(&mut stmt) {
+                self.order_consuming_reads_last(inner);
+            }
+            let definitions = self.hoist_conflicting_arguments(&mut stmt);
             rest.insert(0, stmt);
-            rest = self.write_delayed(&rest).unwrap_or(rest);
+            rest = self.with_write_after_readers(&rest).unwrap_or(rest);
             rest.splice(0..0, definitions);
         }
         *block = rest;
     }
 
-    /// Statements that begin with the write of a local, with all other readers of it first.
-    fn write_delayed(&self, stmts: &[Stmt]) -> Option<Vec<Stmt>> {
+    /// If `stmts` begins with a write that consumes a local, returns them with all other readers of
+    /// that local moved before the write. Returns `None` if a reader cannot move.
+    fn with_write_after_readers(&self, stmts: &[Stmt]) -> Option<Vec<Stmt>> {
         let write = stmts.first()?;
         let StmtKind::InPlace(InPlace::Write { operands, .. }) = &write.kind else { return None };
-        let local = consumed(operands.last()?)?;
+        let local = consumed_local(operands.last()?)?;
         let mut stmts = stmts.to_vec();
         loop {
             let at = stmts.iter().position(|stmt| stmt == write)?;
             let later = stmts.split_at_mut(at).1;
-            let is_reader = |stmt| stmt != write && visit::reads(slice::from_ref(stmt), local);
+            let is_reader =
+                |stmt| stmt != write && visit::reads_local(slice::from_ref(stmt), local);
             let Some(reader) = later.iter().position(is_reader) else { return Some(stmts) };
-            if !pull(self.program, later.get_mut(..=reader)?, Footprint::depends_on) {
+            if !move_last_before_first(
+                self.program,
+                later.get_mut(..=reader)?,
+                Footprint::depends_on,
+            ) {
                 return None;
             }
         }
     }
 
-    /// Definitions for the arguments of a run that read what an earlier argument takes.
-    fn early_arguments(&mut self, stmt: &mut Stmt) -> Vec<Stmt> {
+    /// If `stmt` runs a procedure, gives a new local to each computed argument that reads a local
+    /// consumed by an earlier argument. Returns the definitions, which must precede `stmt`.
+    fn hoist_conflicting_arguments(&mut self, stmt: &mut Stmt) -> Vec<Stmt> {
         let StmtKind::InPlace(InPlace::Run(id, args)) = &mut stmt.kind else { return Vec::new() };
-        let function = &self.program.system[id.of(&self.program.procedures).function];
+        let function = &self.program.system[id.look_up(&self.program.procedures).function];
         let mut taken = Vec::new();
         let mut definitions = Vec::new();
         for (arg, param) in args.iter_mut().zip(&function.locals) {
-            if Place::of(arg).is_none() && moves::free(arg).iter().any(|read| taken.contains(read))
+            if Place::from_expr(arg).is_none()
+                && moves::free_locals(arg).iter().any(|read| taken.contains(read))
             {
                 let binding = Binding::new(&mut self.locals, param.name.clone(), arg.clone());
                 *arg = binding.read;
                 definitions.push(binding.definition);
             }
-            taken.extend(consumed(arg));
+            taken.extend(consumed_local(arg));
         }
         definitions
     }

@@ -1,55 +1,60 @@
 //! Assignments to payloads and entries.
 //!
 //! During the transformation, such an assignment creates its place: `p.C := v` stands for
-//! `p := C v`, and `m[k] := v` for an insertion. So the passes treat it like that of a field, and a
-//! write of a part can follow it.
+//! `p := C v`, and `m[k] := v` for an insertion. So the passes treat it like an assignment to a
+//! field, and a write to a part of the place can follow it.
 
 use std::collections::BTreeMap;
 
-use super::body::{Program, Reach, as_assignment, assignment, write};
+use super::body::{Program, Reach, as_assignment, assignment_stmt, write_stmt};
 use crate::expr::{Expr, ExprKind, Pat};
-use crate::lookup::{Lookup, payloads};
+use crate::lookup::{Lookup, payload_bindings};
 use crate::place::{Place, Projection, Selector};
 use crate::system::{Edit, InPlace, LocalId, Stmt, StmtKind, System};
 use crate::ty::Ty;
 use crate::{locals, visit};
 
 impl Program<'_> {
-    /// Whether a direct part of the values of a type is worth a place, and can have one.
-    pub fn reaches(&self, whole: &Ty, part: &Ty) -> bool {
+    /// Returns whether a payload or entry of type `part`, inside a value of type `whole`, can be
+    /// updated in place and is large enough to be worth it.
+    pub fn can_update_part_in_place(&self, whole: &Ty, part: &Ty) -> bool {
         let is_possible = match whole {
             // A recursive function would need a procedure for each depth.
-            Ty::Named(_) => !self.system.any_type(part, &mut |inner| inner == whole),
+            Ty::Named(_) => !self.system.any_nested_type(part, &mut |inner| inner == whole),
             _ => self.reach >= Reach::Entries,
         };
         is_possible && !part.is_plain()
     }
 
-    /// Whether an expression can be repeated as the key in each write to an entry.
-    pub fn is_key(&self, key: &Expr) -> bool {
+    /// Returns whether `key` can be evaluated again in each write to a map entry: it cannot fail,
+    /// binds no local, and reads nothing that changes.
+    pub fn is_repeatable_key(&self, key: &Expr) -> bool {
         let changes = |kind: &ExprKind| matches!(kind, ExprKind::After(_) | ExprKind::Childless(_));
-        !(self.summaries.may_fault(key) || locals::binds(key) || visit::any(key, &changes))
+        !(self.summaries.may_fault(key)
+            || locals::binds_any_local(key)
+            || visit::any_subexpr(key, &changes))
     }
 }
 
-/// The place that an assignment changes in order to create its own.
-pub(super) fn container(mut place: Place) -> Place {
+/// Returns the place that an assignment to `place` really changes. For a payload or a map entry,
+/// that is the enclosing value in which the assignment creates it.
+pub(super) fn enclosing_container(mut place: Place) -> Place {
     while place.path.pop_if(|last| matches!(last, Selector::Payload(_))).is_some() {}
     place.path.pop_if(|last| *last == Selector::Entry);
     place
 }
 
-/// The *views* of a block: the locals that a match or a lookup binds to a payload or an entry. The
-/// view of a match has no arms.
-pub(super) fn views(program: &Program<'_>, block: &[Stmt]) -> BTreeMap<LocalId, Lookup> {
+/// Returns the *views* in `block`: the locals that a match or a lookup binds to a large payload or
+/// map entry. For a local that a match binds, the `Lookup` has no arms.
+pub(super) fn find_views(program: &Program<'_>, block: &[Stmt]) -> BTreeMap<LocalId, Lookup> {
     let system = program.system;
     let mut views = BTreeMap::new();
     visit::each_stmt(block, &mut |stmt| match &stmt.kind {
         StmtKind::Let(Pat::Local(local), value) => {
-            views.extend(Lookup::of(system, value).map(|lookup| (*local, lookup)));
+            views.extend(Lookup::from_expr(system, value).map(|lookup| (*local, lookup)));
         }
         StmtKind::Case(matched, arms) => {
-            let payloads = payloads(system, matched, arms);
+            let payloads = payload_bindings(system, matched, arms);
             views.extend(payloads.map(|(local, place)| {
                 (local, Lookup { lender: place.clone(), place, arms: Vec::new() })
             }));
@@ -60,15 +65,16 @@ pub(super) fn views(program: &Program<'_>, block: &[Stmt]) -> BTreeMap<LocalId, 
     views
 }
 
-/// Makes each narrowing to an entry replace its key, as the insertion does for which it stands.
-/// That only matters for a key with a type parameter, which may hold a bag.
-pub(super) fn replace_keys(program: &Program<'_>, block: &mut Vec<Stmt>) {
+/// Adds a write that replaces the key after each narrowing to a map entry, because the insertion
+/// that the narrowing stands for replaces it too. That only matters for a key with a type
+/// parameter, which may hold a bag.
+pub(super) fn add_key_replacements(program: &Program<'_>, block: &mut Vec<Stmt>) {
     if program.reach != Reach::All {
         return;
     }
     for mut stmt in std::mem::take(block) {
         for inner in visit::blocks_mut(&mut stmt) {
-            replace_keys(program, inner);
+            add_key_replacements(program, inner);
         }
         let replacement = key_replacement(program.system, &stmt);
         block.push(stmt);
@@ -76,14 +82,21 @@ pub(super) fn replace_keys(program: &Program<'_>, block: &mut Vec<Stmt>) {
     }
 }
 
+/// If `stmt` narrows to a map entry whose key type has a type parameter, returns the write that
+/// replaces the key.
 fn key_replacement(system: &System, stmt: &Stmt) -> Option<Stmt> {
     let StmtKind::InPlace(InPlace::Narrow(place)) = &stmt.kind else { return None };
-    let Projection { whole, key: Some(key), .. } = Projection::of(place)? else { return None };
-    system.has_type_parameter(&key.ty).then(|| write(whole, Edit::ReplaceKey, vec![key.clone()]))
+    let Projection { whole, key: Some(key), .. } = Projection::from_expr(place)? else {
+        return None;
+    };
+    system
+        .has_type_parameter(&key.ty)
+        .then(|| write_stmt(whole, Edit::ReplaceKey, vec![key.clone()]))
 }
 
-/// Replaces each such assignment by the write for which it stands.
-pub(super) fn write_containers(system: &System, block: &mut [Stmt]) {
+/// Replaces each assignment to a payload or a map entry by a write of its container: `p.C := v`
+/// becomes `p := C v`, and `m[k] := v` becomes an insertion.
+pub(super) fn rewrite_partial_assignments(system: &System, block: &mut [Stmt]) {
     visit::each_stmt_mut(block, &mut |stmt| {
         while let Some(written) = write_of_container(system, stmt) {
             *stmt = written;
@@ -91,11 +104,13 @@ pub(super) fn write_containers(system: &System, block: &mut [Stmt]) {
     });
 }
 
+/// If `stmt` assigns to a payload or a map entry, returns the equivalent write of the enclosing
+/// value.
 fn write_of_container(system: &System, stmt: &Stmt) -> Option<Stmt> {
     let (place, value) = as_assignment(stmt)?;
-    let Projection { whole, selector, key } = Projection::of(place)?;
+    let Projection { whole, selector, key } = Projection::from_expr(place)?;
     let Selector::Payload(number) = selector else {
-        return Some(write(whole, Edit::Insert, vec![key?.clone(), value.clone()]));
+        return Some(write_stmt(whole, Edit::Insert, vec![key?.clone(), value.clone()]));
     };
     let payload = value.clone().into();
     let kind = match &whole.ty {
@@ -105,5 +120,5 @@ fn write_of_container(system: &System, stmt: &Stmt) -> Option<Stmt> {
         _ if number == 0 => ExprKind::Inl(payload),
         _ => ExprKind::Inr(payload),
     };
-    Some(assignment(whole, Expr::new(kind, whole.ty.clone(), value.span)))
+    Some(assignment_stmt(whole, Expr::new(kind, whole.ty.clone(), value.span)))
 }

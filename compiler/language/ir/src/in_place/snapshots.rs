@@ -1,17 +1,18 @@
 //! Removes snapshots, so that code reads the places themselves.
 //!
-//! A read of a snapshot is *stale* if a write has changed that part of the place since. The first
-//! of these remedies that is possible applies: the reading statement moves before the write; an
-//! expression with the read is evaluated before the write; or the part is copied there.
+//! A read of a snapshot is *stale* if a write has changed that part of the place since. There are
+//! three remedies, and the first possible one is used: move the reading statement before the write,
+//! evaluate an expression that contains the read before the write, or copy the part before the
+//! write.
 //!
-//! A view gets the same remedies as soon as its container is borrowed mutably. It can then be a
-//! reference into that container.
+//! A view (a local that is bound to a payload or a map entry) is treated in the same way as soon as
+//! its container is borrowed mutably. It can then be a reference into that container.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::body::{Binding, Body, Program, name_of, place, replace_root};
-use super::footprint::{Footprint, pull};
-use super::partial::views;
+use super::body::{Binding, Body, Program, expect_place, local_name, replace_variable_reads};
+use super::footprint::{Footprint, move_last_before_first};
+use super::partial::find_views;
 use crate::expr::{Expr, ExprKind, Pat, Primitive, Unary};
 use crate::lookup::Lookup;
 use crate::place::{Place, Root};
@@ -21,7 +22,7 @@ use crate::system::{FunctionId, InPlace, Local, LocalId, Stmt, StmtKind};
 use crate::ty::Ty;
 use crate::{moves, visit};
 
-/// The locals that have the values of mutable places.
+/// The locals that hold copies of mutable places.
 struct Snapshots {
     /// The place of each snapshot.
     places: BTreeMap<LocalId, Expr>,
@@ -29,80 +30,92 @@ struct Snapshots {
 }
 
 impl Snapshots {
-    /// The mutable place of which a read has a copy.
-    fn original(&self, read: &Place) -> Option<Place> {
-        Some(place(self.places.get(&read.local()?)?).join(&read.path))
+    /// If `read` lies in a snapshot, returns the corresponding part of the mutable place.
+    fn original_place(&self, read: &Place) -> Option<Place> {
+        Some(expect_place(self.places.get(&read.root_local()?)?).join(&read.path))
     }
 
-    /// The mutable place that the read of a view borrows.
-    fn loan(&self, read: &Place) -> Option<Place> {
-        let viewed = Place::of(&self.views.get(&read.local()?)?.lender)?;
-        self.original(&viewed).map(|place| place.total()).or_else(|| self.loan(&viewed))
+    /// If `read` lies in a view (a local bound to a payload or an entry), returns the mutable place
+    /// that the view borrows.
+    fn place_borrowed_by_view(&self, read: &Place) -> Option<Place> {
+        let viewed = Place::from_expr(&self.views.get(&read.root_local()?)?.lender)?;
+        self.original_place(&viewed)
+            .map(|place| place.enclosing_total_place())
+            .or_else(|| self.place_borrowed_by_view(&viewed))
     }
 
-    /// The arguments that are copies of partial places, and that a function does not read.
-    fn ignored<'e>(
+    /// Returns the `args` that are snapshots of partial places, and that the function `id` does not
+    /// read.
+    fn unread_partial_arguments<'e>(
         &self,
         summaries: &Summaries,
         id: FunctionId,
         args: &'e mut [Expr],
     ) -> impl Iterator<Item = &'e mut Expr> {
         args.iter_mut().enumerate().filter_map(move |(param, arg)| {
-            let is_partial = self.original(&Place::of(arg)?)?.is_partial();
+            let is_partial = self.original_place(&Place::from_expr(arg)?)?.is_partial();
             (is_partial && summaries.parts_read(id, param).next().is_none()).then_some(arg)
         })
     }
 
-    /// Whether a key costs nothing, and never becomes stale.
-    fn is_stable(&self, key: &Expr) -> bool {
-        match (&key.kind, Place::of(key)) {
-            (_, Some(read)) => self.original(&read).or_else(|| self.loan(&read)).is_none(),
+    /// Returns whether `key` costs nothing to evaluate, and never becomes stale.
+    fn is_stable_key(&self, key: &Expr) -> bool {
+        match (&key.kind, Place::from_expr(key)) {
+            (_, Some(read)) => {
+                self.original_place(&read).or_else(|| self.place_borrowed_by_view(&read)).is_none()
+            }
             (
                 ExprKind::Unary(Unary::Field(_), _)
                 | ExprKind::Primitive(Primitive::Content | Primitive::Signer, _),
                 _,
-            ) => visit::parts(key).into_iter().all(|part| self.is_stable(part)),
+            ) => visit::parts(key).into_iter().all(|part| self.is_stable_key(part)),
             _ => key.is_atomic(),
         }
     }
 
+    /// Returns whether `writer` makes `read` stale, by writing the original of a snapshot or by
+    /// mutably borrowing the container of a view.
     fn is_overwritten(&self, read: &Place, writer: &Footprint) -> bool {
-        self.original(read).is_some_and(|original| original.overlaps(&writer.writes))
-            || self.loan(read).is_some_and(|loan| loan.overlaps(&writer.borrows))
+        self.original_place(read).is_some_and(|original| original.overlaps(&writer.writes))
+            || self.place_borrowed_by_view(read).is_some_and(|loan| loan.overlaps(&writer.borrows))
     }
 
-    /// Moves the last of some statements before the first, if no read becomes stale by that.
-    fn pull(&self, program: &Program<'_>, stmts: &mut [Stmt]) -> bool {
+    /// Moves the last of `stmts` before the first, unless a dependency forbids it or a read would
+    /// become stale. Returns whether it did.
+    fn try_move_reader_first(&self, program: &Program<'_>, stmts: &mut [Stmt]) -> bool {
         let depends = |later: &Footprint, earlier: &Footprint| {
             later.depends_on(earlier)
                 || earlier.reads.iter().any(|read| self.is_overwritten(read, later))
         };
-        if pull(program, stmts, depends) {
+        if move_last_before_first(program, stmts, depends) {
             return true;
         }
         let mut direct = stmts.to_vec();
-        let is_pulled = self.bypass(program, &mut direct) && pull(program, &mut direct, depends);
+        let is_pulled = self.bypass_snapshots(program, &mut direct)
+            && move_last_before_first(program, &mut direct, depends);
         if is_pulled {
             stmts.swap_with_slice(&mut direct);
         }
         is_pulled
     }
 
-    /// Lets the last of some statements read places instead of the snapshots that the others take.
-    /// It then depends only on the parts that it reads. Returns whether it has changed.
-    fn bypass(&self, program: &Program<'_>, stmts: &mut [Stmt]) -> bool {
+    /// Makes the last of `stmts` read places directly instead of the snapshots that the earlier
+    /// statements take. It then depends only on the parts that it reads. Returns whether it has
+    /// changed.
+    fn bypass_snapshots(&self, program: &Program<'_>, stmts: &mut [Stmt]) -> bool {
         let (reader, before) = stmts.split_last_mut().expect("there is a statement");
-        let mut since = Footprint::of(program, reader);
+        let mut since = Footprint::of_stmt(program, reader);
         let mut has_changed = false;
         for stmt in before.iter().rev() {
-            since.writes.extend(Footprint::of(program, stmt).writes);
+            since.writes.extend(Footprint::of_stmt(program, stmt).writes);
             let StmtKind::Let(Pat::Local(local), of) = &stmt.kind else { continue };
-            let mut reads = since.reads.iter().filter(|it| it.local() == Some(*local)).peekable();
+            let mut reads =
+                since.reads.iter().filter(|it| it.root_local() == Some(*local)).peekable();
             if self.places.contains_key(local)
                 && reads.peek().is_some()
                 && !reads.any(|read| self.is_overwritten(read, &since))
             {
-                replace_root(std::slice::from_mut(reader), Root::Local(*local), of);
+                replace_variable_reads(std::slice::from_mut(reader), Root::Local(*local), of);
                 has_changed = true;
             }
         }
@@ -111,28 +124,31 @@ impl Snapshots {
 }
 
 impl Body<'_, '_> {
+    /// Makes `block` read the mutable places instead of their snapshots, after moving or copying
+    /// the reads that would be stale.
     pub fn remove_snapshots(&mut self, block: &mut Vec<Stmt>) {
-        self.name_keys(&self.snapshots(block), block, Vec::new());
-        let snapshots = self.snapshots(block);
+        self.bind_unstable_keys(&self.collect_snapshots(block), block, Vec::new());
+        let snapshots = self.collect_snapshots(block);
         self.copy_captures(&snapshots, block);
         self.remove_stale_reads(&snapshots, block);
         for (local, original) in &snapshots.places {
-            replace_root(block, Root::Local(*local), original);
+            replace_variable_reads(block, Root::Local(*local), original);
         }
         self.remove_dead_code(block);
     }
 
-    fn snapshots(&self, block: &[Stmt]) -> Snapshots {
+    /// Collects the snapshots and views that `block` defines.
+    fn collect_snapshots(&self, block: &[Stmt]) -> Snapshots {
         let mut places = BTreeMap::new();
         visit::each_stmt(block, &mut |stmt| {
             places.extend(self.as_snapshot(stmt).map(|(local, of)| (local, of.clone())));
         });
-        Snapshots { places, views: views(self.program, block) }
+        Snapshots { places, views: find_views(self.program, block) }
     }
 
-    /// Gives a local to each key of a place that is computed or can become stale. `named` has the
-    /// keys that have got one, with its read.
-    fn name_keys(
+    /// Binds each map key in a place to a new local, if the key is computed or can become stale.
+    /// `named` pairs each key that is already bound with a read of its local.
+    fn bind_unstable_keys(
         &mut self,
         snapshots: &Snapshots,
         block: &mut Vec<Stmt>,
@@ -140,7 +156,8 @@ impl Body<'_, '_> {
     ) {
         for mut stmt in std::mem::take(block) {
             let mut name = |part: &mut Expr| {
-                let Some(key) = key_of(part).filter(|key| !snapshots.is_stable(key)) else {
+                let Some(key) = entry_key_mut(part).filter(|key| !snapshots.is_stable_key(key))
+                else {
                     return;
                 };
                 if let Some([_, read]) = named.iter().find(|[known, _]| known.is_same(key)) {
@@ -151,24 +168,25 @@ impl Body<'_, '_> {
                 block.push(binding.definition);
             };
             if !matches!(stmt.kind, StmtKind::InPlace(InPlace::Narrow(_))) {
-                visit::exprs_mut(&mut stmt)
-                    .into_iter()
-                    .for_each(|it| visit::each_mut(it, &mut name));
+                for it in visit::exprs_mut(&mut stmt) {
+                    visit::each_subexpr_mut(it, &mut name);
+                }
             }
             for inner in visit::blocks_mut(&mut stmt) {
-                self.name_keys(snapshots, inner, named.clone());
+                self.bind_unstable_keys(snapshots, inner, named.clone());
             }
             block.push(stmt);
         }
     }
 
-    /// Copies the parts that function values read, because these may be applied at any later time.
-    /// It also copies a partial place for a function that ignores it: such a read is never stale,
-    /// but the place may be gone.
+    /// Copies the parts of snapshots that lambdas read, because a lambda may be applied at any
+    /// later time. Also copies a partial place that is passed to a function that ignores it: such a
+    /// read is never stale, but the place may no longer exist.
     fn copy_captures(&mut self, snapshots: &Snapshots, block: &mut Vec<Stmt>) {
         for mut stmt in std::mem::take(block) {
             let mut copy = |read: &mut Expr| {
-                if Place::of(read).is_some_and(|it| snapshots.original(&it).is_some()) {
+                if Place::from_expr(read).is_some_and(|it| snapshots.original_place(&it).is_some())
+                {
                     let copy = Binding::new(&mut self.locals, ANONYMOUS.into(), read.clone());
                     *read = copy.read;
                     block.push(copy.definition);
@@ -176,53 +194,61 @@ impl Body<'_, '_> {
             };
             let program = &*self.program;
             if let StmtKind::InPlace(InPlace::Run(id, args)) = &mut stmt.kind {
-                let function = id.of(&program.procedures).function;
-                snapshots.ignored(program.summaries, function, args).for_each(&mut copy);
+                let function = id.look_up(&program.procedures).function;
+                snapshots
+                    .unread_partial_arguments(program.summaries, function, args)
+                    .for_each(&mut copy);
             }
             for expr in visit::exprs_mut(&mut stmt) {
-                visit::each_mut(expr, &mut |part| match &mut part.kind {
-                    ExprKind::Lambda(_, body) => visit::each_mut(body, &mut copy),
+                visit::each_subexpr_mut(expr, &mut |part| match &mut part.kind {
+                    ExprKind::Lambda(_, body) => visit::each_subexpr_mut(body, &mut copy),
                     ExprKind::Invoke(id, args) => {
-                        snapshots.ignored(program.summaries, *id, args).for_each(&mut copy);
+                        snapshots
+                            .unread_partial_arguments(program.summaries, *id, args)
+                            .for_each(&mut copy);
                     }
                     _ => {}
                 });
             }
-            visit::blocks_mut(&mut stmt)
-                .into_iter()
-                .for_each(|it| self.copy_captures(snapshots, it));
+            for it in visit::blocks_mut(&mut stmt) {
+                self.copy_captures(snapshots, it);
+            }
             block.push(stmt);
         }
     }
 
+    /// Reorders `block` and adds definitions, so that no snapshot is read after a write to the same
+    /// part of its place.
     fn remove_stale_reads(&mut self, snapshots: &Snapshots, block: &mut Vec<Stmt>) {
         let mut rest = std::mem::take(block);
         while !rest.is_empty() {
-            if self.protect(snapshots, &mut rest, block) {
+            if self.protect_reads_from_first(snapshots, &mut rest, block) {
                 let mut stmt = rest.remove(0);
-                visit::blocks_mut(&mut stmt)
-                    .into_iter()
-                    .for_each(|it| self.remove_stale_reads(snapshots, it));
+                for it in visit::blocks_mut(&mut stmt) {
+                    self.remove_stale_reads(snapshots, it);
+                }
                 block.push(stmt);
             }
         }
     }
 
-    /// Protects the reads of some statements from the writes of the first one, with definitions at
-    /// the end of `before`. Returns `false` if another statement has become the first.
-    fn protect(
+    /// Protects the reads in `stmts` from the writes of the first statement, by reordering or by
+    /// appending definitions to `before`. Returns `false` if another statement has become the
+    /// first.
+    fn protect_reads_from_first(
         &mut self,
         snapshots: &Snapshots,
         stmts: &mut [Stmt],
         before: &mut Vec<Stmt>,
     ) -> bool {
         let program = &*self.program;
-        let writer = Footprint::of(program, stmts.first().expect("there is a statement"));
+        let writer = Footprint::of_stmt(program, stmts.first().expect("there is a statement"));
         if writer.writes.is_empty() && writer.borrows.is_empty() {
             return true;
         }
         let borrower = writer.only_borrows();
-        let footprints: Vec<_> = stmts.iter().map(|stmt| Footprint::of(program, stmt)).collect();
+        let footprints: Vec<_> =
+            stmts.iter().map(|stmt| Footprint::of_stmt(program, stmt)).collect();
         let mut hoisting = Hoisting {
             snapshots,
             summaries: program.summaries,
@@ -236,117 +262,139 @@ impl Body<'_, '_> {
             |it: &(usize, &Footprint)| it.1.reads.iter().any(|read| hoisting.is_stale(read));
         let readers = footprints.iter().enumerate().skip(1).filter(is_stale);
         let readers: Vec<usize> = readers.map(|(index, _)| index).collect();
-        if readers.iter().any(|reader| snapshots.pull(program, stmts.split_at_mut(reader + 1).0)) {
+        if readers.iter().any(|reader| {
+            snapshots.try_move_reader_first(program, stmts.split_at_mut(reader + 1).0)
+        }) {
             return false;
         }
         for (index, stmt) in stmts.iter_mut().enumerate() {
             if readers.contains(&index) {
-                visit::exprs_mut(stmt).into_iter().for_each(|expr| hoisting.hoist(expr, true));
+                for expr in visit::exprs_mut(stmt) {
+                    hoisting.hoist_stale_reads(expr, true);
+                }
                 hoisting.hoist_from_blocks(stmt);
             } else if index == 0 && matches!(stmt.kind, StmtKind::For(..)) {
-                // Each turn of a loop follows the writes of the one before.
+                // Each iteration of a loop runs after the writes of the previous iteration.
                 hoisting.hoist_from_blocks(stmt);
             }
         }
         if let Some(Stmt { kind: StmtKind::InPlace(change), .. }) = stmts.first_mut() {
-            // Its own operands precede its writes, but not its borrows.
+            // The statement's own operands are evaluated before its writes, but not before its
+            // borrows.
             hoisting.writer = &borrower;
-            change.exprs_mut().into_iter().for_each(|expr| hoisting.hoist(expr, true));
+            for expr in change.exprs_mut() {
+                hoisting.hoist_stale_reads(expr, true);
+            }
         }
         before.extend(hoisting.hoisted.into_iter().map(|binding| binding.definition));
         true
     }
 }
 
-/// The key of an expression that is an entry.
-fn key_of(entry: &mut Expr) -> Option<&mut Expr> {
+/// If `entry` reads a map entry, returns its key.
+fn entry_key_mut(entry: &mut Expr) -> Option<&mut Expr> {
     let ExprKind::Unary(Unary::Payload(_), found) = &mut entry.kind else { return None };
     let ExprKind::Primitive(Primitive::MapFind, args) = &mut found.kind else { return None };
     args.first_mut()
 }
 
-/// The expressions that move before a write.
+/// The state for hoisting expressions with stale reads before a write.
 struct Hoisting<'a> {
     snapshots: &'a Snapshots,
     summaries: &'a Summaries,
     writer: &'a Footprint,
     mutable: &'a BTreeSet<Root>,
-    /// The locals that are not bound yet before the write.
+    /// The locals that are bound only by the writing statement or after it.
     later: BTreeSet<LocalId>,
     locals: &'a mut Vec<Local>,
     hoisted: Vec<Binding>,
 }
 
 impl Hoisting<'_> {
+    /// Returns whether the write makes `read` stale, and the local of `read` is bound before the
+    /// write.
     fn is_stale(&self, read: &Place) -> bool {
         self.snapshots.is_overwritten(read, self.writer)
-            && read.local().is_some_and(|local| !self.later.contains(&local))
+            && read.root_local().is_some_and(|local| !self.later.contains(&local))
     }
 
     fn has_stale_read(&self, expr: &Expr) -> bool {
-        self.summaries.reads(expr).iter().any(|read| self.is_stale(read))
+        self.summaries.places_read(expr).iter().any(|read| self.is_stale(read))
     }
 
-    fn can_move(&self, expr: &Expr, is_certain: bool) -> bool {
+    /// Returns whether `expr` can be evaluated before the write. Unless it `is_certain` to be
+    /// evaluated anyway, it must not be able to fail or loop.
+    fn can_hoist(&self, expr: &Expr, is_certain: bool) -> bool {
         let changes = |kind: &ExprKind| match kind {
             ExprKind::Local(id) => self.mutable.contains(&Root::Local(*id)),
             _ => matches!(kind, ExprKind::After(_) | ExprKind::Childless(_)),
         };
-        moves::free(expr).is_disjoint(&self.later)
-            && !visit::any(expr, &changes)
-            && (is_certain || !(self.summaries.may_fault(expr) || self.summaries.loops(expr)))
+        moves::free_locals(expr).is_disjoint(&self.later)
+            && !visit::any_subexpr(expr, &changes)
+            && (is_certain || !(self.summaries.may_fault(expr) || self.summaries.may_loop(expr)))
     }
 
+    /// Hoists the stale reads out of the nested blocks of `stmt`.
     fn hoist_from_blocks(&mut self, stmt: &mut Stmt) {
         for block in visit::blocks_mut(stmt) {
             visit::each_stmt_mut(block, &mut |inner| {
-                visit::exprs_mut(inner).into_iter().for_each(|expr| self.hoist(expr, false));
+                for expr in visit::exprs_mut(inner) {
+                    self.hoist_stale_reads(expr, false);
+                }
             });
         }
     }
 
-    /// Takes all stale reads out of an expression, which may be certain to be evaluated.
-    fn hoist(&mut self, expr: &mut Expr, is_certain: bool) {
+    /// Moves all stale reads in `expr` to definitions before the write. `is_certain` says whether
+    /// `expr` is always evaluated.
+    fn hoist_stale_reads(&mut self, expr: &mut Expr, is_certain: bool) {
         self.hoist_plain(expr, is_certain);
         self.hoist_largest(expr, is_certain);
     }
 
-    /// Hoists the smallest parts that have plain values, because those need no copy.
+    /// Hoists the smallest subexpressions that have stale reads and plain values, because plain
+    /// values need no deep copy.
     fn hoist_plain(&mut self, expr: &mut Expr, is_certain: bool) {
         if !expr.is_path() && self.has_stale_read(expr) {
-            self.descend(expr, is_certain, Self::hoist_plain);
+            self.hoist_from_parts(expr, is_certain, Self::hoist_plain);
         }
-        // The test of an option is shorter than the option.
+        // Hoisting the test of an option gives shorter code than hoisting the option.
         let is_small = expr.ty.is_plain() && (expr.is_path() || !matches!(expr.ty, Ty::Sum(..)));
-        if is_small && self.has_stale_read(expr) && self.can_move(expr, is_certain) {
-            self.bind(expr);
+        if is_small && self.has_stale_read(expr) && self.can_hoist(expr, is_certain) {
+            self.replace_with_hoisted_local(expr);
         }
     }
 
+    /// Hoists the largest subexpressions of `expr` that have stale reads and can be evaluated
+    /// before the write.
     fn hoist_largest(&mut self, expr: &mut Expr, is_certain: bool) {
         if !self.has_stale_read(expr) {
             return;
         }
-        if self.can_move(expr, is_certain) {
-            self.bind(expr);
+        if self.can_hoist(expr, is_certain) {
+            self.replace_with_hoisted_local(expr);
         } else {
-            self.descend(expr, is_certain, Self::hoist_largest);
+            self.hoist_from_parts(expr, is_certain, Self::hoist_largest);
         }
     }
 
-    fn descend(
+    /// Applies `hoist` to each direct subexpression of `expr`, and passes on whether that
+    /// subexpression is always evaluated.
+    fn hoist_from_parts(
         &mut self,
         expr: &mut Expr,
         is_certain: bool,
         hoist: fn(&mut Self, &mut Expr, bool),
     ) {
-        let certain = visit::certain(expr).len();
+        let certain = visit::always_evaluated_parts(expr).len();
         for (index, part) in visit::parts_mut(expr).into_iter().enumerate() {
             hoist(self, part, is_certain && index < certain);
         }
     }
 
-    fn bind(&mut self, expr: &mut Expr) {
+    /// Replaces `expr` with a local that is defined before the write. If the same path has been
+    /// hoisted already, reuses its local.
+    fn replace_with_hoisted_local(&mut self, expr: &mut Expr) {
         let is_copy = |it: &&Binding| {
             expr.is_path() && visit::exprs(&it.definition).iter().any(|value| value.is_same(expr))
         };
@@ -355,7 +403,7 @@ impl Hoisting<'_> {
             return;
         }
         let name = match expr.kind {
-            ExprKind::Local(id) => name_of(self.locals, id),
+            ExprKind::Local(id) => local_name(self.locals, id),
             _ => ANONYMOUS.into(),
         };
         let binding = Binding::new(self.locals, name, expr.clone());

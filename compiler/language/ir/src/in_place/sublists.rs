@@ -1,37 +1,40 @@
-//! Gives the expressions that change a list at its ends the forms that [`Edit`](crate::Edit) has.
+//! Rewrites the expressions that change a list at either end into the forms that an
+//! [`Edit`](crate::Edit) can express.
 //!
-//! Lowering makes `take` and `drop` primitives, which become slices where code only reads them, and
-//! edits where it stores them. This step adds `tl xs` as `drop(1, xs)`, and `[a] ++ xs` as `a .
-//! xs`. The validators do not know these equations. So the step is tested like a pass of
-//! [`simplify`](crate::simplify), and comes before the validated ones.
+//! Lowering turns `take` and `drop` into primitives, which become slices where code only reads
+//! them, and edits where it stores them. This step also rewrites `tl xs` to `drop(1, xs)`, and
+//! `[a] ++ xs` to `a . xs`. The validators do not know these equations. So the step is tested like
+//! a pass of [`simplify`](crate::simplify), and runs before the validated steps.
 
-use super::body::{Reach, fresh};
+use super::body::{Reach, fresh_local};
 use crate::expr::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Shape, Sublist};
 use crate::simplify::ANONYMOUS;
 use crate::system::{Local, System};
 use crate::ty::Ty;
 use crate::visit;
 
-/// The maximum length of a literal that is put before a list one by one. Each element moves the
-/// list.
+/// The maximum length of a list literal whose elements are prepended one by one. Each prepend
+/// shifts the whole list.
 const CONSES_MAX: usize = 4;
 
-/// Rewrites the functions and the actions of a system. If the runtime has no sublists, this turns
-/// them into loops instead.
+/// Rewrites `tl xs` to `drop(1, xs)` and `[a] ++ xs` to `a . xs` throughout `system`. If `reach`
+/// shows that the runtime has no sublists, it instead expands `take` and `drop` into loops.
 pub fn prepare_sublists(system: &mut System, reach: Reach) {
     let rewrite = |expr: &mut Expr, locals: &mut Vec<Local>| {
         let rewritten = if reach == Reach::All {
             let tail = operand_of_tail(expr).map(|list| list.clone().without_first());
             tail.or_else(|| as_chain_of_conses(expr))
         } else {
-            expr.as_sublist().map(|sublist| as_walk(&sublist, expr, locals))
+            expr.as_sublist().map(|sublist| sublist_as_fold(&sublist, expr, locals))
         };
         if let Some(rewritten) = rewritten {
             expr.kind = rewritten.kind;
         }
     };
     for function in &mut system.functions {
-        visit::each_mut(&mut function.body, &mut |part| rewrite(part, &mut function.locals));
+        visit::each_subexpr_mut(&mut function.body, &mut |part| {
+            rewrite(part, &mut function.locals)
+        });
     }
     for action in system.machines.iter_mut().flat_map(|machine| &mut machine.actions) {
         let mut locals = std::mem::take(&mut action.locals);
@@ -40,15 +43,16 @@ pub fn prepare_sublists(system: &mut System, reach: Reach) {
     }
 }
 
-/// Returns the library's definition of a sublist. For `take`, that is the second component of
-/// `walk left = count for x in list => if left > 0 then (left - 1, [x]) else (left, [])`.
-fn as_walk(sublist: &Sublist<'_>, whole: &Expr, locals: &mut Vec<Local>) -> Expr {
+/// Returns `take` or `drop` as the fold that defines it in the library. For `take`, that is the
+/// second component of `walk left = count for x in list => if left > 0 then (left - 1, [x]) else
+/// (left, [])`.
+fn sublist_as_fold(sublist: &Sublist<'_>, whole: &Expr, locals: &mut Vec<Local>) -> Expr {
     let list_ty = &whole.ty;
-    let element_ty = list_ty.element().expect("a sublist is a list");
+    let element_ty = list_ty.element_type().expect("a sublist is a list");
     let pair_ty = &Ty::Tuple([Ty::Int, list_ty.clone()].into());
-    let left = fresh(locals, "left".into(), &Ty::Int);
-    let element = fresh(locals, ANONYMOUS.into(), element_ty);
-    let written = fresh(locals, ANONYMOUS.into(), list_ty);
+    let left = fresh_local(locals, "left".into(), &Ty::Int);
+    let element = fresh_local(locals, ANONYMOUS.into(), element_ty);
+    let written = fresh_local(locals, ANONYMOUS.into(), list_ty);
     let new = |kind, ty: &Ty| Expr::new(kind, ty.clone(), whole.span);
     let with_left = |op, number, ty| {
         let left = new(ExprKind::Local(left), &Ty::Int);
@@ -78,7 +82,8 @@ fn as_walk(sublist: &Sublist<'_>, whole: &Expr, locals: &mut Vec<Local>) -> Expr
     new(ExprKind::Let(pat, walk.into(), new(ExprKind::Local(written), list_ty).into()), list_ty)
 }
 
-/// Returns `list` for `case list of [] => [] of _ . rest => rest`.
+/// If `expr` is the inlined `tl list`, that is `case list of [] => [] of _ . rest => rest`, returns
+/// `list`.
 fn operand_of_tail(expr: &Expr) -> Option<&Expr> {
     let ExprKind::Case(list, arms) = &expr.kind else { return None };
     let [(Shape::Nil, empty), (Shape::Cons(_, Pat::Local(rest)), tail)] = &arms[..] else {
@@ -88,15 +93,18 @@ fn operand_of_tail(expr: &Expr) -> Option<&Expr> {
     is_tail.then_some(list)
 }
 
-/// Returns `a . b . list` for `[a; b] ++ list`, so that `list` can change in place. Nothing is
-/// gained for a list that is built anew.
+/// Rewrites `[a; b] ++ list` to `a . b . list`, so that `list` can change in place. Returns `None`
+/// if `list` is newly built, because nothing would be gained.
 fn as_chain_of_conses(expr: &Expr) -> Option<Expr> {
     let ExprKind::Binary(Binary::Append, front, list) = &expr.kind else { return None };
-    let (ExprKind::List(elements) | ExprKind::Bag(elements)) = &front.bare().kind else {
+    let (ExprKind::List(elements) | ExprKind::Bag(elements)) = &front.without_conversions().kind
+    else {
         return None;
     };
-    let is_new =
-        matches!(list.bare().kind, ExprKind::List(_) | ExprKind::Each(..) | ExprKind::Fold(_));
+    let is_new = matches!(
+        list.without_conversions().kind,
+        ExprKind::List(_) | ExprKind::Each(..) | ExprKind::Fold(_)
+    );
     if is_new || expr.ty.is_instructions() || !(1..=CONSES_MAX).contains(&elements.len()) {
         return None;
     }

@@ -1,9 +1,9 @@
-//! Divides each assignment to a variable that is a tuple into assignments to its components.
+//! Splits each assignment to a state variable of tuple type into assignments to its components.
 //!
-//! In Rust, such a variable is a struct with named fields. So the variable has no place of the
-//! tuple's type, but each of its components has one.
+//! In Rust, such a variable is a struct with named fields. So there is no place with the type of
+//! the whole tuple, but there is a place for each component.
 
-use super::body::{Body, as_assignment, assignment};
+use super::body::{Body, as_assignment, assignment_stmt};
 use super::expand::Destination;
 use crate::expr::ExprKind;
 use crate::system::Stmt;
@@ -25,15 +25,17 @@ impl Body<'_, '_> {
         }
     }
 
+    /// If `stmt` assigns to a whole state variable of tuple type, returns the equivalent
+    /// assignments to its components.
     fn assignments_of_components(&mut self, stmt: &Stmt) -> Option<Vec<Stmt>> {
         let (variable, value) = as_assignment(stmt)?;
         let (ExprKind::After(_), Ty::Tuple(types)) = (&variable.kind, &variable.ty) else {
             return None;
         };
-        let places: Vec<_> = (0..types.len()).map(|at| variable.clone().field(at)).collect();
+        let places: Vec<_> = (0..types.len()).map(|at| variable.clone().select_field(at)).collect();
         if let ExprKind::Tuple(components) = &value.kind {
             let pairs = places.iter().zip(components);
-            return Some(pairs.map(|(place, it)| assignment(place, it.clone())).collect());
+            return Some(pairs.map(|(place, it)| assignment_stmt(place, it.clone())).collect());
         }
         let destinations: Vec<_> = places.iter().map(Destination::Place).collect();
         Some(self.copy_components(&destinations, value))

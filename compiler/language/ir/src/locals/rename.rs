@@ -1,4 +1,4 @@
-//! The bindings of locals in code, and their renaming.
+//! Enumerates and renames the locals that code binds.
 
 use crate::expr::{Expr, ExprKind, Pat};
 use crate::system::{Action, LocalId, Stmt, StmtKind};
@@ -8,13 +8,15 @@ type Rename<'a> = &'a dyn Fn(LocalId) -> LocalId;
 
 /// Calls `f` on every local that an expression binds.
 pub fn bound_in_expr(expr: &Expr, f: &mut dyn FnMut(LocalId)) {
-    visit::each(expr, &mut |part| {
-        visit::patterns(part).into_iter().for_each(|pat| visit::bound(pat, f));
+    visit::each_subexpr(expr, &mut |part| {
+        for pat in visit::patterns(part) {
+            visit::each_bound_local(pat, f);
+        }
     });
 }
 
 /// Whether an expression binds any local.
-pub fn binds(expr: &Expr) -> bool {
+pub fn binds_any_local(expr: &Expr) -> bool {
     let mut found = false;
     bound_in_expr(expr, &mut |_| found = true);
     found
@@ -23,19 +25,25 @@ pub fn binds(expr: &Expr) -> bool {
 /// Calls `f` on every local that a block binds.
 pub fn bound_in_block(block: &[Stmt], f: &mut dyn FnMut(LocalId)) {
     visit::each_stmt(block, &mut |stmt| {
-        visit::stmt_patterns(stmt).into_iter().for_each(|pat| visit::bound(pat, f));
+        for pat in visit::stmt_patterns(stmt) {
+            visit::each_bound_local(pat, f);
+        }
         if let StmtKind::Step { into: Some(id), .. } = stmt.kind {
             f(id);
         }
-        visit::exprs(stmt).into_iter().for_each(|expr| bound_in_expr(expr, f));
+        for expr in visit::exprs(stmt) {
+            bound_in_expr(expr, f);
+        }
     });
 }
 
 /// Calls `f` on every local that an action binds.
 pub fn bound_in_action(action: &Action, f: &mut dyn FnMut(LocalId)) {
-    visit::bound(&action.pattern, f);
+    visit::each_bound_local(&action.pattern, f);
     let keys = action.key.iter().map(|(_, value)| value);
-    keys.chain(&action.guard).for_each(|expr| bound_in_expr(expr, f));
+    for expr in keys.chain(&action.guard) {
+        bound_in_expr(expr, f);
+    }
     bound_in_block(&action.body, f);
 }
 
@@ -44,28 +52,40 @@ pub fn rename_pat(pat: &mut Pat, new_id: Rename<'_>) {
     match pat {
         Pat::Wild => {}
         Pat::Local(id) => *id = new_id(*id),
-        Pat::Tuple(parts) => parts.iter_mut().for_each(|part| rename_pat(part, new_id)),
+        Pat::Tuple(parts) => {
+            for part in parts.iter_mut() {
+                rename_pat(part, new_id);
+            }
+        }
     }
 }
 
 /// Renumbers the locals that an expression binds or reads.
 pub fn rename_expr(expr: &mut Expr, new_id: Rename<'_>) {
-    visit::each_mut(expr, &mut |part| {
+    visit::each_subexpr_mut(expr, &mut |part| {
         if let ExprKind::Local(id) | ExprKind::Lazy(id) = &mut part.kind {
             *id = new_id(*id);
         }
-        visit::patterns_mut(part).into_iter().for_each(|pat| rename_pat(pat, new_id));
+        for pat in visit::patterns_mut(part) {
+            rename_pat(pat, new_id);
+        }
     });
 }
 
 /// Renumbers the locals that a block binds or reads.
 pub fn rename_block(body: &mut [Stmt], new_id: Rename<'_>) {
     for stmt in body {
-        visit::exprs_mut(stmt).into_iter().for_each(|expr| rename_expr(expr, new_id));
-        visit::stmt_patterns_mut(stmt).into_iter().for_each(|pat| rename_pat(pat, new_id));
+        for expr in visit::exprs_mut(stmt) {
+            rename_expr(expr, new_id);
+        }
+        for pat in visit::stmt_patterns_mut(stmt) {
+            rename_pat(pat, new_id);
+        }
         if let StmtKind::Step { into: Some(id), .. } = &mut stmt.kind {
             *id = new_id(*id);
         }
-        visit::blocks_mut(stmt).into_iter().for_each(|block| rename_block(block, new_id));
+        for block in visit::blocks_mut(stmt) {
+            rename_block(block, new_id);
+        }
     }
 }

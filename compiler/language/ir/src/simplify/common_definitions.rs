@@ -18,40 +18,42 @@ use crate::system::{Action, Local, LocalId, Stmt, StmtKind};
 use crate::ty::Ty;
 use crate::visit;
 
-/// Removes the repeated definitions of an action.
-pub fn run(action: &mut Action) {
+/// Removes the definitions in `action` that repeat an earlier one, and reuses the earlier locals.
+pub fn remove_repeated_definitions(action: &mut Action) {
     let mut definitions =
         Definitions { locals: std::mem::take(&mut action.locals), replaced: BTreeMap::new() };
-    definitions.block(&mut action.body, &mut Vec::new());
+    definitions.reuse_in_block(&mut action.body, &mut Vec::new());
     action.locals = definitions.locals;
 }
 
 struct Definitions {
     locals: Vec<Local>,
-    /// For each local that was replaced, the one that replaces it.
+    /// Maps each removed local to the earlier local that replaces it.
     replaced: BTreeMap<LocalId, LocalId>,
 }
 
 impl Definitions {
-    fn block(&mut self, block: &mut Vec<Stmt>, known: &mut Vec<(Expr, Pat)>) {
+    /// Removes the repeated definitions in `block`. `known` lists the values that are defined in
+    /// scope, with their patterns.
+    fn reuse_in_block(&mut self, block: &mut Vec<Stmt>, known: &mut Vec<(Expr, Pat)>) {
         let outside = known.len();
         let mut kept = Vec::with_capacity(block.len());
         for mut stmt in block.drain(..) {
             if let StmtKind::Let(pat, mut value) = stmt.kind {
                 let span = stmt.span;
-                self.rename_in(&mut value);
-                self.parts(&mut value, known);
-                for (pat, value) in self.define(pat, value, known) {
+                self.apply_replacements(&mut value);
+                self.reuse_in_parts(&mut value, known);
+                for (pat, value) in self.reuse_earlier_definition(pat, value, known) {
                     kept.push(Stmt { kind: StmtKind::Let(pat, value), span });
                 }
                 continue;
             }
             for expr in visit::exprs_mut(&mut stmt) {
-                self.rename_in(expr);
-                self.expr(expr, known);
+                self.apply_replacements(expr);
+                self.reuse_in_expr(expr, known);
             }
             for inner in visit::blocks_mut(&mut stmt) {
-                self.block(inner, known);
+                self.reuse_in_block(inner, known);
             }
             kept.push(stmt);
         }
@@ -59,14 +61,15 @@ impl Definitions {
         *block = kept;
     }
 
-    fn rename_in(&self, expr: &mut Expr) {
+    /// Replaces the reads of removed locals in `expr` by the locals that replace them.
+    fn apply_replacements(&self, expr: &mut Expr) {
         if !self.replaced.is_empty() {
             locals::rename_expr(expr, &|id| self.replaced.get(&id).copied().unwrap_or(id));
         }
     }
 
-    /// Replaces subexpressions by locals that already hold their values.
-    fn expr(&mut self, expr: &mut Expr, known: &mut Vec<(Expr, Pat)>) {
+    /// Replaces `expr`, or else its subexpressions, by locals that already hold their values.
+    fn reuse_in_expr(&mut self, expr: &mut Expr, known: &mut Vec<(Expr, Pat)>) {
         // The pass `generators` recognises a loop that begins with the literal empty map.
         if expr.is_atomic() || matches!(expr.kind, ExprKind::Primitive(Primitive::MapEmpty, _)) {
             return;
@@ -77,24 +80,26 @@ impl Definitions {
         });
         match local {
             Some(id) => expr.kind = ExprKind::Local(id),
-            None => self.parts(expr, known),
+            None => self.reuse_in_parts(expr, known),
         }
     }
 
-    fn parts(&mut self, expr: &mut Expr, known: &mut Vec<(Expr, Pat)>) {
+    /// Replaces the subexpressions of `expr` by locals that already hold their values, and removes
+    /// its repeated `let`s.
+    fn reuse_in_parts(&mut self, expr: &mut Expr, known: &mut Vec<(Expr, Pat)>) {
         let outside = known.len();
         let ty = expr.ty.clone();
         let span = expr.span;
         match std::mem::replace(&mut expr.kind, ExprKind::Unit) {
             ExprKind::Let(pat, mut value, mut body) => {
-                self.expr(&mut value, known);
+                self.reuse_in_expr(&mut value, known);
                 let replaced = self.replaced.len();
-                let left = self.define(pat, *value, known);
+                let left = self.reuse_earlier_definition(pat, *value, known);
                 // The locals that were replaced before are renamed already.
                 if self.replaced.len() > replaced {
-                    self.rename_in(&mut body);
+                    self.apply_replacements(&mut body);
                 }
-                self.expr(&mut body, known);
+                self.reuse_in_expr(&mut body, known);
                 *expr = left.into_iter().rev().fold(*body, |body, (pat, value)| {
                     Expr::new(ExprKind::Let(pat, value.into(), body.into()), ty.clone(), span)
                 });
@@ -102,38 +107,45 @@ impl Definitions {
             kind => {
                 expr.kind = kind;
                 for part in visit::parts_mut(expr) {
-                    // Locals that an earlier part renamed are not read here: they were defined in
-                    // that part.
-                    self.expr(part, known);
+                    // No renaming is needed between parts: a local that was replaced in an earlier
+                    // part is in scope only in that part.
+                    self.reuse_in_expr(part, known);
                 }
             }
         }
         known.truncate(outside);
     }
 
-    /// The definitions that remain of a definition after reusing the locals of earlier ones.
-    fn define(&mut self, pat: Pat, value: Expr, known: &mut Vec<(Expr, Pat)>) -> Vec<(Pat, Expr)> {
+    /// Reuses the locals of an earlier definition of `value` for `pat`, where possible. Returns the
+    /// definitions that are still needed.
+    fn reuse_earlier_definition(
+        &mut self,
+        pat: Pat,
+        value: Expr,
+        known: &mut Vec<(Expr, Pat)>,
+    ) -> Vec<(Pat, Expr)> {
         let changes = |kind: &ExprKind| matches!(kind, ExprKind::Childless(_));
         let is_function = matches!(value.kind, ExprKind::Lambda(..));
-        if pat == Pat::Wild || is_function || visit::any(&value, &changes) {
+        if pat == Pat::Wild || is_function || visit::any_subexpr(&value, &changes) {
             return vec![(pat, value)];
         }
         let Some((_, earlier)) = known.iter().find(|(other, _)| other.is_same(&value)) else {
-            let pat = self.completed(pat, &value.ty);
+            let pat = self.with_wildcards_named(pat, &value.ty);
             known.push((value.clone(), pat.clone()));
             return vec![(pat, value)];
         };
-        match self.unified(&earlier.clone(), &pat, &value) {
-            Some(rest) => {
-                rest.into_iter().flat_map(|(pat, value)| self.define(pat, value, known)).collect()
-            }
+        match self.unify_patterns(&earlier.clone(), &pat, &value) {
+            Some(rest) => rest
+                .into_iter()
+                .flat_map(|(pat, value)| self.reuse_earlier_definition(pat, value, known))
+                .collect(),
             None => vec![(pat, value)],
         }
     }
 
-    /// The pattern with a local for every component that it ignores. Unread locals are removed
-    /// later.
-    fn completed(&mut self, pat: Pat, ty: &Ty) -> Pat {
+    /// Returns `pat` with a new local for each tuple component that it ignores, so that later
+    /// definitions can reuse it. Unread locals are removed later.
+    fn with_wildcards_named(&mut self, pat: Pat, ty: &Ty) -> Pat {
         match (pat, ty) {
             (Pat::Tuple(parts), Ty::Tuple(types) | Ty::Record(_, types)) => {
                 let parts = parts.into_iter().zip(types.iter()).map(|(part, ty)| match part {
@@ -142,7 +154,7 @@ impl Definitions {
                         self.locals.push(Local { name, ty: ty.clone() });
                         Pat::Local(LocalId(self.locals.len() as u32 - 1))
                     }
-                    part => self.completed(part, ty),
+                    part => self.with_wildcards_named(part, ty),
                 });
                 Pat::Tuple(parts.collect())
             }
@@ -151,13 +163,18 @@ impl Definitions {
     }
 
     /// Replaces the locals of `pat` by those of `earlier`, a pattern for the same value. Returns
-    /// definitions for what `pat` destructures further; `None` if it binds a value that `earlier`
-    /// destructures.
-    fn unified(&mut self, earlier: &Pat, pat: &Pat, value: &Expr) -> Option<Vec<(Pat, Expr)>> {
+    /// definitions for the parts that `pat` destructures further, or `None` if `pat` binds a value
+    /// that `earlier` destructures.
+    fn unify_patterns(
+        &mut self,
+        earlier: &Pat,
+        pat: &Pat,
+        value: &Expr,
+    ) -> Option<Vec<(Pat, Expr)>> {
         match (earlier, pat) {
             (_, Pat::Wild) => Some(Vec::new()),
             (Pat::Local(id), Pat::Local(other)) => {
-                self.rename(*id, *other);
+                self.record_replacement(*id, *other);
                 Some(Vec::new())
             }
             (Pat::Local(id), pat) => {
@@ -176,7 +193,7 @@ impl Definitions {
                 let mut rest = Vec::new();
                 for ((earlier, pat), ty) in parts.iter().zip(pats).zip(types.iter()) {
                     let part = Expr::new(ExprKind::Unit, ty.clone(), value.span);
-                    rest.extend(self.unified(earlier, pat, &part)?);
+                    rest.extend(self.unify_patterns(earlier, pat, &part)?);
                 }
                 Some(rest)
             }
@@ -184,7 +201,9 @@ impl Definitions {
         }
     }
 
-    fn rename(&mut self, id: LocalId, other: LocalId) {
+    /// Records that the local `id` replaces `other`. If `id` is anonymous, it takes over the name
+    /// of `other`.
+    fn record_replacement(&mut self, id: LocalId, other: LocalId) {
         self.replaced.insert(other, id);
         let name = self.locals.get(other.index()).map(|local| local.name.clone());
         if let (Some(name), Some(local)) = (name, self.locals.get_mut(id.index()))

@@ -13,8 +13,8 @@ use crate::hints::CapturedValue;
 use crate::system::{MachineId, StmtKind, System, VarId};
 use crate::visit;
 
-/// Replaces the constant arguments of all machines.
-pub fn run(system: &mut System) {
+/// Substitutes the literal for each machine argument to which every spawn passes the same literal.
+pub fn inline_constant_arguments(system: &mut System) {
     // The value that every spawn so far passes for an argument; `None` if they differ.
     let mut given: BTreeMap<(MachineId, VarId), Option<Expr>> = BTreeMap::new();
     for (index, machine) in system.machines.iter().enumerate() {
@@ -46,9 +46,11 @@ pub fn run(system: &mut System) {
                 part.kind = value.kind.clone();
             }
         };
-        visit::each_mut(&mut machine.placement, &mut fix);
+        visit::each_subexpr_mut(&mut machine.placement, &mut fix);
         let inits = machine.vars.iter_mut().filter_map(|var| var.init.as_mut());
-        inits.for_each(|init| visit::each_mut(init, &mut fix));
+        for init in inits {
+            visit::each_subexpr_mut(init, &mut fix);
+        }
         for action in &mut machine.actions {
             visit::each_in_action_mut(action, &mut fix);
         }

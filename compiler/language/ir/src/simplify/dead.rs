@@ -1,6 +1,6 @@
 //! Removes code without effect: unread locals and empty conditionals.
 //!
-//! Definitions whose values may fault remain, because faults are part of the meaning.
+//! A definition remains if its value may fail, because run-time errors are part of the meaning.
 
 use std::collections::BTreeSet;
 
@@ -9,27 +9,27 @@ use crate::locals;
 use crate::system::{Action, LocalId, Stmt, StmtKind};
 use crate::visit;
 
-/// Removes the dead code of an action.
-pub fn run(action: &mut Action) {
+/// Removes the unread locals of `action`, and the statements that have no effect and cannot fail.
+pub fn remove_dead_code(action: &mut Action) {
     loop {
-        let before = size(&action.body);
-        let read = read_locals(action);
-        block(&mut action.body, &read);
-        if size(&action.body) == before {
-            prune(&mut action.pattern, &read);
+        let before = count_stmts(&action.body);
+        let read = locals_read_by(action);
+        remove_dead_stmts(&mut action.body, &read);
+        if count_stmts(&action.body) == before {
+            prune_pattern(&mut action.pattern, &read);
             prune_exprs(&mut action.body, &read);
-            return locals::compact(action);
+            return locals::compact_locals(action);
         }
     }
 }
 
-fn size(body: &[Stmt]) -> usize {
+fn count_stmts(body: &[Stmt]) -> usize {
     let mut count = 0;
     visit::each_stmt(body, &mut |_| count += 1);
     count
 }
 
-fn read_locals(action: &Action) -> BTreeSet<LocalId> {
+fn locals_read_by(action: &Action) -> BTreeSet<LocalId> {
     let mut read = BTreeSet::new();
     let mut see = |part: &Expr| {
         if let ExprKind::Local(id) | ExprKind::Lazy(id) = part.kind {
@@ -37,26 +37,35 @@ fn read_locals(action: &Action) -> BTreeSet<LocalId> {
         }
     };
     let keys = action.key.iter().map(|(_, value)| value);
-    keys.chain(&action.guard).for_each(|expr| visit::each(expr, &mut see));
+    for expr in keys.chain(&action.guard) {
+        visit::each_subexpr(expr, &mut see);
+    }
     visit::each_expr(&action.body, &mut see);
     read
 }
 
-fn block(body: &mut Vec<Stmt>, read: &BTreeSet<LocalId>) {
+/// Replaces the locals that are not in `read` by `_`, and removes the statements of `body` that
+/// have no effect.
+fn remove_dead_stmts(body: &mut Vec<Stmt>, read: &BTreeSet<LocalId>) {
     body.retain_mut(|stmt| {
-        visit::stmt_patterns_mut(stmt).into_iter().for_each(|pat| prune(pat, read));
-        visit::blocks_mut(stmt).into_iter().for_each(|inner| block(inner, read));
-        does_something(stmt)
+        for pat in visit::stmt_patterns_mut(stmt) {
+            prune_pattern(pat, read);
+        }
+        for inner in visit::blocks_mut(stmt) {
+            remove_dead_stmts(inner, read);
+        }
+        must_keep_stmt(stmt)
     });
 }
 
-/// Whether a statement has an effect or may fault.
-fn does_something(stmt: &mut Stmt) -> bool {
+/// Returns whether `stmt` has an effect or may fail. As a side effect, it negates an `if` whose
+/// first branch is empty, and swaps the branches.
+fn must_keep_stmt(stmt: &mut Stmt) -> bool {
     match &mut stmt.kind {
         StmtKind::Let(pat, value) => *pat != Pat::Wild || value.may_fault(),
         StmtKind::If(condition, yes, no) => {
             if yes.is_empty() && !no.is_empty() {
-                negate(condition);
+                negate_in_place(condition);
                 std::mem::swap(yes, no);
             }
             !yes.is_empty() || condition.may_fault()
@@ -72,12 +81,12 @@ fn does_something(stmt: &mut Stmt) -> bool {
         | StmtKind::Yield(_)
         | StmtKind::Spawn { .. }
         | StmtKind::Stop => true,
-        StmtKind::InPlace(change) => change.unexpected(),
+        StmtKind::InPlace(change) => change.panic_unexpected(),
     }
 }
 
-/// Negates a condition, so that the first branch is the only one.
-fn negate(condition: &mut Expr) {
+/// Negates `condition`, by removing its outer negation or adding one.
+fn negate_in_place(condition: &mut Expr) {
     use crate::expr::Unary;
     let ty = condition.ty.clone();
     let span = condition.span;
@@ -95,31 +104,38 @@ fn negate(condition: &mut Expr) {
 /// Replaces locals that an expression binds and never reads by `_`.
 pub(super) fn prune_unread(expr: &mut Expr) {
     let mut read = BTreeSet::new();
-    visit::each(expr, &mut |part| {
+    visit::each_subexpr(expr, &mut |part| {
         if let ExprKind::Local(id) | ExprKind::Lazy(id) = part.kind {
             read.insert(id);
         }
     });
-    visit::each_mut(expr, &mut |part| {
-        visit::patterns_mut(part).into_iter().for_each(|pat| prune(pat, &read));
+    visit::each_subexpr_mut(expr, &mut |part| {
+        for pat in visit::patterns_mut(part) {
+            prune_pattern(pat, &read);
+        }
     });
 }
 
-/// Replaces unread locals in the expressions of a block by `_`.
+/// Replaces the locals that are not in `read` by `_`, in the patterns inside the expressions of
+/// `body`.
 fn prune_exprs(body: &mut [Stmt], read: &BTreeSet<LocalId>) {
     for stmt in body {
         visit::each_in_stmt_mut(stmt, &mut |expr| {
-            visit::patterns_mut(expr).into_iter().for_each(|pat| prune(pat, read));
+            for pat in visit::patterns_mut(expr) {
+                prune_pattern(pat, read);
+            }
         });
     }
 }
 
-/// Replaces unread locals in a pattern by `_`.
-fn prune(pat: &mut Pat, read: &BTreeSet<LocalId>) {
+/// Replaces the locals of `pat` that are not in `read` by `_`.
+fn prune_pattern(pat: &mut Pat, read: &BTreeSet<LocalId>) {
     match pat {
         Pat::Local(id) if !read.contains(id) => *pat = Pat::Wild,
         Pat::Tuple(parts) => {
-            parts.iter_mut().for_each(|part| prune(part, read));
+            for part in parts.iter_mut() {
+                prune_pattern(part, read);
+            }
             if parts.iter().all(|part| *part == Pat::Wild) {
                 *pat = Pat::Wild;
             }

@@ -18,19 +18,21 @@ use crate::visit;
 /// For each component of each variable, the names that patterns give it.
 type Candidates = Vec<Vec<BTreeSet<SmolStr>>>;
 
-/// Names the components of all variables without component names.
-pub fn run(system: &mut System) {
+/// Names the components of the state variables of tuple type after the patterns that destructure
+/// them. Variables that have component names keep them.
+pub fn name_tuple_components(system: &mut System) {
     for machine in &mut system.machines {
-        let candidates = candidates(machine);
+        let candidates = collect_candidate_names(machine);
         for (var, candidates) in machine.vars.iter_mut().zip(candidates) {
             if var.fields.is_empty() && candidates.iter().any(|names| !names.is_empty()) {
-                var.fields = agreed(&candidates);
+                var.fields = choose_component_names(&candidates);
             }
         }
     }
 }
 
-fn candidates(machine: &Machine) -> Candidates {
+/// Collects the names that the patterns in `machine` give to the components of its state variables.
+fn collect_candidate_names(machine: &Machine) -> Candidates {
     let components = |ty: &Ty| match ty {
         Ty::Tuple(types) => types.len(),
         _ => 0,
@@ -38,25 +40,26 @@ fn candidates(machine: &Machine) -> Candidates {
     let none = |var| vec![BTreeSet::new(); components(var)];
     let mut all: Candidates = machine.vars.iter().map(|var| none(&var.ty)).collect();
     for action in &machine.actions {
-        let mut see = |pat: &Pat, value: &Expr| note(pat, value, &action.locals, &mut all);
+        let mut see =
+            |pat: &Pat, value: &Expr| record_pattern_names(pat, value, &action.locals, &mut all);
         visit::each_stmt(&action.body, &mut |stmt| {
             if let StmtKind::Let(pat, value) = &stmt.kind {
                 see(pat, value);
             }
-            visit::exprs(stmt).into_iter().for_each(|expr| {
-                visit::each(expr, &mut |part| {
+            for expr in visit::exprs(stmt) {
+                visit::each_subexpr(expr, &mut |part| {
                     if let ExprKind::Let(pat, value, _) = &part.kind {
                         see(pat, value);
                     }
                 });
-            });
+            }
         });
     }
     all
 }
 
-/// Records the names in a pattern that destructures a variable.
-fn note(pat: &Pat, value: &Expr, locals: &[Local], all: &mut Candidates) {
+/// If `pat` destructures a state variable, adds the names of its locals to `all`.
+fn record_pattern_names(pat: &Pat, value: &Expr, locals: &[Local], all: &mut Candidates) {
     let (Pat::Tuple(pats), ExprKind::When(VarId(id)) | ExprKind::After(VarId(id))) =
         (pat, &value.kind)
     else {
@@ -73,11 +76,12 @@ fn note(pat: &Pat, value: &Expr, locals: &[Local], all: &mut Candidates) {
     }
 }
 
-/// The name of each component: the one that all patterns agree on, or a number.
-fn agreed(candidates: &[BTreeSet<SmolStr>]) -> Vec<SmolStr> {
+/// Returns a distinct name for each component: the name that all patterns agree on, or else a
+/// numbered name such as `part1`.
+fn choose_component_names(candidates: &[BTreeSet<SmolStr>]) -> Vec<SmolStr> {
     let mut names: Vec<SmolStr> = Vec::new();
     for (index, candidates) in candidates.iter().enumerate() {
-        let one = candidates.first().filter(|_| candidates.len() == 1).cloned();
+        let one = if candidates.len() == 1 { candidates.first().cloned() } else { None };
         let numbered = (index + 1..).map(|number| format_smolstr!("{ANONYMOUS}{number}"));
         let name = one.into_iter().chain(numbered).find(|name| !names.contains(name));
         names.push(name.expect("there are more numbers than components"));

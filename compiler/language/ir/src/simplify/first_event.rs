@@ -14,13 +14,14 @@ use crate::visit;
 /// A set of messages; `None` stands for any message that is not declared.
 type Messages = BTreeSet<Option<MessageId>>;
 
-/// Removes the tests in all machines.
-pub fn run(system: &mut System) {
+/// Replaces the test for the first event by `false` in each action of a spawned machine that cannot
+/// handle that event.
+pub fn remove_first_event_tests(system: &mut System) {
     let all: Messages = (0..system.messages.len() as u32).map(|id| Some(MessageId(id))).collect();
     let all: Messages = all.into_iter().chain([None]).collect();
     let mut spawned_at: BTreeMap<MachineId, Messages> = BTreeMap::new();
     for machine in &system.machines {
-        let readdressed = readdressed(machine);
+        let readdressed = groups_stepped_with_message(machine);
         for action in &machine.actions {
             visit::each_stmt(&action.body, &mut |stmt| {
                 if let StmtKind::Spawn { machine: id, group, .. } = &stmt.kind {
@@ -28,7 +29,7 @@ pub fn run(system: &mut System) {
                     let messages = if readdressed.contains(group) {
                         all.clone()
                     } else {
-                        at_trigger(machine, action.trigger, &all)
+                        messages_for_trigger(machine, action.trigger, &all)
                     };
                     spawned_at.entry(*id).or_default().extend(messages);
                 }
@@ -45,7 +46,9 @@ pub fn run(system: &mut System) {
         let later: Vec<bool> = machine
             .actions
             .iter()
-            .map(|action| at_trigger(machine, action.trigger, &all).is_disjoint(spawned_at))
+            .map(|action| {
+                messages_for_trigger(machine, action.trigger, &all).is_disjoint(spawned_at)
+            })
             .collect();
         for (action, later) in machine.actions.iter_mut().zip(later) {
             if later {
@@ -59,8 +62,9 @@ pub fn run(system: &mut System) {
     }
 }
 
-/// The groups that are stepped with messages constructed by their machine.
-fn readdressed(machine: &Machine) -> BTreeSet<GroupId> {
+/// Returns the groups that `machine` steps with a message that it constructs, instead of the
+/// received one.
+fn groups_stepped_with_message(machine: &Machine) -> BTreeSet<GroupId> {
     let mut found = BTreeSet::new();
     for action in &machine.actions {
         visit::each_stmt(&action.body, &mut |stmt| {
@@ -72,8 +76,8 @@ fn readdressed(machine: &Machine) -> BTreeSet<GroupId> {
     found
 }
 
-/// The messages for which a machine runs the action of a trigger.
-fn at_trigger(machine: &Machine, trigger: Trigger, all: &Messages) -> Messages {
+/// Returns the messages, among `all`, for which `machine` runs the action with `trigger`.
+fn messages_for_trigger(machine: &Machine, trigger: Trigger, all: &Messages) -> Messages {
     match trigger {
         Trigger::Receive(id) => Messages::from([Some(id)]),
         Trigger::Other => {

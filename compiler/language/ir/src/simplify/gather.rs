@@ -1,29 +1,32 @@
 //! Brings the statements of a [process](crate::processes) together, where that costs nothing.
 //!
-//! An update moves up to the last statement of its process, and a definition moves down past code
-//! that all messages have in common. Sends and faults keep their order, and no update comes before
-//! a fault or a read of the old value that it has followed.
+//! An update moves up to the previous statement of its process, and a definition moves down past
+//! code that all messages have in common. Sends and run-time errors keep their order. No update
+//! moves before a statement that may fail or that reads the old value.
 
 use std::collections::BTreeSet;
 use std::slice;
 
-use super::order::updates;
+use super::order::updated_variables;
 use crate::expr::{Expr, ExprKind};
 use crate::hazards::Hazards;
-use crate::processes::{self, is_common, is_placement, owner};
+use crate::processes::{self, is_common_to_all_messages, is_placement, owning_class};
 use crate::system::{Action, Stmt, StmtKind, System, VarId};
 use crate::{frames, locals, visit};
 
-/// Runs the pass on the installed machine.
-pub fn run(system: &mut System) {
-    if !processes::are_several(system) {
+/// Reorders the actions of the installed machine so that the statements of each process are
+/// adjacent, where possible.
+pub fn gather_process_statements(system: &mut System) {
+    if !processes::has_several_processes(system) {
         return;
     }
-    let hazards = &Hazards::of(system);
-    let gathered = |action| Gathering { system, hazards, action }.block(&action.body);
+    let hazards = &Hazards::analyse(system);
+    let gathered = |action| Gathering { system, hazards, action }.gathered_block(&action.body);
     let bodies: Vec<_> = system[system.root].actions.iter().map(gathered).collect();
     let root = system.machines.get_mut(system.root.index()).expect("a system has its root");
-    root.actions.iter_mut().zip(bodies).for_each(|(action, body)| action.body = body);
+    for (action, body) in root.actions.iter_mut().zip(bodies) {
+        action.body = body;
+    }
 }
 
 struct Gathering<'a> {
@@ -33,44 +36,58 @@ struct Gathering<'a> {
 }
 
 impl Gathering<'_> {
-    fn block(&self, block: &[Stmt]) -> Vec<Stmt> {
+    /// Returns `block` reordered so that the statements of each process are adjacent, where
+    /// possible.
+    fn gathered_block(&self, block: &[Stmt]) -> Vec<Stmt> {
         let mut ordered = Vec::new();
         for stmt in block {
-            ordered.insert(ordered.len() - self.overtaken(stmt, &ordered), stmt);
+            ordered.insert(ordered.len() - self.distance_to_move_up(stmt, &ordered), stmt);
         }
         let rebuilt = ordered.into_iter().map(|stmt| match &stmt.kind {
-            StmtKind::If(test, yes, _) if is_placement(stmt) => {
-                Stmt { kind: StmtKind::If(test.clone(), self.block(yes), Vec::new()), ..*stmt }
-            }
+            StmtKind::If(test, yes, _) if is_placement(stmt) => Stmt {
+                kind: StmtKind::If(test.clone(), self.gathered_block(yes), Vec::new()),
+                ..*stmt
+            },
             _ => stmt.clone(),
         });
         rebuilt.collect()
     }
 
-    /// The number of earlier statements before which a statement moves.
-    fn overtaken(&self, stmt: &Stmt, earlier: &[&Stmt]) -> usize {
+    /// Returns how many of the `earlier` statements `stmt` moves up past.
+    fn distance_to_move_up(&self, stmt: &Stmt, earlier: &[&Stmt]) -> usize {
         let earlier = earlier.iter().rev().copied();
-        if is_common(stmt) && !is_placement(stmt) {
+        if is_common_to_all_messages(stmt) && !is_placement(stmt) {
             let is_definition = |other: &Stmt| matches!(other.kind, StmtKind::Let(..));
-            return earlier.take_while(|it| is_definition(it) && self.commute(it, stmt)).count();
+            return earlier.take_while(|it| is_definition(it) && self.can_swap(it, stmt)).count();
         }
-        let Some(process) = updates(stmt).and_then(|_| owner(self.system, stmt)) else { return 0 };
-        let distance = earlier.clone().position(|other| owner(self.system, other) == Some(process));
-        distance.filter(|it| earlier.take(*it).all(|other| self.commute(other, stmt))).unwrap_or(0)
+        let Some(process) = updated_variables(stmt).and_then(|_| owning_class(self.system, stmt))
+        else {
+            return 0;
+        };
+        let distance =
+            earlier.clone().position(|other| owning_class(self.system, other) == Some(process));
+        distance.filter(|it| earlier.take(*it).all(|other| self.can_swap(other, stmt))).unwrap_or(0)
     }
 
-    fn commute(&self, first: &Stmt, second: &Stmt) -> bool {
-        let mut is_bound = frames::depends(first, second) || frames::depends(second, first);
+    /// Returns whether `second` can move before `first`: they are independent, and `first` cannot
+    /// fail.
+    fn can_swap(&self, first: &Stmt, second: &Stmt) -> bool {
+        let mut is_bound = frames::tests_group_changed_by(first, second)
+            || frames::tests_group_changed_by(second, first);
         locals::bound_in_block(slice::from_ref(first), &mut |id| {
-            is_bound |= visit::reads(slice::from_ref(second), id);
+            is_bound |= visit::reads_local(slice::from_ref(second), id);
         });
-        visit::each_stmt(slice::from_ref(first), &mut |stmt| is_bound |= self.hazards.has(stmt));
-        !is_bound && !self.sets_for(first, second) && !self.sets_for(second, first)
+        visit::each_stmt(slice::from_ref(first), &mut |stmt| {
+            is_bound |= self.hazards.may_fault(stmt)
+        });
+        !is_bound
+            && !self.sets_variable_used_by(first, second)
+            && !self.sets_variable_used_by(second, first)
     }
 
-    /// Whether a statement sets a variable that another one uses.
-    fn sets_for(&self, setter: &Stmt, user: &Stmt) -> bool {
-        let used = self.variables(slice::from_ref(user));
+    /// Returns whether `setter` sets a variable that `user` sets or reads.
+    fn sets_variable_used_by(&self, setter: &Stmt, user: &Stmt) -> bool {
+        let used = self.variables_used_in(slice::from_ref(user));
         let mut found = false;
         visit::each_stmt(slice::from_ref(setter), &mut |stmt| {
             found |= matches!(&stmt.kind, StmtKind::Set(var, _) if used.contains(var));
@@ -78,8 +95,9 @@ impl Gathering<'_> {
         found
     }
 
-    /// The variables that a block sets or reads, also through the locals for their components.
-    fn variables(&self, block: &[Stmt]) -> BTreeSet<VarId> {
+    /// Returns the state variables that `block` sets or reads, including reads through locals that
+    /// are bound to their components.
+    fn variables_used_in(&self, block: &[Stmt]) -> BTreeSet<VarId> {
         let mut found = BTreeSet::new();
         visit::each_stmt(block, &mut |stmt| {
             if let StmtKind::Set(var, _) = stmt.kind {
@@ -93,7 +111,9 @@ impl Gathering<'_> {
         });
         for stmt in &self.action.body {
             if let StmtKind::Let(pat, Expr { kind: ExprKind::When(var), .. }) = &stmt.kind {
-                visit::bound(pat, &mut |id| found.extend(visit::reads(block, id).then_some(*var)));
+                visit::each_bound_local(pat, &mut |id| {
+                    found.extend(visit::reads_local(block, id).then_some(*var))
+                });
             }
         }
         found

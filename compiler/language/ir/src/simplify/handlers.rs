@@ -11,12 +11,13 @@ use crate::locals;
 use crate::system::{Action, Local, LocalId, Stmt, StmtKind, VarId};
 use crate::visit;
 
-/// Runs the pass on an action.
-pub fn run(action: &mut Action) {
-    block(&mut action.body, &mut action.locals);
+/// Moves the state update and the sends of each handler in `action` into the handler's branches, so
+/// that no pair is built.
+pub fn distribute_handler_effects(action: &mut Action) {
+    distribute_in_block(&mut action.body, &mut action.locals);
 }
 
-fn block(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
+fn distribute_in_block(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
     let mut at = 0;
     while at < block.len() {
         if let Some((uses, last)) = Uses::find(block, at) {
@@ -29,26 +30,28 @@ fn block(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
             continue;
         }
         for inner in block.get_mut(at).into_iter().flat_map(visit::blocks_mut) {
-            self::block(inner, locals);
+            self::distribute_in_block(inner, locals);
         }
         at += 1;
     }
 }
 
-/// The uses of the components of a pair in an action.
+/// The statements that define a handler's pair, store its first component and send the elements of
+/// its second.
 struct Uses {
     /// The variable that stores the first component.
     var: VarId,
-    /// The definition, the update and the loop.
+    /// The definition of the pair, the update of the variable, and the loop that sends.
     stmts: [Stmt; 3],
-    /// The variable of the loop, and the statement that sends or yields it.
+    /// The loop variable. `produce` appends the statements that send or yield an element.
     element: LocalId,
     produce: fn(Expr, &mut Vec<Stmt>),
 }
 
 impl Uses {
-    /// The uses of the pair that a block defines at a place, and the place of the loop. The update
-    /// follows the definition, and can wait until the loop.
+    /// Matches the statements that define a pair at index `at` of `block`, store its state and send
+    /// its bag. Returns them with the index of the sending loop. The update must directly follow
+    /// the definition, and be able to wait until the loop.
     fn find(block: &[Stmt], at: usize) -> Option<(Self, usize)> {
         let [definition, update, rest @ ..] = block.get(at..)? else { return None };
         let (StmtKind::Let(Pat::Tuple(pats), pair), StmtKind::Set(var, next)) =
@@ -57,13 +60,13 @@ impl Uses {
             return None;
         };
         let [Pat::Local(state), Pat::Local(bag)] = pats[..] else { return None };
-        let reads_bag = |stmt: &Stmt| visit::reads(std::slice::from_ref(stmt), bag);
+        let reads_bag = |stmt: &Stmt| visit::reads_local(std::slice::from_ref(stmt), bag);
         let (between, [sends, later @ ..]) = rest.split_at(rest.iter().position(reads_bag)?) else {
             return None;
         };
         let StmtKind::For(Pat::Local(element), source, body) = &sends.kind else { return None };
         let (sent, produce): (_, fn(Expr, &mut Vec<Stmt>)) = match &body[..] {
-            [Stmt { kind: StmtKind::Perform(sent), .. }] => (sent, perform),
+            [Stmt { kind: StmtKind::Perform(sent), .. }] => (sent, perform_instruction),
             [Stmt { kind: StmtKind::Yield(sent), .. }] => (sent, yield_value),
             _ => return None,
         };
@@ -72,10 +75,10 @@ impl Uses {
         let is_found = next.kind == ExprKind::Local(state)
             && source.kind == ExprKind::Local(bag)
             && sent.kind == ExprKind::Local(*element)
-            && !visit::reads(rest, state)
-            && !visit::reads(later, bag)
+            && !visit::reads_local(rest, state)
+            && !visit::reads_local(later, bag)
             && !is_awaited
-            && has_pair(pair);
+            && has_tuple_branch(pair);
         let stmts = [definition, update, sends].map(Stmt::clone);
         is_found.then_some((
             Self { var: *var, stmts, element: *element, produce },
@@ -83,16 +86,19 @@ impl Uses {
         ))
     }
 
-    /// Appends the statements that store and send the components of a pair.
+    /// Appends to `out` the statements that store the state and send the bag of `pair`, separately
+    /// in each of its branches.
     fn distribute(&self, pair: Expr, locals: &mut Vec<Local>, out: &mut Vec<Stmt>) {
         let span = pair.span;
         let [definition, update, sends] = &self.stmts;
-        match branches(pair, out, &mut |part, out| self.distribute(part, locals, out)) {
+        match lower_branches_to_stmts(pair, out, &mut |part, out| {
+            self.distribute(part, locals, out)
+        }) {
             None => {}
             Some(Expr { kind: ExprKind::Tuple(parts), .. }) => {
                 let [state, bag] = <[Expr; 2]>::try_from(parts).expect("a pair has two parts");
                 out.push(Stmt { kind: StmtKind::Set(self.var, state), span: update.span });
-                self.send(bag, locals, out);
+                self.send_elements(bag, locals, out);
             }
             Some(pair) => {
                 let StmtKind::Let(pat, _) = &definition.kind else { panic!("it is a definition") };
@@ -105,28 +111,35 @@ impl Uses {
         }
     }
 
-    /// Appends the statements that send or yield the elements of a bag.
-    fn send(&self, bag: Expr, locals: &mut Vec<Local>, out: &mut Vec<Stmt>) {
-        let Some(bag) = branches(bag, out, &mut |part, out| self.send(part, locals, out)) else {
+    /// Appends to `out` the statements that send or yield the elements of `bag`, without building
+    /// it where possible.
+    fn send_elements(&self, bag: Expr, locals: &mut Vec<Local>, out: &mut Vec<Stmt>) {
+        let Some(bag) = lower_branches_to_stmts(bag, out, &mut |part, out| {
+            self.send_elements(part, locals, out)
+        }) else {
             return;
         };
         let span = bag.span;
         match bag.kind {
             ExprKind::Bag(elements) | ExprKind::List(elements) => {
-                elements.into_iter().for_each(|element| (self.produce)(element, out));
+                for element in elements {
+                    (self.produce)(element, out);
+                }
             }
-            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.send(*inner, locals, out),
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => {
+                self.send_elements(*inner, locals, out)
+            }
             ExprKind::Binary(Binary::Append, first, rest) => {
-                self.send(*first, locals, out);
-                self.send(*rest, locals, out);
+                self.send_elements(*first, locals, out);
+                self.send_elements(*rest, locals, out);
             }
             ExprKind::Each(pat, source, inner) => {
                 let mut body = Vec::new();
-                self.send(*inner, locals, &mut body);
+                self.send_elements(*inner, locals, &mut body);
                 out.push(Stmt { kind: StmtKind::For(pat, *source, body), span });
             }
             _ => {
-                let ty = bag.ty.element().expect("a loop goes over elements").clone();
+                let ty = bag.ty.element_type().expect("a loop goes over elements").clone();
                 let mut body = Vec::new();
                 (self.produce)(Expr::new(ExprKind::Local(self.element), ty, span), &mut body);
                 let sends = Stmt { kind: StmtKind::For(Pat::Local(self.element), bag, body), span };
@@ -136,19 +149,19 @@ impl Uses {
     }
 }
 
-/// Whether some branch of an expression is a pair literal.
-fn has_pair(expr: &Expr) -> bool {
+/// Returns whether some branch of `expr` is a tuple literal.
+fn has_tuple_branch(expr: &Expr) -> bool {
     match &expr.kind {
-        ExprKind::Let(_, _, body) => has_pair(body),
-        ExprKind::If(_, yes, no) => has_pair(yes) || has_pair(no),
-        ExprKind::Case(_, arms) => arms.iter().any(|(_, arm)| has_pair(arm)),
+        ExprKind::Let(_, _, body) => has_tuple_branch(body),
+        ExprKind::If(_, yes, no) => has_tuple_branch(yes) || has_tuple_branch(no),
+        ExprKind::Case(_, arms) => arms.iter().any(|(_, arm)| has_tuple_branch(arm)),
         kind => matches!(kind, ExprKind::Tuple(_)),
     }
 }
 
-/// Converts a definition, conditional or match to statements, with `each` for its results. Returns
-/// any other expression.
-fn branches(
+/// If `expr` is a `let`, an `if` or a match, appends it to `out` as statements, calls `each` to
+/// convert its branches, and returns `None`. Any other expression is returned unchanged.
+fn lower_branches_to_stmts(
     expr: Expr,
     out: &mut Vec<Stmt>,
     each: &mut dyn FnMut(Expr, &mut Vec<Stmt>),
@@ -180,15 +193,17 @@ fn yield_value(value: Expr, out: &mut Vec<Stmt>) {
     out.push(Stmt { span: value.span, kind: StmtKind::Yield(value) });
 }
 
-/// Appends the statements that execute an instruction: they send its message.
-pub fn perform(instruction: Expr, out: &mut Vec<Stmt>) {
-    if let Some(instruction) = branches(instruction, out, &mut perform) {
-        out.push(sending(&instruction));
+/// Appends to `out` the statements that send the message of `instruction`, with a separate send in
+/// each of its branches.
+pub fn perform_instruction(instruction: Expr, out: &mut Vec<Stmt>) {
+    if let Some(instruction) = lower_branches_to_stmts(instruction, out, &mut perform_instruction) {
+        out.push(send_or_perform_stmt(&instruction));
     }
 }
 
-/// The one statement that executes an instruction.
-pub(crate) fn sending(instruction: &Expr) -> Stmt {
+/// Returns the statement that executes `instruction`: a `Send` if it is a literal
+/// `(delay, to, message)`, and otherwise a `Perform`.
+pub(crate) fn send_or_perform_stmt(instruction: &Expr) -> Stmt {
     let span = instruction.span;
     let kind = match &instruction.kind {
         ExprKind::Tuple(parts)

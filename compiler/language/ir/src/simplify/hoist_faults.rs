@@ -1,10 +1,10 @@
-//! Moves expressions that may fault before the first state change.
+//! Moves expressions that may fail at run time before the first state change.
 //!
-//! A fault rolls the event back, so an engine must keep the old state if something may fault after
-//! a change. An expression that is certainly evaluated can be evaluated earlier: this pass moves it
-//! before the first change in its block, and before other machines are stepped.
+//! A run-time error rolls the event back, so an engine must keep the old state if something may
+//! fail after a change. An expression that is certainly evaluated can be evaluated earlier: this
+//! pass moves it before the first change in its block, and before other machines are stepped.
 //!
-//! *After this* no expression that may fault and is certainly evaluated comes after a change in its
+//! *After this* no expression that may fail and is certainly evaluated comes after a change in its
 //! block, unless it depends on this change.
 
 use std::collections::BTreeSet;
@@ -14,30 +14,35 @@ use smol_str::SmolStr;
 use super::ANONYMOUS;
 use crate::expr::{Expr, ExprKind, Pat};
 use crate::hazards::Hazards;
-use crate::moves::free;
+use crate::moves::free_locals;
 use crate::ranges::Ranges;
 use crate::summaries::Summaries;
 use crate::system::{Action, FunctionId, Local, LocalId, Machine, Stmt, StmtKind, System, VarId};
 use crate::{locals, visit};
 
-/// Runs the pass on all actions of a system.
-pub fn run(system: &mut System) {
-    hoist(system, None);
+/// Moves the expressions that may fail at run time before the first state change of their block, in
+/// all actions of `system`.
+pub fn hoist_all_faults(system: &mut System) {
+    hoist_in_system(system, None);
 }
 
-/// Like [`run`], but leaves an expression where the text has it if a rollback is needed anyway.
-pub fn run_on_last(system: &mut System) {
-    hoist(system, Some(&Hazards::of(system)));
+/// Moves expressions that may fail before the first state change, like [`hoist_all_faults`], but
+/// leaves an expression where the specification has it if a rollback is needed anyway.
+pub fn hoist_last_faults(system: &mut System) {
+    hoist_in_system(system, Some(&Hazards::analyse(system)));
 }
 
-fn hoist(system: &mut System, hazards: Option<&Hazards>) {
-    let ranges = Ranges::of(system);
-    let summaries = hazards.map(|_| Summaries::within(&system.functions, Ranges::of(system)));
+/// Hoists the expressions that may fail in all actions. With `hazards`, an expression of the
+/// installed machine stays if a later failure cannot move.
+fn hoist_in_system(system: &mut System, hazards: Option<&Hazards>) {
+    let ranges = Ranges::analyse(system);
+    let summaries =
+        hazards.map(|_| Summaries::with_ranges(&system.functions, Ranges::analyse(system)));
     let summaries = summaries.as_ref();
     let mut moved = Vec::new();
     for (index, machine) in system.machines.iter().enumerate() {
         // Only the installed machine has an undo log.
-        let hazards = hazards.filter(|_| index == system.root.index());
+        let hazards = if index == system.root.index() { hazards } else { None };
         let actions = machine.actions.iter().map(|action| {
             let mut hoisting = Hoisting {
                 ranges: &ranges,
@@ -46,7 +51,7 @@ fn hoist(system: &mut System, hazards: Option<&Hazards>) {
                 machine,
                 locals: action.locals.clone(),
             };
-            let body = hoisting.block(&action.body);
+            let body = hoisting.hoist_in_block(&action.body);
             (body, hoisting.locals)
         });
         moved.push(actions.collect::<Vec<_>>());
@@ -60,24 +65,29 @@ fn hoist(system: &mut System, hazards: Option<&Hazards>) {
 
 struct Hoisting<'a> {
     ranges: &'a Ranges,
-    /// The functions that may fault; without these, all calls move.
+    /// Says which functions may fail at run time. If it is `None`, all calls are hoisted.
     summaries: Option<&'a Summaries>,
-    /// The statements that may fault, if only the last ones move.
+    /// The statements that may fail at run time. If given, only the expressions after the last
+    /// failure that cannot move are hoisted.
     hazards: Option<&'a Hazards>,
     machine: &'a Machine,
     locals: Vec<Local>,
 }
 
 impl Hoisting<'_> {
-    fn block(&mut self, block: &[Stmt]) -> Vec<Stmt> {
+    /// Returns `block` with the expressions that may fail bound to locals before its first state
+    /// change.
+    fn hoist_in_block(&mut self, block: &[Stmt]) -> Vec<Stmt> {
         let inner = block.iter().map(|stmt| {
             let mut changed = stmt.clone();
             let blocks = visit::blocks_mut(&mut changed).into_iter().zip(visit::blocks(stmt));
-            blocks.for_each(|(changed, inner)| *changed = self.block(inner));
+            for (changed, inner) in blocks {
+                *changed = self.hoist_in_block(inner);
+            }
             changed
         });
         let mut made: Vec<Stmt> = inner.collect();
-        let Some(first) = block.iter().position(changes) else { return made };
+        let Some(first) = block.iter().position(changes_state) else { return made };
         let mut bound = BTreeSet::new();
         let rest = block.get(first..).unwrap_or_default();
         locals::bound_in_block(rest, &mut |id| {
@@ -85,10 +95,10 @@ impl Hoisting<'_> {
         });
         let mut found: Vec<(SmolStr, Expr)> = Vec::new();
         let mut under_conditions = Vec::new();
-        let staying = rest.iter().rposition(|stmt| self.keeps_fault(stmt)).unwrap_or(0) + 1;
+        let staying = rest.iter().rposition(|stmt| self.has_unmovable_fault(stmt)).unwrap_or(0) + 1;
         for (stmt, made) in rest.iter().zip(made.iter_mut().skip(first)).skip(staying) {
             let invokes = |value: &Expr| {
-                visit::any(
+                visit::any_subexpr(
                     value,
                     &|kind| matches!(kind, ExprKind::Invoke(id, _) if self.may_fault(*id)),
                 )
@@ -96,24 +106,31 @@ impl Hoisting<'_> {
             if let StmtKind::Set(_, Expr { kind: ExprKind::Tuple(parts), .. }) = &stmt.kind
                 && parts.iter().any(|part| !invokes(part))
             {
-                // Components that no function computes are changed in place.
+                // Hoist the components separately, so that those that call no function can still be
+                // changed in place.
                 for part in parts {
-                    match invokes(part) && is_movable(part, &bound) {
-                        true => found.push((ANONYMOUS.into(), part.clone())),
-                        false => self.collect(part, &bound, &mut found),
+                    if invokes(part) && is_movable(part, &bound) {
+                        found.push((ANONYMOUS.into(), part.clone()))
+                    } else {
+                        self.collect_hoistable_parts(part, &bound, &mut found)
                     }
                 }
                 continue;
             }
-            if let Some(components) = self.conditional(block, stmt, &bound) {
+            if let Some(components) = self.conditional_faulting_parts(block, stmt, &bound) {
                 let defined = components.into_iter().map(|(part, definition)| {
-                    self.define(ANONYMOUS, &part, &definition, std::slice::from_mut(made))
+                    self.extract_into_local(
+                        ANONYMOUS,
+                        &part,
+                        &definition,
+                        std::slice::from_mut(made),
+                    )
                 });
                 under_conditions.extend(defined);
                 continue;
             }
-            // A state that a function computes is computed as a whole.
-            if let Some((var, value)) = update(self.machine, stmt)
+            // If a function that may fail computes the new state, the whole value is hoisted.
+            if let Some((var, value)) = as_single_update(self.machine, stmt)
                 && invokes(&value)
                 && is_movable(&value, &bound)
             {
@@ -122,34 +139,46 @@ impl Hoisting<'_> {
                 continue;
             }
             let exprs = visit::exprs(stmt).into_iter();
-            exprs.for_each(|expr| self.collect(expr, &bound, &mut found));
+            for expr in exprs {
+                self.collect_hoistable_parts(expr, &bound, &mut found);
+            }
         }
         for (name, value) in found {
             let behind = made.get_mut(first..).unwrap_or_default();
-            let definition = self.define(&name, &value, &value, behind);
+            let definition = self.extract_into_local(&name, &value, &value, behind);
             made.insert(first, definition);
         }
         made.splice(first..first, under_conditions);
         made
     }
 
-    /// Whether a statement is known to have a fault that cannot move out of its blocks.
-    fn keeps_fault(&self, stmt: &Stmt) -> bool {
+    /// Returns whether the nested blocks of `stmt` are known to contain a possible run-time error
+    /// that cannot be hoisted out of them.
+    fn has_unmovable_fault(&self, stmt: &Stmt) -> bool {
         let Some(hazards) = self.hazards else { return false };
         let mut found = false;
         for inner in visit::blocks(stmt) {
-            visit::each_stmt(inner, &mut |stmt| found |= hazards.has(stmt));
+            visit::each_stmt(inner, &mut |stmt| found |= hazards.may_fault(stmt));
         }
-        found && update(self.machine, stmt).is_none()
+        found && as_single_update(self.machine, stmt).is_none()
     }
 
+    /// Returns whether a call of the function `id` may fail. Without summaries, every call may.
     fn may_fault(&self, id: FunctionId) -> bool {
-        self.summaries.is_none_or(|summaries| summaries.function_faults(id))
+        self.summaries.is_none_or(|summaries| summaries.function_may_fault(id))
     }
 
-    /// Binds an expression to a local, and replaces it by this local in some statements.
-    fn define(&mut self, name: &str, of: &Expr, value: &Expr, stmts: &mut [Stmt]) -> Stmt {
-        // The original stays where an earlier definition has replaced a part of it.
+    /// Replaces each occurrence of `of` in `stmts` by a new local called `name`, and returns the
+    /// statement that defines this local as `value`.
+    fn extract_into_local(
+        &mut self,
+        name: &str,
+        of: &Expr,
+        value: &Expr,
+        stmts: &mut [Stmt],
+    ) -> Stmt {
+        // Copy with fresh locals, because the original remains in the code if an earlier definition
+        // has replaced a part of it.
         let value = locals::copy_expr(value, &mut self.locals);
         let id = LocalId(self.locals.len() as u32);
         let span = of.span;
@@ -164,10 +193,10 @@ impl Hoisting<'_> {
         Stmt { kind: StmtKind::Let(Pat::Local(id), value), span }
     }
 
-    /// If a statement conditionally updates a state and changes some components in place, returns
-    /// the components that may fault, each with an expression that is valid whether or not the
-    /// condition holds.
-    fn conditional(
+    /// If `stmt` is `if c { X := (…) }` and some components can change in place, returns the other
+    /// components, which may fail. Each is paired with `if c then new else old`, which can be
+    /// evaluated before the statement.
+    fn conditional_faulting_parts(
         &self,
         block: &[Stmt],
         stmt: &Stmt,
@@ -178,7 +207,7 @@ impl Hoisting<'_> {
         let ExprKind::Tuple(parts) = &value.kind else { return None };
         let faults = |value: &Expr| {
             let mut found = false;
-            visit::each(value, &mut |part| found |= self.faults_by_itself(part));
+            visit::each_subexpr(value, &mut |part| found |= self.faults_by_itself(part));
             found
         };
         if !no.is_empty() || faults(condition) || !is_movable(condition, bound) {
@@ -208,23 +237,34 @@ impl Hoisting<'_> {
         (in_place && !components.is_empty()).then_some(components)
     }
 
-    /// Collects the parts of an expression that are certainly evaluated, may fault themselves, and
-    /// neither read `bound` locals nor depend on changes.
-    fn collect(&self, expr: &Expr, bound: &BTreeSet<LocalId>, found: &mut Vec<(SmolStr, Expr)>) {
+    /// Adds to `found` the parts of `expr` that are certainly evaluated, may fail themselves, and
+    /// neither read `bound` locals nor depend on state changes.
+    fn collect_hoistable_parts(
+        &self,
+        expr: &Expr,
+        bound: &BTreeSet<LocalId>,
+        found: &mut Vec<(SmolStr, Expr)>,
+    ) {
         if self.faults_by_itself(expr) && is_movable(expr, bound) {
             if !found.iter().any(|(_, known)| known.is_same(expr)) {
                 found.push((ANONYMOUS.into(), expr.clone()));
             }
             return;
         }
-        let parts = visit::certain(expr).into_iter();
-        parts.for_each(|part| self.collect(part, bound, found));
+        let parts = visit::always_evaluated_parts(expr).into_iter();
+        for part in parts {
+            self.collect_hoistable_parts(part, bound, found);
+        }
     }
 
+    /// Returns whether the outermost operation of `expr` may fail at run time, ignoring its
+    /// operands.
     fn faults_by_itself(&self, expr: &Expr) -> bool {
         match &expr.kind {
-            ExprKind::Binary(op, ..) => op.may_fault() && !self.ranges.fits(expr),
-            ExprKind::Unary(op, _) => *op == crate::expr::Unary::Negate && !self.ranges.fits(expr),
+            ExprKind::Binary(op, ..) => op.may_fault() && !self.ranges.always_fits(expr),
+            ExprKind::Unary(op, _) => {
+                *op == crate::expr::Unary::Negate && !self.ranges.always_fits(expr)
+            }
             ExprKind::Invoke(id, _) => self.may_fault(*id),
             ExprKind::Call(..) => true,
             _ => false,
@@ -232,25 +272,27 @@ impl Hoisting<'_> {
     }
 }
 
-/// Whether an expression can be evaluated before all changes and reads no `bound` local.
+/// Returns whether `expr` can be evaluated before all state changes and reads no `bound` local.
 fn is_movable(expr: &Expr, bound: &BTreeSet<LocalId>) -> bool {
     let changes = |kind: &ExprKind| matches!(kind, ExprKind::After(_) | ExprKind::Childless(_));
-    free(expr).is_disjoint(bound) && !visit::any(expr, &changes)
+    free_locals(expr).is_disjoint(bound) && !visit::any_subexpr(expr, &changes)
 }
 
-/// The variable that a statement updates and its new value, if the statement does nothing else.
-fn update(machine: &Machine, stmt: &Stmt) -> Option<(VarId, Expr)> {
+/// If `stmt` only updates one variable, possibly under conditions, returns that variable and its
+/// new value. For example, `if c { X := a }` gives `X` and `if c then a else X`.
+fn as_single_update(machine: &Machine, stmt: &Stmt) -> Option<(VarId, Expr)> {
     let inner = |block: &[Stmt]| match block {
-        [only] => update(machine, only),
+        [only] => as_single_update(machine, only),
         _ => None,
     };
     match &stmt.kind {
         StmtKind::Set(var, value) => Some((*var, value.clone())),
         StmtKind::If(condition, yes, no) => {
             let (var, yes) = inner(yes)?;
-            let no = match no.is_empty() {
-                true => Expr::new(ExprKind::When(var), machine[var].ty.clone(), stmt.span),
-                false => inner(no).filter(|(other, _)| *other == var)?.1,
+            let no = if no.is_empty() {
+                Expr::new(ExprKind::When(var), machine[var].ty.clone(), stmt.span)
+            } else {
+                inner(no).filter(|(other, _)| *other == var)?.1
             };
             let ty = yes.ty.clone();
             let condition = condition.clone().into();
@@ -261,8 +303,9 @@ fn update(machine: &Machine, stmt: &Stmt) -> Option<(VarId, Expr)> {
     }
 }
 
-/// Whether a statement or a nested one changes something that a fault has to undo.
-fn changes(stmt: &Stmt) -> bool {
+/// Returns whether `stmt` or a nested statement changes something that a run-time error would have
+/// to undo.
+fn changes_state(stmt: &Stmt) -> bool {
     let mut found = false;
     visit::each_stmt(std::slice::from_ref(stmt), &mut |stmt| {
         found |= matches!(stmt.kind, StmtKind::Set(..) | StmtKind::Stop | StmtKind::Step { .. });

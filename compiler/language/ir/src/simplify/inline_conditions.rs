@@ -12,9 +12,10 @@ use crate::expr::{Expr, ExprKind, Pat, Unary};
 use crate::system::{Action, LocalId, StmtKind};
 use crate::visit;
 
-/// Inlines the conditions of an action. Their definitions remain, unread.
-pub fn run(action: &mut Action) {
-    while let Some((id, condition)) = read_once(action) {
+/// Inlines each local of `action` that holds a condition and is read only once. The definitions
+/// remain, unread.
+pub fn inline_single_use_conditions(action: &mut Action) {
+    while let Some((id, condition)) = find_single_use_condition(action) {
         for stmt in &mut action.body {
             visit::each_in_stmt_mut(stmt, &mut |part| {
                 if part.kind == ExprKind::Local(id) {
@@ -25,8 +26,9 @@ pub fn run(action: &mut Action) {
     }
 }
 
-/// A local that holds a condition and is read once.
-fn read_once(action: &Action) -> Option<(LocalId, Expr)> {
+/// Returns the first local of `action` that holds a condition and is read exactly once, with that
+/// condition.
+fn find_single_use_condition(action: &Action) -> Option<(LocalId, Expr)> {
     let mut reads: BTreeMap<LocalId, usize> = BTreeMap::new();
     visit::each_expr(&action.body, &mut |part| {
         if let ExprKind::Local(id) | ExprKind::Lazy(id) = part.kind {
@@ -38,7 +40,7 @@ fn read_once(action: &Action) -> Option<(LocalId, Expr)> {
         if let StmtKind::Let(Pat::Local(id), value) = &stmt.kind
             && reads.get(id) == Some(&1)
             && !value.is_atomic()
-            && is_condition(value)
+            && is_inlinable_condition(value)
         {
             found.get_or_insert_with(|| (*id, value.clone()));
         }
@@ -46,15 +48,15 @@ fn read_once(action: &Action) -> Option<(LocalId, Expr)> {
     found
 }
 
-/// Whether an expression consists of comparisons, has the same value anywhere in an action, and
-/// cannot fault.
-fn is_condition(expr: &Expr) -> bool {
+/// Returns whether `expr` consists of comparisons, has the same value anywhere in an action, and
+/// cannot fail.
+fn is_inlinable_condition(expr: &Expr) -> bool {
     let compares = match &expr.kind {
         ExprKind::And(..) | ExprKind::Or(..) | ExprKind::Unary(Unary::Not, _) => true,
-        ExprKind::Binary(op, ..) => op.compares(),
+        ExprKind::Binary(op, ..) => op.is_comparison(),
         ExprKind::Tuple(_) => true,
         ExprKind::After(_) => false,
         _ => expr.is_atomic(),
     };
-    compares && visit::parts(expr).into_iter().all(is_condition)
+    compares && visit::parts(expr).into_iter().all(is_inlinable_condition)
 }

@@ -15,18 +15,21 @@ use crate::system::{Stmt, StmtKind};
 use crate::ty::Ty;
 use crate::visit;
 
-/// Joins the conditionals of a block and of all blocks in it.
-pub fn run(block: &mut Vec<Stmt>) {
-    split(block);
-    join(block);
-    collapse(block);
+/// Joins the neighbouring conditionals that begin with the same condition, in `block` and all
+/// nested blocks.
+pub fn join_conditionals(block: &mut Vec<Stmt>) {
+    split_conjunctions(block);
+    join_neighbours(block);
+    collapse_nested_ifs(block);
 }
 
-/// Splits conjunctions into nested conditionals, where there is no alternative.
-fn split(block: &mut [Stmt]) {
+/// Rewrites each `if a & b { … }` without an `else` to `if a { if b { … } }`.
+fn split_conjunctions(block: &mut [Stmt]) {
     for stmt in block {
         let span = stmt.span;
-        visit::blocks_mut(stmt).into_iter().for_each(|block| split(block));
+        for block in visit::blocks_mut(stmt) {
+            split_conjunctions(block);
+        }
         let StmtKind::If(condition, yes, no) = &mut stmt.kind else { continue };
         if !no.is_empty() {
             continue;
@@ -36,15 +39,16 @@ fn split(block: &mut [Stmt]) {
             let second = (**second).clone();
             let inner = StmtKind::If(second, std::mem::take(yes), Vec::new());
             let mut inner = vec![Stmt { kind: inner, span }];
-            split(&mut inner);
+            split_conjunctions(&mut inner);
             *yes = inner;
             *condition = first;
         }
     }
 }
 
-/// Joins neighbours with equal conditions.
-fn join(block: &mut Vec<Stmt>) {
+/// Merges neighbouring conditionals with the same condition, unless the first can change that
+/// condition.
+fn join_neighbours(block: &mut Vec<Stmt>) {
     let mut joined: Vec<Stmt> = Vec::new();
     for stmt in block.drain(..) {
         match (joined.last_mut().map(|last| &mut last.kind), stmt) {
@@ -52,8 +56,8 @@ fn join(block: &mut Vec<Stmt>) {
                 Some(StmtKind::If(same, yes, no)),
                 Stmt { kind: StmtKind::If(condition, then, otherwise), .. },
             ) if same.is_same(&condition)
-                && !frames::is_changed(&condition, yes)
-                && !frames::is_changed(&condition, no) =>
+                && !frames::is_condition_changed_by(&condition, yes)
+                && !frames::is_condition_changed_by(&condition, no) =>
             {
                 yes.extend(then);
                 no.extend(otherwise);
@@ -62,25 +66,29 @@ fn join(block: &mut Vec<Stmt>) {
         }
     }
     for stmt in &mut joined {
-        visit::blocks_mut(stmt).into_iter().for_each(join);
+        visit::blocks_mut(stmt).into_iter().for_each(join_neighbours);
     }
     *block = joined;
 }
 
-/// Merges a conditional that contains only another one into a conditional with both conditions.
-fn collapse(block: &mut [Stmt]) {
+/// Rewrites each `if a { if b { … } }` without an `else` to `if a & b { … }`.
+fn collapse_nested_ifs(block: &mut [Stmt]) {
     for stmt in block {
-        visit::blocks_mut(stmt).into_iter().for_each(|block| collapse(block));
+        for block in visit::blocks_mut(stmt) {
+            collapse_nested_ifs(block);
+        }
         let StmtKind::If(condition, yes, no) = &mut stmt.kind else { continue };
         let just_one = matches!(
             (&yes[..], &no[..]),
             ([Stmt { kind: StmtKind::If(_, _, otherwise), .. }], []) if otherwise.is_empty()
         );
         if just_one && let Some(Stmt { kind: StmtKind::If(second, then, _), .. }) = yes.pop() {
-            // One of them may come from the library or from an included text.
-            let span = match condition.span.file == second.span.file {
-                true => condition.span.to(second.span),
-                false => condition.span,
+            // The two spans may be in different files, because one condition may come from the
+            // library or an included file.
+            let span = if condition.span.file == second.span.file {
+                condition.span.to(second.span)
+            } else {
+                condition.span
             };
             let kind = ExprKind::And(condition.clone().into(), second.into());
             *condition = Expr::new(kind, Ty::Bool, span);

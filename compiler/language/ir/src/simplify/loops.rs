@@ -5,8 +5,8 @@
 //! one, a loop over a single element becomes a definition, and the consumer of a conditional's
 //! collection moves into its branches.
 //!
-//! *After this* no loop goes over a collection literal or over the result of another loop, unless
-//! the order of faults depends on it.
+//! *After this* no loop iterates over a collection literal or over the result of another loop,
+//! unless the order of run-time errors depends on it.
 
 use std::collections::BTreeMap;
 
@@ -15,60 +15,65 @@ use crate::system::{Action, Local, LocalId, Stmt, StmtKind};
 use crate::ty::Ty;
 use crate::{locals, visit};
 
-/// Removes the intermediate collections of an action.
-pub fn run(action: &mut Action) {
-    let uses = uses(&action.body);
-    let reads = reads(&action.body);
-    let walks = walks(&action.body);
+/// Removes the lists and bags that `action` builds only to iterate over them.
+pub fn remove_intermediate_lists(action: &mut Action) {
+    let uses = count_weighted_reads(&action.body);
+    let reads = count_reads(&action.body);
+    let walks = count_element_only_reads(&action.body);
     let mut known =
         Known { locals: &mut action.locals, uses, reads, walks, values: BTreeMap::new() };
-    known.block(&mut action.body);
+    known.simplify_block(&mut action.body);
 }
 
 /// Locals that can be replaced by their values.
 ///
-/// The counts are those before the pass. They decide only what is worth replacing, and a local of a
-/// copy has none.
+/// The counts are taken before the pass. They decide only what is worth replacing, and the fresh
+/// locals of copied code have no counts.
 struct Known<'a> {
     /// The table of the action's locals.
     locals: &'a mut Vec<Local>,
-    /// The number of times that each local is read; a loop counts as several.
+    /// The number of times that each local is read. A read in a loop counts as several.
     uses: BTreeMap<LocalId, usize>,
     /// The number of expressions that read each local.
     reads: BTreeMap<LocalId, usize>,
-    /// The number of reads of each local that need only its elements.
+    /// For each local, the number of reads that need only its elements, not the collection itself.
     walks: BTreeMap<LocalId, usize>,
     values: BTreeMap<LocalId, Expr>,
 }
 
 impl Known<'_> {
-    fn block(&mut self, block: &mut Vec<Stmt>) {
+    fn simplify_block(&mut self, block: &mut Vec<Stmt>) {
         let mut kept = Vec::with_capacity(block.len());
         let mut rest: Vec<Stmt> = block.drain(..).rev().collect();
         while let Some(mut stmt) = rest.pop() {
             for expr in visit::exprs_mut(&mut stmt) {
-                self.expr(expr);
+                self.simplify_expr(expr);
             }
             match stmt.kind {
                 StmtKind::Let(Pat::Local(id), value)
-                    if self.is_needless(id, &value) || self.is_next(id, &value, rest.last()) =>
+                    if self.should_inline(id, &value)
+                        || self.is_consumed_by_next(id, &value, rest.last()) =>
                 {
                     self.values.insert(id, value);
                 }
                 StmtKind::For(pat, source, body) => {
-                    match self.over(pat, source, body, stmt.span) {
+                    match self.try_simplify_loop(pat, source, body, stmt.span) {
                         // Process the result again, because it may contain definitions.
                         Ok(stmts) => rest.extend(stmts.into_iter().rev()),
                         Err(kind) => {
                             let mut stmt = Stmt { kind: *kind, span: stmt.span };
-                            visit::blocks_mut(&mut stmt).into_iter().for_each(|b| self.block(b));
+                            for b in visit::blocks_mut(&mut stmt) {
+                                self.simplify_block(b);
+                            }
                             kept.push(stmt);
                         }
                     }
                 }
                 kind => {
                     let mut stmt = Stmt { kind, span: stmt.span };
-                    visit::blocks_mut(&mut stmt).into_iter().for_each(|inner| self.block(inner));
+                    for inner in visit::blocks_mut(&mut stmt) {
+                        self.simplify_block(inner);
+                    }
                     kept.push(stmt);
                 }
             }
@@ -76,9 +81,10 @@ impl Known<'_> {
         *block = kept;
     }
 
-    /// Replaces a loop over a simple source by other statements. Returns the unchanged loop as an
-    /// error if that is impossible.
-    fn over(
+    /// Replaces the loop `for pat in source { body }` by simpler statements, if `source` allows it.
+    /// For example, a loop over `[x]` becomes `let pat = x` and the body. Otherwise returns the
+    /// unchanged loop as the error.
+    fn try_simplify_loop(
         &mut self,
         pat: Pat,
         source: Expr,
@@ -100,14 +106,14 @@ impl Known<'_> {
                 stmts.extend(loops(*inner));
                 Ok(stmts)
             }
-            ExprKind::If(condition, yes, no) if is_nothing(&no) => {
+            ExprKind::If(condition, yes, no) if is_empty_literal(&no) => {
                 Ok(vec![stmt(StmtKind::If(*condition, loops(*yes), Vec::new()))])
             }
             ExprKind::Each(outer, first, inner) if !inner.may_fault() => {
                 Ok(vec![stmt(StmtKind::For(outer, *first, loops(*inner)))])
             }
             ExprKind::Binary(Binary::Append, first, rest)
-                if is_short(&body) && !rest.may_fault() =>
+                if is_single_send(&body) && !rest.may_fault() =>
             {
                 let mut stmts = loops(*first);
                 stmts.extend(locals::copy_block(&loops(*rest), self.locals));
@@ -117,21 +123,22 @@ impl Known<'_> {
         }
     }
 
-    /// Whether a local can be replaced by its value everywhere.
-    fn is_needless(&self, id: LocalId, value: &Expr) -> bool {
+    /// Returns whether the local `id` should be replaced by its `value` everywhere: the value is
+    /// cheap, or a collection that need not be built.
+    fn should_inline(&self, id: LocalId, value: &Expr) -> bool {
         let once = self.uses.get(&id) == Some(&1);
         let stays = |kind: &ExprKind| matches!(kind, ExprKind::Childless(_) | ExprKind::Lazy(_));
         is_cheap(value)
-            || is_concatenation(value) && self.walks.get(&id) == self.reads.get(&id)
+            || is_cheap_concatenation(value) && self.walks.get(&id) == self.reads.get(&id)
             || once
-                && value.ty.element().is_some()
+                && value.ty.element_type().is_some()
                 && !value.may_fault()
-                && !visit::any(value, &stays)
+                && !visit::any_subexpr(value, &stays)
     }
 
-    /// Whether a value is a collection that only the next statement iterates over. That statement
-    /// evaluates it first, so it does not matter whether the value may fault.
-    fn is_next(&self, id: LocalId, value: &Expr, next: Option<&Stmt>) -> bool {
+    /// Returns whether the local `id` holds a collection that only the `next` statement reads, as
+    /// the first thing that it evaluates. It then does not matter whether `value` may fail.
+    fn is_consumed_by_next(&self, id: LocalId, value: &Expr, next: Option<&Stmt>) -> bool {
         let Some(StmtKind::For(_, source, _) | StmtKind::Let(_, source)) = next.map(|it| &it.kind)
         else {
             return false;
@@ -144,29 +151,38 @@ impl Known<'_> {
             first = inner;
         }
         let once = self.reads.get(&id) == Some(&1);
-        once && value.ty.element().is_some() && first.kind == ExprKind::Local(id)
+        once && value.ty.element_type().is_some() && first.kind == ExprKind::Local(id)
     }
 
-    fn expr(&mut self, expr: &mut Expr) {
+    /// Substitutes the inlined locals in `expr`, and simplifies it bottom-up.
+    fn simplify_expr(&mut self, expr: &mut Expr) {
         if let ExprKind::Local(id) = expr.kind
             && let Some(value) = self.values.get_mut(&id)
         {
-            // The first read gets the original, whose locals have counts.
+            // The first read gets the original and later reads get copies, because only the locals
+            // of the original have counts.
             let copy = locals::copy_expr(value, self.locals);
             *expr = std::mem::replace(value, copy);
             return;
         }
-        visit::parts_mut(expr).into_iter().for_each(|part| self.expr(part));
+        for part in visit::parts_mut(expr) {
+            self.simplify_expr(part);
+        }
         let kind = std::mem::replace(&mut expr.kind, ExprKind::Unit);
         let ty = &expr.ty;
         *expr = match kind {
             ExprKind::Let(Pat::Local(id), value, body) if is_cheap(&value) => {
                 self.values.insert(id, *value);
                 let mut body = *body;
-                self.expr(&mut body);
+                self.simplify_expr(&mut body);
                 body
             }
-            kind => simple(Expr { kind, ty: ty.clone(), span: expr.span, origin: expr.origin }),
+            kind => simplify_outermost(Expr {
+                kind,
+                ty: ty.clone(),
+                span: expr.span,
+                origin: expr.origin,
+            }),
         };
     }
 }
@@ -184,50 +200,55 @@ fn is_cheap(value: &Expr) -> bool {
     }
 }
 
-/// Whether a value appends two collections that are cheap.
-fn is_concatenation(value: &Expr) -> bool {
+/// Returns whether `value` is `a ++ b` for two cheap collections.
+fn is_cheap_concatenation(value: &Expr) -> bool {
     match &value.kind {
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => is_concatenation(inner),
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => is_cheap_concatenation(inner),
         ExprKind::Binary(Binary::Append, first, rest) => is_cheap(first) && is_cheap(rest),
         _ => false,
     }
 }
 
-/// The test whether a concatenation is empty, as tests of its operands.
-fn is_empty(collection: Expr) -> Expr {
+/// Builds the test whether `collection` is empty. For `a ++ b`, it tests `a` and `b` separately.
+fn emptiness_test(collection: Expr) -> Expr {
     let span = collection.span;
     let kind = match collection.kind {
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => return is_empty(*inner),
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => return emptiness_test(*inner),
         ExprKind::Binary(Binary::Append, first, rest) => {
-            ExprKind::And(is_empty(*first).into(), is_empty(*rest).into())
+            ExprKind::And(emptiness_test(*first).into(), emptiness_test(*rest).into())
         }
         _ => ExprKind::Unary(Unary::IsEmpty, collection.into()),
     };
     Expr::new(kind, Ty::Bool, span)
 }
 
-/// Simplifies an expression whose parts are simple.
-fn simple(expr: Expr) -> Expr {
+/// Simplifies the outermost operation of `expr`, whose subexpressions are simplified already.
+fn simplify_outermost(expr: Expr) -> Expr {
     let Expr { kind, ty, span, origin } = expr;
     match kind {
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => converted(*inner, &ty),
-        ExprKind::Unary(Unary::IsEmpty, inner) if literal(&inner).is_some_and(<[_]>::is_empty) => {
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => convert_collection(*inner, &ty),
+        ExprKind::Unary(Unary::IsEmpty, inner)
+            if literal_elements(&inner).is_some_and(<[_]>::is_empty) =>
+        {
             Expr::new(ExprKind::Bool(true), ty, span)
         }
         ExprKind::Unary(Unary::IsEmpty, inner)
-            if literal(&inner).is_some() && !inner.may_fault() =>
+            if literal_elements(&inner).is_some() && !inner.may_fault() =>
         {
             Expr::new(ExprKind::Bool(false), ty, span)
         }
-        ExprKind::Unary(Unary::IsEmpty, inner) if is_concatenation(&inner) => is_empty(*inner),
-        ExprKind::Case(value, arms) => case(*value, arms, ty, span),
-        ExprKind::Each(pat, source, body) => each(pat, *source, *body, ty, span),
+        ExprKind::Unary(Unary::IsEmpty, inner) if is_cheap_concatenation(&inner) => {
+            emptiness_test(*inner)
+        }
+        ExprKind::Case(value, arms) => simplify_case(*value, arms, ty, span),
+        ExprKind::Each(pat, source, body) => simplify_flat_map(pat, *source, *body, ty, span),
         kind => Expr { kind, ty, span, origin },
     }
 }
 
-/// Simplifies a match on a simple value.
-fn case(value: Expr, mut arms: Vec<(Shape, Expr)>, ty: Ty, span: evc_base::Span) -> Expr {
+/// Builds the match of `value` against `arms`. If `value` is a list literal, only the matching arm
+/// remains.
+fn simplify_case(value: Expr, mut arms: Vec<(Shape, Expr)>, ty: Ty, span: evc_base::Span) -> Expr {
     let is_nil = |(shape, _): &(Shape, Expr)| *shape == Shape::Nil;
     if let ExprKind::List(parts) = &value.kind
         && let Some(place) = arms.iter().position(|arm| is_nil(arm) == parts.is_empty())
@@ -243,46 +264,48 @@ fn case(value: Expr, mut arms: Vec<(Shape, Expr)>, ty: Ty, span: evc_base::Span)
     Expr::new(ExprKind::Case(value.into(), arms), ty, span)
 }
 
-/// Simplifies a loop over a simple source.
-fn each(pat: Pat, source: Expr, body: Expr, ty: Ty, span: evc_base::Span) -> Expr {
+/// Builds the flat map of `body` over `source`, simplified according to the form of `source`. For
+/// example, a flat map over `[x]` becomes `let pat = x in body`.
+fn simplify_flat_map(pat: Pat, source: Expr, body: Expr, ty: Ty, span: evc_base::Span) -> Expr {
     let loops = |source: Expr| ExprKind::Each(pat.clone(), source.into(), body.clone().into());
     let kind = match source.kind {
         ExprKind::Bag(ref parts) | ExprKind::List(ref parts) if parts.is_empty() => {
-            return nothing(ty, span);
+            return empty_collection(ty, span);
         }
         ExprKind::Bag(mut parts) | ExprKind::List(mut parts) if parts.len() == 1 => {
             match parts.pop() {
                 Some(part) => ExprKind::Let(pat, part.into(), body.into()),
-                None => return nothing(ty, span),
+                None => return empty_collection(ty, span),
             }
         }
         ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => {
-            return each(pat, *inner, body, ty, span);
+            return simplify_flat_map(pat, *inner, body, ty, span);
         }
         ExprKind::Let(outer, value, inner) => {
-            let inner = each(pat, *inner, body, ty.clone(), span);
+            let inner = simplify_flat_map(pat, *inner, body, ty.clone(), span);
             ExprKind::Let(outer, value, inner.into())
         }
-        ExprKind::If(condition, yes, no) if is_nothing(&no) => {
-            let yes = each(pat, *yes, body, ty.clone(), span);
-            ExprKind::If(condition, yes.into(), nothing(ty.clone(), span).into())
+        ExprKind::If(condition, yes, no) if is_empty_literal(&no) => {
+            let yes = simplify_flat_map(pat, *yes, body, ty.clone(), span);
+            ExprKind::If(condition, yes.into(), empty_collection(ty.clone(), span).into())
         }
         ExprKind::Each(outer, first, inner) if !inner.may_fault() || !body.may_fault() => {
-            let inner = each(pat, *inner, body, ty.clone(), span);
-            return each(outer, *first, inner, ty, span);
+            let inner = simplify_flat_map(pat, *inner, body, ty.clone(), span);
+            return simplify_flat_map(outer, *first, inner, ty, span);
         }
         kind => loops(Expr { kind, ..source }),
     };
     Expr::new(kind, ty, span)
 }
 
-/// Whether the body of a loop is short enough to be duplicated: it sends one message.
-fn is_short(body: &[Stmt]) -> bool {
+/// Returns whether the `body` of a loop is short enough to be duplicated: it sends one message.
+fn is_single_send(body: &[Stmt]) -> bool {
     matches!(body, [Stmt { kind: StmtKind::Perform(_) | StmtKind::Send { .. }, .. }])
 }
 
-/// Converts a collection to another type with the same elements.
-fn converted(expr: Expr, ty: &Ty) -> Expr {
+/// Converts the list or bag `expr` to the type `ty`, pushing the conversion into its branches so
+/// that literals need none.
+fn convert_collection(expr: Expr, ty: &Ty) -> Expr {
     if expr.ty == *ty {
         return expr;
     }
@@ -291,14 +314,20 @@ fn converted(expr: Expr, ty: &Ty) -> Expr {
             Ty::List(_) => ExprKind::List(parts),
             _ => ExprKind::Bag(parts),
         },
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => return converted(*inner, ty),
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => {
+            return convert_collection(*inner, ty);
+        }
         ExprKind::Each(pat, source, body) => {
-            ExprKind::Each(pat, source, converted(*body, ty).into())
+            ExprKind::Each(pat, source, convert_collection(*body, ty).into())
         }
-        ExprKind::Let(pat, value, body) => ExprKind::Let(pat, value, converted(*body, ty).into()),
-        ExprKind::If(condition, yes, no) => {
-            ExprKind::If(condition, converted(*yes, ty).into(), converted(*no, ty).into())
+        ExprKind::Let(pat, value, body) => {
+            ExprKind::Let(pat, value, convert_collection(*body, ty).into())
         }
+        ExprKind::If(condition, yes, no) => ExprKind::If(
+            condition,
+            convert_collection(*yes, ty).into(),
+            convert_collection(*no, ty).into(),
+        ),
         kind => {
             let op = if matches!(ty, Ty::List(_)) { Unary::ToList } else { Unary::ToBag };
             ExprKind::Unary(op, Expr { kind, ..expr }.into())
@@ -307,19 +336,19 @@ fn converted(expr: Expr, ty: &Ty) -> Expr {
     Expr::new(kind, ty.clone(), expr.span)
 }
 
-/// The elements of a collection literal.
-fn literal(expr: &Expr) -> Option<&[Expr]> {
+/// If `expr` is a list or bag literal, returns its elements.
+fn literal_elements(expr: &Expr) -> Option<&[Expr]> {
     match &expr.kind {
         ExprKind::Bag(parts) | ExprKind::List(parts) => Some(parts),
         _ => None,
     }
 }
 
-fn is_nothing(expr: &Expr) -> bool {
-    literal(expr).is_some_and(<[_]>::is_empty)
+fn is_empty_literal(expr: &Expr) -> bool {
+    literal_elements(expr).is_some_and(<[_]>::is_empty)
 }
 
-fn nothing(ty: Ty, span: evc_base::Span) -> Expr {
+fn empty_collection(ty: Ty, span: evc_base::Span) -> Expr {
     let kind = match ty {
         Ty::List(_) => ExprKind::List(Vec::new()),
         _ => ExprKind::Bag(Vec::new()),
@@ -327,8 +356,8 @@ fn nothing(ty: Ty, span: evc_base::Span) -> Expr {
     Expr::new(kind, ty, span)
 }
 
-/// The number of expressions in a block that read each local.
-fn reads(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
+/// Returns, for each local, the number of expressions in `block` that read it.
+fn count_reads(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
     let mut reads = BTreeMap::new();
     visit::each_expr(block, &mut |part| {
         if let ExprKind::Local(id) | ExprKind::Lazy(id) = part.kind {
@@ -338,9 +367,9 @@ fn reads(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
     reads
 }
 
-/// The number of times that a block tests whether each local is empty, or goes over it in a short
-/// loop.
-fn walks(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
+/// Returns, for each local, how often `block` tests whether it is empty, or iterates over it in a
+/// loop that only sends a message.
+fn count_element_only_reads(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
     let mut walks = BTreeMap::new();
     let mut count = |collection: &Expr| {
         if let ExprKind::Local(id) = collection.kind {
@@ -348,7 +377,7 @@ fn walks(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
         }
     };
     visit::each_stmt(block, &mut |stmt| match &stmt.kind {
-        StmtKind::For(_, source, body) if is_short(body) => count(source),
+        StmtKind::For(_, source, body) if is_single_send(body) => count(source),
         _ => {}
     });
     visit::each_expr(block, &mut |part| {
@@ -359,34 +388,41 @@ fn walks(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
     walks
 }
 
-/// The number of times that a block reads each local; a read in a loop counts twice.
-fn uses(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
+/// Returns, for each local, how often `block` reads it. A read in a loop counts twice.
+fn count_weighted_reads(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
     let mut uses = BTreeMap::new();
-    count_block(block, 1, &mut uses);
+    add_reads_in_block(block, 1, &mut uses);
     uses
 }
 
-fn count_block(block: &[Stmt], weight: usize, uses: &mut BTreeMap<LocalId, usize>) {
+/// Adds `weight` to `uses` for each read of a local in `block`, or 2 for a read in a loop.
+fn add_reads_in_block(block: &[Stmt], weight: usize, uses: &mut BTreeMap<LocalId, usize>) {
     for stmt in block {
-        visit::exprs(stmt).into_iter().for_each(|expr| count(expr, weight, uses));
+        for expr in visit::exprs(stmt) {
+            add_reads_in_expr(expr, weight, uses);
+        }
         let inside = if matches!(stmt.kind, StmtKind::For(..)) { 2 } else { weight };
-        visit::blocks(stmt).into_iter().for_each(|inner| count_block(inner, inside, uses));
+        for inner in visit::blocks(stmt) {
+            add_reads_in_block(inner, inside, uses);
+        }
     }
 }
 
-fn count(expr: &Expr, weight: usize, uses: &mut BTreeMap<LocalId, usize>) {
+/// Adds `weight` to `uses` for each read of a local in `expr`, or 2 for a read in a loop or a
+/// lambda.
+fn add_reads_in_expr(expr: &Expr, weight: usize, uses: &mut BTreeMap<LocalId, usize>) {
     let repeated = match &expr.kind {
         ExprKind::Local(id) | ExprKind::Lazy(id) => {
             *uses.entry(*id).or_default() += weight;
             return;
         }
-        // The last part of these is evaluated any number of times.
+        // The last subexpression of these forms, their body, is evaluated any number of times.
         ExprKind::Each(..) | ExprKind::Fold(_) | ExprKind::Lambda(..) => true,
         _ => false,
     };
     let parts = visit::parts(expr);
     let last = parts.len().saturating_sub(1);
     for (index, part) in parts.into_iter().enumerate() {
-        count(part, if repeated && index == last { 2 } else { weight }, uses);
+        add_reads_in_expr(part, if repeated && index == last { 2 } else { weight }, uses);
     }
 }

@@ -13,14 +13,15 @@ use crate::hints::Hints;
 use crate::system::{Action, Machine, MachineId, StmtKind, System};
 use crate::visit;
 
-/// Merges the machines of a system.
-pub fn run(system: &mut System) {
-    let plain: Vec<Machine> = system.machines.iter().map(plain).collect();
+/// Merges the machines of `system` that differ only in their names and source locations.
+pub fn merge_equal_machines(system: &mut System) {
+    let plain: Vec<Machine> = system.machines.iter().map(anonymised_machine).collect();
     // Partition refinement: first, all machines are in one class. Two machines stay in one class if
     // they are equal up to the classes of the machines that they spawn and step.
     let mut same = vec![0; plain.len()];
     loop {
-        let kinds: Vec<Machine> = plain.iter().map(|machine| under(machine, &same)).collect();
+        let kinds: Vec<Machine> =
+            plain.iter().map(|machine| with_ids_as_classes(machine, &same)).collect();
         let first =
             |kind: &Machine| kinds.iter().position(|other| other == kind).unwrap_or_default();
         let next: Vec<usize> = kinds.iter().map(first).collect();
@@ -38,18 +39,21 @@ pub fn run(system: &mut System) {
         let first = same.get(id.index()).copied().unwrap_or_default();
         MachineId(kept.iter().position(|index| *index == first).unwrap_or_default() as u32)
     };
-    pass_hints_on(system, &same);
+    transfer_hints(system, &same);
     let mut index = 0;
     system.machines.retain(|_| {
         index += 1;
         kept.contains(&(index - 1))
     });
-    system.machines.iter_mut().for_each(|machine| renumber(machine, &place));
+    for machine in &mut system.machines {
+        renumber_machine_refs(machine, &place);
+    }
     system.root = place(system.root);
 }
 
-/// Gives the hints of each machine to the first machine of its class, which replaces it.
-fn pass_hints_on(system: &mut System, same: &[usize]) {
+/// Moves the hints of each merged machine to the machine that replaces it. `same` maps each machine
+/// to the first machine of its equivalence class.
+fn transfer_hints(system: &mut System, same: &[usize]) {
     for (index, first) in same.iter().copied().enumerate().filter(|(index, first)| index != first) {
         let both = system.machines.get_disjoint_mut([first, index]);
         let [kept, merged] = both.expect("these are two machines of the system");
@@ -59,8 +63,8 @@ fn pass_hints_on(system: &mut System, same: &[usize]) {
     }
 }
 
-/// Renumbers the machines that a machine refers to.
-fn renumber(machine: &mut Machine, place: &dyn Fn(MachineId) -> MachineId) {
+/// Applies `place` to each machine ID that `machine` refers to, in its groups, hints and spawns.
+fn renumber_machine_refs(machine: &mut Machine, place: &dyn Fn(MachineId) -> MachineId) {
     for group in &mut machine.groups {
         let mut kinds = Vec::new();
         for id in &group.machines {
@@ -70,7 +74,7 @@ fn renumber(machine: &mut Machine, place: &dyn Fn(MachineId) -> MachineId) {
             }
         }
         group.machines = kinds;
-        group.hints.renumber(|id| Some(place(id)));
+        group.hints.renumber_machines(|id| Some(place(id)));
     }
     for action in &mut machine.actions {
         visit::each_stmt_mut(&mut action.body, &mut |stmt| {
@@ -81,55 +85,64 @@ fn renumber(machine: &mut Machine, place: &dyn Fn(MachineId) -> MachineId) {
     }
 }
 
-/// A machine whose references to others are replaced by their classes.
-fn under(machine: &Machine, same: &[usize]) -> Machine {
+/// Returns a copy of `machine` in which each machine ID is replaced by its equivalence class in
+/// `same`.
+fn with_ids_as_classes(machine: &Machine, same: &[usize]) -> Machine {
     let mut machine = machine.clone();
-    renumber(&mut machine, &|id| {
+    renumber_machine_refs(&mut machine, &|id| {
         MachineId(same.get(id.index()).copied().unwrap_or_default() as u32)
     });
     machine
 }
 
-/// A machine without names and source locations.
-fn plain(machine: &Machine) -> Machine {
+/// Returns a copy of `machine` without names, hints and source locations, for comparison with other
+/// machines.
+fn anonymised_machine(machine: &Machine) -> Machine {
     let mut machine = machine.clone();
     machine.name = SmolStr::default();
     machine.class = SmolStr::default();
-    machine.locals.iter_mut().for_each(|local| local.name = SmolStr::default());
-    visit::each_mut(&mut machine.placement, &mut unplace);
+    for local in &mut machine.locals {
+        local.name = SmolStr::default();
+    }
+    visit::each_subexpr_mut(&mut machine.placement, &mut erase_location);
     for var in &mut machine.vars {
         var.name = SmolStr::default();
         var.parts.clear();
         var.fields.clear();
-        (var.doc, var.span) = (None, nowhere());
-        var.init.iter_mut().for_each(|init| visit::each_mut(init, &mut unplace));
+        (var.doc, var.span) = (None, dummy_span());
+        if let Some(init) = &mut var.init {
+            visit::each_subexpr_mut(init, &mut erase_location);
+        }
     }
     for group in &mut machine.groups {
         group.name = SmolStr::default();
         group.parts.clear();
         group.hints = Hints::default();
     }
-    machine.actions = machine.actions.iter().map(unnamed).collect();
+    machine.actions = machine.actions.iter().map(anonymised_action).collect();
     machine
 }
 
-/// An action without names and source locations.
-pub(super) fn unnamed(action: &Action) -> Action {
+/// Returns a copy of `action` without names and source locations, for comparison with other
+/// actions.
+pub(super) fn anonymised_action(action: &Action) -> Action {
     let mut action = action.clone();
-    action.locals.iter_mut().for_each(|local| local.name = SmolStr::default());
-    visit::each_in_action_mut(&mut action, &mut unplace);
-    visit::each_stmt_mut(&mut action.body, &mut |stmt| stmt.span = nowhere());
+    for local in &mut action.locals {
+        local.name = SmolStr::default();
+    }
+    visit::each_in_action_mut(&mut action, &mut erase_location);
+    visit::each_stmt_mut(&mut action.body, &mut |stmt| stmt.span = dummy_span());
     action
 }
 
-/// Removes the source location of an expression, unless a fault may report it.
-fn unplace(expr: &mut Expr) {
+/// Erases the source location of `expr`, unless a run-time error may report it.
+fn erase_location(expr: &mut Expr) {
     expr.origin = Origin::Derived;
     if !expr.may_fault() {
-        expr.span = nowhere();
+        expr.span = dummy_span();
     }
 }
 
-fn nowhere() -> Span {
+fn dummy_span() -> Span {
     Span::new(FileId(0), 0, 0)
 }

@@ -13,29 +13,36 @@ use crate::system::{LocalId, Stmt, StmtKind, System};
 use crate::ty::Ty;
 use crate::visit;
 
-/// Runs the pass on a system.
-pub fn run(system: &mut System) {
-    let mut open = |part: &mut Expr| expr(part);
+/// Removes the locals in `system` that are only destructured, matched or sent right after they are
+/// bound.
+pub fn destructure_at_bindings(system: &mut System) {
+    let mut open = |part: &mut Expr| destructure_in_expr(part);
     for function in &mut system.functions {
-        visit::each_mut(&mut function.body, &mut open);
+        visit::each_subexpr_mut(&mut function.body, &mut open);
     }
     for machine in &mut system.machines {
         let starts = machine.vars.iter_mut().filter_map(|var| var.init.as_mut());
-        starts.for_each(|start| visit::each_mut(start, &mut open));
+        for start in starts {
+            visit::each_subexpr_mut(start, &mut open);
+        }
         for action in &mut machine.actions {
             visit::each_in_action_mut(action, &mut open);
-            block(&mut action.body);
+            destructure_in_block(&mut action.body);
         }
     }
 }
 
-fn expr(expr: &mut Expr) {
+/// Moves the destructuring at the start of a loop or lambda into its pattern, or inlines a local
+/// that only the following match reads.
+fn destructure_in_expr(expr: &mut Expr) {
     match &mut expr.kind {
-        ExprKind::Each(pat, _, body) | ExprKind::Lambda(pat, body) => bind(pat, body),
+        ExprKind::Each(pat, _, body) | ExprKind::Lambda(pat, body) => {
+            merge_let_into_pattern(pat, body)
+        }
         ExprKind::Fold(fold) => {
-            bind(&mut fold.element, &mut fold.step);
+            merge_let_into_pattern(&mut fold.element, &mut fold.step);
             if fold.kind == FoldKind::Forward {
-                bind(&mut fold.state, &mut fold.step);
+                merge_let_into_pattern(&mut fold.state, &mut fold.step);
             }
         }
         ExprKind::Let(Pat::Local(id), value, body) => {
@@ -43,12 +50,12 @@ fn expr(expr: &mut Expr) {
             let value = &mut **value;
             if let ExprKind::Case(of, _) = &body.kind
                 && of.kind == ExprKind::Local(id)
-                && reads(body, id) == 1
+                && count_reads(body, id) == 1
             {
                 if let ExprKind::Case(of, _) = &mut body.kind {
                     std::mem::swap(&mut **of, value);
                 }
-                let choice = taken(body);
+                let choice = take_expr(body);
                 *expr = choice;
             }
         }
@@ -56,33 +63,35 @@ fn expr(expr: &mut Expr) {
     }
 }
 
-/// If a body begins by destructuring the local that a pattern binds and does not read the local
-/// otherwise, moves the destructuring into the pattern.
-pub(super) fn bind(pat: &mut Pat, body: &mut Expr) {
+/// If `body` begins by destructuring the local that `pat` binds, and does not read it otherwise,
+/// moves the destructuring into `pat`. For example, `\x. let (a, b) = x in e` becomes `\(a, b). e`.
+pub(super) fn merge_let_into_pattern(pat: &mut Pat, body: &mut Expr) {
     while let (Pat::Local(id), ExprKind::Let(inner, value, rest)) = (&*pat, &mut body.kind)
         && value.kind == ExprKind::Local(*id)
-        && reads(rest, *id) == 0
+        && count_reads(rest, *id) == 0
     {
         *pat = inner.clone();
-        let rest = taken(rest);
+        let rest = take_expr(rest);
         *body = rest;
     }
 }
 
-/// Takes an expression out of its place, which is discarded afterwards.
-pub(super) fn taken(expr: &mut Expr) -> Expr {
+/// Moves the expression out of `expr` and leaves a placeholder, which the caller must discard.
+pub(super) fn take_expr(expr: &mut Expr) -> Expr {
     let unit = Expr::new(ExprKind::Unit, Ty::Unit, expr.span);
     std::mem::replace(expr, unit)
 }
 
-fn block(body: &mut Vec<Stmt>) {
+/// Inlines each local in `body` that only the next send or match reads, and moves the destructuring
+/// at the start of each loop into its pattern.
+fn destructure_in_block(body: &mut Vec<Stmt>) {
     let mut index = 0;
     while let Some(stmt) = body.get(index) {
         if let StmtKind::Let(Pat::Local(id), value) = &stmt.kind
             && let Some(Stmt { kind: StmtKind::Perform(what), .. }) = body.get(index + 1)
             && what.kind == ExprKind::Local(*id)
-            && reads_in_block(body, *id) == 1
-            && let Some(send) = sending(value)
+            && count_reads_in_block(body, *id) == 1
+            && let Some(send) = as_immediate_send(value)
         {
             body.remove(index);
             if let Some(perform) = body.get_mut(index) {
@@ -93,7 +102,7 @@ fn block(body: &mut Vec<Stmt>) {
         if let StmtKind::Let(Pat::Local(id), _) = stmt.kind
             && let Some(Stmt { kind: StmtKind::Case(of, _), .. }) = body.get(index + 1)
             && of.kind == ExprKind::Local(id)
-            && reads_in_block(body, id) == 1
+            && count_reads_in_block(body, id) == 1
         {
             let StmtKind::Let(_, value) = body.remove(index).kind else { return };
             if let Some(Stmt { kind: StmtKind::Case(of, _), .. }) = body.get_mut(index) {
@@ -103,16 +112,16 @@ fn block(body: &mut Vec<Stmt>) {
         }
         if let Some(stmt) = body.get_mut(index) {
             if let StmtKind::For(pat, _, inner) = &mut stmt.kind {
-                enter(pat, inner);
+                merge_let_into_loop_pattern(pat, inner);
             }
-            visit::blocks_mut(stmt).into_iter().for_each(block);
+            visit::blocks_mut(stmt).into_iter().for_each(destructure_in_block);
         }
         index += 1;
     }
 }
 
-/// The statement that sends an instruction literal without a delay.
-fn sending(instruction: &Expr) -> Option<StmtKind> {
+/// If `instruction` is a literal `(0, to, message)`, returns the equivalent `Send` without a delay.
+fn as_immediate_send(instruction: &Expr) -> Option<StmtKind> {
     let ExprKind::Tuple(parts) = &instruction.kind else { return None };
     let [delay, to, message] = &parts[..] else { return None };
     let ExprKind::Message(id, body, signed) = &message.kind else { return None };
@@ -125,31 +134,32 @@ fn sending(instruction: &Expr) -> Option<StmtKind> {
     })
 }
 
-/// Like [`bind`], for the block of a loop.
-fn enter(pat: &mut Pat, inner: &mut Vec<Stmt>) {
+/// Moves the destructuring at the start of the loop body `inner` into the loop's pattern `pat`, as
+/// [`merge_let_into_pattern`] does for an expression.
+fn merge_let_into_loop_pattern(pat: &mut Pat, inner: &mut Vec<Stmt>) {
     while let (Pat::Local(id), Some(first)) = (&*pat, inner.first())
         && let StmtKind::Let(parts, value) = &first.kind
         && value.kind == ExprKind::Local(*id)
-        && reads_in_block(inner, *id) == 1
+        && count_reads_in_block(inner, *id) == 1
     {
         *pat = parts.clone();
         inner.remove(0);
     }
 }
 
-/// The number of times that an expression contains a local.
-fn reads(expr: &Expr, id: LocalId) -> usize {
+/// Returns how often `expr` reads the local `id`.
+fn count_reads(expr: &Expr, id: LocalId) -> usize {
     let mut count = 0;
-    visit::each(expr, &mut |part| count += usize::from(is(part, id)));
+    visit::each_subexpr(expr, &mut |part| count += usize::from(is_read_of(part, id)));
     count
 }
 
-fn reads_in_block(block: &[Stmt], id: LocalId) -> usize {
+fn count_reads_in_block(block: &[Stmt], id: LocalId) -> usize {
     let mut count = 0;
-    visit::each_expr(block, &mut |part| count += usize::from(is(part, id)));
+    visit::each_expr(block, &mut |part| count += usize::from(is_read_of(part, id)));
     count
 }
 
-fn is(expr: &Expr, id: LocalId) -> bool {
+fn is_read_of(expr: &Expr, id: LocalId) -> bool {
     matches!(expr.kind, ExprKind::Local(local) | ExprKind::Lazy(local) if local == id)
 }

@@ -18,23 +18,28 @@ use crate::frames;
 use crate::system::{LocalId, Stmt, StmtKind, VarId};
 use crate::visit;
 
-/// Orders a block and all nested blocks.
-pub fn run(block: &mut Vec<Stmt>) {
+/// Moves each update down past the reads of the old value, in `block` and all nested blocks.
+pub fn move_updates_late(block: &mut Vec<Stmt>) {
     for stmt in block.iter_mut() {
-        visit::blocks_mut(stmt).into_iter().for_each(run);
+        visit::blocks_mut(stmt).into_iter().for_each(move_updates_late);
     }
     let mut ordered: Vec<Stmt> = Vec::with_capacity(block.len());
     // Go backward, so that each update is inserted among statements that are already ordered.
     for stmt in block.drain(..).rev() {
-        let set = updates(&stmt);
-        let named = names_after(&stmt);
+        let set = updated_variables(&stmt);
+        let named = locals_bound_to_new_state(&stmt);
         let stays = |other: &Stmt| match &set {
             Some(set) => {
-                updates(other).is_some() || reads_after(other, set) || frames::depends(&stmt, other)
+                updated_variables(other).is_some()
+                    || reads_new_value_of(other, set)
+                    || frames::tests_group_changed_by(&stmt, other)
             }
             None => {
-                let other_reads = |id: &LocalId| visit::reads(std::slice::from_ref(other), *id);
-                named.is_empty() || updates(other).is_some() || named.iter().any(other_reads)
+                let other_reads =
+                    |id: &LocalId| visit::reads_local(std::slice::from_ref(other), *id);
+                named.is_empty()
+                    || updated_variables(other).is_some()
+                    || named.iter().any(other_reads)
             }
         };
         // `ordered` is reversed: its end is the next statement.
@@ -46,8 +51,8 @@ pub fn run(block: &mut Vec<Stmt>) {
     *block = ordered;
 }
 
-/// The variables that a statement updates, if it does nothing else.
-pub(super) fn updates(stmt: &Stmt) -> Option<BTreeSet<VarId>> {
+/// Returns the variables that `stmt` updates, or `None` if it updates none or has any other effect.
+pub(super) fn updated_variables(stmt: &Stmt) -> Option<BTreeSet<VarId>> {
     match &stmt.kind {
         StmtKind::Set(id, _) => Some(BTreeSet::from([*id])),
         StmtKind::If(..) | StmtKind::Case(..) => {
@@ -55,7 +60,7 @@ pub(super) fn updates(stmt: &Stmt) -> Option<BTreeSet<VarId>> {
             for stmt in visit::blocks(stmt).into_iter().flatten() {
                 match &stmt.kind {
                     StmtKind::Let(..) => {}
-                    _ => all.extend(updates(stmt)?),
+                    _ => all.extend(updated_variables(stmt)?),
                 }
             }
             (!all.is_empty()).then_some(all)
@@ -64,17 +69,17 @@ pub(super) fn updates(stmt: &Stmt) -> Option<BTreeSet<VarId>> {
     }
 }
 
-/// The locals that a statement binds to parts of the new state.
-fn names_after(stmt: &Stmt) -> Vec<LocalId> {
+/// Returns the locals that `stmt` binds to parts of a state variable's new value.
+fn locals_bound_to_new_state(stmt: &Stmt) -> Vec<LocalId> {
     let mut named = Vec::new();
     if let StmtKind::Let(pat, Expr { kind: ExprKind::After(_), .. }) = &stmt.kind {
-        visit::bound(pat, &mut |id| named.push(id));
+        visit::each_bound_local(pat, &mut |id| named.push(id));
     }
     named
 }
 
-/// Whether a statement reads the new value of one of the variables.
-fn reads_after(stmt: &Stmt, vars: &BTreeSet<VarId>) -> bool {
+/// Returns whether `stmt` reads the new value of one of `vars`.
+fn reads_new_value_of(stmt: &Stmt, vars: &BTreeSet<VarId>) -> bool {
     let mut found = false;
     visit::each_expr(std::slice::from_ref(stmt), &mut |part| {
         found |= matches!(part.kind, ExprKind::After(id) if vars.contains(&id));

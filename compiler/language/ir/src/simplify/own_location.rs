@@ -1,18 +1,18 @@
 //! Removes the second parameter for a process's own location.
 //!
-//! A function that signs gets that location as a further parameter, and compares it with the
-//! signer. If all calls pass the same value for a parameter of the text, such as `slf`, that one
-//! suffices.
+//! A function that signs values receives that location as an extra parameter, and compares it with
+//! the signer. If all calls pass the same value for a parameter that the specification declares,
+//! such as `slf`, the declared parameter suffices.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::open::taken;
+use super::open::take_expr;
 use crate::expr::{Binary, Expr, ExprKind};
 use crate::system::{Function, FunctionId, Header, LocalId, System};
 use crate::ty::Ty;
 use crate::{locals, visit};
 
-/// The name of the further parameter.
+/// The name of the extra parameter that holds the process's own location.
 pub const OWN: &str = "own";
 
 /// Two parameters of a function that have the same value.
@@ -23,22 +23,26 @@ struct Twins {
     other: LocalId,
 }
 
-/// Runs the pass on a system.
-pub fn run(system: &mut System) {
+/// Removes the extra parameter for the process's own location from each function that always
+/// receives the same value in another parameter.
+pub fn remove_own_location_params(system: &mut System) {
     let twins: BTreeMap<_, _> =
-        twins(system).into_iter().rev().map(|it| (it.function, it)).collect();
+        find_twin_params(system).into_iter().rev().map(|it| (it.function, it)).collect();
     each_call(system, &mut |_, callee, args| {
         if let Some(twins) = twins.get(&callee) {
             args.remove(twins.own.index());
         }
     });
     for (function, id) in system.functions.iter_mut().zip((0..).map(FunctionId)) {
-        twins.get(&id).into_iter().for_each(|twins| merge(function, *twins));
+        if let Some(twins) = twins.get(&id) {
+            merge_twin_params(function, *twins);
+        }
     }
 }
 
-/// The greatest set of twins that each call respects.
-fn twins(system: &mut System) -> BTreeSet<Twins> {
+/// Returns the pairs of an `own` parameter and another location parameter that have the same value
+/// in every call. The result is the greatest fixed point.
+fn find_twin_params(system: &mut System) -> BTreeSet<Twins> {
     let mut all = BTreeSet::new();
     for (code, function) in system.functions.iter().zip((0..).map(FunctionId)) {
         let params = code.locals.iter().take(code.params).zip((0..).map(LocalId));
@@ -67,26 +71,29 @@ fn twins(system: &mut System) -> BTreeSet<Twins> {
     all
 }
 
-fn merge(function: &mut Function, Twins { own, other, .. }: Twins) {
+/// Replaces the parameter `own` of `function` by `other` and removes it. Tests that then compare a
+/// location with itself are removed too.
+fn merge_twin_params(function: &mut Function, Twins { own, other, .. }: Twins) {
     locals::rename_expr(&mut function.body, &|id| {
         let id = if id == own { other } else { id };
         LocalId(id.0 - u32::from(id > own))
     });
     function.locals.remove(own.index());
     function.params -= 1;
-    visit::each_mut(&mut function.body, &mut |part| {
+    visit::each_subexpr_mut(&mut function.body, &mut |part| {
         if let ExprKind::If(test, yes, _) = &mut part.kind
             && let ExprKind::Binary(Binary::Equal, a, b) = &test.kind
             && a.ty == Ty::Loc
             && a.is_atomic()
             && a.is_same(b)
         {
-            *part = taken(yes);
+            *part = take_expr(yes);
         }
     });
 }
 
-/// Visits each call with the function that contains it, the callee and the arguments.
+/// Calls `f` for each function call in `system`, with the calling function (if any), the callee and
+/// the arguments.
 fn each_call(
     system: &mut System,
     f: &mut impl FnMut(Option<FunctionId>, FunctionId, &mut Vec<Expr>),
@@ -97,17 +104,21 @@ fn each_call(
         }
     };
     for (function, id) in system.functions.iter_mut().zip((0..).map(FunctionId)) {
-        visit::each_mut(&mut function.body, &mut |part| see(Some(id), part));
+        visit::each_subexpr_mut(&mut function.body, &mut |part| see(Some(id), part));
     }
     let mut see = |part: &mut Expr| see(None, part);
     for machine in &mut system.machines {
         let starts = machine.vars.iter_mut().filter_map(|var| var.init.as_mut());
-        starts.chain([&mut machine.placement]).for_each(|expr| visit::each_mut(expr, &mut see));
-        machine.actions.iter_mut().for_each(|action| visit::each_in_action_mut(action, &mut see));
+        for expr in starts.chain([&mut machine.placement]) {
+            visit::each_subexpr_mut(expr, &mut see);
+        }
+        for action in &mut machine.actions {
+            visit::each_in_action_mut(action, &mut see);
+        }
     }
     for message in &mut system.messages {
         if let Header::Computed(header) = &mut message.header {
-            visit::each_mut(header, &mut see);
+            visit::each_subexpr_mut(header, &mut see);
         }
     }
 }

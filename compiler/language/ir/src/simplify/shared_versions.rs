@@ -4,7 +4,7 @@
 //! definitions that it needs. So `let log = s.log ++ [n] in ({s with log}, {… length log})` has
 //! `s.log ++ [n]` twice, and only one of them could change the list in place.
 //!
-//! *After this* no statement repeats a longer list or bag that an update of its block stores.
+//! *After this* no statement recomputes an extended list or bag that an update of its block stores.
 
 use super::ANONYMOUS;
 use crate::expr::{Binary, Expr, ExprKind, Pat, Unary};
@@ -12,8 +12,9 @@ use crate::system::{Action, Local, LocalId, Stmt, StmtKind, VarId};
 use crate::ty::Ty;
 use crate::{locals, moves, visit};
 
-/// Runs the pass on an action.
-pub fn run(action: &mut Action) {
+/// Binds each extended list or bag that `action` both stores and reads to a local, so that it is
+/// computed once.
+pub fn share_collection_versions(action: &mut Action) {
     share_in_block(&mut action.body, &mut action.locals);
 }
 
@@ -26,7 +27,7 @@ fn share_in_block(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
             visit::each_in_stmt_mut(stmt, &mut |part| {
                 if has_same_elements(part, &version) {
                     let read = Expr::new(ExprKind::Local(local), version.ty.clone(), part.span);
-                    part.kind = converted(read, &part.ty);
+                    part.kind = convert_collection(read, &part.ty);
                 }
             });
         }
@@ -38,14 +39,14 @@ fn share_in_block(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
     }
 }
 
-/// Turns `if c { X := new }` back into `X := if c then new else X`, if another statement has that
-/// value.
+/// Turns `if c { X := new }` back into `X := if c then new else X`, if another statement computes
+/// that same value.
 fn join_repeated_choices(block: &mut [Stmt]) {
     for update in 0..block.len() {
         let choice = block.get(update..=update).expect("the index is in the block");
         if let [Stmt { kind: StmtKind::If(..), .. }] = choice
             && let Some((var, value)) = as_update(choice)
-            && is_longer_version(&value)
+            && extends_collection(&value)
             && first_of_several_uses(block, update, &value).is_some()
         {
             block.get_mut(update).expect("the index is in the block").kind =
@@ -54,7 +55,8 @@ fn join_repeated_choices(block: &mut [Stmt]) {
     }
 }
 
-/// Returns the variable and its new value, if a block does nothing but choose that value.
+/// If `block` only assigns one variable, possibly under conditions, returns the variable and its
+/// new value as one expression.
 fn as_update(block: &[Stmt]) -> Option<(VarId, Expr)> {
     let [stmt] = block else { return None };
     let (condition, yes, no) = match &stmt.kind {
@@ -73,27 +75,29 @@ fn as_update(block: &[Stmt]) -> Option<(VarId, Expr)> {
     Some((var, Expr::new(kind, some_value.ty.clone(), some_value.span)))
 }
 
-/// Whether an expression adds elements to a list or bag anywhere.
-fn is_longer_version(expr: &Expr) -> bool {
-    visit::any(expr, &|kind| matches!(kind, ExprKind::Binary(Binary::Append | Binary::Cons, ..)))
+/// Returns whether `expr` contains an operation that adds elements to a list or bag.
+fn extends_collection(expr: &Expr) -> bool {
+    visit::any_subexpr(expr, &|kind| {
+        matches!(kind, ExprKind::Binary(Binary::Append | Binary::Cons, ..))
+    })
 }
 
 /// Whether two expressions are the same, apart from conversions between list and bag. Lowering
 /// cancels the conversions in `bag-size (cons-bag x b)`, but not those in the stored `cons-bag x
 /// b`.
 fn has_same_elements(one: &Expr, other: &Expr) -> bool {
-    match (&one.bare().kind, &other.bare().kind) {
+    match (&one.without_conversions().kind, &other.without_conversions().kind) {
         (ExprKind::If(condition, yes, no), ExprKind::If(same, then, otherwise)) => {
             condition.is_same(same)
                 && has_same_elements(yes, then)
                 && has_same_elements(no, otherwise)
         }
-        _ => one.bare().is_same(other.bare()),
+        _ => one.without_conversions().is_same(other.without_conversions()),
     }
 }
 
-/// Returns the form that gives a value the type `ty`, which may be that of a list for a bag.
-fn converted(value: Expr, ty: &Ty) -> ExprKind {
+/// Returns `value` converted to the type `ty`, from a list to a bag or the reverse if necessary.
+fn convert_collection(value: Expr, ty: &Ty) -> ExprKind {
     match ty {
         _ if value.ty == *ty => value.kind,
         Ty::Bag(_) => ExprKind::Unary(Unary::ToBag, value.into()),
@@ -108,6 +112,8 @@ struct Repeated {
     first: usize,
 }
 
+/// Returns the first extended collection that an update in `block` stores and another statement
+/// computes too.
 fn find_repeated(block: &[Stmt]) -> Option<Repeated> {
     block.iter().enumerate().find_map(|(update, stmt)| {
         let StmtKind::Set(_, value) = &stmt.kind else { return None };
@@ -115,26 +121,30 @@ fn find_repeated(block: &[Stmt]) -> Option<Repeated> {
     })
 }
 
-/// Finds the largest repeated version in a part of an update. The update certainly evaluates that
-/// part, so an earlier evaluation adds neither work nor a fault.
+/// Finds the largest extended collection in `part`, a part of the update at index `update`, that
+/// another statement computes too. The update certainly evaluates it, so an earlier evaluation adds
+/// neither work nor a run-time error.
 fn find_repeated_part(block: &[Stmt], update: usize, part: &Expr) -> Option<Repeated> {
-    if !is_longer_version(part) {
+    if !extends_collection(part) {
         return None;
     }
     if let Some(first) = first_of_several_uses(block, update, part) {
         return Some(Repeated { version: part.clone(), first });
     }
-    visit::certain(part).into_iter().find_map(|inner| find_repeated_part(block, update, inner))
+    visit::always_evaluated_parts(part)
+        .into_iter()
+        .find_map(|inner| find_repeated_part(block, update, inner))
 }
 
-/// The index at which a version can be defined, if a statement beside its update computes it.
+/// If a statement other than the update at index `update` computes `version`, returns the index of
+/// the first of them, provided that `version` can be defined there.
 fn first_of_several_uses(block: &[Stmt], update: usize, version: &Expr) -> Option<usize> {
     let depends_on_order = |kind: &ExprKind| {
         matches!(kind, ExprKind::After(_) | ExprKind::Childless(_) | ExprKind::Lazy(_))
     };
     if version.ty.is_plain()
         || version.ty.is_instructions()
-        || visit::any(version, &depends_on_order)
+        || visit::any_subexpr(version, &depends_on_order)
     {
         return None;
     }
@@ -146,7 +156,7 @@ fn first_of_several_uses(block: &[Stmt], update: usize, version: &Expr) -> Optio
         has_version && index != update
     })?;
     let first = other.min(update);
-    let needed = moves::free(version);
+    let needed = moves::free_locals(version);
     let mut is_defined = true;
     locals::bound_in_block(block.get(first..)?, &mut |id| is_defined &= !needed.contains(&id));
     is_defined.then_some(first)

@@ -11,8 +11,9 @@ use crate::system::{Machine, StmtKind, System, VarId};
 use crate::ty::Ty;
 use crate::visit;
 
-/// Runs the pass on the variables of all machines.
-pub fn run(system: &mut System) {
+/// Replaces each state variable that is always a bag with exactly one element by a variable that
+/// holds this element.
+pub fn unwrap_singleton_bags(system: &mut System) {
     for machine in &mut system.machines {
         let bags = (0..machine.vars.len() as u32).map(VarId);
         let mut single: Vec<VarId> = bags.filter(|id| starts_single(machine, *id)).collect();
@@ -26,16 +27,19 @@ pub fn run(system: &mut System) {
             }
         }
         if !single.is_empty() {
-            unbag(machine, &single);
+            unwrap_variables(machine, &single);
         }
     }
 }
 
+/// Returns whether the initial value of the variable `id` is a bag with exactly one element.
 fn starts_single(machine: &Machine, id: VarId) -> bool {
     let init = machine.vars.get(id.index()).and_then(|var| var.init.as_ref());
-    init.is_some_and(|init| matches!(init.ty, Ty::Bag(_)) && element(init, &[]).is_some())
+    init.is_some_and(|init| matches!(init.ty, Ty::Bag(_)) && only_element(init, &[]).is_some())
 }
 
+/// Returns whether every update of the variable `id` stores a bag with exactly one element,
+/// assuming that the `known` variables hold such bags.
 fn stays_single(machine: &Machine, id: VarId, known: &[VarId]) -> bool {
     let mut single = true;
     for action in &machine.actions {
@@ -43,53 +47,54 @@ fn stays_single(machine: &Machine, id: VarId, known: &[VarId]) -> bool {
             if let StmtKind::Set(var, value) = &stmt.kind
                 && *var == id
             {
-                single &= element(value, known).is_some();
+                single &= only_element(value, known).is_some();
             }
         });
     }
     single
 }
 
-/// The only element of a list or bag, if it certainly has exactly one, assuming that the variables
-/// in `known` do.
-fn element(expr: &Expr, known: &[VarId]) -> Option<Expr> {
+/// Returns an expression for the only element of the list or bag `expr`, if it certainly has
+/// exactly one. The variables in `known` are assumed to have exactly one element.
+fn only_element(expr: &Expr, known: &[VarId]) -> Option<Expr> {
     let kind = match &expr.kind {
         ExprKind::Bag(parts) | ExprKind::List(parts) => match &parts[..] {
             [part] => return Some(part.clone()),
             _ => return None,
         },
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => return element(inner, known),
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => return only_element(inner, known),
         ExprKind::When(id) | ExprKind::After(id) if known.contains(id) => expr.kind.clone(),
         ExprKind::Each(pat, source, body) => {
-            let value = element(source, known)?;
-            let body = element(body, known)?;
+            let value = only_element(source, known)?;
+            let body = only_element(body, known)?;
             ExprKind::Let(pat.clone(), value.into(), body.into())
         }
         ExprKind::Let(pat, value, body) => {
-            ExprKind::Let(pat.clone(), value.clone(), element(body, known)?.into())
+            ExprKind::Let(pat.clone(), value.clone(), only_element(body, known)?.into())
         }
         ExprKind::If(condition, yes, no) => {
-            let yes = element(yes, known)?;
-            let no = element(no, known)?;
+            let yes = only_element(yes, known)?;
+            let no = only_element(no, known)?;
             ExprKind::If(condition.clone(), yes.into(), no.into())
         }
         ExprKind::Case(value, arms) => {
-            let arms = arms.iter().map(|(shape, arm)| Some((shape.clone(), element(arm, known)?)));
+            let arms =
+                arms.iter().map(|(shape, arm)| Some((shape.clone(), only_element(arm, known)?)));
             ExprKind::Case(value.clone(), arms.collect::<Option<_>>()?)
         }
         _ => return None,
     };
-    let ty = expr.ty.element()?.clone();
+    let ty = expr.ty.element_type()?.clone();
     Some(Expr::new(kind, ty, expr.span))
 }
 
-/// Changes the variables to hold the elements instead of the bags.
-fn unbag(machine: &mut Machine, single: &[VarId]) {
+/// Changes each variable in `single` to hold its only element instead of a bag.
+fn unwrap_variables(machine: &mut Machine, single: &[VarId]) {
     for action in &mut machine.actions {
         visit::each_stmt_mut(&mut action.body, &mut |stmt| {
             if let StmtKind::Set(id, value) = &mut stmt.kind
                 && single.contains(id)
-                && let Some(element) = element(value, single)
+                && let Some(element) = only_element(value, single)
             {
                 *value = element;
             }
@@ -97,13 +102,13 @@ fn unbag(machine: &mut Machine, single: &[VarId]) {
     }
     for id in single {
         let Some(var) = machine.vars.get_mut(id.index()) else { continue };
-        if let Some(element) = var.init.as_ref().and_then(|init| element(init, &[])) {
+        if let Some(element) = var.init.as_ref().and_then(|init| only_element(init, &[])) {
             var.ty = element.ty.clone();
             var.init = Some(element);
         }
     }
     let types: Vec<_> = machine.vars.iter().map(|var| var.ty.clone()).collect();
-    let mut wrap = |expr: &mut Expr| rewrap(expr, single, &types);
+    let mut wrap = |expr: &mut Expr| wrap_reads_in_bags(expr, single, &types);
     let inits = machine.vars.iter_mut().filter_map(|var| var.init.as_mut());
     inits.for_each(&mut wrap);
     for action in &mut machine.actions {
@@ -114,8 +119,8 @@ fn unbag(machine: &mut Machine, single: &[VarId]) {
     }
 }
 
-/// Wraps a read of such a variable in a bag.
-fn rewrap(expr: &mut Expr, single: &[VarId], types: &[Ty]) {
+/// Wraps each read of a variable in `single` in a bag literal, where `expr` still expects the bag.
+fn wrap_reads_in_bags(expr: &mut Expr, single: &[VarId], types: &[Ty]) {
     if let ExprKind::When(id) | ExprKind::After(id) = expr.kind
         && single.contains(&id)
         && let Some(ty) = types.get(id.index())
@@ -125,5 +130,7 @@ fn rewrap(expr: &mut Expr, single: &[VarId], types: &[Ty]) {
         expr.kind = ExprKind::Bag(vec![element]);
         return;
     }
-    visit::parts_mut(expr).into_iter().for_each(|part| rewrap(part, single, types));
+    for part in visit::parts_mut(expr) {
+        wrap_reads_in_bags(part, single, types);
+    }
 }

@@ -1,8 +1,9 @@
-//! Removes temporaries: the locals that the text does not name.
+//! Removes temporaries: the locals that the specification does not name.
 //!
-//! An inlined function of the library binds each argument, as in `let k = first - 1 in map-has k
-//! m`. The value moves to its only read if that is in the next definition or statement, and not in
-//! a loop. A value that may fault moves only to where it is evaluated before all other faults.
+//! An inlined function of the library binds each argument, as in
+//! `let k = first - 1 in map-has k m`. The value moves to its only read if that is in the next
+//! definition or statement, and not in a loop. A value that may fail moves only to where it is
+//! evaluated before everything else that may fail.
 
 use std::collections::BTreeMap;
 
@@ -12,32 +13,36 @@ use crate::system::{Local, LocalId, Stmt, StmtKind, System};
 use crate::ty::Ty;
 use crate::visit;
 
-/// Runs the pass on a system.
-pub fn run(system: &mut System) {
+/// Inlines each unnamed local in `system` that is read only once, in the next statement or
+/// expression.
+pub fn inline_temporaries(system: &mut System) {
     for function in &mut system.functions {
-        in_expr(&mut function.body, &function.locals);
+        inline_temporaries_in_expr(&mut function.body, &function.locals);
     }
-    // The description of stored states has the form of all other initial values.
+    // Initial values that read no parameter stay as they are, because their form is part of the
+    // description of stored states.
     let root = system.machines.get_mut(system.root.index()).expect("a system has its root");
     for start in root.vars.iter_mut().filter_map(|var| var.init.as_mut()) {
-        if visit::any(start, &|kind| matches!(kind, ExprKind::Param(_))) {
-            in_expr(start, &root.locals);
+        if visit::any_subexpr(start, &|kind| matches!(kind, ExprKind::Param(_))) {
+            inline_temporaries_in_expr(start, &root.locals);
         }
     }
     for machine in &mut system.machines {
-        in_expr(&mut machine.placement, &machine.locals);
+        inline_temporaries_in_expr(&mut machine.placement, &machine.locals);
         for action in &mut machine.actions {
             let mut temporaries = Temporaries::default();
-            visit::each_expr(&action.body, &mut |part| temporaries.count(part, &action.locals));
-            temporaries.block(&mut action.body);
+            visit::each_expr(&action.body, &mut |part| {
+                temporaries.count_read(part, &action.locals)
+            });
+            temporaries.inline_in_block(&mut action.body);
         }
     }
 }
 
-fn in_expr(expr: &mut Expr, locals: &[Local]) {
+fn inline_temporaries_in_expr(expr: &mut Expr, locals: &[Local]) {
     let mut temporaries = Temporaries::default();
-    visit::each(expr, &mut |part| temporaries.count(part, locals));
-    temporaries.expr(expr);
+    visit::each_subexpr(expr, &mut |part| temporaries.count_read(part, locals));
+    temporaries.inline_in_expr(expr);
 }
 
 /// The number of reads of each temporary.
@@ -45,7 +50,8 @@ fn in_expr(expr: &mut Expr, locals: &[Local]) {
 struct Temporaries(BTreeMap<LocalId, usize>);
 
 impl Temporaries {
-    fn count(&mut self, expr: &Expr, locals: &[Local]) {
+    /// Counts `expr` if it is a read of an unnamed local.
+    fn count_read(&mut self, expr: &Expr, locals: &[Local]) {
         if let ExprKind::Local(id) | ExprKind::Lazy(id) = expr.kind
             && locals.get(id.index()).is_some_and(|local| local.name == ANONYMOUS)
         {
@@ -53,18 +59,24 @@ impl Temporaries {
         }
     }
 
-    fn block(&self, block: &mut Vec<Stmt>) {
-        // Go backward, so that a definition is next to its read when those in between are gone.
+    fn inline_in_block(&self, block: &mut Vec<Stmt>) {
+        // Go backward, so that a definition is next to its read once the definitions in between
+        // have been inlined.
         for mut stmt in std::mem::take(block).into_iter().rev() {
-            visit::exprs_mut(&mut stmt).into_iter().for_each(|expr| self.expr(expr));
-            visit::blocks_mut(&mut stmt).into_iter().for_each(|inner| self.block(inner));
-            // An update whose operands read its variable could not be done in place, and a send
-            // checks its delay between its operands.
+            for expr in visit::exprs_mut(&mut stmt) {
+                self.inline_in_expr(expr);
+            }
+            for inner in visit::blocks_mut(&mut stmt) {
+                self.inline_in_block(inner);
+            }
+            // Do not inline into an update, which could not be done in place if its operands read
+            // its variable. Nor into a delayed send, which checks its delay between evaluating its
+            // operands.
             let next = block.last_mut().filter(|next| {
                 !matches!(next.kind, StmtKind::Set(..) | StmtKind::Send { delay: Some(_), .. })
             });
             if let (StmtKind::Let(pat, value), Some(next)) = (&stmt.kind, next)
-                && self.inline(pat, value, visit::exprs_mut(next))
+                && self.try_inline(pat, value, visit::exprs_mut(next))
             {
                 continue;
             }
@@ -73,13 +85,15 @@ impl Temporaries {
         block.reverse();
     }
 
-    fn expr(&self, expr: &mut Expr) {
-        visit::parts_mut(expr).into_iter().for_each(|part| self.expr(part));
+    fn inline_in_expr(&self, expr: &mut Expr) {
+        for part in visit::parts_mut(expr) {
+            self.inline_in_expr(part);
+        }
         match &mut expr.kind {
             ExprKind::Let(pat, value, body) => {
-                let is_inlined = self.inline(pat, value, vec![body]);
+                let is_inlined = self.try_inline(pat, value, vec![body]);
                 if is_inlined {
-                    *expr = open::taken(body);
+                    *expr = open::take_expr(body);
                 }
             }
             ExprKind::Case(option, arms) => {
@@ -87,47 +101,51 @@ impl Temporaries {
                     && let Ty::Tuple(_) = **content
                     && let Some((Shape::Inl(pat), arm)) = arms.first_mut()
                 {
-                    open::bind(pat, arm);
+                    open::merge_let_into_pattern(pat, arm);
                 }
             }
             _ => {}
         }
     }
 
-    /// Puts the value of a definition into the expressions that follow it, if it can.
-    fn inline(&self, pat: &Pat, value: &Expr, next: Vec<&mut Expr>) -> bool {
+    /// Substitutes `value` for the only read of the temporary `pat` in the expressions `next`, if
+    /// it can. Returns whether it did.
+    fn try_inline(&self, pat: &Pat, value: &Expr, next: Vec<&mut Expr>) -> bool {
         let Pat::Local(id) = *pat else { return false };
-        if self.0.get(&id) != Some(&1) || !is_operand(value) {
+        if self.0.get(&id) != Some(&1) || !can_inline_as_operand(value) {
             return false;
         }
         find_read(id, value.may_fault(), next).map(|read| *read = value.clone()).is_some()
     }
 }
 
-/// Whether a value reads well as an operand. [Updates in place](crate::in_place) need a local for
-/// each version of a record, and for instructions.
-fn is_operand(value: &Expr) -> bool {
+/// Returns whether `value` is still readable when inlined as an operand. Records and instructions
+/// are excluded, because [updates in place](crate::in_place) need a local for each version of a
+/// record, and for instructions.
+fn can_inline_as_operand(value: &Expr) -> bool {
     let ty = &value.ty;
     match &value.kind {
         _ if ty.is_instructions() || ty.state_of_step().is_some() => false,
-        ExprKind::Tuple(_) if crate::moves::free(value).is_empty() => true,
+        ExprKind::Tuple(_) if crate::moves::free_locals(value).is_empty() => true,
         ExprKind::Let(..) | ExprKind::If(..) | ExprKind::Lambda(..) => false,
-        ExprKind::Case(..) => ty.element().is_some() && !value.may_fault(),
+        ExprKind::Case(..) => ty.element_type().is_some() && !value.may_fault(),
         _ => !ty.is_large_record(),
     }
 }
 
-/// The read of a local in expressions that are evaluated in turn, if its value can move there.
+/// Finds the read of the local `id` in `exprs`, which are evaluated in order, if the local's value
+/// can move there. A value that `may_fault` moves neither into a branch nor past another expression
+/// that may fail.
 fn find_read(id: LocalId, may_fault: bool, exprs: Vec<&mut Expr>) -> Option<&mut Expr> {
     for expr in exprs {
         let reached = match expr.kind {
             ExprKind::Local(read) if read == id => return Some(expr),
             ExprKind::Lambda(..) => 0,
             ExprKind::Let(..) | ExprKind::Each(..) | ExprKind::Fold(_) => 1,
-            _ if may_fault => visit::certain(expr).len(),
+            _ if may_fault => visit::always_evaluated_parts(expr).len(),
             _ => usize::MAX,
         };
-        if visit::any(expr, &|kind| *kind == ExprKind::Local(id)) {
+        if visit::any_subexpr(expr, &|kind| *kind == ExprKind::Local(id)) {
             let parts = visit::parts_mut(expr).into_iter().take(reached);
             return find_read(id, may_fault, parts.collect());
         }

@@ -19,21 +19,23 @@ use crate::system::{
 use crate::ty::Ty;
 use crate::visit;
 
-/// Runs the pass on a system.
-pub fn run(system: &mut System) {
-    steps(system);
+/// Removes the steps, actions, machines and variables of `system` that have no effect or are never
+/// used.
+pub fn remove_unused_parts(system: &mut System) {
+    remove_idle_steps(system);
     for machine in &mut system.machines {
-        actions(machine);
+        remove_redundant_actions(machine);
     }
-    machines(system);
-    while vars(system) {}
+    remove_unspawned_machines(system);
+    while remove_unused_vars(system) {}
     for machine in &mut system.machines {
-        starts(machine);
+        remove_unused_init_locals(machine);
     }
 }
 
-/// Removes steps of groups at events at which none of their machines has an effect.
-fn steps(system: &mut System) {
+/// Removes the statements that step a group at an event at which none of its machines has an
+/// effect.
+fn remove_idle_steps(system: &mut System) {
     let mut changed = true;
     while std::mem::take(&mut changed) {
         for index in 0..system.machines.len() {
@@ -43,29 +45,36 @@ fn steps(system: &mut System) {
                 actions.map(|action| idle_groups(system, id, action.trigger)).collect();
             let machine = system.machines.get_mut(index).expect("the index is in range");
             for (action, idle) in machine.actions.iter_mut().zip(idle) {
-                changed |= prune(&mut action.body, &action.locals, &|group| idle.contains(&group));
+                changed |= prune_idle_steps(&mut action.body, &action.locals, &|group| {
+                    idle.contains(&group)
+                });
             }
         }
     }
 }
 
-/// The groups of a machine in which no machine has an effect at a trigger. A machine that spawns
-/// its own kind is assumed to have one.
+/// Returns the groups of the machine `id` in which no machine has an effect at `trigger`. A machine
+/// that spawns its own kind is assumed to have an effect.
 fn idle_groups(system: &System, id: MachineId, trigger: Trigger) -> BTreeSet<GroupId> {
     let parent = &system[id];
     let rests = |kind: &MachineId| {
-        *kind != id && system[*kind].reactions(parent, trigger).into_iter().all(is_idle)
+        *kind != id && system[*kind].actions_when_stepped(parent, trigger).into_iter().all(is_idle)
     };
     let groups = (0..parent.groups.len() as u32).map(GroupId);
     groups.filter(|group| parent[*group].machines.iter().all(rests)).collect()
 }
 
-/// Removes the steps of idle groups from a block. Returns whether there were any.
-fn prune(block: &mut Vec<Stmt>, locals: &[Local], idle: &dyn Fn(GroupId) -> bool) -> bool {
+/// Removes the statements that step `idle` groups from `block`, and the conditionals that are
+/// empty. Returns whether it changed anything.
+fn prune_idle_steps(
+    block: &mut Vec<Stmt>,
+    locals: &[Local],
+    idle: &dyn Fn(GroupId) -> bool,
+) -> bool {
     let mut changed = false;
     block.retain_mut(|stmt| {
         for inner in visit::blocks_mut(stmt) {
-            changed |= prune(inner, locals, idle);
+            changed |= prune_idle_steps(inner, locals, idle);
         }
         if let StmtKind::Step { group, message: None, into: Some(id) } = stmt.kind
             && idle(group)
@@ -89,25 +98,26 @@ fn prune(block: &mut Vec<Stmt>, locals: &[Local], idle: &dyn Fn(GroupId) -> bool
     changed
 }
 
-/// Removes actions without effect, and those that equal the action for any other message.
-pub(super) fn actions(machine: &mut Machine) {
-    let other = machine.action(Trigger::Other).filter(|action| !is_idle(action));
-    let other = other.map(merge::unnamed);
+/// Removes the actions of `machine` that have no effect, and those that equal its fallback action
+/// for all other messages.
+pub(super) fn remove_redundant_actions(machine: &mut Machine) {
+    let other = machine.action_with_trigger(Trigger::Other).filter(|action| !is_idle(action));
+    let other = other.map(merge::anonymised_action);
     machine.actions.retain(|action| match (&other, action.trigger) {
         (Some(other), Trigger::Receive(_)) => {
-            *other != Action { trigger: Trigger::Other, ..merge::unnamed(action) }
+            *other != Action { trigger: Trigger::Other, ..merge::anonymised_action(action) }
         }
         _ => !is_idle(action),
     });
 }
 
-/// Whether an action has no effect and cannot fault.
+/// Returns whether `action` has no effect and cannot fail.
 fn is_idle(action: &Action) -> bool {
     action.body.is_empty() && !action.guard.as_ref().is_some_and(Expr::may_fault)
 }
 
 /// Removes the machines that are never spawned.
-fn machines(system: &mut System) {
+fn remove_unspawned_machines(system: &mut System) {
     let mut reached = BTreeSet::new();
     let mut next = vec![system.root];
     while let Some(id) = next.pop() {
@@ -133,7 +143,7 @@ fn machines(system: &mut System) {
     for machine in &mut system.machines {
         for group in &mut machine.groups {
             group.machines = group.machines.iter().filter_map(|id| new_id(*id)).collect();
-            group.hints.renumber(new_id);
+            group.hints.renumber_machines(new_id);
         }
         for action in &mut machine.actions {
             visit::each_stmt_mut(&mut action.body, &mut |stmt| {
@@ -145,17 +155,18 @@ fn machines(system: &mut System) {
     }
 }
 
-/// Removes unnecessary variables and arguments. Returns whether there were any.
-fn vars(system: &mut System) -> bool {
+/// Removes the variables and arguments that no machine reads or sets. Returns whether there were
+/// any.
+fn remove_unused_vars(system: &mut System) -> bool {
     let mut changed = false;
     for index in 0..system.machines.len() {
         let id = MachineId(index as u32);
-        let unread = unread(&system[id]);
+        let unread = unused_vars(&system[id]);
         if unread.is_empty() {
             continue;
         }
         changed = true;
-        let args: Vec<usize> = (0..system[id].arguments()).collect();
+        let args: Vec<usize> = (0..system[id].argument_count()).collect();
         let dropped: Vec<usize> =
             args.into_iter().filter(|arg| unread.contains(&VarId(*arg as u32))).collect();
         if let Some(machine) = system.machines.get_mut(index) {
@@ -188,19 +199,23 @@ fn vars(system: &mut System) -> bool {
     changed
 }
 
-/// The variables that no action reads or sets. A variable that an action sets is kept, because
-/// states can be inspected from outside.
-fn unread(machine: &Machine) -> BTreeSet<VarId> {
+/// Returns the variables of `machine` that nothing reads or sets. A variable that an action only
+/// sets is kept, because states can be inspected from outside.
+fn unused_vars(machine: &Machine) -> BTreeSet<VarId> {
     let mut kept: BTreeSet<VarId> = BTreeSet::new();
     let mut see = |part: &Expr| {
         if let ExprKind::When(id) | ExprKind::After(id) = part.kind {
             kept.insert(id);
         }
     };
-    visit::each(&machine.placement, &mut see);
-    machine.vars.iter().filter_map(|var| var.init.as_ref()).for_each(|e| visit::each(e, &mut see));
+    visit::each_subexpr(&machine.placement, &mut see);
+    for e in machine.vars.iter().filter_map(|var| var.init.as_ref()) {
+        visit::each_subexpr(e, &mut see);
+    }
     for action in &machine.actions {
-        action.guard.iter().for_each(|expr| visit::each(expr, &mut see));
+        if let Some(expr) = &action.guard {
+            visit::each_subexpr(expr, &mut see);
+        }
         visit::each_expr(&action.body, &mut see);
     }
     for action in &machine.actions {
@@ -211,12 +226,13 @@ fn unread(machine: &Machine) -> BTreeSet<VarId> {
             }
         });
     }
-    // A fault in an initial value is part of the meaning.
+    // A run-time error in an initial value is part of the meaning, so such a variable stays.
     let total = |id: &VarId| !machine[*id].init.as_ref().is_some_and(Expr::may_fault);
     let all = (0..machine.vars.len() as u32).map(VarId);
     all.filter(|id| !kept.contains(id) && total(id)).collect()
 }
 
+/// Removes the variables `dropped` from `machine`, and renumbers the others.
 fn drop_vars(machine: &mut Machine, dropped: &BTreeSet<VarId>) {
     let kept: Vec<VarId> =
         (0..machine.vars.len() as u32).map(VarId).filter(|id| !dropped.contains(id)).collect();
@@ -234,9 +250,11 @@ fn drop_vars(machine: &mut Machine, dropped: &BTreeSet<VarId>) {
         index += 1;
         !dropped.contains(&VarId(index - 1))
     });
-    visit::each_mut(&mut machine.placement, &mut rename);
+    visit::each_subexpr_mut(&mut machine.placement, &mut rename);
     let inits = machine.vars.iter_mut().filter_map(|var| var.init.as_mut());
-    inits.for_each(|init| visit::each_mut(init, &mut rename));
+    for init in inits {
+        visit::each_subexpr_mut(init, &mut rename);
+    }
     for action in &mut machine.actions {
         visit::each_stmt_mut(&mut action.body, &mut |stmt| {
             if let StmtKind::Set(id, _) = &mut stmt.kind {
@@ -244,12 +262,15 @@ fn drop_vars(machine: &mut Machine, dropped: &BTreeSet<VarId>) {
             }
         });
         visit::each_in_action_mut(action, &mut rename);
-        action.key.iter_mut().for_each(|(id, _)| *id = new_id(*id));
+        for (id, _) in &mut action.key {
+            *id = new_id(*id);
+        }
     }
 }
 
-/// Removes the locals of removed initial values, and those that are never read.
-fn starts(machine: &mut Machine) {
+/// Removes the locals of `machine` that belonged to removed initial values, or that its initial
+/// values and placement never read.
+fn remove_unused_init_locals(machine: &mut Machine) {
     let inits = machine.vars.iter_mut().filter_map(|var| var.init.as_mut());
     inits.chain([&mut machine.placement]).for_each(super::dead::prune_unread);
     let mut kept = BTreeSet::new();

@@ -12,28 +12,31 @@ use crate::expr::{Expr, ExprKind, Pat};
 use crate::system::{LocalId, Stmt, StmtKind, VarId};
 use crate::visit;
 
-/// Runs the pass on an action's body.
-pub fn run(body: &mut Vec<Stmt>) {
+/// Pushes each update in `body` into the branches of its value, and removes the updates that store
+/// the old value. For example, `X := if c then a else X` becomes `if c { X := a }`.
+pub fn remove_idle_updates(body: &mut Vec<Stmt>) {
     let mut parts = BTreeMap::new();
     visit::each_stmt(body, &mut |stmt| {
         if let StmtKind::Let(pat, value) = &stmt.kind {
-            note(pat, value, &mut parts);
+            record_old_components(pat, value, &mut parts);
         }
-        visit::exprs(stmt).into_iter().for_each(|expr| {
-            visit::each(expr, &mut |part| {
+        for expr in visit::exprs(stmt) {
+            visit::each_subexpr(expr, &mut |part| {
                 if let ExprKind::Let(pat, value, _) = &part.kind {
-                    note(pat, value, &mut parts);
+                    record_old_components(pat, value, &mut parts);
                 }
             });
-        });
+        }
     });
-    block(body, &parts);
+    simplify_updates_in_block(body, &parts);
 }
 
-/// The locals that hold a component of a variable's old value.
+/// Maps each local that holds a component of a variable's old value to that variable and the
+/// component's index.
 type Parts = BTreeMap<LocalId, (VarId, usize)>;
 
-fn note(pat: &Pat, value: &Expr, parts: &mut Parts) {
+/// If `let pat = value` destructures the old value of a variable, adds its locals to `parts`.
+fn record_old_components(pat: &Pat, value: &Expr, parts: &mut Parts) {
     if let (Pat::Tuple(pats), ExprKind::When(var)) = (pat, &value.kind) {
         for (index, pat) in pats.iter().enumerate() {
             if let Pat::Local(id) = pat {
@@ -43,22 +46,24 @@ fn note(pat: &Pat, value: &Expr, parts: &mut Parts) {
     }
 }
 
-fn block(stmts: &mut Vec<Stmt>, parts: &Parts) {
+fn simplify_updates_in_block(stmts: &mut Vec<Stmt>, parts: &Parts) {
     let mut rest: Vec<Stmt> = stmts.drain(..).rev().collect();
     while let Some(mut stmt) = rest.pop() {
         let span = stmt.span;
         let StmtKind::Set(id, value) = stmt.kind else {
-            visit::blocks_mut(&mut stmt).into_iter().for_each(|inner| block(inner, parts));
+            for inner in visit::blocks_mut(&mut stmt) {
+                simplify_updates_in_block(inner, parts);
+            }
             stmts.push(stmt);
             continue;
         };
-        if is_old(id, &value, parts) {
+        if is_old_value(id, &value, parts) {
             continue;
         }
         let set = |value| Stmt { kind: StmtKind::Set(id, value), span };
         let branch = |value| {
             let mut branch = vec![set(value)];
-            block(&mut branch, parts);
+            simplify_updates_in_block(&mut branch, parts);
             branch
         };
         let kind = match value.kind {
@@ -78,8 +83,9 @@ fn block(stmts: &mut Vec<Stmt>, parts: &Parts) {
     }
 }
 
-/// Whether a value equals that of a variable before the event.
-fn is_old(id: VarId, value: &Expr, parts: &Parts) -> bool {
+/// Returns whether `value` is the value that the variable `id` had before the event, or a tuple of
+/// its unchanged components.
+fn is_old_value(id: VarId, value: &Expr, parts: &Parts) -> bool {
     match &value.kind {
         ExprKind::When(var) => *var == id,
         ExprKind::Tuple(values) => values.iter().enumerate().all(|(index, value)| {

@@ -1,4 +1,5 @@
-//! A variable for each field of a state, so that a slice reads and sets only some fields.
+//! Splits each state variable of record type into one variable for each field, so that a slice
+//! reads and sets only some fields.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,7 +12,7 @@ use crate::visit;
 /// The actions of a machine, rewritten for new variables: a variable that holds a record is
 /// replaced by one variable for each field, in order.
 ///
-/// A record that is given to a function has `()` in each field that the function does not read. So
+/// A record that is passed to a function has `()` in each field that the function does not read. So
 /// the actions can be interpreted, but they are not well typed.
 #[derive(Clone, Debug)]
 pub struct Scattered {
@@ -21,9 +22,10 @@ pub struct Scattered {
     pub actions: Vec<Action>,
 }
 
-/// Divides the records of a machine. A record that an action sets to the result of a function stays
-/// whole: each of its fields would compute that result.
-pub fn scattered(system: &System, machine: &Machine) -> Scattered {
+/// Returns the actions of `machine` with each record variable split into one variable for each
+/// field. A record that an action sets to the result of a function stays whole, because each of its
+/// fields would compute that result.
+pub fn split_record_variables(system: &System, machine: &Machine) -> Scattered {
     let mut whole = BTreeSet::new();
     for action in &machine.actions {
         visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {
@@ -37,22 +39,25 @@ pub fn scattered(system: &System, machine: &Machine) -> Scattered {
     let mut places = Vec::new();
     for (index, var) in machine.vars.iter().enumerate() {
         let first = vars.len() as u32;
-        let is_divided = var.ty.fields().is_some() && !whole.contains(&index);
+        let is_divided = var.ty.field_names().is_some() && !whole.contains(&index);
         vars.extend(if is_divided { var.ty.parts() } else { vec![&var.ty] }.into_iter().cloned());
         places.push(Place { first, is_divided });
     }
-    let unread = unread(&system.functions);
+    let unread = unread_param_fields(&system.functions);
     let actions = machine.actions.iter().cloned().map(|mut action| {
         let mut scattering =
             Scattering { places: &places, unread: &unread, parts: BTreeMap::new() };
-        action.guard.iter_mut().for_each(|guard| scattering.expr(guard));
-        scattering.block(&mut action.body);
+        if let Some(guard) = &mut action.guard {
+            scattering.rewrite_expr(guard);
+        }
+        scattering.rewrite_block(&mut action.body);
         action
     });
     Scattered { vars, actions: actions.collect() }
 }
 
-/// Where a variable of the machine is among the new ones.
+/// The index of the first new variable that replaces a variable of the machine, and whether that
+/// variable is split.
 #[derive(Clone, Copy)]
 struct Place {
     first: u32,
@@ -70,18 +75,22 @@ struct Scattering<'a> {
 }
 
 impl Scattering<'_> {
-    fn block(&mut self, block: &mut Vec<Stmt>) {
+    fn rewrite_block(&mut self, block: &mut Vec<Stmt>) {
         for mut stmt in std::mem::take(block) {
             let span = stmt.span;
-            visit::exprs_mut(&mut stmt).into_iter().for_each(|expr| self.expr(expr));
-            visit::blocks_mut(&mut stmt).into_iter().for_each(|inner| self.block(inner));
+            for expr in visit::exprs_mut(&mut stmt) {
+                self.rewrite_expr(expr);
+            }
+            for inner in visit::blocks_mut(&mut stmt) {
+                self.rewrite_block(inner);
+            }
             let kinds = match stmt.kind {
-                StmtKind::Set(var, value) => updates(self.place(var), value),
+                StmtKind::Set(var, value) => field_updates(self.new_position_of(var), value),
                 StmtKind::Let(Pat::Tuple(pats), Expr { kind: ExprKind::Tuple(fields), .. })
                     if fields.iter().all(|field| matches!(field.kind, ExprKind::When(_))) =>
                 {
                     let all = pats.into_iter().zip(fields);
-                    all.filter_map(|(pat, field)| self.definition(pat, field)).collect()
+                    all.filter_map(|(pat, field)| self.bind_field(pat, field)).collect()
                 }
                 kind => vec![kind],
             };
@@ -89,13 +98,14 @@ impl Scattering<'_> {
         }
     }
 
-    fn place(&self, var: VarId) -> Place {
+    /// Returns where the machine's variable `var` is among the new variables.
+    fn new_position_of(&self, var: VarId) -> Place {
         *self.places.get(var.index()).expect("verified IR names variables of its machine")
     }
 
-    /// The statement that binds a pattern to a field, if one is needed: a local is replaced by the
-    /// field instead.
-    fn definition(&mut self, pat: Pat, field: Expr) -> Option<StmtKind> {
+    /// Returns the statement that binds `pat` to `field`, if `pat` is a tuple pattern. A single
+    /// local needs no statement: its reads are replaced by the field.
+    fn bind_field(&mut self, pat: Pat, field: Expr) -> Option<StmtKind> {
         match pat {
             Pat::Wild => None,
             Pat::Local(id) => {
@@ -106,14 +116,22 @@ impl Scattering<'_> {
         }
     }
 
-    fn expr(&self, expr: &mut Expr) {
-        visit::parts_mut(expr).into_iter().for_each(|part| self.expr(part));
+    /// Rewrites `expr` to read the new variables, and replaces by `()` the fields of arguments that
+    /// the called function does not read.
+    fn rewrite_expr(&self, expr: &mut Expr) {
+        for part in visit::parts_mut(expr) {
+            self.rewrite_expr(part);
+        }
         match &mut expr.kind {
             ExprKind::Local(id) if let Some(field) = self.parts.get(id) => {
                 expr.kind = field.kind.clone();
             }
-            &mut ExprKind::When(var) => expr.kind = self.read(var, ExprKind::When, expr),
-            &mut ExprKind::After(var) => expr.kind = self.read(var, ExprKind::After, expr),
+            &mut ExprKind::When(var) => {
+                expr.kind = self.rewrite_var_read(var, ExprKind::When, expr)
+            }
+            &mut ExprKind::After(var) => {
+                expr.kind = self.rewrite_var_read(var, ExprKind::After, expr)
+            }
             ExprKind::Unary(Unary::Field(at), record)
                 if let ExprKind::Tuple(fields) = &record.kind
                     && let Some(field) = fields.get(*at as usize)
@@ -137,9 +155,10 @@ impl Scattering<'_> {
         }
     }
 
-    /// The replacement of `expr`, which reads a variable of the machine.
-    fn read(&self, var: VarId, read: fn(VarId) -> ExprKind, expr: &Expr) -> ExprKind {
-        let Place { first, is_divided } = self.place(var);
+    /// Returns the replacement for `expr`, a read of the variable `var`: a read of its new
+    /// variable, or a record of such reads if it is split.
+    fn rewrite_var_read(&self, var: VarId, read: fn(VarId) -> ExprKind, expr: &Expr) -> ExprKind {
+        let Place { first, is_divided } = self.new_position_of(var);
         if !is_divided {
             return read(VarId(first));
         }
@@ -149,8 +168,9 @@ impl Scattering<'_> {
     }
 }
 
-/// The updates that set a variable of the machine.
-fn updates(place: Place, value: Expr) -> Vec<StmtKind> {
+/// Returns the updates that store `value` in the new variables at `place`, leaving out those that
+/// keep their old value.
+fn field_updates(place: Place, value: Expr) -> Vec<StmtKind> {
     let values = match value.kind {
         ExprKind::Tuple(fields) if place.is_divided => fields,
         _ => vec![value],
@@ -160,18 +180,19 @@ fn updates(place: Place, value: Expr) -> Vec<StmtKind> {
     changed.map(|(var, value)| StmtKind::Set(var, value)).collect()
 }
 
-/// The unread fields, as a greatest fixed point. A function reads a field if it does so itself or
-/// passes the record to a function that reads the field.
-fn unread(functions: &[Function]) -> Unread {
+/// Returns the fields that each function never reads in its parameters, as a greatest fixed point.
+/// A function reads a field if it does so itself or passes the record to a function that reads the
+/// field.
+fn unread_param_fields(functions: &[Function]) -> Unread {
     let all = |function: &Function| {
         let params = function.locals.iter().take(function.params);
-        params.map(|param| (0..param.ty.fields().map_or(0, <[_]>::len)).collect()).collect()
+        params.map(|param| (0..param.ty.field_names().map_or(0, <[_]>::len)).collect()).collect()
     };
     let mut unread: Unread = functions.iter().map(all).collect();
     loop {
         let before = unread.clone();
         for (function, params) in functions.iter().zip(&mut unread) {
-            note_reads(&function.body, &before, params);
+            remove_read_fields(&function.body, &before, params);
         }
         if unread == before {
             return unread;
@@ -179,29 +200,35 @@ fn unread(functions: &[Function]) -> Unread {
     }
 }
 
-/// Removes each field that an expression reads from `params`, the unread fields of the enclosing
+/// Removes each field that `expr` reads from `params`, the unread fields of the enclosing
 /// function's parameters.
-fn note_reads(expr: &Expr, known: &Unread, params: &mut [BTreeSet<usize>]) {
+fn remove_read_fields(expr: &Expr, known: &Unread, params: &mut [BTreeSet<usize>]) {
     match &expr.kind {
-        _ if let Some(whole) = param(expr, params) => whole.clear(),
-        ExprKind::Unary(Unary::Field(at), record) if let Some(fields) = param(record, params) => {
+        _ if let Some(whole) = param_entry_mut(expr, params) => whole.clear(),
+        ExprKind::Unary(Unary::Field(at), record)
+            if let Some(fields) = param_entry_mut(record, params) =>
+        {
             fields.remove(&(*at as usize));
         }
         ExprKind::Invoke(id, args) => {
             let given = known.get(id.index()).expect("verified IR applies functions of its own");
             for (arg, unread) in args.iter().zip(given) {
-                match param(arg, params) {
+                match param_entry_mut(arg, params) {
                     Some(fields) => fields.retain(|at| unread.contains(at)),
-                    None => note_reads(arg, known, params),
+                    None => remove_read_fields(arg, known, params),
                 }
             }
         }
-        _ => visit::parts(expr).into_iter().for_each(|part| note_reads(part, known, params)),
+        _ => {
+            for part in visit::parts(expr) {
+                remove_read_fields(part, known, params);
+            }
+        }
     }
 }
 
-/// The entry of the parameter that an expression names.
-fn param<'p, T>(expr: &Expr, params: &'p mut [T]) -> Option<&'p mut T> {
+/// If `expr` is a parameter, returns its entry in `params`.
+fn param_entry_mut<'p, T>(expr: &Expr, params: &'p mut [T]) -> Option<&'p mut T> {
     let (ExprKind::Local(id) | ExprKind::Lazy(id)) = expr.kind else { return None };
     params.get_mut(id.index())
 }

@@ -16,16 +16,16 @@ use crate::{text, visit};
 /// A description under construction.
 pub(super) struct Description<'s> {
     system: &'s System,
-    /// The machines that can exist, in the order of their numbers.
+    /// The kinds of machine that can exist, in the order of their indices in stored states.
     kinds: &'s [MachineId],
     pub lines: Vec<String>,
-    /// The functions that the lines refer to.
+    /// The `carry` functions that the lines refer to.
     pub carries: Vec<FunctionId>,
-    /// The types that the lines contain.
+    /// The types that the lines mention, whose data types still have to be described.
     types: Vec<&'s Ty>,
 }
 
-/// A part with names, as a machine stores it.
+/// A stored variable or group of a machine, with its names.
 struct Part<'s> {
     word: &'static str,
     names: &'s [PartName],
@@ -34,15 +34,18 @@ struct Part<'s> {
 }
 
 impl<'s> Description<'s> {
-    /// The description of a system whose states cannot be stored.
+    /// Creates a description that has only the version line. That is all there is for a system
+    /// whose states cannot be stored.
     pub fn new(system: &'s System, kinds: &'s [MachineId]) -> Self {
         let lines = vec![format!("version {:032x}", system.version)];
         Self { system, kinds, lines, carries: Vec::new(), types: Vec::new() }
     }
 
-    /// Adds the machines and their data types.
+    /// Adds the lines that describe each machine, and the data types that the machines store.
     pub fn add_states(&mut self) {
-        self.kinds.iter().for_each(|id| self.machine(*id));
+        for id in self.kinds {
+            self.add_machine(*id);
+        }
         let mut described = BTreeSet::new();
         while let Some(ty) = self.types.pop() {
             self.types.extend(ty.parts());
@@ -57,17 +60,18 @@ impl<'s> Description<'s> {
         }
     }
 
-    fn machine(&mut self, id: MachineId) {
+    /// Adds the lines that describe the variables, constants and groups of the machine `id`.
+    fn add_machine(&mut self, id: MachineId) {
         let machine = &self.system[id];
         self.lines.push(format!("machine {}", machine.class));
         self.types.extend(machine.vars.iter().map(|var| &var.ty));
-        let changed = changed(self.system, machine);
+        let changed = changed_variables(self.system, machine);
         let vars = machine.vars.iter().zip(0..).map(|(var, number)| {
             let is_recorded = changed.contains(&VarId(number)) && !var.parts.is_empty();
-            self.variable(id, var, is_recorded)
+            self.describe_variable(id, var, is_recorded)
         });
-        let groups =
-            (0..machine.groups.len() as u32).filter_map(|id| self.group(machine, GroupId(id)));
+        let groups = (0..machine.groups.len() as u32)
+            .filter_map(|id| self.describe_group(machine, GroupId(id)));
         let parts: Vec<Result<Part<'s>, String>> = vars.chain(groups.map(Ok)).collect();
         let all: Vec<&PartName> = parts.iter().flatten().flat_map(|part| part.names).collect();
         for part in &parts {
@@ -78,25 +82,26 @@ impl<'s> Description<'s> {
                     continue;
                 }
             };
-            let mut unique = names.iter().map(|name| unique(name, &all));
-            // A system without texts has no names.
+            let mut unique = names.iter().map(|name| unique_part_name(name, &all));
+            // A system that was built without source files has no names for its parts.
             let first = unique.next().unwrap_or_else(|| format!("part #{}", self.lines.len()));
             self.lines.push(format!("  {word} {first} : {content}"));
             self.lines.extend(unique.map(|name| format!("  also {name}")));
             if id == self.system.root {
-                self.carry(names);
+                self.add_carry_line(names);
             }
         }
     }
 
-    /// A variable as a part, or else its line as a constant.
-    fn variable(
+    /// Describes `var` as a stored part if it is an argument or `is_recorded`. Otherwise it is a
+    /// constant, and its line is returned as the error.
+    fn describe_variable(
         &self,
         id: MachineId,
         var: &'s StateVar,
         is_recorded: bool,
     ) -> Result<Part<'s>, String> {
-        let initial = var.init.as_ref().and_then(literal);
+        let initial = var.init.as_ref().and_then(format_literal);
         let content =
             initial.iter().fold(var.ty.to_string(), |ty, value| format!("{ty} = {value}"));
         match &var.init {
@@ -105,21 +110,23 @@ impl<'s> Description<'s> {
             Some(_) if id == self.system.root || initial.is_some() => {
                 Err(format!("  constant _ : {content}"))
             }
-            Some(init) => Err(format!("  constant {} : {content}", self.definition(id, init))),
+            Some(init) => {
+                Err(format!("  constant {} : {content}", self.definition_fingerprint(id, init)))
+            }
         }
     }
 
-    /// A group as a part, if it can have machines.
-    fn group(&self, machine: &'s Machine, id: GroupId) -> Option<Part<'s>> {
-        let spawned = machine.spawns(Some(id));
+    /// Describes the group `id` of `machine` as a stored part, if it can have machines.
+    fn describe_group(&self, machine: &'s Machine, id: GroupId) -> Option<Part<'s>> {
+        let spawned = machine.spawned_machines(Some(id));
         let kinds = self.kinds.iter().enumerate().filter(|(_, kind)| spawned.contains(kind));
         let kinds: Vec<String> = kinds.map(|(number, _)| number.to_string()).collect();
         let names = &machine[id].parts;
         (!kinds.is_empty()).then(|| Part { word: "group", names, content: kinds.join(" ") })
     }
 
-    /// Adds the `carry` of the part with these names, if it has one.
-    fn carry(&mut self, names: &[PartName]) {
+    /// Adds the `from` line for the part with `names`, if it has a `carry` declaration.
+    fn add_carry_line(&mut self, names: &[PartName]) {
         let Some(carry) = self.system.carries.iter().find(|carry| names.contains(&carry.part))
         else {
             return;
@@ -134,8 +141,10 @@ impl<'s> Description<'s> {
         self.lines.push(line);
     }
 
-    /// The digest of the definition of a constant, and the parameters on which it depends.
-    fn definition(&self, id: MachineId, init: &Expr) -> String {
+    /// Returns a digest of `init`, the definition of a constant of the machine `id`, and of all
+    /// that it refers to. The digest is followed by the names of the parameters that the constant
+    /// depends on.
+    fn definition_fingerprint(&self, id: MachineId, init: &Expr) -> String {
         let system = self.system;
         let machine = &self.system[id];
         let mut parameters: BTreeSet<&SmolStr> = BTreeSet::new();
@@ -143,7 +152,7 @@ impl<'s> Description<'s> {
         let mut constants = vec![init];
         let mut left = vec![init];
         while let Some(expr) = left.pop() {
-            visit::each(expr, &mut |part| match part.kind {
+            visit::each_subexpr(expr, &mut |part| match part.kind {
                 ExprKind::Param(id) => drop(parameters.insert(&system[id].name)),
                 ExprKind::Invoke(id, _) if !functions.contains(&&system[id]) => {
                     functions.push(&system[id]);
@@ -156,21 +165,23 @@ impl<'s> Description<'s> {
                 _ => {}
             });
         }
-        let texts =
-            constants.iter().map(|init| text::definition(system, machine, init, &functions));
+        let texts = constants
+            .iter()
+            .map(|init| text::format_initial_value(system, machine, init, &functions));
         let digest = evc_base::digest(texts.collect::<Vec<_>>().iter().map(String::as_str));
         parameters.iter().fold(format!("{digest:032x}"), |line, name| format!("{line} {name}"))
     }
 }
 
-/// The variables that some action changes.
-fn changed(system: &System, machine: &Machine) -> BTreeSet<VarId> {
+/// Returns the variables that some action of `machine` changes.
+fn changed_variables(system: &System, machine: &Machine) -> BTreeSet<VarId> {
     let mut changed = BTreeSet::new();
     for action in &machine.actions {
         visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {
             StmtKind::Set(id, _) => changed.extend([*id]),
             StmtKind::InPlace(change)
-                if let Some(Place { root: Root::After(id), .. }) = change.home(system, None) =>
+                if let Some(Place { root: Root::After(id), .. }) =
+                    change.changed_state_place(system, None) =>
             {
                 changed.extend([id])
             }
@@ -190,8 +201,9 @@ fn changed(system: &System, machine: &Machine) -> BTreeSet<VarId> {
     changed
 }
 
-/// The shortest form of a name that differs from all other names in the machine.
-fn unique(name: &PartName, all: &[&PartName]) -> String {
+/// Returns the shortest form of `name` that differs from `all` other names in the machine: its
+/// short form, its long form, or the long form with a suffix such as `#2`.
+fn unique_part_name(name: &PartName, all: &[&PartName]) -> String {
     if all.iter().filter(|other| other.short == name.short).count() == 1 {
         return name.short.to_string();
     }
@@ -203,10 +215,14 @@ fn unique(name: &PartName, all: &[&PartName]) -> String {
     }
 }
 
-/// An expression as the text of a value, if it is a simple literal.
-fn literal(expr: &Expr) -> Option<String> {
+/// Formats `expr` as a value, such as `[1; 2]` or `(inr ())`, if it is a simple literal.
+fn format_literal(expr: &Expr) -> Option<String> {
     let all = |parts: &[Expr], separator| {
-        parts.iter().map(literal).collect::<Option<Vec<_>>>().map(|parts| parts.join(separator))
+        parts
+            .iter()
+            .map(format_literal)
+            .collect::<Option<Vec<_>>>()
+            .map(|parts| parts.join(separator))
     };
     let is_tuple = |part: &Expr| matches!(part.ty, Ty::Tuple(_));
     Some(match &expr.kind {
@@ -215,19 +231,19 @@ fn literal(expr: &Expr) -> Option<String> {
         ExprKind::Int(number @ 0..) => number.to_string(),
         ExprKind::Int(number) => format!("(~{})", number.checked_neg()?),
         ExprKind::Str(text) if text.is_empty() => "\"\"".to_owned(),
-        ExprKind::Tuple(parts) if let Some(fields) = expr.ty.fields() => {
-            let field = |(field, part)| Some(format!("{field} := {}", literal(part)?));
+        ExprKind::Tuple(parts) if let Some(fields) = expr.ty.field_names() => {
+            let field = |(field, part)| Some(format!("{field} := {}", format_literal(part)?));
             let fields: Option<Vec<String>> = fields.iter().zip(parts).map(field).collect();
             format!("{{{}}}", fields?.join("; "))
         }
-        // The text of a value has no tuple as the last component of another.
+        // The syntax of values cannot express a tuple whose last component is a tuple.
         ExprKind::Tuple(parts) if !parts.last().is_some_and(is_tuple) => {
             format!("({})", all(parts, ", ")?)
         }
         ExprKind::List(parts) => format!("[{}]", all(parts, "; ")?),
         ExprKind::Bag(parts) => format!("{{{}}}", all(parts, "; ")?),
-        ExprKind::Inl(inner) => format!("(inl {})", literal(inner)?),
-        ExprKind::Inr(inner) => format!("(inr {})", literal(inner)?),
+        ExprKind::Inl(inner) => format!("(inl {})", format_literal(inner)?),
+        ExprKind::Inr(inner) => format!("(inr {})", format_literal(inner)?),
         ExprKind::Primitive(Primitive::MapEmpty, _) => "map-empty".to_owned(),
         _ => return None,
     })

@@ -1,4 +1,4 @@
-//! Determines which types follow from the context, and which the text has to state.
+//! Determines which types follow from the context, and which the printed IR has to state.
 //!
 //! The typing of the text form is bidirectional: an expression is either *checked* against a
 //! type that the context gives, or its own form makes its type *known*. The type of `[]` is not
@@ -21,9 +21,9 @@ pub enum Form {
     Tuple,
     /// A record with these fields.
     Record(Arc<[SmolStr]>),
-    /// A list of its parts.
+    /// A list literal.
     List,
-    /// A bag of its parts.
+    /// A bag literal.
     Bag,
     /// The left injection.
     Inl,
@@ -41,13 +41,14 @@ pub enum Form {
     Binary(Binary),
     /// A function of the library.
     Primitive(Primitive),
-    /// The entries of a map as pairs, although the values are tuples: their type was abstract.
+    /// `map-entries` on a map whose values are tuples, where each entry stays a pair because the
+    /// type of the values was abstract.
     Pairs,
     /// The application of a function value.
     Call,
-    /// A fault with a message.
+    /// A run-time error with a message.
     Raised,
-    /// A fault without operands.
+    /// A run-time error without operands.
     Fault(Reason),
 }
 
@@ -66,34 +67,34 @@ pub type Known = BTreeMap<SmolStr, Ty>;
 /// The type of the entries of a map from `'k` to `'v`: their flattened product.
 const ENTRY: &str = "'entry";
 
-fn var(name: &'static str) -> Ty {
+fn type_var(name: &'static str) -> Ty {
     Ty::Named(SmolStr::new_static(name))
 }
 
-/// A type variable for each of `count` components.
-fn components(count: usize) -> Vec<Ty> {
+/// Returns a distinct type variable for each of `count` components.
+fn component_type_vars(count: usize) -> Vec<Ty> {
     (0..count).map(|place| Ty::Named(format_smolstr!("'{place}"))).collect()
 }
 
-fn list(element: Ty) -> Ty {
+fn list_type(element: Ty) -> Ty {
     Ty::List(element.into())
 }
 
-fn bag(element: Ty) -> Ty {
+fn bag_type(element: Ty) -> Ty {
     Ty::Bag(element.into())
 }
 
-fn sum(left: Ty, right: Ty) -> Ty {
+fn sum_type(left: Ty, right: Ty) -> Ty {
     Ty::Sum(left.into(), right.into())
 }
 
 impl Form {
-    /// The name of [`Self::Pairs`] in the text.
+    /// The name of [`Self::Pairs`] in the printed IR.
     pub const PAIRS: &str = "map-pairs";
 
-    /// The form of an application of a primitive with a result of a type.
+    /// Returns the form of an application of the primitive `op` that has the type `result`.
     pub fn of_primitive(op: Primitive, result: &Ty) -> Self {
-        match (op, result.element()) {
+        match (op, result.element_type()) {
             (Primitive::MapEntries, Some(Ty::Tuple(parts)))
                 if matches!(parts[..], [_, Ty::Tuple(_)]) =>
             {
@@ -103,27 +104,30 @@ impl Form {
         }
     }
 
-    /// The signature for `count` parts.
+    /// Returns the polymorphic signature of this form when it has `count` operands.
     pub fn signature(&self, count: usize) -> Signature {
-        let a = || var("'a");
-        let b = || var("'b");
+        let a = || type_var("'a");
+        let b = || type_var("'b");
         let same = |element: Ty| vec![element; count];
         let (parts, result) = match self {
-            Self::Tuple => (components(count), Ty::Tuple(components(count).into())),
-            Self::Record(fields) => {
-                (components(count), Ty::Record(fields.clone(), components(count).into()))
+            Self::Tuple => {
+                (component_type_vars(count), Ty::Tuple(component_type_vars(count).into()))
             }
-            Self::List => (same(a()), list(a())),
-            Self::Bag => (same(a()), bag(a())),
-            Self::Inl => (vec![a()], sum(a(), b())),
-            Self::Inr => (vec![b()], sum(a(), b())),
+            Self::Record(fields) => (
+                component_type_vars(count),
+                Ty::Record(fields.clone(), component_type_vars(count).into()),
+            ),
+            Self::List => (same(a()), list_type(a())),
+            Self::Bag => (same(a()), bag_type(a())),
+            Self::Inl => (vec![a()], sum_type(a(), b())),
+            Self::Inr => (vec![b()], sum_type(a(), b())),
             Self::If => (vec![Ty::Bool, a(), a()], a()),
             Self::And | Self::Or => (vec![Ty::Bool, Ty::Bool], Ty::Bool),
-            Self::Unary(op) => unary(*op),
-            Self::Binary(op) => binary(*op),
-            Self::Primitive(op) => primitive(*op),
+            Self::Unary(op) => unary_signature(*op),
+            Self::Binary(op) => binary_signature(*op),
+            Self::Primitive(op) => primitive_signature(*op),
             Self::Pairs => {
-                (vec![Ty::Map(a().into(), b().into())], list(Ty::Tuple([a(), b()].into())))
+                (vec![Ty::Map(a().into(), b().into())], list_type(Ty::Tuple([a(), b()].into())))
             }
             Self::Call => (vec![Ty::Function(a().into(), b().into()), a()], b()),
             Self::Raised => (vec![Ty::Str], a()),
@@ -133,23 +137,25 @@ impl Form {
     }
 }
 
-fn unary(op: Unary) -> (Vec<Ty>, Ty) {
-    let a = || var("'a");
-    let b = || var("'b");
+/// Returns the operand types and the result type of `op`.
+fn unary_signature(op: Unary) -> (Vec<Ty>, Ty) {
+    let a = || type_var("'a");
+    let b = || type_var("'b");
     match op {
         Unary::Not => (vec![Ty::Bool], Ty::Bool),
         Unary::Negate => (vec![Ty::Int], Ty::Int),
-        Unary::IsLeft => (vec![sum(a(), b())], Ty::Bool),
+        Unary::IsLeft => (vec![sum_type(a(), b())], Ty::Bool),
         Unary::IsEmpty => (vec![a()], Ty::Bool),
-        Unary::ToBag => (vec![list(a())], bag(a())),
-        Unary::ToList => (vec![bag(a())], list(a())),
+        Unary::ToBag => (vec![list_type(a())], bag_type(a())),
+        Unary::ToList => (vec![bag_type(a())], list_type(a())),
         Unary::Payload(_) => panic!("only the generator of Rust gets partial places"),
         Unary::Field(_) => panic!("the type of a field follows from that of its record"),
     }
 }
 
-fn binary(op: Binary) -> (Vec<Ty>, Ty) {
-    let a = || var("'a");
+/// Returns the operand types and the result type of `op`.
+fn binary_signature(op: Binary) -> (Vec<Ty>, Ty) {
+    let a = || type_var("'a");
     match op {
         Binary::Add | Binary::Subtract | Binary::Multiply | Binary::Divide => {
             (vec![Ty::Int, Ty::Int], Ty::Int)
@@ -158,33 +164,34 @@ fn binary(op: Binary) -> (Vec<Ty>, Ty) {
             (vec![Ty::Int, Ty::Int], Ty::Bool)
         }
         Binary::Equal | Binary::Unequal => (vec![a(), a()], Ty::Bool),
-        Binary::Contains => (vec![bag(a()), a()], Ty::Bool),
-        Binary::Cons => (vec![a(), list(a())], list(a())),
+        Binary::Contains => (vec![bag_type(a()), a()], Ty::Bool),
+        Binary::Cons => (vec![a(), list_type(a())], list_type(a())),
         Binary::Append => (vec![a(), a()], a()),
     }
 }
 
-fn primitive(op: Primitive) -> (Vec<Ty>, Ty) {
-    let a = || var("'a");
-    let k = || var("'k");
-    let v = || var("'v");
+/// Returns the argument types and the result type of `op`.
+fn primitive_signature(op: Primitive) -> (Vec<Ty>, Ty) {
+    let a = || type_var("'a");
+    let k = || type_var("'k");
+    let v = || type_var("'v");
     let map = || Ty::Map(k().into(), v().into());
-    let decider = || Ty::functions([a(), a()], Ty::Bool);
+    let decider = || Ty::curried_function([a(), a()], Ty::Bool);
     let signed = || Ty::Signed(a().into());
     match op {
-        Primitive::Length => (vec![list(a())], Ty::Int),
-        Primitive::Nth => (vec![Ty::Int, list(a())], sum(a(), Ty::Unit)),
-        Primitive::Take | Primitive::Drop => (vec![Ty::Int, list(a())], list(a())),
-        Primitive::FromUpto => (vec![Ty::Int, Ty::Int], list(Ty::Int)),
+        Primitive::Length => (vec![list_type(a())], Ty::Int),
+        Primitive::Nth => (vec![Ty::Int, list_type(a())], sum_type(a(), Ty::Unit)),
+        Primitive::Take | Primitive::Drop => (vec![Ty::Int, list_type(a())], list_type(a())),
+        Primitive::FromUpto => (vec![Ty::Int, Ty::Int], list_type(Ty::Int)),
         Primitive::Identical => (vec![a(), a()], Ty::Bool),
         Primitive::MapEmpty => (Vec::new(), map()),
-        Primitive::MapFind => (vec![k(), map()], sum(v(), Ty::Unit)),
+        Primitive::MapFind => (vec![k(), map()], sum_type(v(), Ty::Unit)),
         Primitive::MapPut => (vec![k(), v(), map()], map()),
         Primitive::MapRemove => (vec![k(), map()], map()),
         Primitive::MapSize => (vec![map()], Ty::Int),
-        Primitive::MapEntries => (vec![map()], list(var(ENTRY))),
-        Primitive::SameLists => (vec![decider(), list(a()), list(a())], Ty::Bool),
-        Primitive::SameBags => (vec![decider(), bag(a()), bag(a())], Ty::Bool),
+        Primitive::MapEntries => (vec![map()], list_type(type_var(ENTRY))),
+        Primitive::SameLists => (vec![decider(), list_type(a()), list_type(a())], Ty::Bool),
+        Primitive::SameBags => (vec![decider(), bag_type(a()), bag_type(a())], Ty::Bool),
         Primitive::Sign => (vec![Ty::Loc, a()], signed()),
         Primitive::Signer => (vec![signed()], Ty::Loc),
         Primitive::Content => (vec![signed()], a()),
@@ -201,11 +208,11 @@ pub struct Done {
 }
 
 impl Done {
-    fn is(&self, place: usize) -> bool {
+    fn contains(&self, place: usize) -> bool {
         place < self.first || self.all.contains(&place)
     }
 
-    /// Records that the part at a place is done.
+    /// Records that the part at index `place` has been typed.
     pub fn add(&mut self, place: usize) {
         self.all.insert(place);
         while self.all.remove(&self.first) {
@@ -215,32 +222,36 @@ impl Done {
 }
 
 impl Signature {
-    /// The part to type next, with its type if that is determined: first parts with a determined
-    /// type, then parts whose own form makes their type known.
-    pub fn next(
+    /// Returns the index of the part to type next, with its type if `known` determines it. Parts
+    /// with a determined type come first, then the parts whose own form makes their type known,
+    /// according to `says`.
+    pub fn next_part_to_type(
         &self,
         known: &Known,
         done: &Done,
         says: &dyn Fn(usize) -> bool,
     ) -> Option<(usize, Option<Ty>)> {
-        let left = || self.parts.iter().enumerate().skip(done.first).filter(|(i, _)| !done.is(*i));
-        let checked = left().find_map(|(i, part)| fill(part, known).map(|ty| (i, Some(ty))));
+        let left =
+            || self.parts.iter().enumerate().skip(done.first).filter(|(i, _)| !done.contains(*i));
+        let checked =
+            left().find_map(|(i, part)| substitute_type_vars(part, known).map(|ty| (i, Some(ty))));
         let infers = |i: usize| (i, None);
         let said = || left().map(|(i, _)| i).find(|i| says(*i)).map(infers);
         checked.or_else(said).or_else(|| left().map(|(i, _)| i).next().map(infers))
     }
 
-    /// Whether the result type is determined by the parts whose own form makes their types known.
-    pub fn is_known(&self, says: &dyn Fn(usize) -> bool) -> bool {
+    /// Returns whether the result type is determined by the parts whose own form makes their type
+    /// known, according to `says`.
+    pub fn is_result_known(&self, says: &dyn Fn(usize) -> bool) -> bool {
         let mut wanted = BTreeSet::new();
-        vars(&self.result, &mut wanted);
+        collect_type_vars(&self.result, &mut wanted);
         if wanted.is_empty() {
             return true;
         }
         let mut found = BTreeSet::new();
         for (place, part) in self.parts.iter().enumerate() {
             let mut needed = BTreeSet::new();
-            vars(part, &mut needed);
+            collect_type_vars(part, &mut needed);
             if !needed.is_subset(&found) && says(place) {
                 found.extend(needed);
             }
@@ -249,31 +260,37 @@ impl Signature {
     }
 }
 
-fn is_var(name: &str) -> bool {
+fn is_type_var(name: &str) -> bool {
     name.starts_with('\'')
 }
 
-fn vars(ty: &Ty, found: &mut BTreeSet<SmolStr>) {
+/// Adds the type variables in `ty` to `found`.
+fn collect_type_vars(ty: &Ty, found: &mut BTreeSet<SmolStr>) {
     match ty {
         Ty::Named(name) if name == ENTRY => {
             found.extend([SmolStr::new_static("'k"), SmolStr::new_static("'v")]);
         }
-        Ty::Named(name) if is_var(name) => {
+        Ty::Named(name) if is_type_var(name) => {
             found.insert(name.clone());
         }
-        _ => ty.parts().into_iter().for_each(|part| vars(part, found)),
+        _ => {
+            for part in ty.parts() {
+                collect_type_vars(part, found);
+            }
+        }
     }
 }
 
-/// Substitutes the variables of a type; `None` if some are not determined.
-pub fn fill(ty: &Ty, known: &Known) -> Option<Ty> {
-    let part = |part: &Ty| fill(part, known);
+/// Replaces the type variables in `ty` by their `known` types. Returns `None` if some are not
+/// determined.
+pub fn substitute_type_vars(ty: &Ty, known: &Known) -> Option<Ty> {
+    let part = |part: &Ty| substitute_type_vars(part, known);
     let shared = |ty: &Ty| part(ty).map(Arc::new);
     Some(match ty {
         Ty::Named(name) if name == ENTRY => {
             Ty::product(vec![known.get("'k")?.clone(), known.get("'v")?.clone()])
         }
-        Ty::Named(name) if is_var(name) => known.get(name)?.clone(),
+        Ty::Named(name) if is_type_var(name) => known.get(name)?.clone(),
         Ty::Tuple(parts) => Ty::Tuple(parts.iter().map(part).collect::<Option<_>>()?),
         Ty::Record(fields, parts) => {
             Ty::Record(fields.clone(), parts.iter().map(part).collect::<Option<_>>()?)
@@ -288,12 +305,13 @@ pub fn fill(ty: &Ty, known: &Known) -> Option<Ty> {
     })
 }
 
-/// Determines variables by matching a type. Returns whether the types have the same form.
-pub fn learn(wanted: &Ty, found: &Ty, known: &mut Known) -> bool {
+/// Matches the type `found` against `wanted`, and records the bindings of the type variables of
+/// `wanted` in `known`. Returns whether the types match.
+pub fn match_type(wanted: &Ty, found: &Ty, known: &mut Known) -> bool {
     match wanted {
         // The product follows from its parts; the caller compares the complete type.
         Ty::Named(name) if name == ENTRY => true,
-        Ty::Named(name) if is_var(name) => {
+        Ty::Named(name) if is_type_var(name) => {
             known.entry(name.clone()).or_insert_with(|| found.clone()) == found
         }
         Ty::Named(_) => wanted == found,
@@ -301,14 +319,15 @@ pub fn learn(wanted: &Ty, found: &Ty, known: &mut Known) -> bool {
             let mine = wanted.parts();
             let theirs = found.parts();
             std::mem::discriminant(wanted) == std::mem::discriminant(found)
-                && wanted.fields() == found.fields()
+                && wanted.field_names() == found.field_names()
                 && mine.len() == theirs.len()
-                && mine.into_iter().zip(theirs).all(|(a, b)| learn(a, b, known))
+                && mine.into_iter().zip(theirs).all(|(a, b)| match_type(a, b, known))
         }
     }
 }
 
-/// The data type that a constructor's name determines, if only one type has such a constructor.
+/// Returns the data type that has the constructor `name`, and the constructor's argument type, if
+/// exactly one type has such a constructor.
 pub fn type_of_constructor<'a>(
     types: &'a [crate::system::TypeDef],
     name: &str,
@@ -320,12 +339,14 @@ pub fn type_of_constructor<'a>(
         _ => Vec::new(),
     });
     let mut all = all.filter(|(_, (tag, _))| tag == name).map(|(ty, (_, arg))| (ty, arg));
-    all.next().filter(|_| all.next().is_none())
+    let first = all.next()?;
+    all.next().is_none().then_some(first)
 }
 
-/// The signature of an expression, if it has one. Signatures of names that the text declares have
-/// no variables.
-fn signature(system: &System, expr: &Expr) -> Option<Signature> {
+/// Returns the types of the operands and the result of `expr`, if its form has a signature. The
+/// signatures of declared constructors, messages and functions have no type variables, unless a
+/// constructor's name is ambiguous.
+fn signature_of(system: &System, expr: &Expr) -> Option<Signature> {
     let form = match &expr.kind {
         ExprKind::Tuple(_) if let Ty::Record(fields, _) = &expr.ty => Form::Record(fields.clone()),
         ExprKind::Tuple(_) => Form::Tuple,
@@ -345,7 +366,7 @@ fn signature(system: &System, expr: &Expr) -> Option<Signature> {
         ExprKind::Fault(reason) => Form::Fault(reason.clone()),
         ExprKind::Data(name, part) => {
             let ty = type_of_constructor(&system.types, name);
-            let result = ty.map_or(var("'a"), |(name, _)| Ty::Named(name.clone()));
+            let result = ty.map_or(type_var("'a"), |(name, _)| Ty::Named(name.clone()));
             return Some(Signature { parts: vec![part.ty.clone()], result });
         }
         ExprKind::Message(_, body, _) => {
@@ -360,9 +381,9 @@ fn signature(system: &System, expr: &Expr) -> Option<Signature> {
     Some(form.signature(visit::parts(expr).len()))
 }
 
-/// Whether the form of an expression makes its type known.
-fn says(system: &System, expr: &Expr) -> bool {
-    let says = |part: &Expr| says(system, part);
+/// Returns whether the type of `expr` follows from its own form, without a type from the context.
+fn can_infer_type(system: &System, expr: &Expr) -> bool {
+    let says = |part: &Expr| can_infer_type(system, part);
     match &expr.kind {
         ExprKind::Let(_, _, body) | ExprKind::Each(_, _, body) => says(body),
         ExprKind::Case(_, arms) => arms.iter().any(|(_, arm)| says(arm)),
@@ -370,15 +391,15 @@ fn says(system: &System, expr: &Expr) -> bool {
             says(&fold.start) && (fold.kind != FoldKind::Writing || says(&fold.step))
         }
         ExprKind::Lambda(..) => false,
-        _ => signature(system, expr).is_none_or(|signature| {
+        _ => signature_of(system, expr).is_none_or(|signature| {
             let parts = visit::parts(expr);
-            signature.is_known(&|place| parts.get(place).is_some_and(|part| says(part)))
+            signature.is_result_known(&|place| parts.get(place).is_some_and(|part| says(part)))
         }),
     }
 }
 
-/// The address of an expression, which distinguishes it from equal ones.
-pub(super) fn place(expr: &Expr) -> usize {
+/// Returns the address of `expr`, which distinguishes it from equal expressions.
+pub(super) fn address_of(expr: &Expr) -> usize {
     std::ptr::from_ref(expr).addr()
 }
 
@@ -389,60 +410,71 @@ pub(super) struct Typed<'a> {
 }
 
 impl<'a> Typed<'a> {
-    /// Finds them in some expressions, each with whether the context determines its type.
-    pub fn of<'e>(system: &'a System, all: impl IntoIterator<Item = (&'e Expr, bool)>) -> Self {
+    /// Finds the subexpressions of `all` that must be printed with their types. Each expression in
+    /// `all` is paired with whether the context determines its type.
+    pub fn find_in<'e>(
+        system: &'a System,
+        all: impl IntoIterator<Item = (&'e Expr, bool)>,
+    ) -> Self {
         let mut typed = Self { system, places: BTreeSet::new() };
-        all.into_iter().for_each(|(expr, checked)| typed.expr(expr, checked));
+        for (expr, checked) in all {
+            typed.visit_expr(expr, checked);
+        }
         typed
     }
 
-    fn expr(&mut self, expr: &Expr, checked: bool) {
-        let checked = checked || !says(self.system, expr) && self.places.insert(place(expr));
+    /// Records the parts of `expr` that need a type annotation. `checked` says whether the context
+    /// determines the type of `expr`.
+    fn visit_expr(&mut self, expr: &Expr, checked: bool) {
+        let checked =
+            checked || !can_infer_type(self.system, expr) && self.places.insert(address_of(expr));
         match &expr.kind {
             ExprKind::Let(_, value, body) | ExprKind::Each(_, value, body) => {
-                self.expr(value, false);
-                self.expr(body, checked);
+                self.visit_expr(value, false);
+                self.visit_expr(body, checked);
             }
             ExprKind::Case(value, arms) => {
-                self.expr(value, false);
-                let says = arms.iter().position(|(_, arm)| says(self.system, arm));
+                self.visit_expr(value, false);
+                let says = arms.iter().position(|(_, arm)| can_infer_type(self.system, arm));
                 for (place, (_, arm)) in arms.iter().enumerate() {
-                    self.expr(arm, checked || says != Some(place));
+                    self.visit_expr(arm, checked || says != Some(place));
                 }
             }
             ExprKind::Fold(fold) => {
-                self.expr(&fold.list, false);
-                self.expr(&fold.start, checked);
-                self.expr(&fold.step, checked || fold.kind != FoldKind::Writing);
+                self.visit_expr(&fold.list, false);
+                self.visit_expr(&fold.start, checked);
+                self.visit_expr(&fold.step, checked || fold.kind != FoldKind::Writing);
             }
-            ExprKind::Lambda(_, body) => self.expr(body, true),
-            ExprKind::Unary(Unary::Field(_), record) => self.expr(record, false),
-            _ => self.parts(expr, checked),
+            ExprKind::Lambda(_, body) => self.visit_expr(body, true),
+            ExprKind::Unary(Unary::Field(_), record) => self.visit_expr(record, false),
+            _ => self.visit_operands(expr, checked),
         }
     }
 
-    fn parts(&mut self, expr: &Expr, checked: bool) {
-        let Some(signature) = signature(self.system, expr) else { return };
+    /// Visits the operands of `expr` in the order in which its signature determines their types.
+    fn visit_operands(&mut self, expr: &Expr, checked: bool) {
+        let Some(signature) = signature_of(self.system, expr) else { return };
         let parts = visit::parts(expr);
         let mut known = Known::new();
         if checked {
-            learn(&signature.result, &expr.ty, &mut known);
+            match_type(&signature.result, &expr.ty, &mut known);
         }
         let mut done = Done::default();
         let system = self.system;
-        let says = |place: usize| parts.get(place).is_some_and(|part| says(system, part));
-        while let Some((place, ty)) = signature.next(&known, &done, &says) {
+        let says = |place: usize| parts.get(place).is_some_and(|part| can_infer_type(system, part));
+        while let Some((place, ty)) = signature.next_part_to_type(&known, &done, &says) {
             done.add(place);
             if let (Some(part), Some(wanted)) = (parts.get(place), signature.parts.get(place)) {
-                self.expr(part, ty.is_some());
-                learn(wanted, &part.ty, &mut known);
+                self.visit_expr(part, ty.is_some());
+                match_type(wanted, &part.ty, &mut known);
             }
         }
     }
 }
 
-/// The expressions of an action, each with whether the context determines its type.
-pub(super) fn of_action(action: &Action) -> Vec<(&Expr, bool)> {
+/// Returns the top-level expressions of `action`, each with whether the context determines its
+/// type.
+pub(super) fn action_exprs(action: &Action) -> Vec<(&Expr, bool)> {
     let keys = action.key.iter().map(|(_, value)| value);
     let mut found: Vec<_> = action.guard.iter().chain(keys).map(|expr| (expr, true)).collect();
     visit::each_stmt(&action.body, &mut |stmt| {
@@ -453,13 +485,14 @@ pub(super) fn of_action(action: &Action) -> Vec<(&Expr, bool)> {
     found
 }
 
-/// The expressions of a machine's placement and initial values.
-pub(super) fn of_machine(machine: &Machine) -> Vec<(&Expr, bool)> {
+/// Returns the placement and the initial values of `machine`, each marked as having a type that the
+/// context determines.
+pub(super) fn machine_exprs(machine: &Machine) -> Vec<(&Expr, bool)> {
     let inits = machine.vars.iter().filter_map(|var| var.init.as_ref());
     std::iter::once(&machine.placement).chain(inits).map(|expr| (expr, true)).collect()
 }
 
-/// The expression of a function.
-pub(super) fn of_function(function: &Function) -> Vec<(&Expr, bool)> {
+/// Returns the body of `function`, marked as having a type that the context determines.
+pub(super) fn function_exprs(function: &Function) -> Vec<(&Expr, bool)> {
     vec![(&function.body, true)]
 }

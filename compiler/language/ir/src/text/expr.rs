@@ -1,10 +1,11 @@
 //! Prints expressions, in evml syntax where evml has one.
 
 use super::context::Form;
-use super::names::{self, name, ty};
+use super::names::{self, format_name, format_type};
 use super::{Printer, context};
 use crate::expr::{Binary, Expr, ExprKind, Fold, FoldKind, Reason, Unary};
 use crate::system::{ParamId, TypeKind, VarId};
+use crate::{binder, constructor, literal, read};
 
 /// Precedence levels, loosest first (`expressions.md` of the manual).
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
@@ -21,42 +22,47 @@ enum Level {
 }
 
 impl Printer<'_> {
-    /// An expression where any may occur.
-    pub(super) fn expr(&self, expr: &Expr) -> String {
-        self.at(expr, Level::Open)
+    /// Formats `expr` for a position where any expression may occur, so without outer parentheses.
+    pub(super) fn format_expr(&self, expr: &Expr) -> String {
+        self.format_at_level(expr, Level::Open)
     }
 
-    /// An expression where only an atom may occur.
-    pub(super) fn atom(&self, expr: &Expr) -> String {
-        self.at(expr, Level::Atom)
+    /// Formats `expr` for a position where only an atom may occur, in parentheses if necessary.
+    pub(super) fn format_atom(&self, expr: &Expr) -> String {
+        self.format_at_level(expr, Level::Atom)
     }
 
-    /// An expression as an operand of a comparison.
-    pub(super) fn operand(&self, expr: &Expr) -> String {
-        self.at(expr, Level::Cons)
+    /// Formats `expr` as an operand of a comparison, in parentheses if necessary.
+    pub(super) fn format_operand(&self, expr: &Expr) -> String {
+        self.format_at_level(expr, Level::Cons)
     }
 
-    fn at(&self, expr: &Expr, level: Level) -> String {
-        let (text, precedence) = self.text(expr);
-        if self.typed.contains(&context::place(expr)) {
-            return format!("({text} : {})", ty(&expr.ty));
+    /// Formats `expr`, in parentheses if it binds less tightly than `level`, and as `(e : T)` if it
+    /// must state its type.
+    fn format_at_level(&self, expr: &Expr, level: Level) -> String {
+        let (text, precedence) = self.format_with_level(expr);
+        if self.typed.contains(&context::address_of(expr)) {
+            return format!("({text} : {})", format_type(&expr.ty));
         }
         if precedence < level { format!("({text})") } else { text }
     }
 
-    fn list(&self, parts: &[Expr], separator: &str) -> String {
-        let parts: Vec<_> = parts.iter().map(|part| self.expr(part)).collect();
+    /// Formats `parts`, joined by `separator`.
+    fn format_list(&self, parts: &[Expr], separator: &str) -> String {
+        let parts: Vec<_> = parts.iter().map(|part| self.format_expr(part)).collect();
         parts.join(separator)
     }
 
+    /// Formats `expr` without outer parentheses, and returns its precedence level too.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn text(&self, expr: &Expr) -> (String, Level) {
+    fn format_with_level(&self, expr: &Expr) -> (String, Level) {
         let atom = |text: String| (text, Level::Atom);
         let applied =
-            |name: &str, part: &Expr| (format!("{name} {}", self.atom(part)), Level::Apply);
+            |name: &str, part: &Expr| (format!("{name} {}", self.format_atom(part)), Level::Apply);
         match &expr.kind {
-            ExprKind::Tuple(parts) if let Some(fields) = expr.ty.fields() => {
-                let field = |(label, part)| format!("{} := {}", name(label), self.expr(part));
+            ExprKind::Tuple(parts) if let Some(fields) = expr.ty.field_names() => {
+                let field =
+                    |(label, part)| format!("{} := {}", format_name(label), self.format_expr(part));
                 let fields: Vec<_> =
                     fields.iter().map(|label| label.as_str()).zip(parts).map(field).collect();
                 atom(format!("{{{}}}", fields.join("; ")))
@@ -65,63 +71,65 @@ impl Printer<'_> {
                 panic!("only the generator of Rust gets partial places")
             }
             ExprKind::Unary(Unary::Field(at), record) => {
-                let field = record.ty.fields().and_then(|fields| fields.get(*at as usize));
+                let field = record.ty.field_names().and_then(|fields| fields.get(*at as usize));
                 atom(format!(
                     "{}.{}",
-                    self.atom(record),
-                    field.map_or(at.to_string(), |it| name(it))
+                    self.format_atom(record),
+                    field.map_or(at.to_string(), |it| format_name(it))
                 ))
             }
-            ExprKind::Tuple(parts) => atom(format!("({})", self.list(parts, ", "))),
-            ExprKind::List(parts) => atom(format!("[{}]", self.list(parts, "; "))),
-            ExprKind::Bag(parts) => atom(format!("{{{}}}", self.list(parts, "; "))),
+            ExprKind::Tuple(parts) => atom(format!("({})", self.format_list(parts, ", "))),
+            ExprKind::List(parts) => atom(format!("[{}]", self.format_list(parts, "; "))),
+            ExprKind::Bag(parts) => atom(format!("{{{}}}", self.format_list(parts, "; "))),
             ExprKind::Primitive(primitive, args) => {
                 let is_pairs = Form::of_primitive(*primitive, &expr.ty) == Form::Pairs;
                 let name = if is_pairs { Form::PAIRS } else { primitive.name() };
-                atom(format!("{name}({})", self.list(args, ", ")))
+                atom(format!("{name}({})", self.format_list(args, ", ")))
             }
             ExprKind::Invoke(id, args) => atom(format!(
                 "{}({})",
-                names::function(&self.system[*id].name),
-                self.list(args, ", ")
+                names::format_function_name(&self.system[*id].name),
+                self.format_list(args, ", ")
             )),
             ExprKind::Inl(a) => applied("inl", a),
             ExprKind::Inr(a) => applied("inr", a),
-            ExprKind::Data(tag, a) => applied(&name(tag), a),
+            ExprKind::Data(tag, a) => applied(&format_name(tag), a),
             ExprKind::Message(id, body, signed) => {
                 let word = if *signed { "signed" } else { "message" };
-                let message = name(&self.system[*id].name);
-                (format!("{word} {message} {}", self.atom(body)), Level::Apply)
+                let message = format_name(&self.system[*id].name);
+                (format!("{word} {message} {}", self.format_atom(body)), Level::Apply)
             }
             ExprKind::And(a, b) => {
-                let a = self.at(a, Level::Compare);
-                let b = self.at(b, Level::And);
+                let a = self.format_at_level(a, Level::Compare);
+                let b = self.format_at_level(b, Level::And);
                 (format!("{a} & {b}"), Level::And)
             }
             ExprKind::Or(a, b) => {
-                let a = self.at(a, Level::And);
-                let b = self.at(b, Level::Or);
+                let a = self.format_at_level(a, Level::And);
+                let b = self.format_at_level(b, Level::Or);
                 (format!("{a} or {b}"), Level::Or)
             }
-            ExprKind::Unary(Unary::Not, a) => (format!("!({})", self.expr(a)), Level::Apply),
-            ExprKind::Unary(Unary::Negate, a) => (format!("~({})", self.expr(a)), Level::Apply),
+            ExprKind::Unary(Unary::Not, a) => (format!("!({})", self.format_expr(a)), Level::Apply),
+            ExprKind::Unary(Unary::Negate, a) => {
+                (format!("~({})", self.format_expr(a)), Level::Apply)
+            }
             ExprKind::Unary(Unary::IsLeft, a) => applied("isl", a),
             ExprKind::Unary(Unary::IsEmpty, a) => applied("null", a),
-            ExprKind::Unary(Unary::ToBag, a) => atom(format!("({}/~)", self.atom(a))),
+            ExprKind::Unary(Unary::ToBag, a) => atom(format!("({}/~)", self.format_atom(a))),
             ExprKind::Unary(Unary::ToList, a) => applied("bag-elements", a),
-            ExprKind::Binary(op, a, b) => self.binary(*op, a, b),
+            ExprKind::Binary(op, a, b) => self.format_binary(*op, a, b),
             ExprKind::Call(function, argument) => {
-                let function = self.function(function);
-                (format!("{function} {}", self.atom(argument)), Level::Apply)
+                let function = self.format_callee(function);
+                (format!("{function} {}", self.format_atom(argument)), Level::Apply)
             }
             ExprKind::Fault(reason) => match reason {
                 Reason::Raised(text) => applied("fault", text),
                 Reason::Hole => atom("hole".to_owned()),
                 Reason::NoValue(constant) => {
-                    (format!("valueless {}", name(constant)), Level::Apply)
+                    (format!("valueless {}", format_name(constant)), Level::Apply)
                 }
                 Reason::WrongConstructor(getter) => {
-                    (format!("wrong {}", name(getter)), Level::Apply)
+                    (format!("wrong {}", format_name(getter)), Level::Apply)
                 }
             },
             ExprKind::Let(..)
@@ -129,137 +137,122 @@ impl Printer<'_> {
             | ExprKind::Case(..)
             | ExprKind::Each(..)
             | ExprKind::Fold(_)
-            | ExprKind::Lambda(..) => (self.open(expr), Level::Open),
-            ExprKind::Unit
-            | ExprKind::Bool(_)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
-            | ExprKind::SelfLoc
-            | ExprKind::First
-            | ExprKind::Authentic
-            | ExprKind::Childless(_)
-            | ExprKind::Local(_)
-            | ExprKind::Lazy(_)
-            | ExprKind::Param(_)
-            | ExprKind::When(_)
-            | ExprKind::After(_) => self.leaf(expr),
+            | ExprKind::Lambda(..) => (self.format_open_ended(expr), Level::Open),
+            literal!() | read!() => self.format_leaf(expr),
         }
     }
 
-    /// An expression without parts.
+    /// Formats an expression without subexpressions, such as a literal or a variable, and returns
+    /// its precedence level too.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn leaf(&self, expr: &Expr) -> (String, Level) {
+    fn format_leaf(&self, expr: &Expr) -> (String, Level) {
         let atom = |text: String| (text, Level::Atom);
-        let var = |id: VarId| self.machine.map_or(String::new(), |machine| name(&machine[id].name));
+        let var = |id: VarId| {
+            self.machine.map_or(String::new(), |machine| format_name(&machine[id].name))
+        };
         match &expr.kind {
             ExprKind::Bool(value) => atom(value.to_string()),
             ExprKind::Int(value) if *value < 0 => atom(format!("~{}", value.unsigned_abs())),
             ExprKind::Int(value) => atom(value.to_string()),
             ExprKind::Real(digits) => atom(digits.to_string()),
-            ExprKind::Str(text) => atom(format!("\"{}\"", names::escaped(text, "\""))),
-            ExprKind::Tok(text) => atom(format!("`{}`", names::escaped(text, "`"))),
+            ExprKind::Str(text) => atom(format!("\"{}\"", names::escape_text(text, "\""))),
+            ExprKind::Tok(text) => atom(format!("`{}`", names::escape_text(text, "`"))),
             ExprKind::SelfLoc => atom("self".to_owned()),
             ExprKind::First => atom("first".to_owned()),
             ExprKind::Authentic => atom("authentic".to_owned()),
             ExprKind::Childless(id) => {
-                let group = self.machine.map_or(String::new(), |machine| name(&machine[*id].name));
+                let group =
+                    self.machine.map_or(String::new(), |machine| format_name(&machine[*id].name));
                 (format!("childless {group}"), Level::Apply)
             }
-            ExprKind::Local(id) => atom(self.local(id.index())),
-            ExprKind::Lazy(id) => (format!("lazy {}", self.local(id.index())), Level::Apply),
-            ExprKind::Param(id) => self.param(*id),
+            ExprKind::Local(id) => atom(self.local_name(id.index())),
+            ExprKind::Lazy(id) => (format!("lazy {}", self.local_name(id.index())), Level::Apply),
+            ExprKind::Param(id) => self.format_param(*id),
             ExprKind::When(id) => atom(var(*id)),
             ExprKind::After(id) => (format!("after {}", var(*id)), Level::Apply),
             ExprKind::Unit => atom("()".to_owned()),
-            ExprKind::Tuple(_)
-            | ExprKind::List(_)
-            | ExprKind::Bag(_)
-            | ExprKind::Inl(_)
-            | ExprKind::Inr(_)
-            | ExprKind::Data(..)
-            | ExprKind::Message(..)
-            | ExprKind::Let(..)
+            constructor!()
+            | binder!()
             | ExprKind::If(..)
-            | ExprKind::Case(..)
             | ExprKind::And(..)
             | ExprKind::Or(..)
             | ExprKind::Unary(..)
             | ExprKind::Binary(..)
             | ExprKind::Primitive(..)
-            | ExprKind::Each(..)
-            | ExprKind::Fold(_)
             | ExprKind::Invoke(..)
-            | ExprKind::Lambda(..)
             | ExprKind::Call(..)
             | ExprKind::Fault(_) => panic!("an expression with parts is no leaf"),
         }
     }
 
-    /// A parameter. If a state variable has the same name, it is marked as a parameter.
-    fn param(&self, id: ParamId) -> (String, Level) {
+    /// Formats a read of the parameter `id`: its name, or `parameter name` if a state variable has
+    /// the same name.
+    fn format_param(&self, id: ParamId) -> (String, Level) {
         let declared = &self.system[id].name;
         let clashes = self.machine.is_some_and(|m| m.vars.iter().any(|var| var.name == *declared));
         if clashes {
-            return (format!("parameter {}", name(declared)), Level::Apply);
+            return (format!("parameter {}", format_name(declared)), Level::Apply);
         }
-        (name(declared), Level::Atom)
+        (format_name(declared), Level::Atom)
     }
 
-    /// The function of an application. If it has the name of a constructor, it is put in
-    /// parentheses.
-    fn function(&self, function: &Expr) -> String {
-        let text = self.at(function, Level::Apply);
+    /// Formats the function value in an application. It is put in parentheses if it has the name of
+    /// a constructor.
+    fn format_callee(&self, function: &Expr) -> String {
+        let text = self.format_at_level(function, Level::Apply);
         let is_name = matches!(function.kind, ExprKind::When(_) | ExprKind::Param(_));
         let constructors = self.system.types.iter().flat_map(|def| match &def.kind {
             TypeKind::Data(all) => &all[..],
             TypeKind::Parameter | TypeKind::Abstract(_) => &[],
         });
-        let mut constructors = constructors.map(|(tag, _)| name(tag));
+        let mut constructors = constructors.map(|(tag, _)| format_name(tag));
         if is_name && constructors.any(|tag| tag == text) { format!("({text})") } else { text }
     }
 
-    /// An expression that extends as far as possible.
-    fn open(&self, expr: &Expr) -> String {
+    /// Formats an expression that extends as far to the right as possible: a `let`, `if`, `case`,
+    /// loop or lambda.
+    fn format_open_ended(&self, expr: &Expr) -> String {
         match &expr.kind {
             ExprKind::Let(pat, value, body) => {
-                let pat = self.pat(pat);
-                let value = self.expr(value);
-                let body = self.expr(body);
+                let pat = self.format_pattern(pat);
+                let value = self.format_expr(value);
+                let body = self.format_expr(body);
                 format!("let {pat} = {value} in {body}")
             }
             ExprKind::If(condition, yes, no) => {
-                let condition = self.expr(condition);
-                let yes = self.expr(yes);
-                format!("if {condition} then {yes} else {}", self.expr(no))
+                let condition = self.format_expr(condition);
+                let yes = self.format_expr(yes);
+                format!("if {condition} then {yes} else {}", self.format_expr(no))
             }
             ExprKind::Case(value, arms) => {
-                let mut text = format!("case {}", self.at(value, Level::Or));
+                let mut text = format!("case {}", self.format_at_level(value, Level::Or));
                 for (shape, arm) in arms {
                     // Without parentheses, an arm extends as far as possible.
-                    let arm = self.at(arm, Level::Or);
-                    text.push_str(&format!(" of {} => {arm}", self.shape(shape)));
+                    let arm = self.format_at_level(arm, Level::Or);
+                    text.push_str(&format!(" of {} => {arm}", self.format_shape(shape)));
                 }
                 text
             }
             ExprKind::Each(pat, source, body) => {
-                let pat = self.pat(pat);
-                let source = self.at(source, Level::Or);
-                format!("each {pat} in {source} => {}", self.expr(body))
+                let pat = self.format_pattern(pat);
+                let source = self.format_at_level(source, Level::Or);
+                format!("each {pat} in {source} => {}", self.format_expr(body))
             }
-            ExprKind::Fold(fold) => self.fold(fold),
-            ExprKind::Lambda(pat, body) => format!("fn {} => {}", self.pat(pat), self.expr(body)),
-            _ => self.expr(expr),
+            ExprKind::Fold(fold) => self.format_fold(fold),
+            ExprKind::Lambda(pat, body) => {
+                format!("fn {} => {}", self.format_pattern(pat), self.format_expr(body))
+            }
+            _ => self.format_expr(expr),
         }
     }
 
-    fn fold(&self, fold: &Fold) -> String {
-        let state = self.pat(&fold.state);
-        let element = self.pat(&fold.element);
-        let list = self.at(&fold.list, Level::Or);
-        let start = self.at(&fold.start, Level::Or);
-        let step = self.expr(&fold.step);
+    /// Formats a fold, as in `fold s = 0 for x in xs => s + x`.
+    fn format_fold(&self, fold: &Fold) -> String {
+        let state = self.format_pattern(&fold.state);
+        let element = self.format_pattern(&fold.element);
+        let list = self.format_at_level(&fold.list, Level::Or);
+        let start = self.format_at_level(&fold.start, Level::Or);
+        let step = self.format_expr(&fold.step);
         match fold.kind {
             FoldKind::Forward => {
                 format!("fold {state} = {start} for {element} in {list} => {step}")
@@ -268,13 +261,15 @@ impl Printer<'_> {
                 format!("walk {state} = {start} for {element} in {list} => {step}")
             }
             FoldKind::Backward => {
-                let tail = self.pat(&fold.tail);
+                let tail = self.format_pattern(&fold.tail);
                 format!("foldback {state} = {start} for {element} . {tail} in {list} => {step}")
             }
         }
     }
 
-    fn binary(&self, op: Binary, a: &Expr, b: &Expr) -> (String, Level) {
+    /// Formats `a op b` with the parentheses that its operands need, and returns its precedence
+    /// level too.
+    fn format_binary(&self, op: Binary, a: &Expr, b: &Expr) -> (String, Level) {
         let (level, left, right) = match op {
             Binary::Multiply | Binary::Divide => (Level::Product, Level::Product, Level::Apply),
             Binary::Add | Binary::Subtract => (Level::Sum, Level::Sum, Level::Product),
@@ -287,8 +282,8 @@ impl Printer<'_> {
             | Binary::Unequal
             | Binary::Contains => (Level::Compare, Level::Cons, Level::Cons),
         };
-        let a = self.at(a, left);
-        let b = self.at(b, right);
+        let a = self.format_at_level(a, left);
+        let b = self.format_at_level(b, right);
         (format!("{a} {} {b}", op.symbol()), level)
     }
 }

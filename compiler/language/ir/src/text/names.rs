@@ -72,66 +72,71 @@ pub fn is_reserved(word: &str) -> bool {
     RESERVED.contains(&word)
 }
 
-fn is_plain(name: &str) -> bool {
+/// Returns whether `name` can be written without quotes.
+fn is_plain_name(name: &str) -> bool {
     let begins = name.starts_with(|c: char| c.is_ascii_alphabetic());
     let letters = |c: char| c.is_ascii_alphanumeric() || "_'-".contains(c);
     // A final `-` could be read as part of an arrow.
     begins && name.chars().all(letters) && !name.ends_with('-') && !is_reserved(name)
 }
 
-/// A name, quoted if necessary.
-pub fn name(name: &str) -> String {
-    if is_plain(name) { name.to_owned() } else { format!("'{}'", escaped(name, "'")) }
+/// Returns `name`, in single quotes if it is reserved or has unusual characters. For example,
+/// `first` becomes `'first'`.
+pub fn format_name(name: &str) -> String {
+    if is_plain_name(name) { name.to_owned() } else { format!("'{}'", escape_text(name, "'")) }
 }
 
-/// A name in a position where `word` has another meaning.
-pub(super) fn unless(word: &str, text: &str) -> String {
-    if text == word { format!("'{text}'") } else { name(text) }
+/// Formats the name `text` for a position where `word` is a keyword, so it is also quoted if it
+/// equals `word`.
+pub(super) fn format_name_avoiding(word: &str, text: &str) -> String {
+    if text == word { format!("'{text}'") } else { format_name(text) }
 }
 
-/// The name of a function, which is also quoted if the library has a function of this name.
-pub(super) fn function(text: &str) -> String {
-    if Primitive::named(text).is_some() || text == Form::PAIRS {
+/// Formats the name of a function. It is also quoted if a primitive has the same name.
+pub(super) fn format_function_name(text: &str) -> String {
+    if Primitive::from_name(text).is_some() || text == Form::PAIRS {
         format!("'{text}'")
     } else {
-        name(text)
+        format_name(text)
     }
 }
 
-/// The name of a declared type, quoted if necessary.
-pub(super) fn type_name(text: &str) -> String {
+/// Formats the name of a declared type. It is also quoted if a built-in type has the same name.
+pub(super) fn format_type_name(text: &str) -> String {
     let taken = matches!(text, "List" | "Bag" | "Map" | "Signed")
         || TYPES.iter().any(|(name, _)| *name == text);
-    if taken { format!("'{text}'") } else { name(text) }
+    if taken { format!("'{text}'") } else { format_name(text) }
 }
 
-/// A type, with names quoted if necessary.
-pub fn ty(ty: &Ty) -> String {
+/// Formats `ty`, with its type names and field names quoted where necessary.
+pub fn format_type(ty: &Ty) -> String {
     let mut ty = ty.clone();
-    quote(&mut ty);
+    quote_names_in_type(&mut ty);
     ty.to_string()
 }
 
-fn quote(ty: &mut Ty) {
+fn quote_names_in_type(ty: &mut Ty) {
     match ty {
-        Ty::Named(name) => *name = SmolStr::new(type_name(name)),
-        Ty::Tuple(parts) => Arc::make_mut(parts).iter_mut().for_each(quote),
+        Ty::Named(name) => *name = SmolStr::new(format_type_name(name)),
+        Ty::Tuple(parts) => Arc::make_mut(parts).iter_mut().for_each(quote_names_in_type),
         Ty::Record(fields, parts) => {
-            Arc::make_mut(fields).iter_mut().for_each(|field| *field = name(field).into());
-            Arc::make_mut(parts).iter_mut().for_each(quote);
+            for field in Arc::make_mut(fields).iter_mut() {
+                *field = format_name(field).into();
+            }
+            Arc::make_mut(parts).iter_mut().for_each(quote_names_in_type);
         }
-        Ty::List(a) | Ty::Bag(a) | Ty::Signed(a) => quote(Arc::make_mut(a)),
+        Ty::List(a) | Ty::Bag(a) | Ty::Signed(a) => quote_names_in_type(Arc::make_mut(a)),
         Ty::Map(a, b) | Ty::Sum(a, b) | Ty::Function(a, b) => {
-            quote(Arc::make_mut(a));
-            quote(Arc::make_mut(b));
+            quote_names_in_type(Arc::make_mut(a));
+            quote_names_in_type(Arc::make_mut(b));
         }
         _ => {}
     }
 }
 
-/// Escapes a text for use between delimiters. An empty text becomes `\&` unless it is a string,
+/// Escapes `text` for use between `delimiters`. An empty text becomes `\&` unless it is a string,
 /// because two of the other delimiters in a row have another meaning.
-pub(super) fn escaped(text: &str, delimiters: &str) -> String {
+pub(super) fn escape_text(text: &str, delimiters: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
         match c {

@@ -4,30 +4,30 @@ use std::collections::BTreeSet;
 
 use smol_str::SmolStr;
 
-use super::{Checker, Path, Reads, body_type, require, unique};
+use super::{Checker, Path, Reads, are_unique, body_type, require};
 use crate::expr::ExprKind;
 use crate::system::{Action, Machine, StateVar, System, Trigger};
 use crate::ty::Ty;
 use crate::visit;
 
-/// Checks a machine, and calls `report` with the result for each part.
-pub(super) fn check(
+/// Checks `machine`, and calls `report` with the name and the result of each part that it checks.
+pub(super) fn check_machine(
     system: &System,
     machine: &Machine,
     report: &mut dyn FnMut(String, Result<(), String>),
 ) {
-    let args = machine.arguments();
-    // The placement and the initial values have one table of locals.
+    let args = machine.argument_count();
+    // The placement and the initial values share one table of locals.
     let mut path = Path::default();
     let placement = Checker::new(system, Some(machine), &machine.locals, Reads::Before(args));
     report(
         format!("{} placement", machine.name),
-        placement.expr(&machine.placement, &Ty::Bool, &mut path),
+        placement.check_expr(&machine.placement, &Ty::Bool, &mut path),
     );
     for (index, var) in machine.vars.iter().enumerate() {
         report(
             format!("{} variable {}", machine.name, var.name),
-            variable(system, machine, index, var, &mut path),
+            check_variable(system, machine, index, var, &mut path),
         );
     }
     for group in &machine.groups {
@@ -37,24 +37,24 @@ pub(super) fn check(
         let agree = yields.len() <= 1 && !yields.contains(&None);
         report(place, require(agree, "its machines are none, or yield different things"));
     }
-    report(format!("{} parts", machine.name), names(machine));
+    report(format!("{} parts", machine.name), check_group_names(machine));
     let mut triggers = BTreeSet::new();
     for action in &machine.actions {
-        let place = format!("{} on {}", machine.name, self::trigger(system, action.trigger));
+        let place = format!("{} on {}", machine.name, self::trigger_name(system, action.trigger));
         let fresh = triggers.insert(action.trigger);
         report(place.clone(), require(fresh, "a second action"));
-        report(place, self::action(system, machine, action));
+        report(place, self::check_action(system, machine, action));
     }
 }
 
-/// Rule 1 for the parts of a machine except its variables.
-fn names(machine: &Machine) -> Result<(), String> {
-    let groups = unique(machine.groups.iter().map(|group| &group.name));
+/// Checks that the groups of `machine` have distinct names (rule 1).
+fn check_group_names(machine: &Machine) -> Result<(), String> {
+    let groups = are_unique(machine.groups.iter().map(|group| &group.name));
     require(groups, "two groups of one name")
 }
 
-/// The name of a trigger, for error messages.
-fn trigger(system: &System, trigger: Trigger) -> String {
+/// Returns the name of `trigger`, for error messages.
+fn trigger_name(system: &System, trigger: Trigger) -> String {
     let name = match trigger {
         Trigger::Receive(id) => system.messages.get(id.index()).map(|message| &message.name),
         Trigger::Other => return "other".to_owned(),
@@ -63,24 +63,28 @@ fn trigger(system: &System, trigger: Trigger) -> String {
     name.map_or_else(|| format!("{trigger:?}"), ToString::to_string)
 }
 
-fn variable(
+/// Checks the name, the component names and the initial value of `var`, the variable at `index` in
+/// `machine`.
+fn check_variable(
     system: &System,
     machine: &Machine,
     index: usize,
     var: &StateVar,
     path: &mut Path,
 ) -> Result<(), String> {
-    fields(&var.ty, &var.fields)?;
+    check_component_names(&var.ty, &var.fields)?;
     let mut before = machine.vars.iter().take(index);
     require(before.all(|other| other.name != var.name), "a second variable of that name")?;
     let Some(init) = &var.init else {
-        return require(index < machine.arguments(), "an argument behind other variables");
+        return require(index < machine.argument_count(), "an argument behind other variables");
     };
     let scope = Checker::new(system, Some(machine), &machine.locals, Reads::Before(index));
-    scope.expr(init, &var.ty, path)
+    scope.check_expr(init, &var.ty, path)
 }
 
-fn fields(ty: &Ty, fields: &[SmolStr]) -> Result<(), String> {
+/// Checks that `fields` is empty, or has one distinct name for each component of the tuple type
+/// `ty`.
+fn check_component_names(ty: &Ty, fields: &[SmolStr]) -> Result<(), String> {
     let wanted = match ty {
         Ty::Tuple(components) => components.len(),
         _ => 0,
@@ -92,28 +96,29 @@ fn fields(ty: &Ty, fields: &[SmolStr]) -> Result<(), String> {
     )
 }
 
-fn action(system: &System, machine: &Machine, action: &Action) -> Result<(), String> {
+/// Checks the pattern, the guard, the key and the body of `action`.
+fn check_action(system: &System, machine: &Machine, action: &Action) -> Result<(), String> {
     let mut path = Path::default();
     let (guarding, acting) = match action.trigger {
         Trigger::Offer => (Reads::Offer, Reads::Offer),
         Trigger::Receive(_) | Trigger::Other => (Reads::When, Reads::All),
     };
     let before = Checker::new(system, Some(machine), &action.locals, guarding);
-    before.bind(&action.pattern, &body_type(system, action.trigger)?, &mut path)?;
+    before.bind_pattern(&action.pattern, &body_type(system, action.trigger)?, &mut path)?;
     let root = system.machines.get(system.root.index());
     let is_root = root.is_none_or(|root| root.name == machine.name);
     require(action.trigger != Trigger::Offer || is_root, "an offer of a machine that is spawned")?;
     if let Some(guard) = &action.guard {
-        before.expr(guard, &Ty::Bool, &mut path)?;
+        before.check_expr(guard, &Ty::Bool, &mut path)?;
     }
     for (arg, value) in &action.key {
         let var = machine.vars.get(arg.index()).filter(|var| var.init.is_none());
         let var = var.ok_or_else(|| "a key that is no argument".to_owned())?;
         let reads = |kind: &ExprKind| matches!(kind, ExprKind::When(_) | ExprKind::First);
         require(!value.may_fault(), "a key that may fault")?;
-        require(!visit::any(value, &reads), "a key that reads the state")?;
-        before.expr(value, &var.ty, &mut path)?;
+        require(!visit::any_subexpr(value, &reads), "a key that reads the state")?;
+        before.check_expr(value, &var.ty, &mut path)?;
     }
     let scope = Checker::new(system, Some(machine), &action.locals, acting);
-    scope.block(&action.body, &mut path)
+    scope.check_block(&action.body, &mut path)
 }

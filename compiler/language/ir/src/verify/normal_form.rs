@@ -1,5 +1,5 @@
 //! Rule 13 for the [normal form](crate::in_place::normalise). Each function and each action is
-//! evaluated symbolically before and after, and nothing else may differ.
+//! evaluated symbolically before and after normalisation. Nothing but their code may differ.
 
 use std::collections::BTreeSet;
 
@@ -9,16 +9,21 @@ use crate::expr::Pat;
 use crate::summaries::Summaries;
 use crate::system::{Action, Function, Stmt, StmtKind, System, Trigger};
 
-/// Checks a system that was normalised from `original`, in which each loop binds a local.
+/// Checks that `system`, which was normalised from `original`, behaves like it. Each loop of
+/// `original` must bind a local.
 ///
 /// # Errors
 /// The first violation of each function and action.
-pub fn normal_form(original: &System, system: &System) -> Result<(), Vec<Violation>> {
+pub fn check_normal_form(original: &System, system: &System) -> Result<(), Vec<Violation>> {
     verify(system)?;
-    let summaries = &Summaries::of(&original.functions);
+    let summaries = &Summaries::of_functions(&original.functions);
     let comparison = Comparison { system: original, summaries };
     let compare = |before: &Action, after: &Action| {
-        if before == after { Ok(()) } else { comparison.actions(&BTreeSet::new(), before, after) }
+        if before == after {
+            Ok(())
+        } else {
+            comparison.compare_actions(&BTreeSet::new(), before, after)
+        }
     };
     let mut violations = Vec::new();
     let mut check = |place: String, checked: Result<(), String>| {
@@ -26,7 +31,7 @@ pub fn normal_form(original: &System, system: &System) -> Result<(), Vec<Violati
     };
     let mut restored = system.clone();
     for (before, function) in original.functions.iter().zip(&mut restored.functions) {
-        let is_same = compare(&yielding(before), &yielding(function)).is_ok();
+        let is_same = compare(&function_as_action(before), &function_as_action(function)).is_ok();
         let checked = require(is_same, "the result or the faults are not those of the text");
         check(before.name.to_string(), checked);
         function.body.clone_from(&before.body);
@@ -42,8 +47,9 @@ pub fn normal_form(original: &System, system: &System) -> Result<(), Vec<Violati
     if violations.is_empty() { Ok(()) } else { Err(violations) }
 }
 
-/// An action whose only effect is to yield the result of a function.
-fn yielding(function: &Function) -> Action {
+/// Returns an action whose only effect is to yield the result of `function`, so that functions can
+/// be compared like actions.
+fn function_as_action(function: &Function) -> Action {
     Action {
         trigger: Trigger::Other,
         pattern: Pat::Wild,

@@ -1,5 +1,5 @@
-//! What the verifier knows at a place in the code: the locals in scope, and the uses of variables
-//! on the way there.
+//! The verifier's state at a point in the code: the locals in scope, and how variables were used on
+//! the way there.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ pub(super) struct Path {
     bindings: Vec<Binding>,
     /// The locals in scope, the innermost last.
     scope: Vec<LocalId>,
-    /// The uses of variables on some path to this place.
+    /// The uses of variables on any path to the current point.
     pub uses: Uses,
 }
 
@@ -25,7 +25,7 @@ enum Binding {
     Ended,
 }
 
-/// The variables that have been set, and those that have been read after the event.
+/// The variables that have been set, and the variables whose value after the event has been read.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Uses {
     pub set: BTreeSet<VarId>,
@@ -33,34 +33,36 @@ pub(super) struct Uses {
 }
 
 impl Path {
-    /// Binds a local of the table until the end of the current scope.
+    /// Brings the local `id` into scope until the current scope ends. Returns an error if it has
+    /// been bound before.
     pub fn bind(&mut self, id: LocalId) -> Checked {
         self.bindings.resize(self.bindings.len().max(id.index() + 1), Binding::None);
         self.scope.push(id);
-        match self.mark(id, Binding::InScope) {
+        match self.replace_binding(id, Binding::InScope) {
             Binding::None => Ok(()),
             Binding::InScope | Binding::Ended => Err("a local is bound twice".to_owned()),
         }
     }
 
-    /// Whether a local can be read here.
+    /// Returns whether the local `id` can be read at the current point.
     pub fn is_in_scope(&self, id: LocalId) -> bool {
         self.bindings.get(id.index()) == Some(&Binding::InScope)
     }
 
-    /// Checks code whose bindings end with it.
-    pub fn scoped(&mut self, check: impl FnOnce(&mut Self) -> Checked) -> Checked {
+    /// Runs `check` in a nested scope. The locals that it binds go out of scope afterwards.
+    pub fn check_in_scope(&mut self, check: impl FnOnce(&mut Self) -> Checked) -> Checked {
         let outside = self.scope.len();
         let checked = check(self);
         while let Some(id) = self.scope.get(outside..).and_then(<[_]>::last).copied() {
             self.scope.pop();
-            self.mark(id, Binding::Ended);
+            self.replace_binding(id, Binding::Ended);
         }
         checked
     }
 
-    /// Checks branches of which one runs, each in a scope of its own.
-    pub fn alternatives<T>(
+    /// Runs `check` on each of the mutually exclusive `branches`, in a scope of its own, and merges
+    /// their uses of variables.
+    pub fn check_branches<T>(
         &mut self,
         branches: impl IntoIterator<Item = T>,
         check: impl Fn(T, &mut Self) -> Checked,
@@ -68,7 +70,7 @@ impl Path {
         let mut all = Uses::default();
         let before = self.uses.clone();
         for branch in branches {
-            self.scoped(|path| check(branch, path))?;
+            self.check_in_scope(|path| check(branch, path))?;
             let mut after = std::mem::replace(&mut self.uses, before.clone());
             all.set.append(&mut after.set);
             all.read_after.append(&mut after.read_after);
@@ -77,8 +79,8 @@ impl Path {
         Ok(())
     }
 
-    /// Changes the state of a local, and returns the one before.
-    fn mark(&mut self, id: LocalId, binding: Binding) -> Binding {
+    /// Sets the state of the local `id` to `binding`, and returns its previous state.
+    fn replace_binding(&mut self, id: LocalId, binding: Binding) -> Binding {
         std::mem::replace(self.bindings.get_mut(id.index()).expect("it has a state"), binding)
     }
 }

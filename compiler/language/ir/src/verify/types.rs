@@ -5,13 +5,14 @@ use crate::expr::{Binary, Expr, ExprKind, Fold, FoldKind, Primitive, Reason, Una
 use crate::place::Selector;
 use crate::system::{FunctionId, GroupId, LocalId, VarId};
 use crate::ty::Ty;
+use crate::{binder, constructor, literal, read};
 
 type Checked = Result<(), String>;
 
 impl Checker<'_> {
-    /// Checks that an expression has a type.
+    /// Checks that `expr` is well typed and has the type `ty`.
     #[deny(clippy::wildcard_enum_match_arm)]
-    pub(super) fn expr(&self, expr: &Expr, ty: &Ty, path: &mut Path) -> Checked {
+    pub(super) fn check_expr(&self, expr: &Expr, ty: &Ty, path: &mut Path) -> Checked {
         if expr.ty != *ty {
             return Err(format!("an expression of type {} where {ty} is needed", expr.ty));
         }
@@ -20,129 +21,119 @@ impl Checker<'_> {
                 Some(types) if types.len() == parts.len() => parts
                     .iter()
                     .zip(types.iter())
-                    .try_for_each(|(part, ty)| self.expr(part, ty, path)),
+                    .try_for_each(|(part, ty)| self.check_expr(part, ty, path)),
                 _ => Err("a tuple of another type".to_owned()),
             },
             ExprKind::List(parts) | ExprKind::Bag(parts) => {
                 let is_list = matches!(expr.kind, ExprKind::List(_));
                 require(is_list == matches!(ty, Ty::List(_)), "a list or bag of another type")?;
-                let element = ty.element().ok_or_else(|| "elements of what has none".to_owned())?;
-                parts.iter().try_for_each(|part| self.expr(part, element, path))
+                let element =
+                    ty.element_type().ok_or_else(|| "elements of what has none".to_owned())?;
+                parts.iter().try_for_each(|part| self.check_expr(part, element, path))
             }
             ExprKind::Inl(part) | ExprKind::Inr(part) => match (ty, &expr.kind) {
                 (Ty::Sum(ty, _), ExprKind::Inl(_)) | (Ty::Sum(_, ty), _) => {
-                    self.expr(part, ty, path)
+                    self.check_expr(part, ty, path)
                 }
                 _ => Err("an injection of another type".to_owned()),
             },
             ExprKind::Data(name, part) => {
                 let found = self.constructors(ty)?.iter().find(|(tag, _)| tag == name);
                 let (_, ty) = found.ok_or_else(|| format!("{name} is no constructor of {ty}"))?;
-                self.expr(part, ty, path)
+                self.check_expr(part, ty, path)
             }
             ExprKind::Message(id, body, _) => {
                 let message = self.system.messages.get(id.index());
                 let message = message.ok_or_else(|| format!("{id:?} names no message"))?;
-                is(ty, &Ty::Msg)?;
-                self.expr(body, &message.ty, path)
+                require_same_type(ty, &Ty::Msg)?;
+                self.check_expr(body, &message.ty, path)
             }
             ExprKind::And(a, b) | ExprKind::Or(a, b) => {
-                is(ty, &Ty::Bool)?;
-                self.expr(a, &Ty::Bool, path)?;
-                self.expr(b, &Ty::Bool, path)
+                require_same_type(ty, &Ty::Bool)?;
+                self.check_expr(a, &Ty::Bool, path)?;
+                self.check_expr(b, &Ty::Bool, path)
             }
             ExprKind::If(condition, yes, no) => {
-                self.expr(condition, &Ty::Bool, path)?;
-                self.expr(yes, ty, path)?;
-                self.expr(no, ty, path)
+                self.check_expr(condition, &Ty::Bool, path)?;
+                self.check_expr(yes, ty, path)?;
+                self.check_expr(no, ty, path)
             }
-            ExprKind::Unary(op, a) => self.unary(*op, a, ty, path),
-            ExprKind::Binary(op, a, b) => self.binary(*op, a, b, ty, path),
-            ExprKind::Primitive(primitive, args) => self.primitive(*primitive, args, ty, path),
-            ExprKind::Invoke(id, args) => self.invoke(*id, args, ty, path),
+            ExprKind::Unary(op, a) => self.check_unary(*op, a, ty, path),
+            ExprKind::Binary(op, a, b) => self.check_binary(*op, a, b, ty, path),
+            ExprKind::Primitive(primitive, args) => {
+                self.check_primitive(*primitive, args, ty, path)
+            }
+            ExprKind::Invoke(id, args) => self.check_call(*id, args, ty, path),
             ExprKind::Call(function, argument) => {
                 let Ty::Function(from, to) = &function.ty else {
                     return Err("an application of something that is no function".to_owned());
                 };
-                is(ty, to)?;
-                self.expr(function, &function.ty, path)?;
-                self.expr(argument, from, path)
+                require_same_type(ty, to)?;
+                self.check_expr(function, &function.ty, path)?;
+                self.check_expr(argument, from, path)
             }
             ExprKind::Fault(reason) => match reason {
-                Reason::Raised(text) => self.expr(text, &Ty::Str, path),
+                Reason::Raised(text) => self.check_expr(text, &Ty::Str, path),
                 Reason::Hole | Reason::NoValue(_) | Reason::WrongConstructor(_) => Ok(()),
             },
-            ExprKind::Let(..)
-            | ExprKind::Case(..)
-            | ExprKind::Each(..)
-            | ExprKind::Fold(_)
-            | ExprKind::Lambda(..) => self.binding(expr, path),
-            ExprKind::Unit
-            | ExprKind::Bool(_)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
-            | ExprKind::SelfLoc
-            | ExprKind::First
-            | ExprKind::Authentic
-            | ExprKind::Childless(_)
-            | ExprKind::Local(_)
-            | ExprKind::Lazy(_)
-            | ExprKind::Param(_)
-            | ExprKind::When(_)
-            | ExprKind::After(_) => self.leaf(expr, path),
+            binder!() => self.check_binding_expr(expr, path),
+            literal!() | read!() => self.check_leaf(expr, path),
         }
     }
 
-    fn invoke(&self, id: FunctionId, args: &[Expr], ty: &Ty, path: &mut Path) -> Checked {
+    fn check_call(&self, id: FunctionId, args: &[Expr], ty: &Ty, path: &mut Path) -> Checked {
         let function = self.system.functions.get(id.index());
         let function = function.ok_or_else(|| format!("{id:?} names no function"))?;
-        is(ty, &function.body.ty)?;
+        require_same_type(ty, &function.body.ty)?;
         require(args.len() == function.params, "a function without all its arguments")?;
         let mut params = args.iter().zip(&function.locals);
-        params.try_for_each(|(arg, param)| self.expr(arg, &param.ty, path))
+        params.try_for_each(|(arg, param)| self.check_expr(arg, &param.ty, path))
     }
 
-    /// Checks an expression that binds locals.
-    fn binding(&self, expr: &Expr, path: &mut Path) -> Checked {
+    /// Checks an expression that binds locals: a `let`, a match, a loop or a lambda.
+    fn check_binding_expr(&self, expr: &Expr, path: &mut Path) -> Checked {
         let ty = &expr.ty;
         match &expr.kind {
             ExprKind::Let(pat, value, body) => {
-                self.expr(value, &value.ty, path)?;
-                self.inside(body, ty, path, |path| self.bind(pat, &value.ty, path))
+                self.check_expr(value, &value.ty, path)?;
+                self.check_expr_in_scope(body, ty, path, |path| {
+                    self.bind_pattern(pat, &value.ty, path)
+                })
             }
             ExprKind::Case(value, arms) => {
-                self.expr(value, &value.ty, path)?;
-                self.shapes(&value.ty, arms.iter().map(|(shape, _)| shape))?;
+                self.check_expr(value, &value.ty, path)?;
+                self.check_arms_complete(&value.ty, arms.iter().map(|(shape, _)| shape))?;
                 arms.iter().try_for_each(|(shape, arm)| {
-                    self.inside(arm, ty, path, |path| self.bind_shape(shape, &value.ty, path))
+                    self.check_expr_in_scope(arm, ty, path, |path| {
+                        self.bind_shape(shape, &value.ty, path)
+                    })
                 })
             }
             ExprKind::Each(pat, source, body) => {
-                self.expr(source, &source.ty, path)?;
-                let element = source.ty.element();
+                self.check_expr(source, &source.ty, path)?;
+                let element = source.ty.element_type();
                 let element =
                     element.ok_or_else(|| "a loop over what has no elements".to_owned())?;
-                require(ty.element().is_some(), "a loop that gives no list and no bag")?;
-                self.inside(body, ty, path, |path| self.bind(pat, element, path))
+                require(ty.element_type().is_some(), "a loop that gives no list and no bag")?;
+                self.check_expr_in_scope(body, ty, path, |path| {
+                    self.bind_pattern(pat, element, path)
+                })
             }
-            ExprKind::Fold(fold) => self.fold(fold, ty, path),
+            ExprKind::Fold(fold) => self.check_fold(fold, ty, path),
             ExprKind::Lambda(pat, body) => match ty {
-                Ty::Function(from, to) => {
-                    self.inside(body, to, path, |path| self.bind(pat, from, path))
-                }
+                Ty::Function(from, to) => self
+                    .check_expr_in_scope(body, to, path, |path| self.bind_pattern(pat, from, path)),
                 _ => Err("a function of another type".to_owned()),
             },
             _ => Ok(()),
         }
     }
 
-    fn fold(&self, fold: &Fold, ty: &Ty, path: &mut Path) -> Checked {
+    fn check_fold(&self, fold: &Fold, ty: &Ty, path: &mut Path) -> Checked {
         let Ty::List(element) = &fold.list.ty else {
             return Err("a fold over something that is no list".to_owned());
         };
-        self.expr(&fold.list, &fold.list.ty, path)?;
+        self.check_expr(&fold.list, &fold.list.ty, path)?;
         let state = match (fold.kind, ty) {
             (FoldKind::Writing, Ty::Tuple(parts)) => match &parts[..] {
                 [state, Ty::List(_)] => state,
@@ -151,16 +142,18 @@ impl Checker<'_> {
             (FoldKind::Writing, _) => return Err("a writing fold of another type".to_owned()),
             (FoldKind::Forward | FoldKind::Backward, ty) => ty,
         };
-        self.expr(&fold.start, state, path)?;
-        self.inside(&fold.step, ty, path, |path| {
-            self.bind(&fold.state, state, path)?;
-            self.bind(&fold.element, element, path)?;
-            self.bind(&fold.tail, &fold.list.ty, path)
+        self.check_expr(&fold.start, state, path)?;
+        self.check_expr_in_scope(&fold.step, ty, path, |path| {
+            self.bind_pattern(&fold.state, state, path)?;
+            self.bind_pattern(&fold.element, element, path)?;
+            self.bind_pattern(&fold.tail, &fold.list.ty, path)
         })
     }
 
+    /// Checks the type of an expression without subexpressions, and that it may be read at this
+    /// point.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn leaf(&self, expr: &Expr, path: &mut Path) -> Checked {
+    fn check_leaf(&self, expr: &Expr, path: &mut Path) -> Checked {
         let found = match &expr.kind {
             ExprKind::Unit => Ty::Unit,
             ExprKind::Bool(_) => Ty::Bool,
@@ -177,58 +170,56 @@ impl Checker<'_> {
                 let is_known =
                     at_event || (self.reads, &expr.kind) == (Reads::Offer, &ExprKind::First);
                 require(is_known, "something about an event where there is none")?;
-                if let ExprKind::Childless(id) = expr.kind { self.group(id)? } else { Ty::Bool }
+                if let ExprKind::Childless(id) = expr.kind {
+                    self.type_of_group_test(id)?
+                } else {
+                    Ty::Bool
+                }
             }
-            ExprKind::Local(id) | ExprKind::Lazy(id) => self.local(*id, path)?,
+            ExprKind::Local(id) | ExprKind::Lazy(id) => self.type_of_local(*id, path)?,
             ExprKind::Param(id) => {
                 let param = self.system.params.get(id.index());
                 param.ok_or_else(|| format!("{id:?} names no parameter"))?.ty.clone()
             }
-            ExprKind::When(id) => self.var(*id)?,
+            ExprKind::When(id) => self.type_of_var(*id)?,
             ExprKind::After(id) => {
                 require(self.reads == Reads::All, "the state after an event, before it")?;
                 path.uses.read_after.insert(*id);
-                self.var(*id)?
+                self.type_of_var(*id)?
             }
-            ExprKind::Tuple(_)
-            | ExprKind::List(_)
-            | ExprKind::Bag(_)
-            | ExprKind::Inl(_)
-            | ExprKind::Inr(_)
-            | ExprKind::Data(..)
-            | ExprKind::Message(..)
-            | ExprKind::Let(..)
+            constructor!()
+            | binder!()
             | ExprKind::If(..)
-            | ExprKind::Case(..)
             | ExprKind::And(..)
             | ExprKind::Or(..)
             | ExprKind::Unary(..)
             | ExprKind::Binary(..)
             | ExprKind::Primitive(..)
-            | ExprKind::Each(..)
-            | ExprKind::Fold(_)
             | ExprKind::Invoke(..)
-            | ExprKind::Lambda(..)
             | ExprKind::Call(..)
             | ExprKind::Fault(_) => return Err("an expression that is no leaf".to_owned()),
         };
-        is(&expr.ty, &found)
+        require_same_type(&expr.ty, &found)
     }
 
-    fn group(&self, id: GroupId) -> Result<Ty, String> {
+    /// Checks that the current machine has the group `id`, and returns `Bool`, the type of the test
+    /// whether the group is empty.
+    fn type_of_group_test(&self, id: GroupId) -> Result<Ty, String> {
         let groups = self.machine.map(|machine| machine.groups.len());
         require(groups.is_some_and(|count| id.index() < count), "a test of no group")?;
         Ok(Ty::Bool)
     }
 
-    fn local(&self, id: LocalId, path: &Path) -> Result<Ty, String> {
+    /// Returns the type of the local `id`, or an error if it is not in scope.
+    fn type_of_local(&self, id: LocalId, path: &Path) -> Result<Ty, String> {
         let local = self.locals.get(id.index());
         let local = local.ok_or_else(|| format!("{id:?} names no local"))?;
         let bound = path.is_in_scope(id);
         if bound { Ok(local.ty.clone()) } else { Err(format!("`{}` is not bound", local.name)) }
     }
 
-    fn var(&self, id: VarId) -> Result<Ty, String> {
+    /// Returns the type of the state variable `id`, or an error if it may not be read here.
+    fn type_of_var(&self, id: VarId) -> Result<Ty, String> {
         let readable = match self.reads {
             Reads::Nothing => false,
             Reads::Before(count) => id.index() < count,
@@ -239,7 +230,7 @@ impl Checker<'_> {
         Ok(var.ok_or_else(|| format!("{id:?} names no variable"))?.ty.clone())
     }
 
-    fn unary(&self, op: Unary, a: &Expr, ty: &Ty, path: &mut Path) -> Checked {
+    fn check_unary(&self, op: Unary, a: &Expr, ty: &Ty, path: &mut Path) -> Checked {
         let result = match (op, &a.ty) {
             (Unary::Not, Ty::Bool) | (Unary::IsLeft, Ty::Sum(..)) => Ty::Bool,
             (Unary::IsEmpty, Ty::List(_) | Ty::Bag(_)) => Ty::Bool,
@@ -252,17 +243,17 @@ impl Checker<'_> {
                 ty.clone()
             }
             (Unary::Payload(number), whole)
-                if let Some(ty) = self.system.part(whole, Selector::Payload(number)) =>
+                if let Some(ty) = self.system.type_of_part(whole, Selector::Payload(number)) =>
             {
                 ty.clone()
             }
             (op, other) => return Err(format!("{op:?} of a value of type {other}")),
         };
-        is(ty, &result)?;
-        self.expr(a, &a.ty, path)
+        require_same_type(ty, &result)?;
+        self.check_expr(a, &a.ty, path)
     }
 
-    fn binary(&self, op: Binary, a: &Expr, b: &Expr, ty: &Ty, path: &mut Path) -> Checked {
+    fn check_binary(&self, op: Binary, a: &Expr, b: &Expr, ty: &Ty, path: &mut Path) -> Checked {
         let (left, right, result) = match op {
             Binary::Add | Binary::Subtract | Binary::Multiply | Binary::Divide => {
                 (Ty::Int, Ty::Int, Ty::Int)
@@ -279,21 +270,21 @@ impl Checker<'_> {
                 (a.ty.clone(), list.clone(), list)
             }
             Binary::Append => {
-                require(ty.element().is_some(), "an operator of another result type")?;
+                require(ty.element_type().is_some(), "an operator of another result type")?;
                 (ty.clone(), ty.clone(), ty.clone())
             }
             Binary::Contains => (Ty::Bag(b.ty.clone().into()), b.ty.clone(), Ty::Bool),
         };
-        is(ty, &result)?;
-        self.expr(a, &left, path)?;
-        self.expr(b, &right, path)
+        require_same_type(ty, &result)?;
+        self.check_expr(a, &left, path)?;
+        self.check_expr(b, &right, path)
     }
 
-    fn primitive(&self, op: Primitive, args: &[Expr], ty: &Ty, path: &mut Path) -> Checked {
+    fn check_primitive(&self, op: Primitive, args: &[Expr], ty: &Ty, path: &mut Path) -> Checked {
         let types: Vec<_> = args.iter().map(|arg| &arg.ty).collect();
         let found = |value: &Ty| Ty::Sum(value.clone().into(), Ty::Unit.into());
         let decides = |decider: &Ty, element: &Ty| {
-            *decider == Ty::functions([element.clone(), element.clone()], Ty::Bool)
+            *decider == Ty::curried_function([element.clone(), element.clone()], Ty::Bool)
         };
         let result = match (op, &types[..]) {
             (Primitive::Length, [Ty::List(_)]) | (Primitive::MapSize, [Ty::Map(..)]) => {
@@ -334,12 +325,12 @@ impl Checker<'_> {
             _ => None,
         };
         let result = result.ok_or_else(|| format!("{} of other types", op.name()))?;
-        is(ty, &result)?;
-        args.iter().try_for_each(|arg| self.expr(arg, &arg.ty, path))
+        require_same_type(ty, &result)?;
+        args.iter().try_for_each(|arg| self.check_expr(arg, &arg.ty, path))
     }
 }
 
-fn is(found: &Ty, wanted: &Ty) -> Checked {
+fn require_same_type(found: &Ty, wanted: &Ty) -> Checked {
     if found == wanted {
         Ok(())
     } else {

@@ -51,7 +51,10 @@ fn formulas(atoms: &[Expr], count: usize, negates: bool) -> Vec<Expr> {
             }
         }
     }
-    let negations: Vec<_> = all.iter().filter(|_| negates).map(not).collect();
+    if !negates {
+        return all;
+    }
+    let negations: Vec<_> = all.iter().map(not).collect();
     [all, negations].concat()
 }
 
@@ -63,7 +66,7 @@ fn check(formulas: &[Expr]) -> usize {
     let text = |system: &System, body: &Expr| {
         let mut system = system.clone();
         system.functions[0].body = body.clone();
-        evc_ir::text::print(&system)
+        evc_ir::text::print_system(&system)
     };
     let mut changed = 0;
     for formula in formulas {

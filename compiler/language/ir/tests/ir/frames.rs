@@ -1,7 +1,7 @@
 //! Frame conditions, and the other summaries of blocks.
 
 use evc_ir::frames::{may_fault, reads_after};
-use evc_ir::text::print;
+use evc_ir::text::print_system;
 
 use crate::kit::{UNOPTIMISED, body, is_frame_condition, lowered};
 
@@ -11,7 +11,7 @@ fn frames_look_into_branches_and_values() {
         enable tick from Noted ;;
         class Saved = Memory (\_. {}, \slf. \_. \_. {note'send slf 1}, sum'base) ;;
         main Ask (\a. \b. {tell a | a > b}) || ((\_. \_. \saved. saved) o (sum'base, Saved))";
-    let text = print(&lowered(text, &UNOPTIMISED));
+    let text = print_system(&lowered(text, &UNOPTIMISED));
     let frames: Vec<_> = text.lines().filter(|line| is_frame_condition(line)).collect();
     let expected = [
         "  only sum affects Saved",

@@ -17,7 +17,7 @@ pub fn lowered(text: &str, passes: &Passes) -> System {
     memory.insert(FILE, format!("{}{text}", include_str!("prelude.evml")));
     let analysis = evc_driver::analyse(&memory, FILE).unwrap();
     let render = |found: &[_]| render(&analysis.sources, found, Format::Human, false);
-    assert!(analysis.is_sound(), "{}", render(&analysis.diagnostics));
+    assert!(analysis.has_no_errors(), "{}", render(&analysis.diagnostics));
     let system = evc_lower::lower_with(&analysis.hir, FILE, passes);
     system.unwrap_or_else(|found| panic!("{}", render(&found)))
 }
@@ -49,7 +49,7 @@ pub fn is_frame_condition(line: &str) -> bool {
 
 /// The machines of a system as text, without frame conditions and empty lines.
 pub fn shown(system: &System) -> String {
-    let text = evc_ir::text::print(system);
+    let text = evc_ir::text::print_system(system);
     let lines = text.lines().skip_while(|line| !line.starts_with("machine "));
     let lines = lines.filter(|line| !line.is_empty() && !is_frame_condition(line));
     lines.collect::<Vec<_>>().join("\n")

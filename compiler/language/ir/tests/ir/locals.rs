@@ -1,7 +1,7 @@
 //! The numbers of locals.
 
 use evc_ir::System;
-use evc_ir::locals::{copy_block, number, separate};
+use evc_ir::locals::{copy_block, make_bindings_unique, renumber_locals};
 use expect_test::expect;
 
 use crate::kit::{UNOPTIMISED, lowered, shown};
@@ -25,7 +25,7 @@ fn locals_are_numbered_in_the_order_in_which_they_are_bound() {
     action.locals.push(unbound);
     action.locals.reverse();
     assert_ne!(system, before);
-    number(&mut system);
+    renumber_locals(&mut system);
     assert_eq!(system, before);
 }
 
@@ -41,10 +41,10 @@ fn each_binding_of_an_action_is_a_local_of_its_own() {
     // Makes all three the same local.
     let action = &mut system.machines[0].actions[0];
     evc_ir::locals::rename_block(&mut action.body, &|id| evc_ir::LocalId(id.0.min(2)));
-    number(&mut system);
+    renumber_locals(&mut system);
     assert_eq!(system.machines[0].actions[0].locals.len(), 3);
     assert_eq!(evc_ir::verify::verify(&system).unwrap_err()[0].rule, "a local is bound twice");
-    separate(&mut system);
+    make_bindings_unique(&mut system);
     assert_eq!(system, before);
 }
 
@@ -52,7 +52,7 @@ fn each_binding_of_an_action_is_a_local_of_its_own() {
 fn a_read_outside_its_scope_remains_one() {
     let mut system = sending(SUM);
     system.machines[0].actions[0].body.reverse();
-    separate(&mut system);
+    make_bindings_unique(&mut system);
     assert_eq!(evc_ir::verify::verify(&system).unwrap_err()[0].rule, "`c` is not bound");
 }
 

@@ -12,7 +12,7 @@ fn last_reads(text: &str) -> String {
     for action in system.machines.iter_mut().flat_map(|machine| &mut machine.actions) {
         let moves = Moves::in_block(&action.body);
         let mut last = Vec::new();
-        visit::each_expr(&action.body, &mut |part| last.push(moves.is_last(part)));
+        visit::each_expr(&action.body, &mut |part| last.push(moves.is_last_read(part)));
         // Every local has a second name, for its last reads.
         let count = action.locals.len() as u32;
         let names = action.locals.clone();
@@ -30,7 +30,9 @@ fn last_reads(text: &str) -> String {
         };
         // Visit in the same order as before.
         visit::each_stmt_mut(&mut action.body, &mut |stmt| {
-            visit::exprs_mut(stmt).into_iter().for_each(|expr| visit::each_mut(expr, &mut rename));
+            for expr in visit::exprs_mut(stmt) {
+                visit::each_subexpr_mut(expr, &mut rename);
+            }
         });
     }
     shown(&system)

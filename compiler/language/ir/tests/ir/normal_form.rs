@@ -21,8 +21,8 @@ fn check_refused(right: &str, wrong: &str) {
     for inline in [false, true] {
         let original = system(right, inline);
         let normal = validated::normalised(original.clone(), Reach::All);
-        assert_eq!(verify::normal_form(&original, &normal), Ok(()));
-        let violations = verify::normal_form(&original, &system(wrong, inline)).unwrap_err();
+        assert_eq!(verify::check_normal_form(&original, &normal), Ok(()));
+        let violations = verify::check_normal_form(&original, &system(wrong, inline)).unwrap_err();
         assert!(violations[0].rule.contains("not those of the text"), "{violations:?}");
         assert_eq!(violations[0].place == "step", !inline, "{violations:?}");
     }
@@ -62,6 +62,6 @@ fn a_change_outside_the_code() {
     let original = system("xs", false);
     let mut wrong = original.clone();
     wrong.functions[0].is_recursive = true;
-    let violations = verify::normal_form(&original, &wrong).unwrap_err();
+    let violations = verify::check_normal_form(&original, &wrong).unwrap_err();
     assert_eq!(violations[0].to_string(), "system: more than code has changed");
 }

@@ -45,21 +45,21 @@ fn fits(number: &str) -> bool {
         });
     }
     let operation = operations.first().unwrap_or_else(|| panic!("lowering has evaluated {number}"));
-    Ranges::of(&system).fits(operation)
+    Ranges::analyse(&system).always_fits(operation)
 }
 
 /// Whether the only addition in the functions of a system is known to fit.
 fn addition_fits(system: &System) -> bool {
     let mut additions = Vec::new();
     for function in &system.functions {
-        visit::each(&function.body, &mut |expr| {
+        visit::each_subexpr(&function.body, &mut |expr| {
             if matches!(expr.kind, ExprKind::Binary(Binary::Add, ..)) {
                 additions.push(expr);
             }
         });
     }
     assert_eq!(additions.len(), 1);
-    Ranges::of(system).fits(additions[0])
+    Ranges::analyse(system).always_fits(additions[0])
 }
 
 #[test]

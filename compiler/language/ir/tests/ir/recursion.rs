@@ -30,8 +30,8 @@ fn the_functions_of_a_circle_recur() {
         let body = expr(results, Ty::List(Ty::Int.into()));
         Function { name: name.into(), body, is_recursive: false, ..template.clone() }
     });
-    let recursion = Recursion::of(&functions);
+    let recursion = Recursion::analyse(&functions);
     let names = calls.iter().map(|(name, _)| *name);
-    let recursive: Vec<_> = names.filter(|name| recursion.recurs(id(name))).collect();
+    let recursive: Vec<_> = names.filter(|name| recursion.may_recurse(id(name))).collect();
     assert_eq!(recursive, ["own", "one", "two", "three", "around", "start", "helper"]);
 }

@@ -1,9 +1,11 @@
 //! Slices of actions, as text.
 
 use evc_ir::simplify::UPDATES;
-use evc_ir::slices::{Effect, Slice, factors, scattered, slices, with_effects};
+use evc_ir::slices::{
+    Effect, Slice, extract_factors, filter_effects, slice_action, split_record_variables,
+};
 use evc_ir::system::{StateVar, Stmt, StmtKind, System};
-use evc_ir::text::print;
+use evc_ir::text::print_system;
 use evc_ir::ty::Ty;
 use evc_lower::Passes;
 
@@ -11,15 +13,15 @@ use crate::kit::{UNOPTIMISED, lowered};
 
 /// The slices of the first action, each with what it computes and reads.
 fn sliced(system: &System) -> String {
-    let found = slices(&system.machines[0].actions[0]);
+    let found = slice_action(&system.machines[0].actions[0]);
     found.map_or("none".to_owned(), |found| listed(system, found))
 }
 
 /// The factors of these slices, and the slices without them.
 fn factored(mut system: System) -> String {
     let action = &system.machines[0].actions[0];
-    let mut found = slices(action).unwrap();
-    let mut all = factors(action, system.machines[0].vars.len(), &mut found);
+    let mut found = slice_action(action).unwrap();
+    let mut all = extract_factors(action, system.machines[0].vars.len(), &mut found);
     for (number, factor) in all.iter().enumerate() {
         let Effect::Set(var) = factor.effect else { panic!("a factor sets a variable") };
         let vars = &mut system.machines[0].vars;
@@ -48,17 +50,19 @@ fn listed(system: &System, found: Vec<Slice>) -> String {
         shown.push_str(&format!("{:?} by [{}]\n", slice.effect, reads.join(", ")));
         let mut own = system.clone();
         own.machines[0].actions[0].body = slice.body;
-        let text = print(&own);
+        let text = print_system(&own);
         let body = text.lines().skip_while(|line| !line.starts_with("  on ")).skip(1);
         let body = body.take_while(|line| line.starts_with("    "));
-        body.for_each(|line| shown.push_str(&format!("{line}\n")));
+        for line in body {
+            shown.push_str(&format!("{line}\n"));
+        }
     }
     shown
 }
 
 /// The first action with only some of its effects.
 fn restricted(system: &System, is_kept: &dyn Fn(&StmtKind) -> bool) -> String {
-    let body = with_effects(&system.machines[0].actions[0].body, is_kept);
+    let body = filter_effects(&system.machines[0].actions[0].body, is_kept);
     listed(system, vec![Slice { effect: Effect::Nothing, reads: Vec::new(), body }])
 }
 
@@ -88,8 +92,8 @@ fn a_slice_reads_the_fields_that_its_functions_read() {
         main With Kept (\_. \_. \parts. {tell (outer parts)})";
     let system = lowered(text, &Passes { inline: false, ..Passes::ALL });
     assert!(system.functions.iter().any(|function| function.name == "inner"));
-    let divided = scattered(&system, &system.machines[0]);
-    let found = slices(&divided.actions[0]).unwrap();
+    let divided = split_record_variables(&system, &system.machines[0]);
+    let found = slice_action(&divided.actions[0]).unwrap();
     let reads = |slice: &Slice| slice.reads.iter().map(|var| var.index()).collect::<Vec<_>>();
     // The fields are the variables 0, 1 and 2.
     assert_eq!(found.iter().map(reads).collect::<Vec<_>>(), [[0, 2]]);

@@ -1,4 +1,4 @@
-//! The values of a class at one event, as far as lowering knows them.
+//! Represents the values of a class at one event, as far as they are known at compile time.
 //!
 //! If the elements of a bag are known individually, no bag is built at run time: the code that uses
 //! an element is generated where the element is computed. So lowering keeps the branches and loops
@@ -8,7 +8,7 @@
 
 use evc_ir::{self as ir, Binary, Expr, ExprKind, GroupId, Pat, Shape, Stmt, StmtKind, Ty, Unary};
 
-use crate::conditions::{either, not, truth};
+use crate::conditions::{bool_literal, disjoin, not};
 use crate::program::collections::to_bag;
 use crate::program::value::{Value, is_cheap};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
@@ -16,14 +16,16 @@ use crate::{ANONYMOUS, Block, Lowered, Lowering};
 /// The maximum number of elements that are kept individually in a bag that is used several times.
 const KNOWN_MAX: usize = 16;
 
-/// A bag.
+/// A compile-time description of a bag: its known elements, and the branches and loops that produce
+/// them.
 #[derive(Clone, Debug)]
 pub(crate) enum Bag<'a> {
     /// Individual elements.
     Elements(Vec<Value<'a>>),
     /// A run-time bag.
     Dynamic(Expr),
-    /// The left value of a run-time sum; empty if that is a right value.
+    /// A bag of at most one element, stored as a sum: `inl v` is the element `v`, and `inr` is the
+    /// empty bag.
     Option(Expr),
     /// A loop over a run-time list or bag, with the bag for each element.
     Each(Pat, Expr, Part<'a>),
@@ -31,10 +33,10 @@ pub(crate) enum Bag<'a> {
     If(Expr, Part<'a>, Part<'a>),
     /// A match on the shape of a value.
     Case(Expr, Vec<(Shape, Part<'a>)>),
-    /// The values that the machines of a group yield when they handle the event, or the given
-    /// message.
+    /// The values that the machines of a group yield when they handle the current event, or the
+    /// given message if there is one.
     Children(GroupId, Option<Expr>),
-    /// The sum of several bags.
+    /// The union of several bags.
     Joined(Vec<Bag<'a>>),
 }
 
@@ -54,6 +56,7 @@ type Make<'k, 'a> = &'k mut dyn FnMut(&mut Lowering<'a>, Value<'a>, &mut Block) 
 impl<'a> Bag<'a> {
     pub const EMPTY: Self = Self::Elements(Vec::new());
 
+    /// Returns whether the bag is known to be empty at compile time.
     pub fn is_empty(&self) -> bool {
         match self {
             Self::Elements(elements) => elements.is_empty(),
@@ -62,8 +65,8 @@ impl<'a> Bag<'a> {
         }
     }
 
-    /// The sum of several bags.
-    pub fn joined(parts: Vec<Self>) -> Self {
+    /// Returns the union of `parts`, omitting those that are known to be empty.
+    pub fn union_of(parts: Vec<Self>) -> Self {
         let mut kept: Vec<Self> = parts.into_iter().filter(|part| !part.is_empty()).collect();
         match kept.len() {
             0 => Self::EMPTY,
@@ -72,8 +75,8 @@ impl<'a> Bag<'a> {
         }
     }
 
-    /// The minimum number of elements, and the maximum if it is known.
-    pub fn size(&self) -> (usize, Option<usize>) {
+    /// Returns the minimum number of elements, and the maximum if it is known.
+    pub fn size_bounds(&self) -> (usize, Option<usize>) {
         let most = |sizes: &mut dyn Iterator<Item = (usize, Option<usize>)>| {
             sizes.fold((usize::MAX, Some(0)), |(least, most), (a, b)| {
                 (least.min(a), most.zip(b).map(|(most, b)| most.max(b)))
@@ -83,25 +86,28 @@ impl<'a> Bag<'a> {
             Self::Elements(elements) => (elements.len(), Some(elements.len())),
             Self::Option(_) => (0, Some(1)),
             Self::Dynamic(_) | Self::Each(..) | Self::Children(..) => (0, None),
-            Self::If(_, yes, no) => most(&mut [yes, no].into_iter().map(|part| part.bag.size())),
-            Self::Case(_, arms) => most(&mut arms.iter().map(|(_, part)| part.bag.size())),
+            Self::If(_, yes, no) => {
+                most(&mut [yes, no].into_iter().map(|part| part.bag.size_bounds()))
+            }
+            Self::Case(_, arms) => most(&mut arms.iter().map(|(_, part)| part.bag.size_bounds())),
             Self::Joined(parts) => parts.iter().fold((0, Some(0)), |(least, most), part| {
-                let (a, b) = part.size();
+                let (a, b) = part.size_bounds();
                 (least + a, most.zip(b).map(|(most, b)| most + b))
             }),
         }
     }
 
-    /// Whether it always has exactly one element.
-    pub fn is_one(&self) -> bool {
+    /// Returns whether the bag is a single known element.
+    pub fn is_singleton(&self) -> bool {
         matches!(self, Self::Elements(elements) if elements.len() == 1)
     }
 
-    /// The number of places that produce elements, and their nesting depth in branches and loops.
-    fn places(&self) -> (usize, usize) {
+    /// Returns the number of code sites that produce elements, and their maximum nesting depth in
+    /// branches and loops.
+    fn site_count_and_depth(&self) -> (usize, usize) {
         let inner = |parts: &mut dyn Iterator<Item = &Part<'a>>| {
             parts.fold((0, 0), |(count, depth), part| {
-                let (more, deep) = part.bag.places();
+                let (more, deep) = part.bag.site_count_and_depth();
                 (count + more, depth.max(deep + 1))
             })
         };
@@ -112,18 +118,19 @@ impl<'a> Bag<'a> {
             Self::If(_, yes, no) => inner(&mut [yes, no].into_iter()),
             Self::Case(_, arms) => inner(&mut arms.iter().map(|(_, part)| part)),
             Self::Joined(parts) => parts.iter().fold((0, 0), |(count, depth), part| {
-                let (more, deep) = part.places();
+                let (more, deep) = part.site_count_and_depth();
                 (count + more, depth.max(deep))
             }),
         }
     }
 
-    /// Whether it has to be evaluated exactly once, because it may fault or has effects.
-    pub fn must_run(&self) -> bool {
+    /// Returns whether the bag must be evaluated exactly once, because it may fail at run time or
+    /// has effects.
+    pub fn must_be_evaluated(&self) -> bool {
         let part = |part: &Part<'a>| {
             ir::frames::may_fault(&part.first)
                 || ir::frames::has_effect(&part.first)
-                || part.bag.must_run()
+                || part.bag.must_be_evaluated()
         };
         match self {
             Self::Elements(elements) => elements.iter().any(Value::may_fault),
@@ -132,11 +139,11 @@ impl<'a> Bag<'a> {
             Self::If(condition, yes, no) => condition.may_fault() || part(yes) || part(no),
             Self::Case(value, arms) => value.may_fault() || arms.iter().any(|(_, arm)| part(arm)),
             Self::Children(..) => true,
-            Self::Joined(parts) => parts.iter().any(Self::must_run),
+            Self::Joined(parts) => parts.iter().any(Self::must_be_evaluated),
         }
     }
 
-    /// Whether evaluating it has effects, so that it cannot become an expression.
+    /// Returns whether evaluating the bag has effects, so that it cannot become an expression.
     fn has_effect(&self) -> bool {
         let defines = |stmt: &Stmt| matches!(stmt.kind, StmtKind::Let(..));
         let part = |part: &Part<'a>| !part.first.iter().all(defines) || part.bag.has_effect();
@@ -152,6 +159,8 @@ impl<'a> Bag<'a> {
 }
 
 impl<'a> Part<'a> {
+    /// Creates a part from `bag` and the statements `first`. Drops the statements that define
+    /// nothing, have no effect and cannot fail.
     pub fn new(mut first: Block, bag: Bag<'a>) -> Self {
         // An expression can contain definitions but no other statements, even if they have no
         // effect.
@@ -163,8 +172,8 @@ impl<'a> Part<'a> {
         Self { first, bag: bag.into() }
     }
 
-    /// Whether it can be evaluated unconditionally at no cost: it cannot fault, has no effect, and
-    /// only refers to existing values.
+    /// Returns whether the part can be evaluated unconditionally at no cost: it cannot fail, has no
+    /// effect, and only refers to existing values.
     fn is_cheap(&self) -> bool {
         let named = |stmt: &Stmt| matches!(&stmt.kind, StmtKind::Let(_, value) if is_cheap(value));
         let bag = match &*self.bag {
@@ -175,18 +184,19 @@ impl<'a> Part<'a> {
         bag && self.first.iter().all(named)
     }
 
-    /// No statements and no elements.
-    pub fn none() -> Self {
+    /// Returns a part with no statements and no elements.
+    pub fn empty() -> Self {
         Self::new(Block::new(), Bag::EMPTY)
     }
 }
 
-/// The elements of a bag or list expression. The statements that must run before it are appended to
-/// `out`.
-pub(crate) fn elements<'a>(expr: Expr, out: &mut Block) -> Bag<'a> {
+/// Converts the bag or list expression `expr` to a `Bag`, and appends the statements that must run
+/// before it to `out`. For example, `if c then [x] else []` becomes a `Bag::If` whose first branch
+/// has the element `x`.
+pub(crate) fn bag_from_expr<'a>(expr: Expr, out: &mut Block) -> Bag<'a> {
     let part = |expr: Expr| {
         let mut first = Block::new();
-        let bag = elements(expr, &mut first);
+        let bag = bag_from_expr(expr, &mut first);
         Part::new(first, bag)
     };
     let Expr { kind, ty, span, origin } = expr;
@@ -200,46 +210,54 @@ pub(crate) fn elements<'a>(expr: Expr, out: &mut Block) -> Bag<'a> {
         }
         ExprKind::Each(pat, source, body) => Bag::Each(pat, *source, part(*body)),
         ExprKind::Let(pat, value, mut body) => {
-            if !is_placed(&pat, &value, &mut body) {
+            if !try_inline_named_bag(&pat, &value, &mut body) {
                 out.push(Stmt { kind: StmtKind::Let(pat, *value), span });
             }
-            elements(*body, out)
+            bag_from_expr(*body, out)
         }
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => elements(*inner, out),
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => bag_from_expr(*inner, out),
         ExprKind::Binary(Binary::Append, a, b) => {
-            let a = elements(*a, out);
-            let b = elements(*b, out);
-            Bag::joined(vec![a, b])
+            let a = bag_from_expr(*a, out);
+            let b = bag_from_expr(*b, out);
+            Bag::union_of(vec![a, b])
         }
         kind => Bag::Dynamic(Expr { kind, ty, span, origin }),
     }
 }
 
-/// Inlines a named bag if `body` reads it only once, as a part of the resulting bag.
-fn is_placed(pat: &Pat, value: &Expr, body: &mut Expr) -> bool {
+/// Inlines the comprehension `value`, which `pat` names, if it cannot fail and `body` reads it only
+/// once, as a part of the resulting bag. Returns whether it was inlined.
+fn try_inline_named_bag(pat: &Pat, value: &Expr, body: &mut Expr) -> bool {
     let (Pat::Local(id), ExprKind::Each(..)) = (pat, &value.kind) else { return false };
     let mut reads = 0;
-    ir::visit::each(body, &mut |part| reads += usize::from(part.kind == ExprKind::Local(*id)));
-    reads == 1 && !value.may_fault() && place(*id, value, body)
+    ir::visit::each_subexpr(body, &mut |part| {
+        reads += usize::from(part.kind == ExprKind::Local(*id))
+    });
+    reads == 1 && !value.may_fault() && replace_bag_operand(*id, value, body)
 }
 
-fn place(id: ir::LocalId, value: &Expr, body: &mut Expr) -> bool {
+/// Replaces the local `id` by `value` where it is a part of the bag that `body` returns. Returns
+/// whether it was found there.
+fn replace_bag_operand(id: ir::LocalId, value: &Expr, body: &mut Expr) -> bool {
     match &mut body.kind {
         ExprKind::Local(local) if *local == id => {
             *body = value.clone();
             true
         }
         ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) | ExprKind::Let(_, _, inner) => {
-            place(id, value, inner)
+            replace_bag_operand(id, value, inner)
         }
-        ExprKind::Binary(Binary::Append, a, b) => place(id, value, a) || place(id, value, b),
+        ExprKind::Binary(Binary::Append, a, b) => {
+            replace_bag_operand(id, value, a) || replace_bag_operand(id, value, b)
+        }
         _ => false,
     }
 }
 
 impl<'a> Lowering<'a> {
-    /// Generates code for each element, in order.
-    pub(crate) fn each_element(
+    /// Calls `then` to generate code for each element of `bag`, in order, inside the branches and
+    /// loops that produce the element.
+    pub(crate) fn emit_for_each(
         &mut self,
         bag: Bag<'a>,
         out: &mut Block,
@@ -248,7 +266,7 @@ impl<'a> Lowering<'a> {
         let span = self.main_span;
         let mut block = |this: &mut Self, part: Part<'a>| -> Lowered<Block> {
             let mut block = part.first;
-            this.each_element(*part.bag, &mut block, then)?;
+            this.emit_for_each(*part.bag, &mut block, then)?;
             Ok(block)
         };
         let kind = match bag {
@@ -256,21 +274,21 @@ impl<'a> Lowering<'a> {
                 return elements.into_iter().try_for_each(|element| then(self, element, out));
             }
             Bag::Joined(parts) => {
-                return parts.into_iter().try_for_each(|part| self.each_element(part, out, then));
+                return parts.into_iter().try_for_each(|part| self.emit_for_each(part, out, then));
             }
             Bag::Dynamic(source) => {
-                let (pat, element) = self.loop_local(&source);
+                let (pat, element) = self.new_loop_variable(&source);
                 let mut block = Block::new();
                 then(self, element, &mut block)?;
                 StmtKind::For(pat, source, block)
             }
             Bag::Option(sum) => {
-                let bag = self.opened(sum);
-                return self.each_element(bag, out, then);
+                let bag = self.option_to_bag(sum);
+                return self.emit_for_each(bag, out, then);
             }
             Bag::Children(group, message) => {
-                let yielded = self.stepped(group, message, out);
-                return self.each_element(Bag::Dynamic(yielded), out, then);
+                let yielded = self.emit_group_step(group, message, out);
+                return self.emit_for_each(Bag::Dynamic(yielded), out, then);
             }
             Bag::Each(pat, source, part) => StmtKind::For(pat, source, block(self, part)?),
             Bag::If(condition, yes, no) => {
@@ -294,36 +312,38 @@ impl<'a> Lowering<'a> {
         Ok(())
     }
 
-    /// Binds a local to the elements of a run-time list or bag.
-    fn loop_local(&mut self, source: &Expr) -> (Pat, Value<'a>) {
-        let ty = self.types.element(&source.ty);
-        let id = self.action.local(ANONYMOUS, ty.clone());
+    /// Creates the loop variable for iterating over the run-time list or bag `source`. Returns it
+    /// as a pattern and as a value.
+    fn new_loop_variable(&mut self, source: &Expr) -> (Pat, Value<'a>) {
+        let ty = self.types.element_ty(&source.ty);
+        let id = self.action.add_local(ANONYMOUS, ty.clone());
         (Pat::Local(id), Value::Dynamic(Expr::new(ExprKind::Local(id), ty, source.span)))
     }
 
-    /// Steps the machines of a group. Returns the bag of the values that they yield.
-    fn stepped(&mut self, group: GroupId, message: Option<Expr>, out: &mut Block) -> Expr {
-        let ty = self.yielded(group);
+    /// Emits a step of the machines of `group`. Returns the bag of the values that they yield.
+    fn emit_group_step(&mut self, group: GroupId, message: Option<Expr>, out: &mut Block) -> Expr {
+        let ty = self.yielded_bag_ty(group);
         let span = self.main_span;
-        let id = self.action.local("yielded", ty.clone());
+        let id = self.action.add_local("yielded", ty.clone());
         out.push(Stmt { kind: StmtKind::Step { group, message, into: Some(id) }, span });
         Expr::new(ExprKind::Local(id), ty, span)
     }
 
-    /// Evaluates an unused bag, because that may fault or have effects.
+    /// Evaluates `bag` and discards its values, if the evaluation may fail at run time or has
+    /// effects.
     pub(crate) fn evaluate_bag_for_faults(&mut self, bag: Bag<'a>, out: &mut Block) -> Lowered<()> {
-        if !bag.must_run() {
+        if !bag.must_be_evaluated() {
             return Ok(());
         }
-        self.each_element(bag, out, &mut |this, element, out| {
+        self.emit_for_each(bag, out, &mut |this, element, out| {
             this.evaluate_for_faults(element, out);
             Ok(())
         })
     }
 
-    /// Maps each element of a bag to a bag, and joins the results. `weight` estimates the size of
-    /// the code for each element.
-    pub(crate) fn bind_bag(
+    /// Maps each element of `bag` to a bag with `make`, and joins the results. `weight` estimates
+    /// the size of the code for each element.
+    pub(crate) fn flat_map_bag(
         &mut self,
         mut bag: Bag<'a>,
         weight: u32,
@@ -331,17 +351,26 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
         make: Make<'_, 'a>,
     ) -> Lowered<Bag<'a>> {
-        let (count, depth) = bag.places();
+        let (count, depth) = bag.site_count_and_depth();
+        // The code is copied to every site that produces an element. If the copies would be too
+        // large or too deep, build the bag first.
         if count > 1 && count.saturating_mul(weight as usize) > 200 || depth > 20 {
-            bag = self.materialize(bag, ty, out)?;
+            bag = self.materialize_bag(bag, ty, out)?;
         }
-        self.bind_each(bag, out, make)
+        self.flat_map_in_place(bag, out, make)
     }
 
-    fn bind_each(&mut self, bag: Bag<'a>, out: &mut Block, make: Make<'_, 'a>) -> Lowered<Bag<'a>> {
+    /// Calls `make` at every site of `bag` that produces an element, and returns a bag of the same
+    /// shape with the results.
+    fn flat_map_in_place(
+        &mut self,
+        bag: Bag<'a>,
+        out: &mut Block,
+        make: Make<'_, 'a>,
+    ) -> Lowered<Bag<'a>> {
         let mut inner = |this: &mut Self, part: Part<'a>| -> Lowered<Part<'a>> {
             let mut first = part.first;
-            let bag = this.bind_each(*part.bag, &mut first, make)?;
+            let bag = this.flat_map_in_place(*part.bag, &mut first, make)?;
             Ok(Part::new(first, bag))
         };
         Ok(match bag {
@@ -350,37 +379,38 @@ impl<'a> Lowering<'a> {
                 let mut named = Vec::new();
                 for element in elements {
                     // Evaluate all elements before the first is used.
-                    named.push(match several {
-                        true => self.bind_once(ANONYMOUS, element, out),
-                        false => element,
+                    named.push(if several {
+                        self.bind_once(ANONYMOUS, element, out)
+                    } else {
+                        element
                     });
                 }
                 let mut parts = Vec::new();
                 for element in named {
                     parts.push(make(self, element, out)?);
                 }
-                Bag::joined(parts)
+                Bag::union_of(parts)
             }
             Bag::Joined(parts) => {
                 let mut made = Vec::new();
                 for part in parts {
-                    made.push(self.bind_each(part, out, make)?);
+                    made.push(self.flat_map_in_place(part, out, make)?);
                 }
-                Bag::joined(made)
+                Bag::union_of(made)
             }
             Bag::Dynamic(source) => {
-                let (pat, element) = self.loop_local(&source);
+                let (pat, element) = self.new_loop_variable(&source);
                 let mut first = Block::new();
                 let bag = make(self, element, &mut first)?;
                 Bag::Each(pat, source, Part::new(first, bag))
             }
             Bag::Option(sum) => {
-                let bag = self.opened(sum);
-                self.bind_each(bag, out, make)?
+                let bag = self.option_to_bag(sum);
+                self.flat_map_in_place(bag, out, make)?
             }
             Bag::Children(group, message) => {
-                let yielded = self.stepped(group, message, out);
-                self.bind_each(Bag::Dynamic(yielded), out, make)?
+                let yielded = self.emit_group_step(group, message, out);
+                self.flat_map_in_place(Bag::Dynamic(yielded), out, make)?
             }
             Bag::Each(pat, source, part) => Bag::Each(pat, source, inner(self, part)?),
             Bag::If(condition, yes, no) => Bag::If(condition, inner(self, yes)?, inner(self, no)?),
@@ -396,7 +426,7 @@ impl<'a> Lowering<'a> {
 
     /// Evaluates a bag now, so that it can be used any number of times or never. `ty` is the type
     /// of its elements.
-    pub(crate) fn materialize(
+    pub(crate) fn materialize_bag(
         &mut self,
         bag: Bag<'a>,
         ty: &Ty,
@@ -410,42 +440,47 @@ impl<'a> Lowering<'a> {
             }
             Bag::Dynamic(expr) if expr.is_atomic() => Ok(Bag::Dynamic(expr)),
             Bag::Option(sum) if sum.is_atomic() => Ok(Bag::Option(sum)),
-            Bag::Children(group, message) => Ok(Bag::Dynamic(self.stepped(group, message, out))),
+            Bag::Children(group, message) => {
+                Ok(Bag::Dynamic(self.emit_group_step(group, message, out)))
+            }
             Bag::If(condition, yes, no) if yes.is_cheap() && no.is_cheap() => {
                 // Bind only the condition. The branches are cheap, so they are evaluated
                 // unconditionally.
-                let condition = match condition.is_atomic() {
-                    true => condition,
-                    false => self.bound("concerned", condition, out),
+                let condition = if condition.is_atomic() {
+                    condition
+                } else {
+                    self.bind_to_local("concerned", condition, out)
                 };
                 let mut part = |part: Part<'a>| -> Lowered<Part<'a>> {
                     out.extend(part.first);
-                    Ok(Part::new(Block::new(), self.materialize(*part.bag, ty, out)?))
+                    Ok(Part::new(Block::new(), self.materialize_bag(*part.bag, ty, out)?))
                 };
                 Ok(Bag::If(condition, part(yes)?, part(no)?))
             }
-            bag if bag.has_effect() => self.stored(bag, ty, out),
+            bag if bag.has_effect() => self.spill_to_scratch(bag, ty, out),
             bag if bag.is_option() => {
-                let sum = self.option_expr(bag, ty)?;
-                Ok(Bag::Option(self.bound("found", sum, out)))
+                let sum = self.bag_to_option(bag, ty)?;
+                Ok(Bag::Option(self.bind_to_local("found", sum, out)))
             }
             bag => {
-                let expr = self.bag_expr(bag, ty)?;
-                Ok(Bag::Dynamic(self.bound("all", expr, out)))
+                let expr = self.bag_to_expr(bag, ty)?;
+                Ok(Bag::Dynamic(self.bind_to_local("all", expr, out)))
             }
         }
     }
 
-    /// Stores a bag in a variable, because some branches have effects.
-    fn stored(&mut self, bag: Bag<'a>, ty: &Ty, out: &mut Block) -> Lowered<Bag<'a>> {
+    /// Stores `bag` in a scratch variable, and returns a bag that reads the variable. This is for
+    /// bags with effects in some branches.
+    fn spill_to_scratch(&mut self, bag: Bag<'a>, ty: &Ty, out: &mut Block) -> Lowered<Bag<'a>> {
         let bag_ty = Ty::Bag(ty.clone().into());
         let span = self.main_span;
         let init = Expr::new(ExprKind::Bag(Vec::new()), bag_ty.clone(), span);
-        let var = self.scope().scratch(init);
+        let var = self.scope().allocate_scratch(init);
         self.store_bag(bag, ty, var, out)?;
         Ok(Bag::Dynamic(Expr::new(ExprKind::After(var), bag_ty, span)))
     }
 
+    /// Emits statements that assign `bag` to `var` in each of its branches.
     fn store_bag(&mut self, bag: Bag<'a>, ty: &Ty, var: ir::VarId, out: &mut Block) -> Lowered<()> {
         let span = self.main_span;
         let block = |this: &mut Self, part: Part<'a>| -> Lowered<Block> {
@@ -467,32 +502,33 @@ impl<'a> Lowering<'a> {
             Bag::Joined(parts) => {
                 let mut settled = Vec::new();
                 for part in parts {
-                    settled.push(self.materialize(part, ty, out)?);
+                    settled.push(self.materialize_bag(part, ty, out)?);
                 }
-                StmtKind::Set(var, self.bag_expr(Bag::joined(settled), ty)?)
+                StmtKind::Set(var, self.bag_to_expr(Bag::union_of(settled), ty)?)
             }
             bag => {
-                let settled = self.materialize(bag, ty, out)?;
-                StmtKind::Set(var, self.bag_expr(settled, ty)?)
+                let settled = self.materialize_bag(bag, ty, out)?;
+                StmtKind::Set(var, self.bag_to_expr(settled, ty)?)
             }
         };
         out.push(Stmt { kind, span });
         Ok(())
     }
 
-    /// Turns a bag without effects into an expression.
-    pub(crate) fn bag_expr(&mut self, bag: Bag<'a>, ty: &Ty) -> Lowered<Expr> {
+    /// Converts `bag`, which must have no effects, to an expression. `ty` is the type of its
+    /// elements.
+    pub(crate) fn bag_to_expr(&mut self, bag: Bag<'a>, ty: &Ty) -> Lowered<Expr> {
         let bag_ty = Ty::Bag(ty.clone().into());
         let span = self.main_span;
         let inner = |this: &mut Self, part: Part<'a>| {
-            let expr = this.bag_expr(*part.bag, ty)?;
-            this.wrap(part.first, expr)
+            let expr = this.bag_to_expr(*part.bag, ty)?;
+            this.wrap_in_lets(part.first, expr)
         };
         let (kind, span) = match bag {
             Bag::Elements(elements) => {
                 let mut exprs = Vec::new();
                 for element in elements {
-                    exprs.push(self.reify(element, span)?);
+                    exprs.push(self.reify_value(element, span)?);
                 }
                 let span = exprs.first().map_or(span, |first| first.span);
                 (ExprKind::Bag(exprs), span)
@@ -503,8 +539,8 @@ impl<'a> Lowering<'a> {
             }
             Bag::Dynamic(expr) => return Ok(expr),
             Bag::Option(sum) => {
-                let bag = self.opened(sum);
-                return self.bag_expr(bag, ty);
+                let bag = self.option_to_bag(sum);
+                return self.bag_to_expr(bag, ty);
             }
             Bag::Each(pat, source, part) => {
                 let span = source.span;
@@ -527,7 +563,7 @@ impl<'a> Lowering<'a> {
             Bag::Joined(parts) => {
                 let mut all: Option<Expr> = None;
                 for part in parts.into_iter().rev() {
-                    let part = self.bag_expr(part, ty)?;
+                    let part = self.bag_to_expr(part, ty)?;
                     all = Some(match all {
                         None => part,
                         Some(rest) => {
@@ -542,15 +578,15 @@ impl<'a> Lowering<'a> {
                 }));
             }
             Bag::Children(..) => {
-                return Err(self.mistaken(span, "sub-processes inside an expression"));
+                return Err(self.report_unsupported(span, "sub-processes inside an expression"));
             }
         };
         Ok(Expr::new(kind, bag_ty, span))
     }
 
-    /// Emits `mark` under the condition that a bag is not empty. Returns the bag, which the caller
-    /// must still use.
-    pub(crate) fn guard_with(
+    /// Emits the statement `mark` so that it runs only if `bag` is not empty. Returns the bag,
+    /// which the caller must still use.
+    pub(crate) fn emit_if_nonempty(
         &mut self,
         bag: Bag<'a>,
         ty: &Ty,
@@ -560,14 +596,14 @@ impl<'a> Lowering<'a> {
         let span = self.main_span;
         let inner = |this: &mut Self, part: Part<'a>| -> Lowered<Part<'a>> {
             let mut first = part.first;
-            let bag = this.guard_with(*part.bag, ty, mark, &mut first)?;
+            let bag = this.emit_if_nonempty(*part.bag, ty, mark, &mut first)?;
             Ok(Part::new(first, bag))
         };
         match bag {
             bag if bag.is_empty() => Ok(bag),
             Bag::Option(sum) => {
-                let bag = self.opened(sum);
-                self.guard_with(bag, ty, mark, out)
+                let bag = self.option_to_bag(sum);
+                self.emit_if_nonempty(bag, ty, mark, out)
             }
             Bag::Elements(elements) => {
                 out.push(Stmt { kind: mark.clone(), span });
@@ -584,13 +620,13 @@ impl<'a> Lowering<'a> {
                 Ok(Bag::Case(value, made))
             }
             mut bag => {
-                let condition = match self.filled(&mut bag, out) {
+                let condition = match self.nonempty_condition(&mut bag, out) {
                     Some(condition) => condition,
                     None => {
-                        bag = self.materialize(bag, ty, out)?;
-                        match bag.size() {
-                            (1.., _) => truth(true, span),
-                            _ => filled(self.bag_expr(bag.clone(), ty)?),
+                        bag = self.materialize_bag(bag, ty, out)?;
+                        match bag.size_bounds() {
+                            (1.., _) => bool_literal(true, span),
+                            _ => nonempty_test(self.bag_to_expr(bag.clone(), ty)?),
                         }
                     }
                 };
@@ -601,34 +637,38 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The condition under which a bag is not empty, if evaluating only the bag's source decides
-    /// this.
-    fn filled(&mut self, bag: &mut Bag<'a>, out: &mut Block) -> Option<Expr> {
+    /// Returns the condition that `bag` is not empty, if that can be decided by evaluating only the
+    /// collections that it loops over.
+    fn nonempty_condition(&mut self, bag: &mut Bag<'a>, out: &mut Block) -> Option<Expr> {
         match bag {
-            Bag::Elements(elements) => Some(truth(!elements.is_empty(), self.main_span)),
-            Bag::Each(_, source, part) if part.bag.size().0 > 0 => {
+            Bag::Elements(elements) => Some(bool_literal(!elements.is_empty(), self.main_span)),
+            Bag::Each(_, source, part) if part.bag.size_bounds().0 > 0 => {
                 if !source.is_atomic() {
-                    *source = self.bound("all", source.clone(), out);
+                    *source = self.bind_to_local("all", source.clone(), out);
                 }
-                Some(filled(source.clone()))
+                Some(nonempty_test(source.clone()))
             }
             Bag::Joined(parts) => {
                 let known = parts.iter().all(|part| match part {
                     Bag::Elements(_) => true,
-                    Bag::Each(_, _, part) => part.bag.size().0 > 0,
+                    Bag::Each(_, _, part) => part.bag.size_bounds().0 > 0,
                     _ => false,
                 });
-                let parts = parts.iter_mut().filter(|_| known);
-                let conditions = parts.filter_map(|part| self.filled(part, out));
-                conditions.reduce(either)
+                if !known {
+                    return None;
+                }
+                parts
+                    .iter_mut()
+                    .filter_map(|part| self.nonempty_condition(part, out))
+                    .reduce(disjoin)
             }
             _ => None,
         }
     }
 }
 
-/// Whether a run-time bag or list is not empty.
-fn filled(all: Expr) -> Expr {
+/// Returns the expression that tests whether the run-time bag or list `all` is not empty.
+fn nonempty_test(all: Expr) -> Expr {
     let span = all.span;
     not(Expr::new(ExprKind::Unary(Unary::IsEmpty, all.into()), Ty::Bool, span))
 }

@@ -1,4 +1,4 @@
-//! Generates classes that spawn machines.
+//! Generates the code for classes that spawn machines.
 
 use evc_hir as hir;
 use evc_ir::{self as ir, Expr, ExprKind, Stmt, StmtKind, Ty, VarId};
@@ -6,15 +6,16 @@ use evc_ir::{self as ir, Expr, ExprKind, Stmt, StmtKind, Ty, VarId};
 use crate::actions::SharedBags;
 use crate::actions::bag::{Bag, Part};
 use crate::classes::{Form, NodeId};
-use crate::conditions::{both, is, not, truth};
+use crate::conditions::{bool_literal, conjoin, is_bool_literal, not};
 use crate::machine::Spawner;
 use crate::program::builder::BODY;
 use crate::program::value::{Closure, Deferred, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
-    /// The bag of a class that spawns machines.
-    pub(crate) fn spawning(
+    /// Emits the code for the class `id`, whose `form` spawns machines, and returns the values that
+    /// the machines yield.
+    pub(crate) fn emit_spawning_class(
         &mut self,
         id: NodeId,
         form: &Form<'a>,
@@ -31,13 +32,13 @@ impl<'a> Lowering<'a> {
             Form::Delegate(source, function, group) => {
                 yields(self, *group, &ty);
                 let spawner = spawner(*group, false);
-                let bag = self.emit(*source, shared, out)?;
-                self.each_element(bag, out, &mut |this, value, out| {
+                let bag = self.emit_class(*source, shared, out)?;
+                self.emit_for_each(bag, out, &mut |this, value, out| {
                     let value = this.bind_once(ANONYMOUS, value, out);
                     let applied = this.eval(function.expr, &function.env, out)?;
-                    let span = this.at(function.expr.span);
-                    let class = this.apply(applied, value, span, out)?;
-                    this.spawn(class, &spawner, span, out)
+                    let span = this.runtime_error_span(function.expr.span);
+                    let class = this.apply_function(applied, value, span, out)?;
+                    this.spawn_class(class, &spawner, span, out)
                 })?;
                 Ok(Bag::Children(*group, None))
             }
@@ -45,24 +46,24 @@ impl<'a> Lowering<'a> {
                 yields(self, *group, &ty);
                 let mut block = Block::new();
                 let class = Value::Class(class.clone().into());
-                self.spawn(class, &spawner(*group, false), self.main_span, &mut block)?;
-                self.at_first(block, out);
+                self.spawn_class(class, &spawner(*group, false), self.main_span, &mut block)?;
+                self.emit_at_first_event(block, out);
                 Ok(Bag::Children(*group, None))
             }
             Form::Recursive(closure, value, [copies, starters]) => {
                 let from = match &closure.code.kind {
-                    hir::ExprKind::ClassRec(pat, ..) => self.ty(pat.ty, &closure.env),
+                    hir::ExprKind::ClassRec(pat, ..) => self.lower_type(pat.ty, &closure.env),
                     _ => Ty::Unit,
                 };
                 yields(self, *copies, &ty);
                 self.scope().yielded.entry(*starters).or_insert(Some(from));
                 let [all, next] = [spawner(*copies, false), spawner(*starters, true)];
                 let mut block = Block::new();
-                self.spawn_copy(closure, value.clone(), [&all, &next], &mut block)?;
-                self.at_first(block, out);
+                self.spawn_recursive_copy(closure, value.clone(), [&all, &next], &mut block)?;
+                self.emit_at_first_event(block, out);
                 let started = Bag::Children(*starters, None);
-                self.each_element(started, out, &mut |this, value, out| {
-                    this.spawn_copy(closure, value, [&all, &next], out)
+                self.emit_for_each(started, out, &mut |this, value, out| {
+                    this.spawn_recursive_copy(closure, value, [&all, &next], out)
                 })?;
                 // New machines handle the event, too, and yield nothing at it.
                 self.evaluate_bag_for_faults(Bag::Children(*starters, None), out)?;
@@ -70,20 +71,21 @@ impl<'a> Lowering<'a> {
             }
             Form::Simulated(class, at, header, (group, opened)) => {
                 yields(self, *group, &ty);
-                self.simulated(class, at, header, *group, *opened, out)
+                self.emit_simulated(class, at, header, *group, *opened, out)
             }
             _ => panic!("only these forms spawn machines"),
         }
     }
 
-    /// Runs a block only at the first event of the machine.
-    fn at_first(&mut self, block: Block, out: &mut Block) {
+    /// Emits `block` so that it runs only at the first event of the machine.
+    fn emit_at_first_event(&mut self, block: Block, out: &mut Block) {
         let span = self.main_span;
-        out.push(Stmt { kind: StmtKind::If(self.first(), block, Block::new()), span });
+        out.push(Stmt { kind: StmtKind::If(self.first_event_test(), block, Block::new()), span });
     }
 
-    /// Spawns the machines for `X[v]` and `Y[v]` of a recursive class.
-    fn spawn_copy(
+    /// Spawns the machines for `X[v]` and `Y[v]` of the recursive class
+    /// `classrec F p = X || Y >>= F`, where `v` is `value`.
+    fn spawn_recursive_copy(
         &mut self,
         closure: &Closure<'a>,
         value: Value<'a>,
@@ -91,21 +93,21 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<()> {
         let hir::ExprKind::ClassRec(pat, x, y) = &closure.code.kind else {
-            return Err(self.mistaken(closure.code.span, "this recursive class"));
+            return Err(self.report_unsupported(closure.code.span, "this recursive class"));
         };
         let mut env = closure.env.clone();
         let value = self.bind_once(ANONYMOUS, value, out);
-        self.bind(pat, value, &mut env, out)?;
+        self.bind_pattern(pat, value, &mut env, out)?;
         for (class, spawner) in [(&**x, all), (&**y, next)] {
             let value = self.eval(class, &env, out)?;
-            self.spawn(value, spawner, class.span, out)?;
+            self.spawn_class(value, spawner, class.span, out)?;
         }
         Ok(())
     }
 
-    /// `Local(X, l, h)`: messages with the header `h` for `l` are passed to a machine that
-    /// simulates `X` at that location.
-    pub(crate) fn simulated(
+    /// Emits `Local(X, l, h)`, which passes the messages for `l` with the header `h` to a machine
+    /// that simulates `X` at that location. The first such message spawns the machine.
+    pub(crate) fn emit_simulated(
         &mut self,
         class: &Deferred<'a>,
         at: &Expr,
@@ -117,7 +119,7 @@ impl<'a> Lowering<'a> {
         let span = class.expr.span;
         let Some(trigger) = self.action.trigger else { return Ok(Bag::EMPTY) };
         let carried = Ty::Tuple([Ty::Loc, Ty::Msg].into());
-        let body_ty = self.ty(self.hir[trigger].ty, &Default::default());
+        let body_ty = self.lower_type(self.hir[trigger].ty, &Default::default());
         if body_ty != carried {
             return Ok(Bag::EMPTY);
         }
@@ -125,7 +127,7 @@ impl<'a> Lowering<'a> {
         let fits = match (&received.kind, &header.kind) {
             (ExprKind::List(a), ExprKind::List(b)) => {
                 let same = a.len() == b.len() && a.iter().zip(b).all(|(a, b)| a.is_same(b));
-                truth(same, span)
+                bool_literal(same, span)
             }
             _ => {
                 let kind =
@@ -133,28 +135,28 @@ impl<'a> Lowering<'a> {
                 Expr::new(kind, Ty::Bool, span)
             }
         };
-        if is(&fits, false) {
+        if is_bool_literal(&fits, false) {
             return Ok(Bag::EMPTY);
         }
         let body = Expr::new(ExprKind::Local(BODY), body_ty, span);
-        let mut parts = self.split(body, &[], out).into_iter();
+        let mut parts = self.destructure(body, &[], out).into_iter();
         let (Some(Value::Dynamic(to)), Some(Value::Dynamic(message))) =
             (parts.next(), parts.next())
         else {
-            return Err(self.mistaken(span, "this message"));
+            return Err(self.report_unsupported(span, "this message"));
         };
         let kind = ExprKind::Binary(ir::Binary::Equal, to.into(), at.clone().into());
-        let here = both(fits, Expr::new(kind, Ty::Bool, span));
+        let here = conjoin(fits, Expr::new(kind, Ty::Bool, span));
         let mut first = Block::new();
         let mut block = Block::new();
         let spawner = Spawner { group, at: Some(at.clone()), skips: false };
         let class = self.eval(class.expr, &class.env, &mut block)?;
-        self.spawn(class, &spawner, span, &mut block)?;
-        let set = StmtKind::Set(opened, truth(true, span));
+        self.spawn_class(class, &spawner, span, &mut block)?;
+        let set = StmtKind::Set(opened, bool_literal(true, span));
         block.push(Stmt { kind: set, span });
         let closed = not(Expr::new(ExprKind::When(opened), Ty::Bool, span));
         first.push(Stmt { kind: StmtKind::If(closed, block, Block::new()), span });
         let bag = Bag::Children(group, Some(message));
-        Ok(Bag::If(here, Part::new(first, bag), Part::none()))
+        Ok(Bag::If(here, Part::new(first, bag), Part::empty()))
     }
 }

@@ -1,22 +1,23 @@
 //! Generates the code that computes the values of each class at an event.
 //!
-//! `Lowering::emit` emits the statements for a class and everything it depends on, and returns the
-//! values as a [`Bag`].
+//! `Lowering::emit_class` emits the statements for a class and everything it depends on, and
+//! returns the values as a [`Bag`].
 
 use evc_hir as hir;
 use evc_ir::{self as ir, Expr, ExprKind, Stmt, StmtKind, Ty, Unary, VarId};
 
 use crate::actions::SharedBags;
-use crate::actions::bag::{Bag, Part, elements};
+use crate::actions::bag::{Bag, Part, bag_from_expr};
 use crate::classes::plan::Plan;
 use crate::classes::{Form, NodeId};
-use crate::conditions::{conjuncts, is, truth};
+use crate::conditions::{bool_literal, collect_conjuncts, is_bool_literal};
 use crate::program::builder::BODY;
 use crate::program::value::{Deferred, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
-    /// Evaluates the classes that several others use, if all these uses are inside a region.
+    /// Evaluates the shared classes for which `region` is the innermost region that contains all
+    /// uses, and records their bags in `shared`.
     pub(crate) fn evaluate_shared(
         &mut self,
         region: Option<NodeId>,
@@ -25,12 +26,12 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<()> {
         let trigger = self.action.trigger;
         for id in shared.plan.shared.get(&region).into_iter().flatten().copied() {
-            if shared.plan.concerns.has(id, trigger) {
+            if shared.plan.concerns.is_affected_by(id, trigger) {
                 let ty = self.scope().get(id).ty.clone();
-                let asked = self.asked(id, shared.plan);
+                let asked = self.value_needed_condition(id, shared.plan);
                 let mut first = Block::new();
-                let bag = self.emit_stored(id, shared, &mut first)?;
-                let bag = self.materialize(bag, &ty, &mut first)?;
+                let bag = self.emit_class_without_reset(id, shared, &mut first)?;
+                let bag = self.materialize_bag(bag, &ty, &mut first)?;
                 let bag = self.evaluate_shared_if(asked, Part::new(first, bag), &ty, out)?;
                 shared.bags.insert(id, bag);
             }
@@ -38,23 +39,27 @@ impl<'a> Lowering<'a> {
         Ok(())
     }
 
-    /// The values of a class at an event that does not concern it.
-    fn unconcerned(&mut self, id: NodeId) -> Lowered<Bag<'a>> {
+    /// Returns the values of the class `id` at an event that cannot affect it: the stored value for
+    /// a class with memory, and otherwise the empty bag.
+    fn bag_when_unaffected(&mut self, id: NodeId) -> Lowered<Bag<'a>> {
         let node = self.scope().get(id);
         match &node.form {
-            Form::State(var, _) if self.action.is_offer => Ok(self.read(*var, ExprKind::When)),
-            Form::State(var, _) => Ok(self.read(*var, ExprKind::After)),
+            Form::State(var, _) if self.action.is_offer => {
+                Ok(self.read_state(*var, ExprKind::When))
+            }
+            Form::State(var, _) => Ok(self.read_state(*var, ExprKind::After)),
             Form::Before(state) => match self.scope().get(*state).form {
-                Form::State(var, _) => Ok(self.read(var, ExprKind::When)),
-                _ => Err(self.mistaken(node.span, "this class")),
+                Form::State(var, _) => Ok(self.read_state(var, ExprKind::When)),
+                _ => Err(self.report_unsupported(node.span, "this class")),
             },
-            Form::Prior(_, last) => Ok(self.last(*last, None, &node.ty)?.0),
+            Form::Prior(_, last) => Ok(self.read_last_bag(*last, None, &node.ty)?.0),
             _ => Ok(Bag::EMPTY),
         }
     }
 
-    /// Evaluates a shared class only if one of its uses needs the value. This makes a difference
-    /// only if the evaluation may fault, or steps or spawns machines.
+    /// Emits `part`, the code of a shared class, under the condition `asked` that some use needs
+    /// its value. The condition is omitted unless the code may fail at run time, or steps or spawns
+    /// machines.
     fn evaluate_shared_if(
         &mut self,
         asked: Expr,
@@ -67,7 +72,7 @@ impl<'a> Lowering<'a> {
             matters |= matches!(stmt.kind, StmtKind::Step { .. } | StmtKind::Spawn { .. })
                 || ir::visit::exprs(stmt).into_iter().any(Expr::may_fault);
         });
-        if !matters || is(&asked, true) {
+        if !matters || is_bool_literal(&asked, true) {
             out.append(&mut part.first);
             return Ok(*part.bag);
         }
@@ -79,28 +84,28 @@ impl<'a> Lowering<'a> {
             out.push(Stmt { kind: StmtKind::If(asked, part.first, Block::new()), span });
             return Ok(*part.bag);
         }
-        self.materialize(Bag::If(asked, part, Part::none()), ty, out)
+        self.materialize_bag(Bag::If(asked, part, Part::empty()), ty, out)
     }
 
-    /// Returns what a class produces at the current trigger. Use the result exactly once, unless
-    /// [`Bag::must_run`] is false.
-    pub(crate) fn emit(
+    /// Emits the code for the class `id` at the current trigger, and returns its values. Use the
+    /// result exactly once, unless [`Bag::must_be_evaluated`] is false.
+    pub(crate) fn emit_class(
         &mut self,
         id: NodeId,
         shared: &mut SharedBags<'_, 'a>,
         out: &mut Block,
     ) -> Lowered<Bag<'a>> {
-        let bag = self.emit_stored(id, shared, out)?;
+        let bag = self.emit_class_without_reset(id, shared, out)?;
         let Form::Before(state) = self.scope().get(id).form else { return Ok(bag) };
         let Form::State(var, _) = self.scope().get(state).form else {
             panic!("a memory has a state")
         };
-        self.after_reset(var, bag, out)
+        self.apply_pending_reset(var, bag, out)
     }
 
-    /// Like [`Self::emit`], but a memory has the value of its variable, also at a restart. That
-    /// value can be shared without a further variable.
-    fn emit_stored(
+    /// Like [`Self::emit_class`], but a `Memory` has the stored value of its variable, even at a
+    /// restart. That value can be shared without an extra variable.
+    fn emit_class_without_reset(
         &mut self,
         id: NodeId,
         shared: &mut SharedBags<'_, 'a>,
@@ -113,26 +118,35 @@ impl<'a> Lowering<'a> {
         let node = self.scope().get(id);
         // Between events nothing is updated.
         let is_settled = self.action.is_offer && node.is_memory();
-        if is_settled || !plan.concerns.has(id, self.action.trigger) {
-            let bag = self.unconcerned(id)?;
+        if is_settled || !plan.concerns.is_affected_by(id, self.action.trigger) {
+            let bag = self.bag_when_unaffected(id)?;
             // A state has a value at every event, and its first value may end an enclosing class.
-            return match plan.ends.get(&id).filter(|_| !self.action.is_offer) {
-                Some(flag) => self.guard_with(bag, &node.ty, &self.end(*flag, plan), out),
-                None => Ok(bag),
-            };
+            if !self.action.is_offer
+                && let Some(flag) = plan.ends.get(&id)
+            {
+                let end = self.end_class_stmt(*flag, plan);
+                return self.emit_if_nonempty(bag, &node.ty, &end, out);
+            }
+            return Ok(bag);
         }
-        self.enter(node.span)?;
-        let bag = self.inside(node.span, |this| match plan.regions.contains(&id) {
-            true => this.region(id, &node.form, shared, out),
-            false => this.emit_form(id, &node.form, shared, out),
+        self.enter_nested(node.span)?;
+        let bag = self.with_call_site(node.span, |this| {
+            if plan.regions.contains(&id) {
+                this.emit_region(id, &node.form, shared, out)
+            } else {
+                this.emit_form(id, &node.form, shared, out)
+            }
         });
-        self.leave();
+        self.leave_nested();
         match plan.ends.get(&id) {
-            Some(flag) => self.guard_with(bag?, &node.ty, &self.end(*flag, plan), out),
+            Some(flag) => {
+                self.emit_if_nonempty(bag?, &node.ty, &self.end_class_stmt(*flag, plan), out)
+            }
             None => bag,
         }
     }
 
+    /// Emits the code for the class `id` according to its `form`, and returns its values.
     fn emit_form(
         &mut self,
         id: NodeId,
@@ -143,52 +157,56 @@ impl<'a> Lowering<'a> {
         let ty = self.scope().get(id).ty.clone();
         match form {
             Form::Null => Ok(Bag::EMPTY),
-            Form::Base(message, signed) => Ok(self.base(*message, *signed, &ty)),
+            Form::Base(message, signed) => Ok(self.base_class_bag(*message, *signed, &ty)),
             Form::Compose(function, inputs) => {
-                let bags = self.inputs(inputs, shared, out)?;
-                self.compose(function, bags, out)
+                let bags = self.emit_inputs(inputs, shared, out)?;
+                self.emit_compose(function, bags, out)
             }
             Form::Feedback(function, inputs, default, last) => {
-                let mut bags = self.inputs(inputs, shared, out)?;
-                bags.push(self.last(*last, default.as_ref(), &ty)?);
-                let made = self.compose(function, bags, out)?;
-                let made = self.materialize(made, &ty, out)?;
-                self.remember(made, &ty, *last, out)
+                let mut bags = self.emit_inputs(inputs, shared, out)?;
+                bags.push(self.read_last_bag(*last, default.as_ref(), &ty)?);
+                let made = self.emit_compose(function, bags, out)?;
+                let made = self.materialize_bag(made, &ty, out)?;
+                self.store_if_nonempty(made, &ty, *last, out)
             }
             Form::ComposeBags(function, inputs) => {
-                let bags = self.inputs(inputs, shared, out)?;
-                self.compose_bags(function, bags, out)
+                let bags = self.emit_inputs(inputs, shared, out)?;
+                self.emit_compose_bags(function, bags, out)
             }
             Form::State(var, transitions) => {
-                self.update(*var, transitions, shared, out)?;
-                Ok(self.read(*var, ExprKind::After))
+                self.emit_state_update(*var, transitions, shared, out)?;
+                Ok(self.read_state(*var, ExprKind::After))
             }
             Form::Before(state) => {
-                self.emit(*state, shared, out)?;
+                self.emit_class(*state, shared, out)?;
                 let node = self.scope().get(*state);
                 match node.form {
-                    Form::State(var, _) => Ok(self.read(var, ExprKind::When)),
-                    _ => Err(self.mistaken(node.span, "this class")),
+                    Form::State(var, _) => Ok(self.read_state(var, ExprKind::When)),
+                    _ => Err(self.report_unsupported(node.span, "this class")),
                 }
             }
             Form::Parallel(a, b) => {
-                let a = self.emit(*a, shared, out)?;
-                let b = self.emit(*b, shared, out)?;
-                Ok(Bag::joined(vec![a, b]))
+                let a = self.emit_class(*a, shared, out)?;
+                let b = self.emit_class(*b, shared, out)?;
+                Ok(Bag::union_of(vec![a, b]))
             }
-            Form::Guard(_, inner) | Form::Observed(inner, ..) => self.emit(*inner, shared, out),
-            Form::Remembering(main, memories) => self.remember_all(*main, memories, shared, out),
+            Form::Guard(_, inner) | Form::Observed(inner, ..) => {
+                self.emit_class(*inner, shared, out)
+            }
+            Form::Remembering(main, memories) => {
+                self.emit_with_memories(*main, memories, shared, out)
+            }
             Form::Until(inner, other, flag) => {
-                let bag = self.emit(*inner, shared, out)?;
+                let bag = self.emit_class(*inner, shared, out)?;
                 if !shared.plan.ends.contains_key(other) {
-                    self.emit_end(*other, *flag, shared, out)?;
+                    self.emit_until_condition(*other, *flag, shared, out)?;
                 }
                 Ok(bag)
             }
             Form::Once(inner, flag) => {
-                let end = self.end(*flag, shared.plan);
-                let bag = self.emit(*inner, shared, out)?;
-                self.guard_with(bag, &ty, &end, out)
+                let end = self.end_class_stmt(*flag, shared.plan);
+                let bag = self.emit_class(*inner, shared, out)?;
+                self.emit_if_nonempty(bag, &ty, &end, out)
             }
             Form::Prior(..)
             | Form::Skip(_)
@@ -196,13 +214,14 @@ impl<'a> Lowering<'a> {
             | Form::Otherwise(..)
             | Form::Output(_) => self.emit_derived(form, ty, shared, out),
             Form::Delegate(..) | Form::Recursive(..) | Form::Choice(..) | Form::Simulated(..) => {
-                self.spawning(id, form, shared, out)
+                self.emit_spawning_class(id, form, shared, out)
             }
         }
     }
 
-    /// Evaluates a class that ends another one; its values are not passed on.
-    fn emit_end(
+    /// Evaluates the class `id`, the right operand of `until`, and sets `flag` if it produces a
+    /// value. Its values are discarded.
+    fn emit_until_condition(
         &mut self,
         id: NodeId,
         flag: VarId,
@@ -210,12 +229,13 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<()> {
         let ty = self.scope().get(id).ty.clone();
-        let bag = self.emit(id, shared, out)?;
-        let bag = self.guard_with(bag, &ty, &self.end(flag, shared.plan), out)?;
+        let bag = self.emit_class(id, shared, out)?;
+        let bag = self.emit_if_nonempty(bag, &ty, &self.end_class_stmt(flag, shared.plan), out)?;
         self.evaluate_bag_for_faults(bag, out)
     }
 
-    /// A class that at some events passes on the values of another one, or a substitute.
+    /// Emits `Prior(X)`, `Skip(X)`, `X ? b`, `X ?? Y` or `Output(f)`. At some events these classes
+    /// pass on the values of another class, and at others a substitute.
     fn emit_derived(
         &mut self,
         form: &Form<'a>,
@@ -225,42 +245,46 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Bag<'a>> {
         match form {
             Form::Prior(inner, last) => {
-                let bag = self.emit(*inner, shared, out)?;
-                let (before, _) = self.last(*last, None, &ty)?;
-                let bag = self.remember(bag, &ty, *last, out)?;
+                let bag = self.emit_class(*inner, shared, out)?;
+                let (before, _) = self.read_last_bag(*last, None, &ty)?;
+                let bag = self.store_if_nonempty(bag, &ty, *last, out)?;
                 self.evaluate_bag_for_faults(bag, out)?;
                 Ok(before)
             }
             Form::Skip(inner) => {
-                let bag = self.emit(*inner, shared, out)?;
-                let bag = if bag.must_run() { self.materialize(bag, &ty, out)? } else { bag };
-                Ok(Bag::If(self.first(), Part::none(), Part::new(Block::new(), bag)))
+                let bag = self.emit_class(*inner, shared, out)?;
+                let bag = if bag.must_be_evaluated() {
+                    self.materialize_bag(bag, &ty, out)?
+                } else {
+                    bag
+                };
+                Ok(Bag::If(self.first_event_test(), Part::empty(), Part::new(Block::new(), bag)))
             }
             Form::Default(inner, default) => {
-                let bag = self.emit(*inner, shared, out)?;
-                self.otherwise(bag, &ty, out, |this, out| {
-                    let here = vec![this.here()];
-                    this.applied(default, here, out)
+                let bag = self.emit_class(*inner, shared, out)?;
+                self.bag_or_default(bag, &ty, out, |this, out| {
+                    let here = vec![this.self_location()];
+                    this.apply_bag_function(default, here, out)
                 })
             }
             Form::Otherwise(a, b) => {
-                let a = self.emit(*a, shared, out)?;
-                let b = self.emit(*b, shared, out)?;
-                let b = if b.must_run() { self.materialize(b, &ty, out)? } else { b };
-                self.otherwise(a, &ty, out, |_, _| Ok(b))
+                let a = self.emit_class(*a, shared, out)?;
+                let b = self.emit_class(*b, shared, out)?;
+                let b = if b.must_be_evaluated() { self.materialize_bag(b, &ty, out)? } else { b };
+                self.bag_or_default(a, &ty, out, |_, _| Ok(b))
             }
             Form::Output(function) => {
                 let mut first = Block::new();
-                let here = vec![self.here()];
-                let bag = self.applied(function, here, &mut first)?;
-                Ok(Bag::If(self.first(), Part::new(first, bag), Part::none()))
+                let here = vec![self.self_location()];
+                let bag = self.apply_bag_function(function, here, &mut first)?;
+                Ok(Bag::If(self.first_event_test(), Part::new(first, bag), Part::empty()))
             }
             _ => panic!("`emit_form` handles the other forms"),
         }
     }
 
     /// Evaluates the inputs of a composition. Returns their bags, with the types of the elements.
-    fn inputs(
+    fn emit_inputs(
         &mut self,
         inputs: &[NodeId],
         shared: &mut SharedBags<'_, 'a>,
@@ -269,12 +293,14 @@ impl<'a> Lowering<'a> {
         let mut bags = Vec::new();
         for input in inputs {
             let ty = self.scope().get(*input).ty.clone();
-            bags.push((self.emit(*input, shared, out)?, ty));
+            bags.push((self.emit_class(*input, shared, out)?, ty));
         }
         Ok(bags)
     }
 
-    fn base(&mut self, message: hir::MessageId, signed: bool, ty: &Ty) -> Bag<'a> {
+    /// Returns the values of the base class of `message`: the message body if `message` is the
+    /// current trigger, and otherwise nothing. With `signed`, only an authentic message counts.
+    fn base_class_bag(&mut self, message: hir::MessageId, signed: bool, ty: &Ty) -> Bag<'a> {
         let span = self.hir[message].span;
         if self.action.trigger != Some(message) {
             let none = Expr::new(ExprKind::Bag(Vec::new()), Ty::Bag(ty.clone().into()), span);
@@ -286,11 +312,12 @@ impl<'a> Lowering<'a> {
             return bag;
         }
         let authentic = Expr::new(ExprKind::Authentic, Ty::Bool, span);
-        Bag::If(authentic, Part::new(Block::new(), bag), Part::none())
+        Bag::If(authentic, Part::new(Block::new(), bag), Part::empty())
     }
 
-    /// Applies a function to the location and one value of each bag, for every combination.
-    fn compose(
+    /// Applies `function` to the location and to every combination of one value from each of
+    /// `bags`, and joins the results.
+    fn emit_compose(
         &mut self,
         function: &Deferred<'a>,
         bags: Vec<(Bag<'a>, Ty)>,
@@ -308,32 +335,33 @@ impl<'a> Lowering<'a> {
         for (bag, ty) in bags {
             // The inputs after a bag are used only if that bag has elements, but they must be
             // evaluated in any case, exactly once.
-            let settle = !certain && bag.must_run();
-            certain &= bag.is_one();
-            let bag = if settle { self.materialize(bag, &ty, out)? } else { bag };
+            let settle = !certain && bag.must_be_evaluated();
+            certain &= bag.is_singleton();
+            let bag = if settle { self.materialize_bag(bag, &ty, out)? } else { bag };
             inputs.push((bag, ty));
         }
-        let args = vec![self.here()];
-        self.combine(function, &inputs, weight, args, out)
+        let args = vec![self.self_location()];
+        self.apply_to_combinations(function, &inputs, weight, args, out)
     }
 
-    /// Applies a function to the location and the bags as a whole.
-    fn compose_bags(
+    /// Applies `function` to the location and to each of `bags` as a whole.
+    fn emit_compose_bags(
         &mut self,
         function: &Deferred<'a>,
         bags: Vec<(Bag<'a>, Ty)>,
         out: &mut Block,
     ) -> Lowered<Bag<'a>> {
-        let mut args = vec![self.here()];
+        let mut args = vec![self.self_location()];
         for (bag, ty) in bags {
-            let bag = self.materialize(bag, &ty, out)?;
-            args.push(Value::Dynamic(self.bag_expr(bag, &ty)?));
+            let bag = self.materialize_bag(bag, &ty, out)?;
+            args.push(Value::Dynamic(self.bag_to_expr(bag, &ty)?));
         }
-        self.applied(function, args, out)
+        self.apply_bag_function(function, args, out)
     }
 
-    /// Adds an input to a composition or, if all have a value, applies the function.
-    fn combine(
+    /// Extends `args` with every combination of one value from each of `inputs`, and applies
+    /// `function` to each combination.
+    fn apply_to_combinations(
         &mut self,
         function: &Deferred<'a>,
         inputs: &[(Bag<'a>, Ty)],
@@ -342,59 +370,59 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Bag<'a>> {
         let Some(((bag, ty), rest)) = inputs.split_first() else {
-            return self.applied(function, args, out);
+            return self.apply_bag_function(function, args, out);
         };
-        self.bind_bag(bag.clone(), weight, ty, out, &mut |this, value, out| {
+        self.flat_map_bag(bag.clone(), weight, ty, out, &mut |this, value, out| {
             let mut args = args.clone();
             // Evaluate it here, not again for each value of the next input.
             let waits = !rest.is_empty() && value.may_fault();
             args.push(if waits { this.bind_once(ANONYMOUS, value, out) } else { value });
-            this.combine(function, rest, weight, args, out)
+            this.apply_to_combinations(function, rest, weight, args, out)
         })
     }
 
-    /// The bag that a function returns for some arguments.
-    pub(crate) fn applied(
+    /// Applies `function` to `args`, and returns the resulting bag.
+    pub(crate) fn apply_bag_function(
         &mut self,
         function: &Deferred<'a>,
         args: Vec<Value<'a>>,
         out: &mut Block,
     ) -> Lowered<Bag<'a>> {
-        let span = self.at(function.expr.span);
+        let span = self.runtime_error_span(function.expr.span);
         if let hir::ExprKind::If(condition, yes, no) = &function.expr.kind {
-            // Each branch is a function that is inlined.
-            let condition = self.eval_expr(condition, &function.env, out)?;
+            // Apply each branch separately, so that both functions are inlined.
+            let condition = self.eval_to_expr(condition, &function.env, out)?;
             let mut part = |expr: &'a hir::Expr| -> Lowered<Part<'a>> {
                 let mut first = Block::new();
                 let branch = Deferred { expr, env: function.env.clone() };
-                let bag = self.applied(&branch, args.clone(), &mut first)?;
+                let bag = self.apply_bag_function(&branch, args.clone(), &mut first)?;
                 Ok(Part::new(first, bag))
             };
             return Ok(Bag::If(condition, part(yes)?, part(no)?));
         }
         let applied = self.eval(function.expr, &function.env, out)?;
-        let bag = self.apply_all(applied, args, span, out)?;
-        let bag = self.reify(bag, span)?;
-        Ok(elements(bag, out))
+        let bag = self.apply_to_args(applied, args, span, out)?;
+        let bag = self.reify_value(bag, span)?;
+        Ok(bag_from_expr(bag, out))
     }
 
-    /// A bag, or a default if it is empty.
-    pub(crate) fn otherwise(
+    /// Returns a bag that is `bag` if that is not empty, and the result of `default` otherwise.
+    pub(crate) fn bag_or_default(
         &mut self,
         bag: Bag<'a>,
         ty: &Ty,
         out: &mut Block,
         default: impl FnOnce(&mut Self, &mut Block) -> Lowered<Bag<'a>>,
     ) -> Lowered<Bag<'a>> {
-        match bag.size() {
+        match bag.size_bounds() {
             (1.., _) => Ok(bag),
             (_, Some(0)) => {
                 self.evaluate_bag_for_faults(bag, out)?;
                 default(self, out)
             }
             _ => {
-                let bag = self.materialize(bag, ty, out)?;
-                let all = self.bag_expr(bag.clone(), ty)?;
+                let bag = self.materialize_bag(bag, ty, out)?;
+                let all = self.bag_to_expr(bag.clone(), ty)?;
                 let span = all.span;
                 let empty = Expr::new(ExprKind::Unary(Unary::IsEmpty, all.into()), Ty::Bool, span);
                 let mut first = Block::new();
@@ -404,49 +432,53 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Ends a class permanently.
-    fn end(&self, flag: VarId, plan: &Plan) -> StmtKind {
-        match plan.fatal.contains(&flag) {
-            true => StmtKind::Stop,
-            false => StmtKind::Set(flag, truth(true, self.main_span)),
+    /// Returns the statement that ends a class permanently. It sets `flag`, or stops the machine if
+    /// that flag would halt it.
+    fn end_class_stmt(&self, flag: VarId, plan: &Plan) -> StmtKind {
+        if plan.fatal.contains(&flag) {
+            StmtKind::Stop
+        } else {
+            StmtKind::Set(flag, bool_literal(true, self.main_span))
         }
     }
 
-    /// A class that is evaluated only until it has halted.
-    fn region(
+    /// Emits the class `id` and the shared classes inside it, under the condition that the class
+    /// has not halted.
+    fn emit_region(
         &mut self,
         id: NodeId,
         form: &Form<'a>,
         shared: &SharedBags<'_, 'a>,
         out: &mut Block,
     ) -> Lowered<Bag<'a>> {
-        let live = self.live(id, shared.plan);
-        if is(&live, false) {
+        let live = self.region_live_condition(id, shared.plan);
+        if is_bool_literal(&live, false) {
             return Ok(Bag::EMPTY);
         }
         let mut shared = shared.clone();
         let mut first = Block::new();
         let outside = self.action.certain.len();
-        conjuncts(&live, &mut self.action.certain);
+        collect_conjuncts(&live, &mut self.action.certain);
         self.evaluate_shared(Some(id), &mut shared, &mut first)?;
         let bag = self.emit_form(id, form, &mut shared, &mut first)?;
         self.action.certain.truncate(outside);
-        if is(&live, true) {
+        if is_bool_literal(&live, true) {
             out.append(&mut first);
             return Ok(bag);
         }
         if first.is_empty() && bag.is_empty() {
             return Ok(bag);
         }
-        Ok(Bag::If(live, Part::new(first, bag), Part::none()))
+        Ok(Bag::If(live, Part::new(first, bag), Part::empty()))
     }
 
-    /// The location of the machine.
-    pub(crate) fn here(&self) -> Value<'a> {
+    /// Returns the machine's own location as a value.
+    pub(crate) fn self_location(&self) -> Value<'a> {
         Value::Dynamic(Expr::new(ExprKind::SelfLoc, Ty::Loc, self.main_span))
     }
 
-    pub(crate) fn first(&self) -> Expr {
+    /// Returns the condition that the current event is the machine's first.
+    pub(crate) fn first_event_test(&self) -> Expr {
         Expr::new(ExprKind::First, Ty::Bool, self.main_span)
     }
 }

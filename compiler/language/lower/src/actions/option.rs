@@ -7,7 +7,7 @@ use crate::program::value::Value;
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl Bag<'_> {
-    /// Whether it is known to have at most one element in each of its branches.
+    /// Returns whether the bag is known to have at most one element in each of its branches.
     pub fn is_option(&self) -> bool {
         match self {
             Self::Elements(elements) => elements.len() <= 1,
@@ -20,14 +20,14 @@ impl Bag<'_> {
 }
 
 impl<'a> Lowering<'a> {
-    /// Converts a bag that [is an option](Bag::is_option) to a sum: its element, or `()` if it is
-    /// empty.
-    pub(crate) fn option_expr(&mut self, bag: Bag<'a>, ty: &Ty) -> Lowered<Expr> {
+    /// Converts a bag that [is an option](Bag::is_option) to a sum: `inl` of its element, or
+    /// `inr ()` if it is empty.
+    pub(crate) fn bag_to_option(&mut self, bag: Bag<'a>, ty: &Ty) -> Lowered<Expr> {
         let sum = Ty::Sum(ty.clone().into(), Ty::Unit.into());
         let span = self.main_span;
         let inner = |this: &mut Self, part: Part<'a>| {
-            let expr = this.option_expr(*part.bag, ty)?;
-            this.wrap(part.first, expr)
+            let expr = this.bag_to_option(*part.bag, ty)?;
+            this.wrap_in_lets(part.first, expr)
         };
         let (kind, span) = match bag {
             Bag::Option(sum) => return Ok(sum),
@@ -47,7 +47,7 @@ impl<'a> Lowering<'a> {
             }
             Bag::Elements(elements) => match elements.into_iter().next() {
                 Some(element) => {
-                    let element = self.reify(element, span)?;
+                    let element = self.reify_value(element, span)?;
                     let span = element.span;
                     (ExprKind::Inl(element.into()), span)
                 }
@@ -57,22 +57,23 @@ impl<'a> Lowering<'a> {
                 }
             },
             Bag::Dynamic(_) | Bag::Each(..) | Bag::Children(..) | Bag::Joined(_) => {
-                return Err(self.mistaken(span, "this conversion of a bag to an option"));
+                return Err(self.report_unsupported(span, "this conversion of a bag to an option"));
             }
         };
         Ok(Expr::new(kind, sum, span))
     }
 
     /// Converts a sum that represents an option back to a bag, with a branch for each case.
-    pub(crate) fn opened(&mut self, sum: Expr) -> Bag<'a> {
+    pub(crate) fn option_to_bag(&mut self, sum: Expr) -> Bag<'a> {
         let (ty, span) = match &sum.ty {
             Ty::Sum(left, _) => ((**left).clone(), sum.span),
             other => (other.clone(), sum.span),
         };
-        let id = self.action.local(ANONYMOUS, ty.clone());
+        let id = self.action.add_local(ANONYMOUS, ty.clone());
         let element = Value::Dynamic(Expr::new(ExprKind::Local(id), ty, span));
         let found = Part::new(Block::new(), Bag::Elements(vec![element]));
-        let arms = vec![(Shape::Inl(Pat::Local(id)), found), (Shape::Inr(Pat::Wild), Part::none())];
+        let arms =
+            vec![(Shape::Inl(Pat::Local(id)), found), (Shape::Inr(Pat::Wild), Part::empty())];
         Bag::Case(sum, arms)
     }
 }

@@ -12,8 +12,8 @@ use crate::program::matching::Decision;
 use crate::program::value::{ClassValue, Closure, Deferred, Env, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
-/// The operands of a chain of `||`, in order.
-fn row(expr: &hir::Expr) -> Vec<&hir::Expr> {
+/// Returns the operands of a chain of `||` in order: `A || B || C` gives `[A, B, C]`.
+fn parallel_operands(expr: &hir::Expr) -> Vec<&hir::Expr> {
     let mut found = Vec::new();
     let mut left = vec![expr];
     while let Some(part) = left.pop() {
@@ -26,89 +26,93 @@ fn row(expr: &hir::Expr) -> Vec<&hir::Expr> {
 }
 
 impl<'a> Lowering<'a> {
-    /// The node of an expression of a class type.
-    pub(crate) fn class(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<NodeId> {
+    /// Evaluates the class expression `expr`, and returns its node in the class graph.
+    pub(crate) fn lower_class(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<NodeId> {
         match self.eval(expr, env, &mut Block::new())? {
-            Value::Class(class) => self.node(&class, expr.span),
-            _ => self.not_yet(expr.span, "a class as a value at run time"),
+            Value::Class(class) => self.node_for_class(&class, expr.span),
+            _ => self.fail_unsupported(expr.span, "a class as a value at run time"),
         }
     }
 
-    /// The node of a class that exists only if a condition holds.
-    pub(crate) fn class_given(
+    /// Like `lower_class`, for a class that exists only if the condition `given` holds.
+    pub(crate) fn lower_class_under(
         &mut self,
         given: &Expr,
         expr: &'a hir::Expr,
         env: &Env<'a>,
     ) -> Lowered<NodeId> {
         self.scope().given.push(given.clone());
-        let class = self.class(expr, env);
+        let class = self.lower_class(expr, env);
         self.scope().given.pop();
         class
     }
 
-    /// The node of a class.
-    pub(crate) fn node(&mut self, class: &ClassValue<'a>, span: Span) -> Lowered<NodeId> {
-        self.enter(span)?;
+    /// Returns the graph node for `class`, and builds the node unless an equivalent class already
+    /// has one.
+    pub(crate) fn node_for_class(&mut self, class: &ClassValue<'a>, span: Span) -> Lowered<NodeId> {
+        self.enter_nested(span)?;
         let key = self.passes.share.then(|| self.node_key(class));
         let make = |this: &mut Self| match class {
             ClassValue::Form(expr, env) => {
-                let node = this.form(expr, env)?;
-                Ok(this.scope().push(node))
+                let node = this.lower_class_form(expr, env)?;
+                Ok(this.scope().add_node(node))
             }
-            ClassValue::Choice(expr, env) => this.choice(class, expr, env),
+            ClassValue::Choice(expr, env) => this.lower_class_choice(class, expr, env),
             ClassValue::Recursive(closure, value) => {
-                let ty = this.recursive_ty(closure);
+                let ty = this.recursive_element_ty(closure);
                 let name = this.owner_name(&closure.env, "children");
-                let groups = [this.scope().group(&name), this.scope().group(&name)];
+                let groups = [this.scope().add_group(&name), this.scope().add_group(&name)];
                 let form = Form::Recursive(closure.clone(), value.clone(), groups);
-                Ok(this.scope().push(Node { form, ty, span }))
+                Ok(this.scope().add_node(Node { form, ty, span }))
             }
         };
-        let id = self.shared(key, |this| this.inside(class.place(), make))?;
-        self.label_parts(class, id);
-        self.leave();
+        let id =
+            self.reuse_or_build_node(key, |this| this.with_call_site(class.error_span(), make))?;
+        self.label_state_parts(class, id);
+        self.leave_nested();
         Ok(id)
     }
 
-    /// The node of an equivalent class that is valid here, or a new one. Equivalent classes have
-    /// the same key; a class without a key is not shared.
-    fn shared(
+    /// Returns the node that is known for `key` and valid under the current conditions, or builds
+    /// one with `make`. A class without a key is not shared.
+    fn reuse_or_build_node(
         &mut self,
         key: Option<NodeKey>,
         make: impl FnOnce(&mut Self) -> Lowered<NodeId>,
     ) -> Lowered<NodeId> {
         let scope = self.scope();
-        if let Some(known) = key.as_ref().and_then(|key| scope.reuse(key)) {
+        if let Some(known) = key.as_ref().and_then(|key| scope.reuse_node(key)) {
             return Ok(known);
         }
         let conditional = scope.conditional;
         let demanded = scope.demands.len();
         let id = make(self)?;
         if let Some(key) = key {
-            self.scope().share(key, id, conditional, demanded);
+            self.scope().record_for_reuse(key, id, conditional, demanded);
         }
         Ok(id)
     }
 
-    /// The type of the values of a recursive class, whose function has the type `A -> T Class`.
-    fn recursive_ty(&mut self, closure: &Closure<'a>) -> Ty {
+    /// Returns the element type `T` of a recursive class whose function has the type
+    /// `A -> T Class`.
+    fn recursive_element_ty(&mut self, closure: &Closure<'a>) -> Ty {
         match self.hir.types.view(closure.code.ty) {
             View::Con(Con::Arrow, [_, class]) => self.element_ty(*class, &closure.env),
             _ => Ty::Unit,
         }
     }
 
-    /// The type of the values of a class.
+    /// Returns the IR type of `T`, given the type `T Class`.
     pub(crate) fn element_ty(&mut self, class: evc_hir::ty::TyId, env: &Env<'a>) -> Ty {
         match self.hir.types.view(class) {
-            View::Con(Con::Class, [element]) => self.ty(*element, env),
+            View::Con(Con::Class, [element]) => self.lower_type(*element, env),
             _ => Ty::Unit,
         }
     }
 
-    /// A class that is selected by a value that never changes.
-    fn choice(
+    /// Builds the node for an `if` or `case` of classes whose condition never changes. For example,
+    /// `if c then X else Y` becomes `X` guarded by `c`, in parallel with `Y` guarded by `not c`.
+    fn lower_class_choice(
         &mut self,
         class: &ClassValue<'a>,
         expr: &'a hir::Expr,
@@ -120,51 +124,54 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::If(condition, yes, no) if !env.unfolds => {
                 let condition = self.eval(condition, env, out)?;
                 let condition = self.bind_once(ANONYMOUS, condition, out);
-                let condition = self.reify(condition, expr.span)?;
+                let condition = self.reify_value(condition, expr.span)?;
                 if let ExprKind::Bool(holds) = condition.kind {
-                    return self.class(if holds { yes } else { no }, env);
+                    return self.lower_class(if holds { yes } else { no }, env);
                 }
                 let span = condition.span;
                 let not = ExprKind::Unary(Unary::Not, condition.clone().into());
                 let not = Expr::new(not, Ty::Bool, span);
-                let yes = self.class_given(&condition, yes, env)?;
-                let no = self.class_given(&not, no, env)?;
+                let yes = self.lower_class_under(&condition, yes, env)?;
+                let no = self.lower_class_under(&not, no, env)?;
                 let mut guard = |condition, inner| {
                     let form = Form::Guard(condition, inner);
-                    self.scope().push(Node { form, ty: ty.clone(), span })
+                    self.scope().add_node(Node { form, ty: ty.clone(), span })
                 };
                 let yes = guard(condition, yes);
                 let no = guard(not, no);
-                Ok(self.scope().push(Node { form: Form::Parallel(yes, no), ty, span }))
+                Ok(self.scope().add_node(Node { form: Form::Parallel(yes, no), ty, span }))
             }
             hir::ExprKind::Case(value, arms) if !env.unfolds => {
                 let value = self.eval(value, env, out)?;
                 let value = self.bind_once(ANONYMOUS, value, out);
-                let tree = self.aside(|this| this.decisions(value, arms, env, expr.span))?;
+                let tree = self.with_temporary_action(|this| {
+                    this.compile_match(value, arms, env, expr.span)
+                })?;
                 match tree.decision {
-                    Decision::Arm(arm, env) if tree.first.is_empty() => self.class(arm, &env),
-                    _ => Ok(self.chosen_class(class, expr.span, ty)),
+                    Decision::Arm(arm, env) if tree.first.is_empty() => self.lower_class(arm, &env),
+                    _ => Ok(self.add_runtime_choice(class, expr.span, ty)),
                 }
             }
-            _ => Ok(self.chosen_class(class, expr.span, ty)),
+            _ => Ok(self.add_runtime_choice(class, expr.span, ty)),
         }
     }
 
-    fn chosen_class(&mut self, class: &ClassValue<'a>, span: Span, ty: Ty) -> NodeId {
+    /// Adds a node and a group for a class that is selected at run time and spawned as a machine.
+    fn add_runtime_choice(&mut self, class: &ClassValue<'a>, span: Span, ty: Ty) -> NodeId {
         let name = match class {
             ClassValue::Form(_, env) | ClassValue::Choice(_, env) => self.owner_name(env, "choice"),
             ClassValue::Recursive(closure, _) => self.owner_name(&closure.env, "choice"),
         };
-        let group = self.scope().group(&name);
+        let group = self.scope().add_group(&name);
         let form = Form::Choice(class.clone(), group);
-        self.scope().push(Node { form, ty, span })
+        self.scope().add_node(Node { form, ty, span })
     }
 
-    /// A class form as a node.
+    /// Builds the node for the class combinator `expr`, and the nodes of its operands.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn form(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Node<'a>> {
+    fn lower_class_form(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Node<'a>> {
         let ty = self.element_ty(expr.ty, env);
-        let span = self.at(expr.span);
+        let span = self.runtime_error_span(expr.span);
         let deferred = |expr: &'a hir::Expr| Deferred { expr, env: env.clone() };
         let form = match &expr.kind {
             hir::ExprKind::Null => Form::Null,
@@ -172,34 +179,37 @@ impl<'a> Lowering<'a> {
                 Form::Base(*id, *component == Component::Verify)
             }
             hir::ExprKind::Compose(function, inputs, prior) => {
-                let inputs = self.classes(inputs, env)?;
+                let inputs = self.lower_classes(inputs, env)?;
                 match prior {
                     None => Form::Compose(deferred(function), inputs),
                     Some(SelfReference { default, span: _ }) => {
-                        let last = self.remembered("last", ty.clone(), span);
+                        let last = self.add_bag_variable("last", ty.clone(), span);
                         let default = default.as_deref().map(deferred);
                         Form::Feedback(deferred(function), inputs, default, last)
                     }
                 }
             }
             hir::ExprKind::ComposeBags(function, inputs) => {
-                Form::ComposeBags(deferred(function), self.classes(inputs, env)?)
+                Form::ComposeBags(deferred(function), self.lower_classes(inputs, env)?)
             }
-            hir::ExprKind::State(StateKind::State, ..) => self.state_form(expr, &ty, env)?,
+            hir::ExprKind::State(StateKind::State, ..) => self.lower_state_form(expr, &ty, env)?,
             hir::ExprKind::State(StateKind::Memory, ..) => {
                 // `State` and `Memory` of the same state share one variable.
                 let key = self.passes.share.then(|| self.state_key(expr, env));
-                Form::Before(self.shared(key, |this| {
-                    let form = this.state_form(expr, &ty, env)?;
-                    Ok(this.scope().push(Node { form, ty: ty.clone(), span }))
+                Form::Before(self.reuse_or_build_node(key, |this| {
+                    let form = this.lower_state_form(expr, &ty, env)?;
+                    Ok(this.scope().add_node(Node { form, ty: ty.clone(), span }))
                 })?)
             }
             hir::ExprKind::Parallel(..) => {
-                let classes = row(expr).into_iter().map(|class| self.class(class, env));
+                let classes =
+                    parallel_operands(expr).into_iter().map(|class| self.lower_class(class, env));
                 let classes: Vec<_> = classes.collect::<Lowered<_>>()?;
-                self.side_by_side(&classes, &ty, span)
+                self.balanced_parallel(&classes, &ty, span)
             }
-            hir::ExprKind::At(class, locations) => self.located(class, locations, env)?,
+            hir::ExprKind::At(class, locations) => {
+                self.lower_located_class(class, locations, env)?
+            }
             hir::ExprKind::Delegate(class, function) => {
                 // The main class has no name, so a group in it is named after the spawned
                 // definition.
@@ -209,29 +219,36 @@ impl<'a> Lowering<'a> {
                     "children"
                 };
                 let name = self.owner_name(env, spawned);
-                let class = self.class(class, env)?;
-                let group = self.scope().group(&name);
+                let class = self.lower_class(class, env)?;
+                let group = self.scope().add_group(&name);
                 self.scope().group_mut(group).hints.delegations.push(expr.span);
                 Form::Delegate(class, deferred(function), group)
             }
             hir::ExprKind::Until(x, y) => {
-                let x = self.class(x, env)?;
-                let y = self.class(y, env)?;
-                Form::Until(x, y, self.scope().add(Slot::flag("ended", span)))
+                let x = self.lower_class(x, env)?;
+                let y = self.lower_class(y, env)?;
+                Form::Until(x, y, self.scope().add_slot(Slot::flag("ended", span)))
             }
             hir::ExprKind::Default(class, default) => {
-                Form::Default(self.class(class, env)?, deferred(default))
+                Form::Default(self.lower_class(class, env)?, deferred(default))
             }
             hir::ExprKind::Otherwise(a, b) => {
-                Form::Otherwise(self.class(a, env)?, self.class(b, env)?)
+                Form::Otherwise(self.lower_class(a, env)?, self.lower_class(b, env)?)
             }
-            hir::ExprKind::Form(form, inner) => self.simple_form(*form, inner, &ty, env, span)?,
+            hir::ExprKind::Form(form, inner) => {
+                self.lower_unary_form(*form, inner, &ty, env, span)?
+            }
             hir::ExprKind::Simulated(class, loc, header) => {
-                let loc = self.constant(loc, env)?;
-                let header = self.constant(header, env)?;
+                let loc = self.lower_machine_constant(loc, env)?;
+                let header = self.lower_machine_constant(header, env)?;
                 let name = self.owner_name(env, "simulated");
-                let opened = self.scope().add(Slot::flag("opened", span));
-                Form::Simulated(deferred(class), loc, header, (self.scope().group(&name), opened))
+                let opened = self.scope().add_slot(Slot::flag("opened", span));
+                Form::Simulated(
+                    deferred(class),
+                    loc,
+                    header,
+                    (self.scope().add_group(&name), opened),
+                )
             }
             hir::ExprKind::Local(..)
             | hir::ExprKind::Global(..)
@@ -272,32 +289,34 @@ impl<'a> Lowering<'a> {
             | hir::ExprKind::Logic(..)
             | hir::ExprKind::Quantified(..)
             | hir::ExprKind::Observes(..)
-            | hir::ExprKind::Error => return Err(self.mistaken(span, "this class")),
+            | hir::ExprKind::Error => return Err(self.report_unsupported(span, "this class")),
         };
         Ok(Node { form, ty, span })
     }
 
-    /// Combines the values of several classes. There can be many, so this builds a balanced tree.
-    fn side_by_side(&mut self, classes: &[NodeId], ty: &Ty, span: Span) -> Form<'a> {
+    /// Returns the parallel composition of `classes`. There can be many, so this builds a balanced
+    /// tree.
+    fn balanced_parallel(&mut self, classes: &[NodeId], ty: &Ty, span: Span) -> Form<'a> {
         let (left, right) = classes.split_at(classes.len() / 2);
         let mut half = |classes: &[NodeId]| match classes {
             [only] => *only,
             _ => {
-                let form = self.side_by_side(classes, ty, span);
-                self.scope().push(Node { form, ty: ty.clone(), span })
+                let form = self.balanced_parallel(classes, ty, span);
+                self.scope().add_node(Node { form, ty: ty.clone(), span })
             }
         };
         Form::Parallel(half(left), half(right))
     }
 
-    /// A class that exists only at some locations.
-    fn located(
+    /// Lowers `class @ locations` to a class that is guarded by a test of the machine's own
+    /// location.
+    fn lower_located_class(
         &mut self,
         class: &'a hir::Expr,
         locations: &'a hir::Expr,
         env: &Env<'a>,
     ) -> Lowered<Form<'a>> {
-        let locations = self.constant(locations, env)?;
+        let locations = self.lower_machine_constant(locations, env)?;
         if matches!(&locations.kind, ExprKind::Bag(locations) if locations.is_empty()) {
             return Ok(Form::Null);
         }
@@ -305,28 +324,35 @@ impl<'a> Lowering<'a> {
         let here = Expr::new(ExprKind::SelfLoc, Ty::Loc, span);
         let contains = ExprKind::Binary(Binary::Contains, locations.into(), here.into());
         let contains = Expr::new(contains, Ty::Bool, span);
-        let class = self.class_given(&contains, class, env)?;
+        let class = self.lower_class_under(&contains, class, env)?;
         Ok(Form::Guard(contains, class))
     }
 
-    /// A new state variable with its transitions.
-    fn state_form(&mut self, expr: &'a hir::Expr, ty: &Ty, env: &Env<'a>) -> Lowered<Form<'a>> {
+    /// Lowers the `State` or `Memory` expression `expr` to a new state variable with its
+    /// transitions.
+    fn lower_state_form(
+        &mut self,
+        expr: &'a hir::Expr,
+        ty: &Ty,
+        env: &Env<'a>,
+    ) -> Lowered<Form<'a>> {
         let hir::ExprKind::State(_, init, transitions, reset) = &expr.kind else {
-            return Err(self.mistaken(expr.span, "this class"));
+            return Err(self.report_unsupported(expr.span, "this class"));
         };
         let mut driven = Vec::new();
         for (transition, class) in transitions {
             let transition = Deferred { expr: transition, env: env.clone() };
-            driven.push((transition, self.class(class, env)?));
+            driven.push((transition, self.lower_class(class, env)?));
         }
-        let var = self.state(expr, init, ty, env)?;
+        let var = self.add_state_variable(expr, init, ty, env)?;
         if let Some(reset) = reset {
             self.scope().resets.insert(var, (reset, env.clone()));
         }
         Ok(Form::State(var, driven))
     }
 
-    fn simple_form(
+    /// Lowers `Output(inner)`, `Once(inner)`, `Prior(inner)` or `Skip(inner)`.
+    fn lower_unary_form(
         &mut self,
         form: ClassForm,
         inner: &'a hir::Expr,
@@ -337,56 +363,58 @@ impl<'a> Lowering<'a> {
         Ok(match form {
             ClassForm::Output => Form::Output(Deferred { expr: inner, env: env.clone() }),
             ClassForm::Once => {
-                let inner = self.class(inner, env)?;
-                Form::Once(inner, self.scope().add(Slot::flag("done", span)))
+                let inner = self.lower_class(inner, env)?;
+                Form::Once(inner, self.scope().add_slot(Slot::flag("done", span)))
             }
             ClassForm::Prior => {
-                let inner = self.class(inner, env)?;
-                Form::Prior(inner, self.remembered("last", ty.clone(), span))
+                let inner = self.lower_class(inner, env)?;
+                Form::Prior(inner, self.add_bag_variable("last", ty.clone(), span))
             }
-            ClassForm::Skip => Form::Skip(self.class(inner, env)?),
+            ClassForm::Skip => Form::Skip(self.lower_class(inner, env)?),
             // Evaluation has already applied it to the location.
-            ClassForm::OnLoc => return Err(self.mistaken(span, "this class")),
+            ClassForm::OnLoc => return Err(self.report_unsupported(span, "this class")),
         })
     }
 
     /// Adds a variable for a bag, which is initially empty.
-    fn remembered(&mut self, name: &str, ty: Ty, span: Span) -> VarId {
+    fn add_bag_variable(&mut self, name: &str, ty: Ty, span: Span) -> VarId {
         let ty = Ty::Bag(ty.into());
         let init = Expr::new(ExprKind::Bag(Vec::new()), ty, span);
-        self.scope().add(Slot::constant(name, init))
+        self.scope().add_slot(Slot::constant(name, init))
     }
 
-    fn classes(&mut self, exprs: &'a [hir::Expr], env: &Env<'a>) -> Lowered<Vec<NodeId>> {
-        exprs.iter().map(|expr| self.class(expr, env)).collect()
+    fn lower_classes(&mut self, exprs: &'a [hir::Expr], env: &Env<'a>) -> Lowered<Vec<NodeId>> {
+        exprs.iter().map(|expr| self.lower_class(expr, env)).collect()
     }
 
-    /// A value that never changes. If it binds locals or may fault, it is computed when the machine
-    /// is created.
-    fn constant(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Expr> {
-        let value = self.closed_expr(expr, env)?;
-        let simple = !value.may_fault() && !locals::binds(&value);
-        Ok(if simple { value } else { self.bound(ANONYMOUS, value, &mut Block::new()) })
+    /// Lowers `expr`, whose value never changes. If it binds locals or may fail at run time, it is
+    /// computed once when the machine is created.
+    fn lower_machine_constant(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Expr> {
+        let value = self.eval_to_closed_expr(expr, env)?;
+        let simple = !value.may_fault() && !locals::binds_any_local(&value);
+        Ok(if simple { value } else { self.bind_to_local(ANONYMOUS, value, &mut Block::new()) })
     }
 
-    fn state(
+    /// Adds the state variable for the class `expr`. Its initial value is `init` applied to the
+    /// machine's location.
+    fn add_state_variable(
         &mut self,
         expr: &'a hir::Expr,
         init: &'a hir::Expr,
         ty: &Ty,
         env: &Env<'a>,
     ) -> Lowered<VarId> {
-        let span = self.at(expr.span);
-        let init = self.closed(span, |this, out| {
+        let span = self.runtime_error_span(expr.span);
+        let init = self.build_closed_expr(span, |this, out| {
             let init = this.eval(init, env, out)?;
             let here = Value::Dynamic(Expr::new(ExprKind::SelfLoc, Ty::Loc, span));
-            this.apply(init, here, span, out)
+            this.apply_function(init, here, span, out)
         })?;
         let def = env.owner.map(|def| &self.hir[def]);
         let name = def.map_or_else(|| "State".into(), |def| def.declared_name().into());
         let doc = def.and_then(|def| def.doc.clone());
         let slot = Slot::state(name, ty.clone(), init, doc, span);
         let slot = Slot { is_bag: !self.passes.cardinality, ..slot };
-        Ok(self.scope().add(slot))
+        Ok(self.scope().add_slot(slot))
     }
 }

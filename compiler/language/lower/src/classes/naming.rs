@@ -1,4 +1,4 @@
-//! The names by which other versions of a specification know the parts of a state.
+//! Names the parts of a state, so that other versions of a specification can identify them.
 //!
 //! A part is named by its use: the definition that it belongs to, with the definition's arguments,
 //! as in `Count (deposit'base)`. Where this is not enough, the name shows the class expression,
@@ -12,18 +12,18 @@ use crate::Lowering;
 use crate::classes::{Form, NodeId};
 use crate::program::value::{Bound, ClassValue, Env, Value};
 
-/// How deep a name follows expressions into their parts.
+/// The maximum depth of subexpressions that appear in a name.
 const DEPTH_MAX: u32 = 5;
 
 /// The placeholder for a part of an expression that has no name.
 const UNNAMED: &str = "_";
 
 impl<'a> Lowering<'a> {
-    /// Adds the name of a class to the variable and the groups of its node.
-    pub(crate) fn label_parts(&mut self, class: &ClassValue<'a>, id: NodeId) {
+    /// Labels the variable and the groups of the node `id` with the name of `class`.
+    pub(crate) fn label_state_parts(&mut self, class: &ClassValue<'a>, id: NodeId) {
         let node = self.scope().get(id);
         let (var, groups) = match &node.form {
-            Form::Before(state) => return self.label_parts(class, *state),
+            Form::Before(state) => return self.label_state_parts(class, *state),
             Form::State(var, _)
             | Form::Feedback(.., var)
             | Form::Until(.., var)
@@ -34,7 +34,9 @@ impl<'a> Lowering<'a> {
             }
             Form::Recursive(.., groups) => (None, &groups[..]),
             Form::Simulated(.., (group, var)) => (Some(*var), std::slice::from_ref(group)),
-            Form::Output(_) if self.scopes.len() == 1 => return self.label_first(class),
+            Form::Output(_) if self.scopes.len() == 1 => {
+                return self.record_first_event_class(class);
+            }
             _ => return,
         };
         // The node of a conditional may be that of its branch.
@@ -61,10 +63,10 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Notes a class that acts at the first event of a location.
-    fn label_first(&mut self, class: &ClassValue<'a>) {
+    /// Records the name and source location of a class that acts at the first event of a process.
+    fn record_first_event_class(&mut self, class: &ClassValue<'a>) {
         let name = self.part_name(class).long;
-        let span = class.place();
+        let span = class.error_span();
         let namesakes = self.firsts.iter().filter(|(other, _)| other.starts_with(name.as_str()));
         if self.firsts.iter().all(|(_, place)| *place != span) {
             let name = match namesakes.count() {
@@ -75,11 +77,11 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The name of a class's part of the state.
+    /// Returns the short and long names of the part of the state that belongs to `class`.
     pub(crate) fn part_name(&self, class: &ClassValue<'a>) -> PartName {
         let (code, env) = class.code();
         let expression = self.expr_name(code, env, 0);
-        let Some(usage) = self.usage(env, 0) else {
+        let Some(usage) = self.definition_call_name(env, 0) else {
             return PartName { short: expression.as_str().into(), long: expression.into() };
         };
         let long = format_smolstr!("{expression} in {usage}");
@@ -91,14 +93,15 @@ impl<'a> Lowering<'a> {
                 | ExprKind::Delegate(..)
                 | ExprKind::Form(ClassForm::Once | ClassForm::Prior, _)
         );
-        let short = if is_operator && !self.is_whole(env) { expression } else { usage };
+        let short = if is_operator && !self.is_whole_definition(env) { expression } else { usage };
         PartName { short: short.into(), long }
     }
 
-    /// The classes and constants of the text.
-    pub(crate) fn definitions(&self) -> Vec<ir::Definition> {
+    /// Lists the classes, processes and constants that the specification defines, with their names
+    /// and source locations.
+    pub(crate) fn list_definitions(&self) -> Vec<ir::Definition> {
         let definitions = self.hir.defs.iter().skip(self.hir.library).filter_map(|def| {
-            let (body, arguments) = def.body.under_lambdas();
+            let (body, arguments) = def.body.strip_lambdas();
             let kind = match def.kind {
                 hir::DefKind::ProcessState => ir::DefinitionKind::Process,
                 hir::DefKind::Class | hir::DefKind::Single => ir::DefinitionKind::Class,
@@ -110,38 +113,44 @@ impl<'a> Lowering<'a> {
         definitions.collect()
     }
 
-    /// The name of the machine for a class.
+    /// Returns the name of the definition that `env` belongs to, or `main`. It names the class of a
+    /// machine.
     pub(crate) fn class_name(&self, env: &Env<'a>) -> SmolStr {
         env.owner.map_or_else(|| "main".into(), |id| self.def_name(id).into())
     }
 
-    /// The name of a definition. A definition from an included text has the text's name as a
-    /// prefix.
+    /// Returns the name of the definition `id`, prefixed with the name of its include if it has
+    /// one.
     fn def_name(&self, id: hir::DefId) -> String {
         let def = &self.hir[id];
-        match def.include.filter(|_| def.kind != hir::DefKind::Main) {
-            Some(include) => self.qualified(include, def.declared_name()),
-            None => def.declared_name().to_owned(),
+        if def.kind != hir::DefKind::Main
+            && let Some(include) = def.include
+        {
+            self.qualified_name(include, def.declared_name())
+        } else {
+            def.declared_name().to_owned()
         }
     }
 
-    /// A name from an included text, as the including text would write it.
-    pub(crate) fn qualified(&self, include: hir::IncludeId, name: &str) -> String {
+    /// Returns `name` as the including specification writes it: `x` from the include `lib` becomes
+    /// `lib_x`.
+    pub(crate) fn qualified_name(&self, include: hir::IncludeId, name: &str) -> String {
         format!("{}_{name}", self.hir[include].name)
     }
 
-    /// The definition that an environment belongs to, with those of its arguments that have names.
-    fn usage(&self, env: &Env<'a>, depth: u32) -> Option<String> {
+    /// Returns the name of the definition that `env` belongs to, followed by the arguments that can
+    /// be named, as in `Count (deposit'base)`.
+    fn definition_call_name(&self, env: &Env<'a>, depth: u32) -> Option<String> {
         let id = env.owner?;
         let env = env.caller.as_deref().unwrap_or(env);
         let mut usage = self.def_name(id);
         let mut code = &self.hir[id].body;
         while let ExprKind::Lambda(pat, body) = &code.kind {
-            pat.each_variable(&mut |local| {
-                if let Some(Bound::Value(value)) = env.local(local)
+            pat.for_each_variable(&mut |local| {
+                if let Some(Bound::Value(value)) = env.lookup_local(local)
                     && let Some(name) = self.value_name(value, depth + 1)
                 {
-                    usage = format!("{usage} {}", argument(name));
+                    usage = format!("{usage} {}", parenthesise_argument(name));
                 }
             });
             code = body;
@@ -149,9 +158,9 @@ impl<'a> Lowering<'a> {
         Some(usage)
     }
 
-    /// Whether the class with this environment is the whole value of its definition, not just a
-    /// part.
-    fn is_whole(&self, env: &Env<'a>) -> bool {
+    /// Returns whether the class with the environment `env` is the whole body of its definition,
+    /// rather than a subexpression.
+    fn is_whole_definition(&self, env: &Env<'a>) -> bool {
         let Some(id) = env.owner else { return false };
         let mut code = &self.hir[id].body;
         while let ExprKind::Lambda(_, body) | ExprKind::Let(.., body) = &code.kind {
@@ -160,13 +169,15 @@ impl<'a> Lowering<'a> {
         env.made_at == Some(code.span)
     }
 
+    /// Returns a name for `value`, if it is a class, a top-level function, a parameter or a simple
+    /// literal.
     fn value_name(&self, value: &Value<'a>, depth: u32) -> Option<String> {
         if depth > DEPTH_MAX {
             return None;
         }
         match value {
             Value::Class(class) => match class.code() {
-                (_, env) if self.is_whole(env) => self.usage(env, depth),
+                (_, env) if self.is_whole_definition(env) => self.definition_call_name(env, depth),
                 (code, env) => Some(self.expr_name(code, env, depth)),
             },
             Value::Closure(closure) => {
@@ -177,15 +188,16 @@ impl<'a> Lowering<'a> {
                 ir::ExprKind::Param(id) => Some(self.hir[hir::ParamId(id.0)].name.to_string()),
                 ir::ExprKind::Int(number) => Some(number.to_string().replace('-', "~")),
                 ir::ExprKind::Bool(truth) => Some(truth.to_string()),
-                ir::ExprKind::Tok(token) => Some(format!("`{}`", word(token))),
-                ir::ExprKind::Str(text) => Some(format!("\"{}\"", word(text))),
+                ir::ExprKind::Tok(token) => Some(format!("`{}`", sanitise_literal(token))),
+                ir::ExprKind::Str(text) => Some(format!("\"{}\"", sanitise_literal(text))),
                 _ => None,
             },
             Value::Tuple(_) | Value::Record(..) | Value::List(_) | Value::Operator(..) => None,
         }
     }
 
-    /// An expression as far as it consists of classes and names.
+    /// Formats `expr` as a name. Only class combinators, applications, names and integers are
+    /// shown, and anything else becomes `_`.
     fn expr_name(&self, expr: &'a hir::Expr, env: &Env<'a>, depth: u32) -> String {
         if depth > DEPTH_MAX {
             return UNNAMED.to_owned();
@@ -194,10 +206,15 @@ impl<'a> Lowering<'a> {
         let list = |parts: &mut dyn Iterator<Item = &'a hir::Expr>| {
             parts.map(name).collect::<Vec<_>>().join(", ")
         };
-        let infix =
-            |a, operator, b| format!("{} {operator} {}", operand(name(a)), operand(name(b)));
+        let infix = |a, operator, b| {
+            format!(
+                "{} {operator} {}",
+                parenthesise_operand(name(a)),
+                parenthesise_operand(name(b))
+            )
+        };
         match &expr.kind {
-            ExprKind::Local(id, _) => match env.local(*id) {
+            ExprKind::Local(id, _) => match env.lookup_local(*id) {
                 Some(Bound::Value(value @ Value::Class(_))) => self.value_name(value, depth + 1),
                 _ => None,
             }
@@ -208,11 +225,15 @@ impl<'a> Lowering<'a> {
             ExprKind::Component(id, component) => {
                 let message = &self.hir[*id];
                 let qualified =
-                    message.include.map(|include| self.qualified(include, &message.name));
+                    message.include.map(|include| self.qualified_name(include, &message.name));
                 qualified.unwrap_or_else(|| message.name.to_string()) + component.suffix()
             }
             ExprKind::Apply(function, operand) => {
-                format!("{} {}", self.expr_name(function, env, depth), argument(name(operand)))
+                format!(
+                    "{} {}",
+                    self.expr_name(function, env, depth),
+                    parenthesise_argument(name(operand))
+                )
             }
             ExprKind::State(_, _, transitions, reset) => {
                 let inputs = transitions.iter().map(|(_, input)| input);
@@ -220,7 +241,7 @@ impl<'a> Lowering<'a> {
                 format!("State({})", list(&mut inputs.chain(restart)))
             }
             ExprKind::Compose(function, inputs, _) | ExprKind::ComposeBags(function, inputs) => {
-                format!("{} o ({})", operand(name(function)), list(&mut inputs.iter()))
+                format!("{} o ({})", parenthesise_operand(name(function)), list(&mut inputs.iter()))
             }
             ExprKind::Parallel(a, b) => infix(a, "||", b),
             ExprKind::At(a, b) => infix(a, "@", b),
@@ -245,17 +266,18 @@ fn form_name(form: ClassForm) -> &'static str {
     }
 }
 
-/// A name as an argument: in parentheses, unless it is one word without a component.
-fn argument(name: String) -> String {
+/// Puts `name` in parentheses for use as an argument, if it contains a space or a `'`.
+fn parenthesise_argument(name: String) -> String {
     if name.contains([' ', '\'']) { format!("({name})") } else { name }
 }
 
-/// A name as an operand of a combinator.
-fn operand(name: String) -> String {
+/// Puts `name` in parentheses for use as an operand of a combinator, if it contains a space.
+fn parenthesise_operand(name: String) -> String {
     if name.contains(' ') { format!("({name})") } else { name }
 }
 
-/// A text without the characters that structure a description.
-fn word(text: &str) -> String {
+/// Replaces by `_` the characters of `text` that could be mistaken for the syntax of a part's name.
+/// Letters, digits and `-/'` are kept.
+fn sanitise_literal(text: &str) -> String {
     text.replace(|c: char| !c.is_alphanumeric() && !"-/'".contains(c), UNNAMED)
 }

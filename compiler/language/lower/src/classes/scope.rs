@@ -11,7 +11,7 @@ use smol_str::SmolStr;
 
 use crate::classes::halting::Time;
 use crate::classes::{Node, NodeId};
-use crate::conditions::truth;
+use crate::conditions::bool_literal;
 use crate::names::Names;
 use crate::program::key::NodeKey;
 use crate::program::value::Env;
@@ -20,7 +20,7 @@ use crate::program::value::Env;
 #[derive(Clone, Debug)]
 pub(crate) struct Slot {
     pub name: SmolStr,
-    /// Its names as a part of the state.
+    /// The names by which other versions of the specification identify it.
     pub parts: Vec<PartName>,
     /// The type of the value, or of the elements if it holds a bag.
     pub ty: Ty,
@@ -30,33 +30,34 @@ pub(crate) struct Slot {
     pub is_bag: bool,
     /// Whether it is a state, whose initial value is computed only if its class exists.
     pub is_state: bool,
-    /// For other variables: the conditions under which the value is computed.
+    /// The conditions under which the value is computed, if the variable is not a state.
     pub given: Vec<Expr>,
     pub doc: Option<String>,
     pub span: Span,
 }
 
 impl Slot {
-    /// A value that is computed when the machine is created.
+    /// Creates a variable whose value `init` is computed when the machine is created.
     pub fn constant(name: &str, init: Expr) -> Self {
         let ty = init.ty.clone();
         let span = init.span;
         Self { is_state: false, ..Self::state(name.into(), ty, init, None, span) }
     }
 
-    /// A flag that is not set initially.
+    /// Creates a boolean variable that is initially false.
     pub fn flag(name: &str, span: Span) -> Self {
-        Self::constant(name, truth(false, span))
+        Self::constant(name, bool_literal(false, span))
     }
 
-    /// A state.
+    /// Creates a state variable with the initial value `init`.
     pub fn state(name: SmolStr, ty: Ty, init: Expr, doc: Option<String>, span: Span) -> Self {
         let init = Some(init);
         let given = Vec::new();
         Self { name, parts: Vec::new(), ty, init, is_bag: false, is_state: true, given, doc, span }
     }
 
-    /// An argument, which other versions know as `part`.
+    /// Creates a variable for an argument of the machine. Other versions identify it by the name
+    /// `part`.
     pub fn argument(name: SmolStr, part: SmolStr, ty: Ty, span: Span) -> Self {
         let parts = vec![PartName { short: part.clone(), long: part }];
         let is_bag = false;
@@ -75,7 +76,7 @@ pub(crate) enum Computed {
     ForFaults(usize),
 }
 
-/// A use of such a value.
+/// A use of a value that is computed when the machine is created.
 #[derive(Clone, Debug)]
 pub(crate) struct Demand {
     pub value: Computed,
@@ -101,7 +102,7 @@ pub(crate) struct Scope<'a> {
     pub known: BTreeMap<NodeKey, Known>,
     /// The conditions under which the class under construction is selected.
     pub given: Vec<Expr>,
-    /// The number of values that have been computed only under these conditions.
+    /// The number of values that have been computed only under the conditions in `given`.
     pub conditional: usize,
     /// The uses of values that are not computed everywhere, in order.
     pub demands: Vec<Demand>,
@@ -121,7 +122,8 @@ pub(crate) struct Scope<'a> {
     pub installation: Vec<(Expr, Vec<Expr>)>,
     /// The components of constant values that some pattern destructures.
     pub components: Vec<(Expr, Vec<Expr>)>,
-    /// The variables for bags within an event, and how many of them the current action uses.
+    /// The scratch variables, which hold bags within one event. The current action uses the first
+    /// `scratch_used` of them.
     scratch: Vec<VarId>,
     pub scratch_used: usize,
     /// Whether a state turned out to have several values, so that all actions must be generated
@@ -140,7 +142,7 @@ impl<'a> Scope<'a> {
         Self { slots, yields, ..Self::default() }
     }
 
-    pub fn push(&mut self, node: Node<'a>) -> NodeId {
+    pub fn add_node(&mut self, node: Node<'a>) -> NodeId {
         self.nodes.push(Rc::new(node));
         NodeId(self.nodes.len() as u32 - 1)
     }
@@ -149,7 +151,7 @@ impl<'a> Scope<'a> {
         self.nodes.get(id.0 as usize).expect("a node comes from its own machine").clone()
     }
 
-    pub fn add(&mut self, slot: Slot) -> VarId {
+    pub fn add_slot(&mut self, slot: Slot) -> VarId {
         self.slots.push(slot);
         VarId(self.slots.len() as u32 - 1)
     }
@@ -166,21 +168,22 @@ impl<'a> Scope<'a> {
         self.groups.get_mut(id.index()).expect("a group comes from its own machine")
     }
 
-    /// A new group.
-    pub fn group(&mut self, name: &str) -> GroupId {
-        let name = self.group_names.take(name.into());
+    /// Adds an empty group with a unique name based on `name`.
+    pub fn add_group(&mut self, name: &str) -> GroupId {
+        let name = self.group_names.reserve_unique(name.into());
         let hints = Hints::default();
         self.groups.push(ir::Group { name, parts: Vec::new(), machines: Vec::new(), hints });
         GroupId(self.groups.len() as u32 - 1)
     }
 
-    /// A variable for a bag that is used only within an event.
-    pub fn scratch(&mut self, init: Expr) -> VarId {
+    /// Returns a scratch variable of the type of `init` that the current action does not use yet,
+    /// and adds one if there is none. It holds a bag within one event.
+    pub fn allocate_scratch(&mut self, init: Expr) -> VarId {
         let wanted = |var: &VarId| self.slots.get(var.index()).is_some_and(|s| s.ty == init.ty);
         let unused = self.scratch.iter().enumerate().skip(self.scratch_used);
         let found = unused.into_iter().find(|(_, var)| wanted(var)).map(|(place, _)| place);
         let place = found.unwrap_or_else(|| {
-            let var = self.add(Slot::constant("all", init));
+            let var = self.add_slot(Slot::constant("all", init));
             self.scratch.push(var);
             self.scratch.len() - 1
         });

@@ -1,4 +1,4 @@
-//! Determines which messages concern a class.
+//! Determines which messages concern a class, that is, which messages can affect it.
 //!
 //! At all other events nothing has to be done for the class, and its values are known without
 //! evaluating its inputs. So an action is generated only from the classes that its message
@@ -14,7 +14,7 @@ use crate::Lowering;
 use crate::classes::{Form, NodeId};
 use crate::program::value::{Bound, ClassValue, Env, Value};
 
-/// The events that concern a class.
+/// The set of events that can affect a class.
 #[derive(Clone, Debug)]
 pub(crate) enum Triggers {
     /// All events.
@@ -26,21 +26,27 @@ pub(crate) enum Triggers {
 impl Triggers {
     const NOTHING: Self = Self::Only(Vec::new());
 
-    fn message(id: MessageId) -> Self {
+    /// Returns the set that contains only the receipt of the message `id`.
+    fn single_message(id: MessageId) -> Self {
         let mut words = vec![0; id.0 as usize / 64 + 1];
-        words.iter_mut().last().into_iter().for_each(|word| *word = 1 << (id.0 % 64));
+        if let Some(word) = words.iter_mut().last() {
+            *word = 1 << (id.0 % 64);
+        }
         Self::Only(words)
     }
 
-    fn or(self, other: &Self) -> Self {
+    fn union(self, other: &Self) -> Self {
         let (Self::Only(mut all), Self::Only(more)) = (self, other) else { return Self::All };
         all.resize(all.len().max(more.len()), 0);
-        all.iter_mut().zip(more).for_each(|(word, other)| *word |= other);
+        for (word, other) in all.iter_mut().zip(more) {
+            *word |= other;
+        }
         Self::Only(all)
     }
 
-    /// Whether it contains the receipt of a message; `None` stands for any other event.
-    fn has(&self, message: Option<MessageId>) -> bool {
+    /// Returns whether the set contains the receipt of `message`. `None` stands for any other
+    /// event.
+    fn contains(&self, message: Option<MessageId>) -> bool {
         match (self, message) {
             (Self::All, _) => true,
             (Self::Only(_), None) => false,
@@ -51,7 +57,7 @@ impl Triggers {
     }
 }
 
-/// The events that concern a class.
+/// The events that can affect a class, and whether the class is empty at all other events.
 #[derive(Clone, Debug)]
 pub(crate) struct Concern {
     triggers: Triggers,
@@ -63,14 +69,14 @@ impl Concern {
     const ALL: Self = Self { triggers: Triggers::All, is_silent: false };
     const NOTHING: Self = Self { triggers: Triggers::NOTHING, is_silent: true };
 
-    /// The events that concern any of several classes. If their values are combined, one class
-    /// without values suffices for the result to be empty; otherwise all must have none.
-    fn of<'c>(classes: impl IntoIterator<Item = &'c Self>, are_combined: bool) -> Self {
+    /// Merges the concerns of `classes`. With `are_combined`, the result is empty whenever one
+    /// class is empty, as in a composition. Otherwise it is empty only if all are.
+    fn merge_all<'c>(classes: impl IntoIterator<Item = &'c Self>, are_combined: bool) -> Self {
         let mut triggers = Triggers::NOTHING;
         let mut silent = 0;
         let mut count = 0;
         for class in classes {
-            triggers = triggers.or(&class.triggers);
+            triggers = triggers.union(&class.triggers);
             silent += u32::from(class.is_silent);
             count += 1;
         }
@@ -78,32 +84,34 @@ impl Concern {
         if is_silent { Self { triggers, is_silent } } else { Self::ALL }
     }
 
-    /// The same events, for a class that also has values at every other event.
-    fn with_a_value(self) -> Self {
+    /// Marks the class as also having values at the events that do not affect it.
+    fn with_value_at_all_events(self) -> Self {
         Self { is_silent: false, ..self }
     }
 }
 
-/// The events that concern each class of a machine.
+/// The events that can affect each class of a machine.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Concerns(Vec<Concern>);
 
 impl Concerns {
-    /// Whether something has to be done for a class at the receipt of a message; `None` stands for
-    /// an undeclared one.
-    pub fn has(&self, id: NodeId, message: Option<MessageId>) -> bool {
-        self.0.get(id.0 as usize).is_none_or(|concern| concern.triggers.has(message))
+    /// Returns whether the class `id` must be evaluated when `message` is received. `None` stands
+    /// for an undeclared message.
+    pub fn is_affected_by(&self, id: NodeId, message: Option<MessageId>) -> bool {
+        self.0.get(id.0 as usize).is_none_or(|concern| concern.triggers.contains(message))
     }
 
-    fn of(&self, classes: &[NodeId], are_combined: bool) -> Concern {
+    /// Merges the concerns of the nodes `classes`, as `Concern::merge_all` does.
+    fn merged_concern(&self, classes: &[NodeId], are_combined: bool) -> Concern {
         let classes = classes.iter().map(|id| self.0.get(id.0 as usize).unwrap_or(&Concern::ALL));
-        Concern::of(classes, are_combined)
+        Concern::merge_all(classes, are_combined)
     }
 }
 
 impl<'a> Lowering<'a> {
-    /// The events that concern the classes of the current machine, up to its main class.
-    pub(crate) fn all_concerns(&mut self, root: NodeId) -> Concerns {
+    /// Computes which events can affect each class of the current machine, up to the main class
+    /// `root`.
+    pub(crate) fn compute_concerns(&mut self, root: NodeId) -> Concerns {
         let mut all = Concerns::default();
         if !self.passes.specialise {
             return all;
@@ -113,29 +121,36 @@ impl<'a> Lowering<'a> {
             let node = self.scope().get(id);
             let concern = match &node.form {
                 Form::Null => Concern::NOTHING,
-                Form::Base(id, _) => Concern { triggers: Triggers::message(*id), is_silent: true },
+                Form::Base(id, _) => {
+                    Concern { triggers: Triggers::single_message(*id), is_silent: true }
+                }
                 Form::Compose(_, inputs) | Form::Feedback(_, inputs, None, _) => {
-                    all.of(inputs, true)
+                    all.merged_concern(inputs, true)
                 }
                 Form::Parallel(a, b) | Form::Until(a, b, _) | Form::Otherwise(a, b) => {
-                    all.of(&[*a, *b], false)
+                    all.merged_concern(&[*a, *b], false)
                 }
                 Form::Guard(_, inner) | Form::Once(inner, _) | Form::Skip(inner) => {
-                    all.of(&[*inner], false)
+                    all.merged_concern(&[*inner], false)
                 }
                 // A state has a value at every event.
                 Form::State(var, _) => {
-                    let mut concern = all.of(&node.inputs(), false).with_a_value();
+                    let mut concern =
+                        all.merged_concern(&node.inputs(), false).with_value_at_all_events();
                     if let Some((reset, _)) = self.scope().resets.get(var) {
-                        concern.triggers = concern.triggers.or(&Triggers::message(reset.message()));
+                        concern.triggers = concern
+                            .triggers
+                            .union(&Triggers::single_message(reset.restart_message()));
                     }
                     concern
                 }
                 Form::Before(inner) => all.0.get(inner.0 as usize).cloned().unwrap_or(Concern::ALL),
-                Form::Prior(inner, _) => all.of(&[*inner], false).with_a_value(),
+                Form::Prior(inner, _) => {
+                    all.merged_concern(&[*inner], false).with_value_at_all_events()
+                }
                 Form::Delegate(source, spawned, _) => {
-                    let spawned = self.concern(spawned.expr, &spawned.env);
-                    Concern::of([&all.of(&[*source], false), &spawned], false)
+                    let spawned = self.concern_of_expr(spawned.expr, &spawned.env);
+                    Concern::merge_all([&all.merged_concern(&[*source], false), &spawned], false)
                 }
                 // Any event may be the first of the machine.
                 Form::Output(_) | Form::Recursive(..) | Form::Choice(..) => Concern::ALL,
@@ -152,24 +167,24 @@ impl<'a> Lowering<'a> {
         all
     }
 
-    /// The events that concern a machine for a class of the program, or for the result of a
-    /// function, apart from the event at which it is spawned.
-    fn concern(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Concern {
+    /// Returns the events that can affect a machine for `expr`, which is a class or a function that
+    /// returns one. The event at which the machine is spawned is not counted.
+    fn concern_of_expr(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Concern {
         let mut each = |exprs: &[&'a hir::Expr], are_combined| {
-            let exprs: Vec<_> = exprs.iter().map(|expr| self.concern(expr, env)).collect();
-            Concern::of(&exprs, are_combined)
+            let exprs: Vec<_> = exprs.iter().map(|expr| self.concern_of_expr(expr, env)).collect();
+            Concern::merge_all(&exprs, are_combined)
         };
         match &expr.kind {
             hir::ExprKind::Null | hir::ExprKind::Form(ClassForm::Output, _) => Concern::NOTHING,
             hir::ExprKind::Component(id, Component::Base | Component::Verify) => {
-                Concern { triggers: Triggers::message(*id), is_silent: true }
+                Concern { triggers: Triggers::single_message(*id), is_silent: true }
             }
             hir::ExprKind::Compose(_, inputs, _) => each(&inputs.iter().collect::<Vec<_>>(), true),
             hir::ExprKind::State(_, _, transitions, reset) => {
                 let restart = reset.iter().map(|reset| &reset.restart);
                 let inputs: Vec<_> =
                     transitions.iter().map(|(_, input)| input).chain(restart).collect();
-                each(&inputs, false).with_a_value()
+                each(&inputs, false).with_value_at_all_events()
             }
             hir::ExprKind::Parallel(a, b)
             | hir::ExprKind::Until(a, b)
@@ -180,19 +195,21 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::Case(_, arms) => {
                 each(&arms.iter().map(|(_, arm)| arm).collect::<Vec<_>>(), false)
             }
-            hir::ExprKind::Form(ClassForm::Prior, inner) => each(&[inner], false).with_a_value(),
+            hir::ExprKind::Form(ClassForm::Prior, inner) => {
+                each(&[inner], false).with_value_at_all_events()
+            }
             hir::ExprKind::Form(ClassForm::Once | ClassForm::Skip | ClassForm::OnLoc, inner)
             | hir::ExprKind::At(inner, _)
             | hir::ExprKind::Lambda(_, inner)
             | hir::ExprKind::Let(_, _, inner)
-            | hir::ExprKind::Apply(inner, _) => self.concern(inner, env),
+            | hir::ExprKind::Apply(inner, _) => self.concern_of_expr(inner, env),
             hir::ExprKind::Global(id, _) => self.concern_of_definition(*id),
-            hir::ExprKind::Local(id, _) => match env.local(*id).cloned() {
+            hir::ExprKind::Local(id, _) => match env.lookup_local(*id).cloned() {
                 Some(Bound::Value(value)) => self.concern_of_value(&value),
                 Some(Bound::General(pat, code, env))
                     if matches!(pat.kind, hir::PatKind::Var(_)) =>
                 {
-                    self.concern(code, &env)
+                    self.concern_of_expr(code, &env)
                 }
                 Some(Bound::General(..) | Bound::Recursive(..)) | None => Concern::ALL,
             },
@@ -200,6 +217,8 @@ impl<'a> Lowering<'a> {
         }
     }
 
+    /// Returns the events that can affect the class that the definition `id` returns, and caches
+    /// the result.
     fn concern_of_definition(&mut self, id: DefId) -> Concern {
         if let Some(known) = self.concerns.get(&id) {
             return known.clone();
@@ -207,24 +226,27 @@ impl<'a> Lowering<'a> {
         // A recursive reference adds nothing.
         self.concerns.insert(id, Concern::NOTHING);
         let hir = self.hir;
-        let concern = self.concern(&hir[id].body, &Env::default());
+        let concern = self.concern_of_expr(&hir[id].body, &Env::default());
         self.concerns.insert(id, concern.clone());
         concern
     }
 
+    /// Returns the events that can affect `value`, which is a class or a function that returns one.
     fn concern_of_value(&mut self, value: &Value<'a>) -> Concern {
         match value {
-            Value::Closure(closure) => self.concern(closure.code, &closure.env),
+            Value::Closure(closure) => self.concern_of_expr(closure.code, &closure.env),
             Value::Class(class) => match &**class {
                 ClassValue::Form(code, env) | ClassValue::Choice(code, env) => {
-                    self.concern(code, env)
+                    self.concern_of_expr(code, env)
                 }
-                ClassValue::Recursive(closure, _) => self.concern(closure.code, &closure.env),
+                ClassValue::Recursive(closure, _) => {
+                    self.concern_of_expr(closure.code, &closure.env)
+                }
             },
             _ => Concern::ALL,
         }
     }
 }
 
-/// For each definition, the events that concern the class that it returns.
+/// For each definition, the events that can affect the class that it returns.
 pub(crate) type OfDefinitions = BTreeMap<DefId, Concern>;

@@ -1,16 +1,17 @@
-//! Applications, and functions as run-time values.
+//! Applies functions, and converts function values to run-time expressions.
 
 use evc_base::Span;
 use evc_hir::ty::{Con, View};
 use evc_hir::{self as hir, Builtin, Component, DataFunction, TypeDefKind};
 use evc_ir::{self as ir, Binary, Expr, ExprKind, Pat, Reason, Ty, Unary};
 
-use crate::program::value::{ClassValue, Operator, OperatorKind, Value, whole};
+use crate::program::value::{ClassValue, Operator, OperatorKind, Value, tuple_or_single};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
-    /// Applies a function to an argument.
-    pub(crate) fn apply(
+    /// Applies `function` to `argument`. A closure is inlined, an operator collects arguments until
+    /// it has all of them, and a run-time function becomes a call.
+    pub(crate) fn apply_function(
         &mut self,
         function: Value<'a>,
         argument: Value<'a>,
@@ -21,7 +22,7 @@ impl<'a> Lowering<'a> {
             Value::Closure(closure) => match &closure.code.kind {
                 hir::ExprKind::Lambda(pat, body) => {
                     let mut env = closure.env.clone();
-                    self.bind(pat, argument, &mut env, out)?;
+                    self.bind_pattern(pat, argument, &mut env, out)?;
                     self.eval(body, &env, out)
                 }
                 _ => {
@@ -31,28 +32,28 @@ impl<'a> Lowering<'a> {
             },
             Value::Operator(operator, mut args) => {
                 args.push(argument);
-                if args.len() < self.arity(&operator) {
+                if args.len() < self.operator_arity(&operator) {
                     return Ok(Value::Operator(operator, args));
                 }
-                self.operate(&operator, args, span, out)
+                self.apply_operator(&operator, args, span, out)
             }
             Value::Dynamic(function) => {
                 let Ty::Function(_, to) = &function.ty else {
-                    return Err(self.mistaken(span, "this application"));
+                    return Err(self.report_unsupported(span, "this application"));
                 };
                 let to = (**to).clone();
-                let argument = self.reify(argument, span)?;
+                let argument = self.reify_value(argument, span)?;
                 let kind = ExprKind::Call(function.into(), argument.into());
                 Ok(Value::Dynamic(Expr::new(kind, to, span)))
             }
             Value::Tuple(_) | Value::Record(..) | Value::List(_) | Value::Class(_) => {
-                Err(self.mistaken(span, "this application"))
+                Err(self.report_unsupported(span, "this application"))
             }
         }
     }
 
-    /// Applies a function to several arguments.
-    pub(crate) fn apply_all(
+    /// Applies the curried `function` to each of `args` in turn.
+    pub(crate) fn apply_to_args(
         &mut self,
         function: Value<'a>,
         args: impl IntoIterator<Item = Value<'a>>,
@@ -61,13 +62,13 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         let mut value = function;
         for arg in args {
-            value = self.apply(value, arg, span, out)?;
+            value = self.apply_function(value, arg, span, out)?;
         }
         Ok(value)
     }
 
-    /// The number of arguments that a function needs before it can be evaluated.
-    fn arity(&self, operator: &Operator<'a>) -> usize {
+    /// Returns the number of arguments that `operator` needs before it can be evaluated.
+    fn operator_arity(&self, operator: &Operator<'a>) -> usize {
         match &operator.kind {
             OperatorKind::Builtin(builtin) => match builtin {
                 Builtin::Not
@@ -88,11 +89,12 @@ impl<'a> Lowering<'a> {
                 _ => 2,
             },
             OperatorKind::Data(..) | OperatorKind::Represent => 1,
-            OperatorKind::Function(id, around) => self.functions.params(*id) - around.len(),
+            OperatorKind::Function(id, around) => self.functions.param_count(*id) - around.len(),
         }
     }
 
-    pub(crate) fn operate(
+    /// Applies `operator` to `args`, which are all its arguments.
+    pub(crate) fn apply_operator(
         &mut self,
         operator: &Operator<'a>,
         args: Vec<Value<'a>>,
@@ -100,15 +102,19 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         match &operator.kind {
-            OperatorKind::Builtin(builtin) => self.builtin(*builtin, operator, args, span, out),
-            OperatorKind::Library(function) => self.library(*function, operator, args, span, out),
+            OperatorKind::Builtin(builtin) => {
+                self.apply_builtin(*builtin, operator, args, span, out)
+            }
+            OperatorKind::Library(function) => {
+                self.apply_library_primitive(*function, operator, args, span, out)
+            }
             OperatorKind::Send(message, component) => {
-                self.sending(*message, *component, args, span, out)
+                self.build_send_instruction(*message, *component, args, span, out)
             }
             OperatorKind::Data(id, index, function) => {
-                self.data(*id, *index, *function, args, span)
+                self.apply_data_function(*id, *index, *function, args, span)
             }
-            OperatorKind::Represent => Ok(whole(args)),
+            OperatorKind::Represent => Ok(tuple_or_single(args)),
             OperatorKind::Function(..)
                 if let Some(id) = operator.definition
                     && self.passes.inline
@@ -116,22 +122,22 @@ impl<'a> Lowering<'a> {
                     && self.is_cheaper_inlined(operator, &args) =>
             {
                 let closure = self.eval(&self.hir[id].body, &operator.env, out)?;
-                self.apply_all(closure, args, span, out)
+                self.apply_to_args(closure, args, span, out)
             }
             OperatorKind::Function(id, around) => {
                 let mut exprs = around.clone();
                 for arg in args {
-                    exprs.push(self.reify(arg, span)?);
+                    exprs.push(self.reify_value(arg, span)?);
                 }
-                let ty = self.functions.result(*id);
+                let ty = self.functions.result_ty(*id);
                 Ok(Value::Dynamic(Expr::new(ExprKind::Invoke(*id, exprs), ty, span)))
             }
         }
     }
 
-    /// An instruction: a delay, a destination and a message. For a broadcast, a bag of
-    /// instructions.
-    fn sending(
+    /// Builds the send instruction `(delay, destination, message)` for a component such as
+    /// `m'send`. For a broadcast, builds a bag with one instruction for each location.
+    fn build_send_instruction(
         &mut self,
         message: hir::MessageId,
         component: Component,
@@ -141,10 +147,10 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         let mut exprs = Vec::new();
         for arg in args {
-            exprs.push(self.reify(arg, span)?);
+            exprs.push(self.reify_value(arg, span)?);
         }
         let (Some(body), Some(to)) = (exprs.pop(), exprs.pop()) else {
-            return Err(self.mistaken(span, "this instruction"));
+            return Err(self.report_unsupported(span, "this instruction"));
         };
         let delay = exprs.pop().unwrap_or_else(|| Expr::new(ExprKind::Int(0), Ty::Int, span));
         let signed = matches!(component, Component::Sign | Component::SignAll);
@@ -160,9 +166,9 @@ impl<'a> Lowering<'a> {
         // Body and delay are evaluated first, even if there are no locations.
         let body = self.bind_once(ANONYMOUS, Value::Dynamic(body), out);
         let delay = self.bind_once(ANONYMOUS, Value::Dynamic(delay), out);
-        let body = self.reify(body, span)?;
-        let delay = self.reify(delay, span)?;
-        let id = self.action.local("to", Ty::Loc);
+        let body = self.reify_value(body, span)?;
+        let delay = self.reify_value(delay, span)?;
+        let id = self.action.add_local("to", Ty::Loc);
         let each = instruction(delay, Expr::new(ExprKind::Local(id), Ty::Loc, to.span), body);
         let ty = Ty::Bag(Ty::instruction().into());
         let each = Expr::new(ExprKind::Bag(vec![each]), ty.clone(), span);
@@ -170,7 +176,9 @@ impl<'a> Lowering<'a> {
         Ok(Value::Dynamic(Expr::new(kind, ty, span)))
     }
 
-    fn data(
+    /// Applies `C`, `is_C` or `get_C` to `args`, where `C` is constructor `index` of the data type
+    /// `id`. `is_C` and `get_C` become a `case`.
+    fn apply_data_function(
         &mut self,
         id: hir::TypeDefId,
         index: u32,
@@ -179,25 +187,25 @@ impl<'a> Lowering<'a> {
         span: Span,
     ) -> Lowered<Value<'a>> {
         let hir = self.hir;
-        let ty = self.named(id);
+        let ty = self.lower_data_type(id);
         let TypeDefKind::Data(constructors) = &hir[id].kind else {
-            return Err(self.mistaken(span, "this constructor"));
+            return Err(self.report_unsupported(span, "this constructor"));
         };
         let Some(variant) = constructors.get(index as usize) else {
-            return Err(self.mistaken(span, "this constructor"));
+            return Err(self.report_unsupported(span, "this constructor"));
         };
-        let value = self.reify(whole(args), span)?;
+        let value = self.reify_value(tuple_or_single(args), span)?;
         if function == DataFunction::Build {
             let kind = ExprKind::Data(variant.name.clone(), value.into());
             return Ok(Value::Dynamic(Expr::new(kind, ty, span)));
         }
-        let part = self.ty(variant.ty, &Default::default());
+        let part = self.lower_type(variant.ty, &Default::default());
         let mut arms = Vec::new();
         for other in constructors {
             let is_own = other.name == variant.name;
             let (pat, kind, ty) = match (function, is_own) {
                 (DataFunction::Get, true) => {
-                    let id = self.action.local(ANONYMOUS, part.clone());
+                    let id = self.action.add_local(ANONYMOUS, part.clone());
                     (Pat::Local(id), ExprKind::Local(id), part.clone())
                 }
                 (DataFunction::Get, false) => {
@@ -212,7 +220,8 @@ impl<'a> Lowering<'a> {
         Ok(Value::Dynamic(Expr::new(ExprKind::Case(value.into(), arms), ty, span)))
     }
 
-    fn builtin(
+    /// Applies `builtin` to `args`, which are all its arguments.
+    fn apply_builtin(
         &mut self,
         builtin: Builtin,
         operator: &Operator<'a>,
@@ -222,22 +231,22 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         match builtin {
             Builtin::First | Builtin::Second => {
-                return self.projection(builtin, whole(args), span, out);
+                return self.apply_projection(builtin, tuple_or_single(args), span, out);
             }
             // A decider is represented by its comparison function.
-            Builtin::EqualBy => return Ok(whole(args)),
+            Builtin::EqualBy => return Ok(tuple_or_single(args)),
             Builtin::Equal | Builtin::Unequal | Builtin::Decider => {
                 let (Some(b), Some(a)) = (args.pop(), args.pop()) else {
-                    return Err(self.mistaken(span, "this comparison"));
+                    return Err(self.report_unsupported(span, "this comparison"));
                 };
-                let a = self.reify(a, span)?;
-                let b = self.reify(b, span)?;
+                let a = self.reify_value(a, span)?;
+                let b = self.reify_value(b, span)?;
                 let ty = match self.hir.types.view(operator.ty) {
                     View::Con(Con::Arrow | Con::Deq, [operand, ..]) => *operand,
                     _ => operator.ty,
                 };
-                let ty = self.ty(ty, &operator.env);
-                let same = self.equal(&ty, a, b, span, out);
+                let ty = self.lower_type(ty, &operator.env);
+                let same = self.equality_test(&ty, a, b, span, out);
                 return Ok(Value::Dynamic(match (builtin, same.kind) {
                     (Builtin::Unequal, ExprKind::Binary(Binary::Equal, a, b)) => {
                         Expr::new(ExprKind::Binary(Binary::Unequal, a, b), Ty::Bool, span)
@@ -254,17 +263,27 @@ impl<'a> Lowering<'a> {
         }
         let mut exprs = Vec::new();
         for arg in args {
-            exprs.push(self.reify(arg, span)?);
+            exprs.push(self.reify_value(arg, span)?);
         }
         let mut exprs = exprs.into_iter();
         match (exprs.next(), exprs.next()) {
-            (Some(a), Some(b)) => self.binary(builtin, a, b, span),
-            (Some(a), None) => Ok(Value::Dynamic(self.unary(builtin, a, operator, span))),
-            _ => Err(self.mistaken(span, "this operator")),
+            (Some(a), Some(b)) => self.apply_binary_builtin(builtin, a, b, span),
+            (Some(a), None) => {
+                Ok(Value::Dynamic(self.apply_unary_builtin(builtin, a, operator, span)))
+            }
+            _ => Err(self.report_unsupported(span, "this operator")),
         }
     }
 
-    fn unary(&mut self, builtin: Builtin, a: Expr, operator: &Operator<'a>, span: Span) -> Expr {
+    /// Applies the unary `builtin` to `a`. Folds negated literals, and `isl` of a known
+    /// constructor.
+    fn apply_unary_builtin(
+        &mut self,
+        builtin: Builtin,
+        a: Expr,
+        operator: &Operator<'a>,
+        span: Span,
+    ) -> Expr {
         let (kind, ty) = match (builtin, a.kind) {
             // A negated literal is a literal: `~ 1` needs no arithmetic at run time.
             (Builtin::Negate, ExprKind::Int(value)) if value != i64::MIN => {
@@ -287,7 +306,7 @@ impl<'a> Lowering<'a> {
                             View::Con(Con::Arrow, [_, sum]) => *sum,
                             _ => operator.ty,
                         };
-                        let sum = self.ty(sum, &operator.env);
+                        let sum = self.lower_type(sum, &operator.env);
                         let is_left = builtin == Builtin::Inl;
                         (if is_left { ExprKind::Inl(a) } else { ExprKind::Inr(a) }, sum)
                     }
@@ -299,7 +318,14 @@ impl<'a> Lowering<'a> {
         Expr::new(kind, ty, span)
     }
 
-    fn binary(&mut self, builtin: Builtin, a: Expr, b: Expr, span: Span) -> Lowered<Value<'a>> {
+    /// Applies the binary `builtin` to `a` and `b`. For example, `a . [b]` becomes `[a, b]`.
+    fn apply_binary_builtin(
+        &mut self,
+        builtin: Builtin,
+        a: Expr,
+        b: Expr,
+        span: Span,
+    ) -> Lowered<Value<'a>> {
         let (op, ty) = match builtin {
             Builtin::Add => (Binary::Add, Ty::Int),
             Builtin::Subtract => (Binary::Subtract, Ty::Int),
@@ -324,8 +350,9 @@ impl<'a> Lowering<'a> {
         Ok(Value::Dynamic(Expr::new(kind, ty, span)))
     }
 
-    /// `fst` and `snd`.
-    fn projection(
+    /// Applies `fst` or `snd` to `pair`. The other component is still evaluated if it may fail at
+    /// run time.
+    fn apply_projection(
         &mut self,
         builtin: Builtin,
         pair: Value<'a>,
@@ -334,82 +361,93 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         let mut parts = match pair {
             Value::Tuple(parts) => parts.into_iter(),
-            Value::Dynamic(expr) => self.split(expr, &[], out).into_iter(),
-            _ => return Err(self.mistaken(span, "this access to a part of a pair")),
+            Value::Dynamic(expr) => self.destructure(expr, &[], out).into_iter(),
+            _ => return Err(self.report_unsupported(span, "this access to a part of a pair")),
         };
         let first = parts.next();
-        let rest = whole(parts.collect());
+        let rest = tuple_or_single(parts.collect());
         match (builtin, first) {
             (Builtin::First, Some(first)) => {
                 self.evaluate_for_faults(rest, out);
                 Ok(first)
             }
             (_, first) => {
-                first.into_iter().for_each(|first| self.evaluate_for_faults(first, out));
+                if let Some(first) = first {
+                    self.evaluate_for_faults(first, out);
+                }
                 Ok(rest)
             }
         }
     }
 
-    /// The run-time expression of a value. Functions become lambdas.
-    pub(crate) fn reify(&mut self, value: Value<'a>, span: Span) -> Lowered<Expr> {
+    /// Converts the compile-time `value` to an IR expression. Functions become lambdas, and a class
+    /// is an error.
+    pub(crate) fn reify_value(&mut self, value: Value<'a>, span: Span) -> Lowered<Expr> {
         match value {
             Value::Dynamic(expr) => Ok(expr),
             Value::Tuple(parts) => {
                 let mut exprs = Vec::new();
                 for part in parts {
-                    exprs.push(self.reify(part, span)?);
+                    exprs.push(self.reify_value(part, span)?);
                 }
                 let ty = Ty::Tuple(exprs.iter().map(|expr| expr.ty.clone()).collect());
                 Ok(Expr::new(ExprKind::Tuple(exprs), ty, span))
             }
             Value::Record(ty, parts) => {
-                let exprs = parts.into_iter().map(|part| self.reify(part, span));
+                let exprs = parts.into_iter().map(|part| self.reify_value(part, span));
                 Ok(Expr::new(ExprKind::Tuple(exprs.collect::<Lowered<_>>()?), ty, span))
             }
             Value::Closure(closure) => {
                 let hir::ExprKind::Lambda(pat, _) = &closure.code.kind else {
-                    return self.not_yet(span, "a class as a value at run time");
+                    return self.fail_unsupported(span, "a class as a value at run time");
                 };
-                let from = self.ty(pat.ty, &closure.env);
+                let from = self.lower_type(pat.ty, &closure.env);
                 let name = self.pat_name(pat);
-                self.lambda(Value::Closure(closure.clone()), &name, from, span)
+                self.eta_expand(Value::Closure(closure.clone()), &name, from, span)
             }
             // The arguments so far are evaluated now, not at each application.
             Value::Operator(..) if value.may_fault() => {
-                self.closed(span, |this, out| Ok(this.bind_if_faulting(value, out)))
+                self.build_closed_expr(span, |this, out| Ok(this.bind_if_faulting(value, out)))
             }
             Value::Operator(operator, args) => {
                 let from = match &operator.kind {
                     OperatorKind::Function(id, around) => {
-                        self.functions.param(*id, around.len() + args.len())
+                        self.functions.param_ty(*id, around.len() + args.len())
                     }
                     _ => {
-                        let ty = self.ty(operator.ty, &operator.env);
-                        argument(&ty, args.len())
+                        let ty = self.lower_type(operator.ty, &operator.env);
+                        nth_argument_ty(&ty, args.len())
                     }
                 };
-                self.lambda(Value::Operator(operator, args), ANONYMOUS, from, span)
+                self.eta_expand(Value::Operator(operator, args), ANONYMOUS, from, span)
             }
             Value::List(_) | Value::Class(_) => {
-                self.not_yet(span, "a class as a value at run time")
+                self.fail_unsupported(span, "a class as a value at run time")
             }
         }
     }
 
-    /// A lambda that applies a function.
-    fn lambda(&mut self, function: Value<'a>, name: &str, from: Ty, span: Span) -> Lowered<Expr> {
-        let id = self.action.local(name, from.clone());
+    /// Returns the IR lambda `\name. function name`, whose parameter has the type `from`.
+    fn eta_expand(
+        &mut self,
+        function: Value<'a>,
+        name: &str,
+        from: Ty,
+        span: Span,
+    ) -> Lowered<Expr> {
+        let id = self.action.add_local(name, from.clone());
         let argument = Value::Dynamic(Expr::new(ExprKind::Local(id), from.clone(), span));
-        let written = self.written_at(&function, span);
-        let body = self.apart(written, |this| {
-            this.closed(written, |this, out| this.apply(function, argument, written, out))
+        let written = self.library_span_or(&function, span);
+        let body = self.without_call_site(written, |this| {
+            this.build_closed_expr(written, |this, out| {
+                this.apply_function(function, argument, written, out)
+            })
         })?;
         let ty = Ty::Function(from.into(), body.ty.clone().into());
         Ok(Expr::new(ExprKind::Lambda(Pat::Local(id), body.into()), ty, span))
     }
 
-    /// A name for the value that a pattern matches.
+    /// Returns the name of the variable if `pat` is one, and `ANONYMOUS` otherwise.
     pub(crate) fn pat_name(&self, pat: &hir::Pat) -> smol_str::SmolStr {
         match pat.kind {
             hir::PatKind::Var(id) => self.hir[id].name.clone(),
@@ -418,11 +456,11 @@ impl<'a> Lowering<'a> {
     }
 }
 
-/// The type of an argument of a curried function.
-fn argument(ty: &Ty, index: usize) -> Ty {
+/// Returns the type of argument `index` of the curried function type `ty`.
+fn nth_argument_ty(ty: &Ty, index: usize) -> Ty {
     match ty {
         Ty::Function(from, _) if index == 0 => (**from).clone(),
-        Ty::Function(_, to) => argument(to, index - 1),
+        Ty::Function(_, to) => nth_argument_ty(to, index - 1),
         _ => Ty::Unit,
     }
 }

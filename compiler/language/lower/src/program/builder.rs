@@ -26,7 +26,7 @@ pub(crate) struct ActionBuilder {
     pub when: BTreeMap<VarId, Vec<ir::LocalId>>,
     /// The conditions that hold in the current block.
     pub certain: Vec<Expr>,
-    /// The elements of loops, and the body of the message, as long as the text has not named them.
+    /// The locals for loop elements and for the message body that no source variable has named yet.
     pub elements: BTreeSet<ir::LocalId>,
 }
 
@@ -34,15 +34,15 @@ pub(crate) struct ActionBuilder {
 pub(crate) const BODY: ir::LocalId = ir::LocalId(0);
 
 impl ActionBuilder {
-    /// A new local variable.
-    pub fn local(&mut self, name: &str, ty: Ty) -> ir::LocalId {
+    /// Adds a local variable, and returns its id.
+    pub fn add_local(&mut self, name: &str, ty: Ty) -> ir::LocalId {
         let id = ir::LocalId(self.locals.len() as u32);
         self.locals.push(ir::Local { name: name.into(), ty });
         id
     }
 
-    /// Renames a local that has no proper name yet.
-    pub fn rename(&mut self, id: ir::LocalId, name: &str) {
+    /// Renames the local `id` to `name` if it is still anonymous.
+    pub fn rename_if_anonymous(&mut self, id: ir::LocalId, name: &str) {
         if let Some(local) = self.locals.get_mut(id.index())
             && local.name == ANONYMOUS
         {
@@ -50,7 +50,8 @@ impl ActionBuilder {
         }
     }
 
-    /// Gives the element of a loop the first name that the specification has for it.
+    /// Renames the local `id` to `name` if it is a loop element or message body that has not been
+    /// named yet.
     pub fn name_element(&mut self, id: ir::LocalId, name: &str) {
         if self.elements.remove(&id) {
             let element = self.locals.get_mut(id.index()).expect("an element is a local");
@@ -58,15 +59,15 @@ impl ActionBuilder {
         }
     }
 
-    /// Begins a function with those parameters.
-    pub fn function(params: &[(SmolStr, Ty)]) -> Self {
+    /// Creates a builder for a function whose first locals are `params`.
+    pub fn for_function(params: &[(SmolStr, Ty)]) -> Self {
         let locals =
             params.iter().map(|(name, ty)| ir::Local { name: name.clone(), ty: ty.clone() });
         Self { locals: locals.collect(), is_function: true, ..Self::default() }
     }
 }
 
-/// A tuple pattern of locals.
-pub(crate) fn tuple(locals: &[ir::LocalId]) -> Pat {
+/// Returns a tuple pattern that binds `locals`.
+pub(crate) fn tuple_pattern(locals: &[ir::LocalId]) -> Pat {
     Pat::Tuple(locals.iter().copied().map(Pat::Local).collect())
 }

@@ -32,17 +32,18 @@ pub(crate) struct Capture {
     target: Target,
     /// The name of each argument, and its value at the place of creation.
     pub args: Vec<(SmolStr, Expr)>,
-    /// For each argument, the variable that it belongs to, and its position in this variable.
+    /// For each argument, the source variable that it comes from, and its position in that
+    /// variable's value.
     places: Vec<Place>,
-    /// The place of the value that is captured next.
+    /// The variable and position of the value that is captured next.
     place: Place,
-    /// For a machine, each value that it has captured, also those that need no argument.
+    /// For a machine, all captured values, including those that need no argument.
     pub captured: Vec<Captured>,
-    /// The way from the class to the value that is captured next.
+    /// The access path from the class to the value that is captured next.
     path: Vec<Access>,
 }
 
-/// A component of a variable's value.
+/// A source variable, with the indices that lead to one component of its value.
 type Place = (Option<hir::LocalId>, Vec<usize>);
 
 /// The maximum size of an expression over parameters and literals that is computed again instead of
@@ -61,9 +62,10 @@ impl Capture {
         }
     }
 
-    /// The expression for a captured value inside the new part.
-    pub fn expr(&mut self, name: &str, expr: Expr) -> Expr {
-        if self.is_fixed(&expr) {
+    /// Captures `expr` as an argument called `name`, and returns the expression that reads it
+    /// inside the new machine or function. A small constant expression is returned unchanged.
+    pub fn capture_expr(&mut self, name: &str, expr: Expr) -> Expr {
+        if self.can_be_copied_inside(&expr) {
             self.add_hint(|| CapturedValue::Fixed(expr.clone()));
             return expr;
         }
@@ -87,47 +89,49 @@ impl Capture {
         Expr::new(kind, ty, span)
     }
 
-    /// Records the form of the current value inside a machine.
+    /// Records how the spawned machine receives the value at the current access path.
     fn add_hint(&mut self, value: impl FnOnce() -> CapturedValue) {
         if self.target == Target::Machine && !self.path.is_empty() {
             self.captured.push(Captured { path: self.path.clone(), value: value() });
         }
     }
 
-    /// Captures the values that are behind one more access.
-    fn behind<T>(&mut self, access: Access, capture: impl FnOnce(&mut Self) -> T) -> T {
+    /// Runs `capture` with `access` appended to the current access path.
+    fn with_access<T>(&mut self, access: Access, capture: impl FnOnce(&mut Self) -> T) -> T {
         self.path.push(access);
         let inside = capture(self);
         self.path.pop();
         inside
     }
 
-    /// Captures the values in one of `count` components.
-    fn in_component<T>(
+    /// Runs `capture` for component `index` of a value that has `count` components.
+    fn with_component<T>(
         &mut self,
         index: usize,
         count: usize,
         capture: impl FnOnce(&mut Self) -> T,
     ) -> T {
         self.place.1.push(index);
-        let inside = self.behind(Access::Component { index, is_last: index + 1 == count }, capture);
+        let inside =
+            self.with_access(Access::Component { index, is_last: index + 1 == count }, capture);
         self.place.1.pop();
         inside
     }
 
-    /// The name by which other versions know each argument: the name of its variable, with the
-    /// argument's position in the variable.
+    /// Returns the name by which other versions identify each argument: its variable's name
+    /// followed by its position in the variable, as in `x.0.1`.
     pub fn part_names(&self) -> impl Iterator<Item = SmolStr> {
         self.args.iter().zip(&self.places).map(|((name, _), (_, position))| {
             position.iter().fold(name.to_string(), |name, index| format!("{name}.{index}")).into()
         })
     }
 
-    /// Whether an expression has the same value inside the new part.
-    fn is_fixed(&self, expr: &Expr) -> bool {
+    /// Returns whether `expr` can be copied into the new machine or function instead of being
+    /// passed: it is small, cannot fail, and has the same value there.
+    fn can_be_copied_inside(&self, expr: &Expr) -> bool {
         let mut size = 0;
         let mut fixed = !expr.may_fault();
-        visit::each(expr, &mut |part| {
+        visit::each_subexpr(expr, &mut |part| {
             size += 1;
             fixed &= match part.kind {
                 ExprKind::SelfLoc => self.target == Target::Machine,
@@ -149,26 +153,27 @@ impl Capture {
 }
 
 impl<'a> Lowering<'a> {
-    /// The environment of an expression inside a separate machine or function.
-    pub(crate) fn capture(
+    /// Captures the free variables of `code`, and returns the environment in which `code` is
+    /// evaluated inside the new machine or function.
+    pub(crate) fn capture_env(
         &mut self,
         code: &'a hir::Expr,
         env: &Env<'a>,
         capture: &mut Capture,
     ) -> Env<'a> {
         let mut inside = env.without_locals();
-        for id in self.free(code).iter() {
-            let Some(bound) = env.local(*id).cloned() else { continue };
+        for id in self.cached_free_variables(code).iter() {
+            let Some(bound) = env.lookup_local(*id).cloned() else { continue };
             capture.place = (Some(*id), Vec::new());
-            let bound = capture.behind(Access::Variable(id.0), |capture| match bound {
+            let bound = capture.with_access(Access::Variable(id.0), |capture| match bound {
                 Bound::Value(value) => {
                     Bound::Value(self.capture_value(&self.hir[*id].name, value, capture))
                 }
                 Bound::General(pat, code, env) => {
-                    Bound::General(pat, code, self.capture(code, &env, capture))
+                    Bound::General(pat, code, self.capture_env(code, &env, capture))
                 }
                 Bound::Recursive(code, env) => {
-                    Bound::Recursive(code, self.capture(code, &env, capture))
+                    Bound::Recursive(code, self.capture_env(code, &env, capture))
                 }
             });
             inside.bind(*id, bound);
@@ -176,6 +181,8 @@ impl<'a> Lowering<'a> {
         inside
     }
 
+    /// Captures the run-time parts of `value`, and returns the value as it appears inside the new
+    /// machine or function.
     fn capture_value(
         &mut self,
         name: &SmolStr,
@@ -185,8 +192,9 @@ impl<'a> Lowering<'a> {
         let all = |this: &mut Self, values: Vec<Value<'a>>, capture: &mut Capture| {
             let count = values.len();
             let each = |(index, value)| {
-                capture
-                    .in_component(index, count, |capture| this.capture_value(name, value, capture))
+                capture.with_component(index, count, |capture| {
+                    this.capture_value(name, value, capture)
+                })
             };
             values.into_iter().enumerate().map(each).collect::<Vec<_>>()
         };
@@ -194,7 +202,7 @@ impl<'a> Lowering<'a> {
             // A record becomes its fields, so that one kind of machine serves all places that spawn
             // it, and a message can find a machine by a field.
             Value::Dynamic(record)
-                if record.ty.fields().is_some()
+                if record.ty.field_names().is_some()
                     && (matches!(record.kind, ExprKind::Tuple(_))
                         || record.is_path() && capture.target != Target::Function) =>
             {
@@ -203,10 +211,10 @@ impl<'a> Lowering<'a> {
                 self.capture_value(name, Value::Record(ty, parts), capture)
             }
             Value::Record(ty, parts) => {
-                let fields = ty.fields().expect("it is the type of a record");
+                let fields = ty.field_names().expect("it is the type of a record");
                 let field = |(index, (field, part))| {
                     let capture_field = |capture: &mut _| self.capture_value(field, part, capture);
-                    capture.in_component(index, fields.len(), capture_field)
+                    capture.with_component(index, fields.len(), capture_field)
                 };
                 let parts = fields.iter().zip(parts).enumerate().map(field).collect();
                 Value::Record(ty, parts)
@@ -215,18 +223,18 @@ impl<'a> Lowering<'a> {
                 let parts = parts.into_iter().map(Value::Dynamic).collect();
                 Value::Tuple(all(self, parts, capture))
             }
-            Value::Dynamic(expr) => Value::Dynamic(capture.expr(name, expr)),
+            Value::Dynamic(expr) => Value::Dynamic(capture.capture_expr(name, expr)),
             Value::Tuple(parts) => Value::Tuple(all(self, parts, capture)),
             Value::List(parts) => Value::List(all(self, parts, capture)),
             Value::Closure(closure) => {
                 let Closure { code, env } = &*closure;
-                Value::Closure(Closure { code, env: self.capture(code, env, capture) }.into())
+                Value::Closure(Closure { code, env: self.capture_env(code, env, capture) }.into())
             }
-            Value::Operator(operator, args) => capture.behind(Access::Operand, |capture| {
+            Value::Operator(operator, args) => capture.with_access(Access::Operand, |capture| {
                 let mut operator = (*operator).clone();
                 if let OperatorKind::Function(_, around) = &mut operator.kind {
                     let inside = std::mem::take(around).into_iter();
-                    *around = inside.map(|arg| capture.expr(name, arg)).collect();
+                    *around = inside.map(|arg| capture.capture_expr(name, arg)).collect();
                 }
                 Value::Operator(operator.into(), all(self, args, capture))
             }),
@@ -234,28 +242,31 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// A class inside a separate machine.
+    /// Captures the run-time values that `class` uses, and returns the class as it appears inside
+    /// the new machine.
     pub(crate) fn capture_class(
         &mut self,
         class: &ClassValue<'a>,
         capture: &mut Capture,
     ) -> ClassValue<'a> {
         match class {
-            ClassValue::Form(code, env) => ClassValue::Form(code, self.capture(code, env, capture)),
+            ClassValue::Form(code, env) => {
+                ClassValue::Form(code, self.capture_env(code, env, capture))
+            }
             ClassValue::Choice(code, env) => {
-                ClassValue::Choice(code, self.capture(code, env, capture))
+                ClassValue::Choice(code, self.capture_env(code, env, capture))
             }
             ClassValue::Recursive(closure, value) => {
                 let code = closure.code;
-                let env = self.capture(code, &closure.env, capture);
+                let env = self.capture_env(code, &closure.env, capture);
                 let value = self.capture_value(&"value".into(), value.clone(), capture);
                 ClassValue::Recursive(Closure { code, env }.into(), value)
             }
         }
     }
 
-    /// The free variables of an expression.
-    pub(crate) fn free(&mut self, code: &'a hir::Expr) -> Rc<[hir::LocalId]> {
+    /// Returns the free variables of `code`, and caches them.
+    pub(crate) fn cached_free_variables(&mut self, code: &'a hir::Expr) -> Rc<[hir::LocalId]> {
         let place = std::ptr::from_ref(code) as usize;
         if let Some(free) = self.free.get(&place) {
             return free.clone();

@@ -41,8 +41,9 @@ pub(crate) fn to_list(bag: Expr, span: Span) -> Expr {
     Expr::new(kind, ty, span)
 }
 
-/// If a list was converted from a bag, returns this bag: loops accept both.
-pub(crate) fn without_order(list: Expr) -> Expr {
+/// If `list` was converted from a bag, returns that bag, because loops accept both. Otherwise
+/// returns `list`.
+pub(crate) fn strip_to_list(list: Expr) -> Expr {
     match list.kind {
         ExprKind::Unary(Unary::ToList, bag) => *bag,
         kind => Expr { kind, ..list },

@@ -13,8 +13,16 @@ use crate::program::value::Value;
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
-    /// Whether two values of a type are equal.
-    pub(crate) fn equal(&mut self, ty: &Ty, a: Expr, b: Expr, span: Span, out: &mut Block) -> Expr {
+    /// Returns an expression that tests `a` and `b`, of type `ty`, for equality. It calls the
+    /// deciders of any type parameters in `ty`.
+    pub(crate) fn equality_test(
+        &mut self,
+        ty: &Ty,
+        a: Expr,
+        b: Expr,
+        span: Span,
+        out: &mut Block,
+    ) -> Expr {
         if !self.has_decider(ty) {
             let kind = ExprKind::Binary(Binary::Equal, a.into(), b.into());
             return Expr::new(kind, Ty::Bool, span);
@@ -22,10 +30,11 @@ impl<'a> Lowering<'a> {
         match ty {
             Ty::Named(name) => {
                 let Some(decider) = self.types.deciders.get(name).copied() else {
-                    let kind = ExprKind::Invoke(self.data_equality(name, span), vec![a, b]);
+                    let kind =
+                        ExprKind::Invoke(self.data_equality_function(name, span), vec![a, b]);
                     return Expr::new(kind, Ty::Bool, span);
                 };
-                let decides = Ty::functions([ty.clone(), ty.clone()], Ty::Bool);
+                let decides = Ty::curried_function([ty.clone(), ty.clone()], Ty::Bool);
                 let decider = Expr::new(ExprKind::Param(ParamId(decider.0)), decides, span);
                 let with_one = Ty::Function(ty.clone().into(), Ty::Bool.into());
                 let one = Expr::new(ExprKind::Call(decider.into(), a.into()), with_one, span);
@@ -33,10 +42,10 @@ impl<'a> Lowering<'a> {
             }
             Ty::Tuple(types) | Ty::Record(_, types) => {
                 // All components are evaluated, although the first difference ends the comparison.
-                let [a, b] = [a, b].map(|operand| self.evaluated_parts(operand, out));
+                let [a, b] = [a, b].map(|operand| self.evaluated_components(operand, out));
                 let mut all: Option<Expr> = None;
                 for ((ty, a), b) in types.iter().zip(a).zip(b).rev() {
-                    let same = self.closed_equal(ty, a, b, span);
+                    let same = self.closed_equality_test(ty, a, b, span);
                     all = Some(match all {
                         Some(rest) => {
                             Expr::new(ExprKind::And(same.into(), rest.into()), Ty::Bool, span)
@@ -46,8 +55,12 @@ impl<'a> Lowering<'a> {
                 }
                 all.unwrap_or_else(|| Expr::new(ExprKind::Bool(true), Ty::Bool, span))
             }
-            Ty::List(element) => self.same_elements(Primitive::SameLists, element, a, b, span),
-            Ty::Bag(element) => self.same_elements(Primitive::SameBags, element, a, b, span),
+            Ty::List(element) => {
+                self.collection_equality_test(Primitive::SameLists, element, a, b, span)
+            }
+            Ty::Bag(element) => {
+                self.collection_equality_test(Primitive::SameBags, element, a, b, span)
+            }
             Ty::Map(key, value) => {
                 let entry = Ty::product(vec![(**key).clone(), (**value).clone()]);
                 let list = Ty::List(entry.clone().into());
@@ -57,17 +70,22 @@ impl<'a> Lowering<'a> {
                 };
                 let a = entries(a);
                 let b = entries(b);
-                self.same_elements(Primitive::SameLists, &entry, a, b, span)
+                self.collection_equality_test(Primitive::SameLists, &entry, a, b, span)
             }
-            Ty::Signed(content) => self.same_signed(content, a, b, span, out),
-            // `a = none`
+            Ty::Signed(content) => self.signed_equality_test(content, a, b, span, out),
+            // `a = none` only needs to test the constructor.
             Ty::Sum(..) if matches!(&b.kind, ExprKind::Inr(v) if v.kind == ExprKind::Unit) => {
                 let is_left = Expr::new(ExprKind::Unary(Unary::IsLeft, a.into()), Ty::Bool, span);
                 Expr::new(ExprKind::Unary(Unary::Not, is_left.into()), Ty::Bool, span)
             }
             Ty::Sum(left, right) => {
                 let sides = [(Shape::Inl(Pat::Wild), left), (Shape::Inr(Pat::Wild), right)];
-                self.same_variants(&sides.map(|(shape, ty)| (shape, Ty::clone(ty))), a, b, span)
+                self.variant_equality_test(
+                    &sides.map(|(shape, ty)| (shape, Ty::clone(ty))),
+                    a,
+                    b,
+                    span,
+                )
             }
             _ => {
                 let kind = ExprKind::Binary(Binary::Equal, a.into(), b.into());
@@ -76,19 +94,29 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The components of a tuple or record, with locals for those that may fault.
-    fn evaluated_parts(&mut self, whole: Expr, out: &mut Block) -> Vec<Expr> {
-        let parts = self.split(whole, &[], out).into_iter();
-        let evaluated = |part| match self.tuple_of(part, self.main_span) {
-            part if part.may_fault() => self.bound(ANONYMOUS, part, out),
+    /// Returns the components of the tuple or record `whole`, binding to locals those that may fail
+    /// at run time.
+    fn evaluated_components(&mut self, whole: Expr, out: &mut Block) -> Vec<Expr> {
+        let parts = self.destructure(whole, &[], out).into_iter();
+        let evaluated = |part| match self.data_value_to_expr(part, self.main_span) {
+            part if part.may_fault() => self.bind_to_local(ANONYMOUS, part, out),
             part => part,
         };
         parts.map(evaluated).collect()
     }
 
-    fn same_signed(&mut self, content: &Ty, a: Expr, b: Expr, span: Span, out: &mut Block) -> Expr {
+    /// Returns an expression that compares the signers and then the contents of the signed values
+    /// `a` and `b`.
+    fn signed_equality_test(
+        &mut self,
+        content: &Ty,
+        a: Expr,
+        b: Expr,
+        span: Span,
+        out: &mut Block,
+    ) -> Expr {
         let parts = [a, b].map(|signed| {
-            let signed = self.bound(ANONYMOUS, signed, out);
+            let signed = self.bind_to_local(ANONYMOUS, signed, out);
             let part = |primitive, ty| {
                 let kind = ExprKind::Primitive(primitive, vec![signed.clone()]);
                 Expr::new(kind, ty, span)
@@ -99,17 +127,19 @@ impl<'a> Lowering<'a> {
         let [(signer, a), (other, b)] = parts;
         let kind = ExprKind::Binary(Binary::Equal, signer.into(), other.into());
         let signer = Expr::new(kind, Ty::Bool, span);
-        let content = self.closed_equal(content, a, b, span);
+        let content = self.closed_equality_test(content, a, b, span);
         Expr::new(ExprKind::And(signer.into(), content.into()), Ty::Bool, span)
     }
 
+    /// Returns whether `ty` contains a type parameter with its own equality decider.
     fn has_decider(&self, ty: &Ty) -> bool {
-        self.types.contains(ty, &|name| self.types.deciders.contains_key(name))
+        self.types.contains_named(ty, &|name| self.types.deciders.contains_key(name))
     }
 
-    /// The function that compares two values of a data type with a decider in it. Each
-    /// comparison has its own, because a fault names the place of the comparison.
-    fn data_equality(&mut self, name: &SmolStr, span: Span) -> FunctionId {
+    /// Returns the function that compares two values of the data type `name`, which contains a type
+    /// with a decider. Each comparison has its own function, because a run-time error reports the
+    /// comparison's `span`.
+    fn data_equality_function(&mut self, name: &SmolStr, span: Span) -> FunctionId {
         if let Some(id) = self.types.equalities.get(&(name.clone(), span)) {
             return *id;
         }
@@ -121,12 +151,12 @@ impl<'a> Lowering<'a> {
         let variants: Vec<_> =
             constructors.map(|(name, ty)| (Shape::Data(name, Pat::Wild), ty)).collect();
         let is_recursive =
-            variants.iter().any(|(_, ty)| self.types.contains(ty, &|inner| inner == name));
-        let outer = std::mem::replace(&mut self.action, ActionBuilder::function(&params));
+            variants.iter().any(|(_, ty)| self.types.contains_named(ty, &|inner| inner == name));
+        let outer = std::mem::replace(&mut self.action, ActionBuilder::for_function(&params));
         let [a, b] = [0, 1].map(|at| Expr::new(ExprKind::Local(LocalId(at)), ty.clone(), span));
-        let body = self.same_variants(&variants, a, b, span);
+        let body = self.variant_equality_test(&variants, a, b, span);
         let function = Function {
-            name: self.function_name(format_smolstr!("equal_{name}")),
+            name: self.reserve_function_name(format_smolstr!("equal_{name}")),
             params: params.len(),
             locals: std::mem::replace(&mut self.action, outer).locals,
             body,
@@ -139,15 +169,19 @@ impl<'a> Lowering<'a> {
         id
     }
 
-    /// Like [`Self::equal`], as an expression that contains its own definitions.
-    fn closed_equal(&mut self, ty: &Ty, a: Expr, b: Expr, span: Span) -> Expr {
+    /// Like [`Self::equality_test`], but any `let` definitions are placed inside the resulting
+    /// expression.
+    fn closed_equality_test(&mut self, ty: &Ty, a: Expr, b: Expr, span: Span) -> Expr {
         let otherwise = Expr::new(ExprKind::Bool(false), Ty::Bool, span);
-        let same: Lowered<Expr> =
-            self.closed(span, |this, out| Ok(Value::Dynamic(this.equal(ty, a, b, span, out))));
+        let same: Lowered<Expr> = self.build_closed_expr(span, |this, out| {
+            Ok(Value::Dynamic(this.equality_test(ty, a, b, span, out)))
+        });
         same.unwrap_or(otherwise)
     }
 
-    fn same_elements(
+    /// Returns an expression that compares the lists or bags `a` and `b` with `primitive`, passing
+    /// it a lambda that compares elements.
+    fn collection_equality_test(
         &mut self,
         primitive: Primitive,
         element: &Ty,
@@ -155,9 +189,9 @@ impl<'a> Lowering<'a> {
         b: Expr,
         span: Span,
     ) -> Expr {
-        let ids = [(); 2].map(|()| self.action.local("x", element.clone()));
+        let ids = [(); 2].map(|()| self.action.add_local("x", element.clone()));
         let [x, y] = ids.map(|id| Expr::new(ExprKind::Local(id), element.clone(), span));
-        let mut decider = self.closed_equal(element, x, y, span);
+        let mut decider = self.closed_equality_test(element, x, y, span);
         for id in ids.into_iter().rev() {
             let ty = Ty::Function(element.clone().into(), decider.ty.clone().into());
             decider = Expr::new(ExprKind::Lambda(Pat::Local(id), decider.into()), ty, span);
@@ -165,9 +199,15 @@ impl<'a> Lowering<'a> {
         Expr::new(ExprKind::Primitive(primitive, vec![decider, a, b]), Ty::Bool, span)
     }
 
-    /// The comparison of two values of a sum or a data type. Each variant has its shape with a
-    /// wildcard, and the type of its content.
-    fn same_variants(&mut self, variants: &[(Shape, Ty)], a: Expr, b: Expr, span: Span) -> Expr {
+    /// Returns nested `case` expressions that compare `a` and `b`, two values of a sum or data
+    /// type. `variants` has each variant's shape, with a wildcard, and the type of its content.
+    fn variant_equality_test(
+        &mut self,
+        variants: &[(Shape, Ty)],
+        a: Expr,
+        b: Expr,
+        span: Span,
+    ) -> Expr {
         let binding = |shape: &Shape, id| match shape {
             Shape::Inl(_) => Shape::Inl(Pat::Local(id)),
             Shape::Inr(_) => Shape::Inr(Pat::Local(id)),
@@ -176,14 +216,17 @@ impl<'a> Lowering<'a> {
         };
         let mut arms = Vec::new();
         // Each arm matches the second value, so this value is bound to a local.
-        let other = self.action.local(ANONYMOUS, b.ty.clone());
+        let other = self.action.add_local(ANONYMOUS, b.ty.clone());
         for (shape, ty) in variants {
-            let ids @ [x_id, y_id] = [(); 2].map(|()| self.action.local(ANONYMOUS, ty.clone()));
+            let ids @ [x_id, y_id] = [(); 2].map(|()| self.action.add_local(ANONYMOUS, ty.clone()));
             let [x, y] = ids.map(|id| Expr::new(ExprKind::Local(id), ty.clone(), span));
-            let same = self.closed_equal(ty, x, y, span);
-            let inner = variants.iter().map(|(second, _)| match second == shape {
-                true => (binding(shape, y_id), same.clone()),
-                false => (second.clone(), Expr::new(ExprKind::Bool(false), Ty::Bool, span)),
+            let same = self.closed_equality_test(ty, x, y, span);
+            let inner = variants.iter().map(|(second, _)| {
+                if second == shape {
+                    (binding(shape, y_id), same.clone())
+                } else {
+                    (second.clone(), Expr::new(ExprKind::Bool(false), Ty::Bool, span))
+                }
             });
             let value = Expr::new(ExprKind::Local(other), b.ty.clone(), span);
             let inner = Expr::new(ExprKind::Case(value.into(), inner.collect()), Ty::Bool, span);

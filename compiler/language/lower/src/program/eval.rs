@@ -1,8 +1,8 @@
 //! Evaluates expressions as far as the program determines them.
 //!
-//! Arguments are evaluated before functions, as in every engine, so that faults occur either in all
-//! engines or in none. A run-time value that is bound to a variable becomes a local of the action,
-//! so that it is computed once.
+//! Arguments are evaluated before functions, as in every engine, so that run-time errors occur
+//! either in all engines or in none. A run-time value that is bound to a variable becomes a local
+//! of the action, so that it is computed once.
 
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
@@ -12,30 +12,29 @@ use evc_ir::{self as ir, Expr, ExprKind, Reason, StmtKind, Ty};
 use crate::program::collections::to_bag;
 use crate::program::functions::Named;
 use crate::program::primitive::Library;
-use crate::program::types::holds_class;
-use crate::program::value::{
-    Bound, ClassValue, Closure, Env, Operator, OperatorKind, Value, whole,
-};
+use crate::program::types::contains_class;
+use crate::program::value::{Bound, ClassValue, Closure, Env, Operator, OperatorKind, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
-/// The maximum size of a definition's continuation that is duplicated in each branch of its value.
+/// The maximum size of a `let` body that is duplicated into each branch of the bound value.
 const REPEATED_MAX: u32 = 40;
 
-/// Continues with the selected expression, in its environment.
+/// A continuation that receives the selected branch and its environment.
 pub(crate) type Finish<'k, 'a> =
     &'k dyn Fn(&mut Lowering<'a>, &'a hir::Expr, &Env<'a>, &mut Block) -> Lowered<Value<'a>>;
 
 impl<'a> Lowering<'a> {
-    /// Evaluates an expression. Statements that must run before it are appended to `out`.
+    /// Partially evaluates `expr` in `env`. Statements that must run before the result is used are
+    /// appended to `out`.
     pub(crate) fn eval(
         &mut self,
         expr: &'a hir::Expr,
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        self.enter(expr.span)?;
-        let mut value = self.inside(expr.span, |this| this.eval_form(expr, env, out));
-        self.leave();
+        self.enter_nested(expr.span)?;
+        let mut value = self.with_call_site(expr.span, |this| this.eval_form(expr, env, out));
+        self.leave_nested();
         if let Ok(Value::Dynamic(result)) = &mut value
             && result.ty == Ty::Bool
             && result.span == expr.span
@@ -45,7 +44,8 @@ impl<'a> Lowering<'a> {
         value
     }
 
-    /// Each case is a separate function, so that nested expressions need little stack.
+    /// Evaluates `expr` according to its kind. Each case is a separate function, so that nested
+    /// expressions need little stack.
     #[deny(clippy::wildcard_enum_match_arm)]
     fn eval_form(
         &mut self,
@@ -54,34 +54,40 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         match &expr.kind {
-            hir::ExprKind::Local(id, args) => self.local(*id, args, env, self.at(expr.span), out),
-            hir::ExprKind::Global(id, args) => self.global(*id, args, env, out),
-            hir::ExprKind::Tuple(parts) => self.tuple(parts, expr, env, out),
-            hir::ExprKind::Record(fields) => self.record(expr, fields, env, out),
-            hir::ExprKind::Update(record, fields) => self.updated(record, fields, env, out),
-            hir::ExprKind::Access(record, field) => self.access(expr, record, field, env, out),
-            hir::ExprKind::Elements(collection) => self.generated(expr, collection, env, out),
+            hir::ExprKind::Local(id, args) => {
+                self.eval_local(*id, args, env, self.runtime_error_span(expr.span), out)
+            }
+            hir::ExprKind::Global(id, args) => self.eval_global(*id, args, env, out),
+            hir::ExprKind::Tuple(parts) => self.eval_tuple(parts, expr, env, out),
+            hir::ExprKind::Record(fields) => self.eval_record(expr, fields, env, out),
+            hir::ExprKind::Update(record, fields) => {
+                self.eval_record_update(record, fields, env, out)
+            }
+            hir::ExprKind::Access(record, field) => {
+                self.eval_field_access(expr, record, field, env, out)
+            }
+            hir::ExprKind::Elements(collection) => {
+                self.eval_generator_source(expr, collection, env, out)
+            }
             hir::ExprKind::List(elements) | hir::ExprKind::Bag(elements) => {
-                self.collection(elements, expr, env, out)
+                self.eval_collection(elements, expr, env, out)
             }
             hir::ExprKind::Apply(function, argument) => {
-                self.application(expr, [function, argument], env, out)
+                self.eval_application(expr, [function, argument], env, out)
             }
-            hir::ExprKind::Let(pat, value, body) => {
-                self.definition(expr, pat, value, body, env, out)
-            }
+            hir::ExprKind::Let(pat, value, body) => self.eval_let(expr, pat, value, body, env, out),
             hir::ExprKind::LetRec(id, function, body) => {
                 let mut inside = env.clone();
                 inside.bind(*id, Bound::Recursive(function, env.clone()));
                 self.eval(body, &inside, out)
             }
             hir::ExprKind::If(condition, yes, no) => {
-                self.conditional(expr, [condition, yes, no], env, out)
+                self.eval_if(expr, [condition, yes, no], env, out)
             }
-            hir::ExprKind::Case(value, arms) => self.case(expr, value, arms, env, out),
+            hir::ExprKind::Case(value, arms) => self.eval_case(expr, value, arms, env, out),
             hir::ExprKind::ToBag(list) => {
-                let list = self.eval_expr(list, env, out)?;
-                Ok(Value::Dynamic(to_bag(list, self.at(expr.span))))
+                let list = self.eval_to_expr(list, env, out)?;
+                Ok(Value::Dynamic(to_bag(list, self.runtime_error_span(expr.span))))
             }
             // These have no effect at run time; the delay in `wait` does not concern the
             // specification.
@@ -89,27 +95,34 @@ impl<'a> Lowering<'a> {
                 self.eval(inner, env, out)
             }
             hir::ExprKind::Logic(hir::Connective::BOOLEAN_AND, a, b) => {
-                self.connective(expr, ExprKind::And, a, b, env, out)
+                self.eval_short_circuit(expr, ExprKind::And, a, b, env, out)
             }
             hir::ExprKind::Logic(hir::Connective::BOOLEAN_OR, a, b) => {
-                self.connective(expr, ExprKind::Or, a, b, env, out)
+                self.eval_short_circuit(expr, ExprKind::Or, a, b, env, out)
             }
-            hir::ExprKind::Operation(implementation, operation) => {
-                self.operation(implementation, *operation, env, self.at(expr.span), out)
-            }
+            hir::ExprKind::Operation(implementation, operation) => self.eval_collection_operation(
+                implementation,
+                *operation,
+                env,
+                self.runtime_error_span(expr.span),
+                out,
+            ),
             hir::ExprKind::Msg(id, body) => {
-                let body = self.eval_expr(body, env, out)?;
+                let body = self.eval_to_expr(body, env, out)?;
                 let kind = ExprKind::Message(ir::MessageId(id.0), body.into(), false);
-                Ok(Value::Dynamic(Expr::new(kind, Ty::Msg, self.at(expr.span))))
+                Ok(Value::Dynamic(Expr::new(kind, Ty::Msg, self.runtime_error_span(expr.span))))
             }
             hir::ExprKind::Lambda(..) | hir::ExprKind::ClassRec(..) => {
                 Ok(Value::Closure(Closure { code: expr, env: env.clone() }.into()))
             }
             hir::ExprKind::Form(hir::ClassForm::OnLoc, function) => {
                 let function = self.eval(function, env, out)?;
-                let here =
-                    Value::Dynamic(Expr::new(ExprKind::SelfLoc, Ty::Loc, self.at(expr.span)));
-                self.apply(function, here, self.at(expr.span), out)
+                let here = Value::Dynamic(Expr::new(
+                    ExprKind::SelfLoc,
+                    Ty::Loc,
+                    self.runtime_error_span(expr.span),
+                ));
+                self.apply_function(function, here, self.runtime_error_span(expr.span), out)
             }
             hir::ExprKind::Component(_, Component::Base | Component::Verify)
             | hir::ExprKind::Compose(..)
@@ -124,7 +137,7 @@ impl<'a> Lowering<'a> {
             | hir::ExprKind::Form(..)
             | hir::ExprKind::Null
             | hir::ExprKind::Simulated(..) => {
-                Ok(Value::Class(ClassValue::Form(expr, self.of_class(env)).into()))
+                Ok(Value::Class(ClassValue::Form(expr, self.env_with_call_site(env)).into()))
             }
             hir::ExprKind::Param(_)
             | hir::ExprKind::Constant(..)
@@ -145,32 +158,40 @@ impl<'a> Lowering<'a> {
             | hir::ExprKind::Holds(_)
             | hir::ExprKind::Logic(..)
             | hir::ExprKind::Quantified(..)
-            | hir::ExprKind::Observes(..) => self.atom(expr, env),
+            | hir::ExprKind::Observes(..) => self.eval_atom(expr, env),
         }
     }
 
-    fn application(
+    /// Evaluates the application of `function` to `argument`. For example, `(if c then f else g) x`
+    /// becomes `if c then f x else g x`.
+    fn eval_application(
         &mut self,
         expr: &'a hir::Expr,
         [function, argument]: [&'a hir::Expr; 2],
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        if is_branching(function) && !self.gives_class(expr, env) {
+        if is_branching(function) && !self.evaluates_to_class(expr, env) {
             // Apply the function in each branch, to avoid selecting functions at run time.
             let argument = self.eval(argument, env, out)?;
             let argument = self.bind_once(ANONYMOUS, argument, out);
-            return self.follow(function, env, out, &|this, function, env, out| {
+            return self.continue_in_branches(function, env, out, &|this, function, env, out| {
                 let function = this.eval(function, env, out)?;
-                this.apply(function, argument.clone(), this.at(expr.span), out)
+                this.apply_function(
+                    function,
+                    argument.clone(),
+                    this.runtime_error_span(expr.span),
+                    out,
+                )
             });
         }
         let function = self.eval(function, env, out)?;
         let argument = self.eval(argument, env, out)?;
-        self.apply(function, argument, self.at(expr.span), out)
+        self.apply_function(function, argument, self.runtime_error_span(expr.span), out)
     }
 
-    fn definition(
+    /// Evaluates `let pat = value in body`.
+    fn eval_let(
         &mut self,
         expr: &'a hir::Expr,
         pat: &'a hir::Pat,
@@ -182,25 +203,28 @@ impl<'a> Lowering<'a> {
         if let Some(inside) = self.outline_local(pat, value, body, env)? {
             return self.eval(body, &inside, out);
         }
+        // Copy a small body into each branch of the value, so that its functions and instructions
+        // stay known at compile time.
         if is_branching(value)
-            && !self.is_plain(value.ty)
-            && self.polymorphic(pat).is_empty()
-            && !self.gives_class(expr, env)
+            && !self.is_plain_data(value.ty)
+            && self.polymorphic_variables(pat).is_empty()
+            && !self.evaluates_to_class(expr, env)
             && self.expr_weight(body) <= REPEATED_MAX
         {
-            return self.follow(value, env, out, &|this, value, inner, out| {
+            return self.continue_in_branches(value, env, out, &|this, value, inner, out| {
                 let value = this.eval(value, inner, out)?;
                 let mut env = env.clone();
-                this.bind(pat, value, &mut env, out)?;
+                this.bind_pattern(pat, value, &mut env, out)?;
                 this.eval(body, &env, out)
             });
         }
-        let env = self.define(pat, value, env, out)?;
+        let env = self.eval_binding(pat, value, env, out)?;
         self.eval(body, &env, out)
     }
 
-    /// Applies `then` to the value of a conditional or `case`, in each of its branches.
-    fn follow(
+    /// Pushes the continuation `then` into each branch of `expr`, if that is an `if` or `case`. For
+    /// example, `if c then a else b` becomes `if c then k a else k b`, where `k` is `then`.
+    fn continue_in_branches(
         &mut self,
         expr: &'a hir::Expr,
         env: &Env<'a>,
@@ -209,33 +233,41 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         match &expr.kind {
             hir::ExprKind::If(condition, yes, no) => {
-                let condition = self.eval_expr(condition, env, out)?;
-                let yes = self.closed(self.at(expr.span), |this, out| then(this, yes, env, out))?;
-                let no = self.closed(self.at(expr.span), |this, out| then(this, no, env, out))?;
+                let condition = self.eval_to_expr(condition, env, out)?;
+                let yes = self
+                    .build_closed_expr(self.runtime_error_span(expr.span), |this, out| {
+                        then(this, yes, env, out)
+                    })?;
+                let no = self
+                    .build_closed_expr(self.runtime_error_span(expr.span), |this, out| {
+                        then(this, no, env, out)
+                    })?;
                 let ty = yes.ty.clone();
                 let kind = ExprKind::If(condition.into(), yes.into(), no.into());
-                Ok(Value::Dynamic(Expr::new(kind, ty, self.at(expr.span))))
+                Ok(Value::Dynamic(Expr::new(kind, ty, self.runtime_error_span(expr.span))))
             }
             hir::ExprKind::Case(value, arms) => {
                 let value = self.eval(value, env, out)?;
                 let value = self.bind_once(ANONYMOUS, value, out);
-                let tree = self.decisions(value, arms, env, self.at(expr.span))?;
-                self.chosen(tree, self.at(expr.span), out, then)
+                let tree =
+                    self.compile_match(value, arms, env, self.runtime_error_span(expr.span))?;
+                self.eval_decision_tree(tree, self.runtime_error_span(expr.span), out, then)
             }
             _ => then(self, expr, env, out),
         }
     }
 
-    /// Whether values of a type contain neither functions nor instructions, both of which lowering
-    /// prefers to know statically.
-    fn is_plain(&self, ty: TyId) -> bool {
+    /// Returns whether `ty` contains neither functions nor messages. Lowering prefers to keep both
+    /// known at compile time.
+    fn is_plain_data(&self, ty: TyId) -> bool {
         let is = |view: View<'_>| matches!(view, View::Con(Con::Arrow | Con::Msg | Con::Deq, _));
-        !self.hir.types.any(ty, &is)
+        !self.hir.types.any_part(ty, &is)
     }
 
-    /// An expression without parts to evaluate.
+    /// Evaluates an expression that has no subexpressions to evaluate, such as a literal, a
+    /// parameter or a built-in function.
     #[deny(clippy::wildcard_enum_match_arm)]
-    fn atom(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Value<'a>> {
+    fn eval_atom(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Value<'a>> {
         let operator = |kind| {
             let ty = expr.ty;
             let env = env.without_locals();
@@ -249,16 +281,18 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::Tok(text) => ExprKind::Tok(text.clone()),
             hir::ExprKind::Param(id) => {
                 // Configurations can select only the library's implementation of maps and sets.
-                if let Some((def, args)) = self.implementation(*id) {
-                    return self.global(def, args, env, &mut Vec::new());
+                if let Some((def, args)) = self.library_implementation(*id) {
+                    return self.eval_global(def, args, env, &mut Vec::new());
                 }
                 let ty = self.param_ty(*id);
                 let kind = ExprKind::Param(ir::ParamId(id.0));
-                return Ok(Value::Dynamic(Expr::new(kind, ty, self.at(expr.span))));
+                return Ok(Value::Dynamic(Expr::new(kind, ty, self.runtime_error_span(expr.span))));
             }
             hir::ExprKind::Constant(id, _) => {
                 let constant = &self.hir[*id];
-                match Library::named(&constant.name).filter(|_| constant.library) {
+                let function =
+                    if constant.library { Library::from_name(&constant.name) } else { None };
+                match function {
                     Some(Library::MapEmpty) => {
                         ExprKind::Primitive(ir::Primitive::MapEmpty, Vec::new())
                     }
@@ -318,11 +352,12 @@ impl<'a> Lowering<'a> {
             | hir::ExprKind::Msg(..)
             | hir::ExprKind::Wait(..) => panic!("`eval_form` evaluates this form"),
         };
-        let ty = if kind == ExprKind::Unit { Ty::Unit } else { self.ty(expr.ty, env) };
-        Ok(Value::Dynamic(Expr::new(kind, ty, self.at(expr.span))))
+        let ty = if kind == ExprKind::Unit { Ty::Unit } else { self.lower_type(expr.ty, env) };
+        Ok(Value::Dynamic(Expr::new(kind, ty, self.runtime_error_span(expr.span))))
     }
 
-    fn collection(
+    /// Evaluates the list or bag literal `expr`. A collection of classes stays a compile-time list.
+    fn eval_collection(
         &mut self,
         elements: &'a [hir::Expr],
         expr: &'a hir::Expr,
@@ -333,43 +368,45 @@ impl<'a> Lowering<'a> {
         for element in elements {
             values.push(self.eval(element, env, out)?);
         }
-        let ty = self.ty(expr.ty, env);
-        if holds_class(&ty) {
+        let ty = self.lower_type(expr.ty, env);
+        if contains_class(&ty) {
             return Ok(Value::List(values));
         }
         let mut exprs = Vec::new();
         for value in values {
-            exprs.push(self.reify(value, self.at(expr.span))?);
+            exprs.push(self.reify_value(value, self.runtime_error_span(expr.span))?);
         }
         let is_list = matches!(expr.kind, hir::ExprKind::List(_));
         let kind = if is_list { ExprKind::List(exprs) } else { ExprKind::Bag(exprs) };
-        Ok(Value::Dynamic(Expr::new(kind, ty, self.at(expr.span))))
+        Ok(Value::Dynamic(Expr::new(kind, ty, self.runtime_error_span(expr.span))))
     }
 
-    fn conditional(
+    /// Evaluates `if condition then yes else no`. A literal condition selects its branch, and a
+    /// choice between classes is deferred.
+    fn eval_if(
         &mut self,
         expr: &'a hir::Expr,
         [condition, yes, no]: [&'a hir::Expr; 3],
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        if self.gives_class(expr, env) {
-            return Ok(Value::Class(ClassValue::Choice(expr, self.of_class(env)).into()));
+        if self.evaluates_to_class(expr, env) {
+            return Ok(Value::Class(ClassValue::Choice(expr, self.env_with_call_site(env)).into()));
         }
-        let condition = self.eval_expr(condition, env, out)?;
+        let condition = self.eval_to_expr(condition, env, out)?;
         if let ExprKind::Bool(holds) = condition.kind {
             return self.eval(if holds { yes } else { no }, env, out);
         }
-        let yes = self.closed_expr(yes, env)?;
-        let no = self.closed_expr(no, env)?;
+        let yes = self.eval_to_closed_expr(yes, env)?;
+        let no = self.eval_to_closed_expr(no, env)?;
         let ty = yes.ty.clone();
         let kind = ExprKind::If(condition.into(), yes.into(), no.into());
-        Ok(Value::Dynamic(Expr::new(kind, ty, self.at(expr.span))))
+        Ok(Value::Dynamic(Expr::new(kind, ty, self.runtime_error_span(expr.span))))
     }
 
     /// Evaluates a `case`, leaving to run time only the tests that the matched value does not
     /// decide.
-    fn case(
+    fn eval_case(
         &mut self,
         expr: &'a hir::Expr,
         value: &'a hir::Expr,
@@ -377,23 +414,29 @@ impl<'a> Lowering<'a> {
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        if self.gives_class(expr, env) {
-            return Ok(Value::Class(ClassValue::Choice(expr, self.of_class(env)).into()));
+        if self.evaluates_to_class(expr, env) {
+            return Ok(Value::Class(ClassValue::Choice(expr, self.env_with_call_site(env)).into()));
         }
         let value = self.eval(value, env, out)?;
         let value = self.bind_once(ANONYMOUS, value, out);
-        let tree = self.decisions(value, arms, env, self.at(expr.span))?;
-        self.chosen(tree, self.at(expr.span), out, &|this, arm, env, out| this.eval(arm, env, out))
+        let tree = self.compile_match(value, arms, env, self.runtime_error_span(expr.span))?;
+        self.eval_decision_tree(
+            tree,
+            self.runtime_error_span(expr.span),
+            out,
+            &|this, arm, env, out| this.eval(arm, env, out),
+        )
     }
 
-    /// Whether the value of an expression is a class or contains one.
-    pub(crate) fn gives_class(&mut self, expr: &hir::Expr, env: &Env<'a>) -> bool {
+    /// Returns whether the value of `expr` is a class or contains one.
+    pub(crate) fn evaluates_to_class(&mut self, expr: &hir::Expr, env: &Env<'a>) -> bool {
         let may = |view: View<'_>| matches!(view, View::Con(Con::Class, _) | View::Generic(_));
-        self.hir.types.any(expr.ty, &may) && holds_class(&self.ty(expr.ty, env))
+        self.hir.types.any_part(expr.ty, &may) && contains_class(&self.lower_type(expr.ty, env))
     }
 
-    /// `&` and `or`, without operands that need not be evaluated.
-    fn connective(
+    /// Evaluates `a & b` or `a or b`. The definitions that `b` needs stay inside it, so that they
+    /// run only if `b` is evaluated.
+    fn eval_short_circuit(
         &mut self,
         expr: &'a hir::Expr,
         connect: fn(Box<Expr>, Box<Expr>) -> ExprKind,
@@ -402,15 +445,15 @@ impl<'a> Lowering<'a> {
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        let a = self.eval_expr(a, env, out)?;
-        let b = self.closed_expr(b, env)?;
+        let a = self.eval_to_expr(a, env, out)?;
+        let b = self.eval_to_closed_expr(b, env)?;
         let kind = connect(a.into(), b.into());
-        Ok(Value::Dynamic(Expr::new(kind, Ty::Bool, self.at(expr.span))))
+        Ok(Value::Dynamic(Expr::new(kind, Ty::Bool, self.runtime_error_span(expr.span))))
     }
 
-    /// An operation of a set or map implementation, which is a tuple of operations in the order of
-    /// the library.
-    fn operation(
+    /// Selects `operation` from a set or map `implementation`, which is a tuple of operations in
+    /// the library's order.
+    fn eval_collection_operation(
         &mut self,
         implementation: &'a hir::Expr,
         operation: Operation,
@@ -432,47 +475,55 @@ impl<'a> Lowering<'a> {
         let operations = self.eval(implementation, env, out)?;
         let parts = match self.bind_if_faulting(operations, out) {
             Value::Tuple(parts) => parts,
-            Value::Dynamic(expr) => self.split(expr, &[], out),
+            Value::Dynamic(expr) => self.destructure(expr, &[], out),
             _ => Vec::new(),
         };
-        parts.into_iter().nth(place).ok_or_else(|| self.mistaken(span, "this operation"))
+        parts.into_iter().nth(place).ok_or_else(|| self.report_unsupported(span, "this operation"))
     }
 
-    /// Evaluates an expression to a run-time expression.
-    pub(crate) fn eval_expr(
+    /// Evaluates `expr`, and converts the result to an IR expression.
+    pub(crate) fn eval_to_expr(
         &mut self,
         expr: &'a hir::Expr,
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Expr> {
         let value = self.eval(expr, env, out)?;
-        self.reify(value, self.at(expr.span))
+        self.reify_value(value, self.runtime_error_span(expr.span))
     }
 
-    /// Evaluates an expression to a run-time expression that contains its own definitions.
-    pub(crate) fn closed_expr(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Expr> {
-        self.closed(self.at(expr.span), |this, out| this.eval(expr, env, out))
+    /// Evaluates `expr` to an IR expression that contains its own `let` definitions.
+    pub(crate) fn eval_to_closed_expr(
+        &mut self,
+        expr: &'a hir::Expr,
+        env: &Env<'a>,
+    ) -> Lowered<Expr> {
+        self.build_closed_expr(self.runtime_error_span(expr.span), |this, out| {
+            this.eval(expr, env, out)
+        })
     }
 
-    /// The result of `compute`, as an expression that contains its own definitions.
-    pub(crate) fn closed(
+    /// Runs `compute` on a new block, and returns the result as one expression with the block's
+    /// `let` definitions inside it.
+    pub(crate) fn build_closed_expr(
         &mut self,
         span: Span,
         compute: impl FnOnce(&mut Self, &mut Block) -> Lowered<Value<'a>>,
     ) -> Lowered<Expr> {
         let constants = std::mem::replace(&mut self.constants, false);
         let mut out = Block::new();
-        let value = compute(self, &mut out).and_then(|value| self.reify(value, span));
+        let value = compute(self, &mut out).and_then(|value| self.reify_value(value, span));
         self.constants = constants;
-        self.wrap(out, value?)
+        self.wrap_in_lets(out, value?)
     }
 
-    /// Puts definitions inside an expression.
-    pub(crate) fn wrap(&mut self, first: Block, mut result: Expr) -> Lowered<Expr> {
-        self.height(first.len(), result.span)?;
+    /// Wraps `result` in the `let` statements of `first`, giving `let x = … in result`. Any other
+    /// statement is an error.
+    pub(crate) fn wrap_in_lets(&mut self, first: Block, mut result: Expr) -> Lowered<Expr> {
+        self.check_height_limit(first.len(), result.span)?;
         for stmt in first.into_iter().rev() {
             let StmtKind::Let(pat, value) = stmt.kind else {
-                return Err(self.mistaken(stmt.span, "an effect within an expression"));
+                return Err(self.report_unsupported(stmt.span, "an effect within an expression"));
             };
             let ty = result.ty.clone();
             result = match (&pat, &result.kind) {
@@ -488,7 +539,8 @@ impl<'a> Lowering<'a> {
         Ok(result)
     }
 
-    fn local(
+    /// Evaluates a reference to the local variable `id`, with the type arguments `args`.
+    fn eval_local(
         &mut self,
         id: hir::LocalId,
         args: &[TyId],
@@ -496,10 +548,10 @@ impl<'a> Lowering<'a> {
         span: Span,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        match env.local(id).cloned() {
-            // If reading a variable faults, the fault belongs to the place of the read.
+        match env.lookup_local(id).cloned() {
+            // If reading a variable fails, the run-time error reports the location of the read.
             Some(Bound::Value(Value::Dynamic(expr))) if expr.is_atomic() => {
-                // A constant cannot fault, and is recognised by its own place.
+                // A named constant cannot fail, and is recognised by its original span.
                 let span = if self.is_named_constant(&expr) { expr.span } else { span };
                 Ok(Value::Dynamic(Expr { span, origin: ir::Origin::Derived, ..expr }))
             }
@@ -508,30 +560,34 @@ impl<'a> Lowering<'a> {
                 Ok(value)
             }
             Some(Bound::General(pat, expr, defined)) => {
-                let mut env = self.instantiated(&defined, &self.hir[id].scheme.generics, args, env);
+                let mut env =
+                    self.instantiate_env(&defined, &self.hir[id].scheme.generics, args, env);
                 let value = self.eval(expr, &env, out)?;
                 if matches!(pat.kind, hir::PatKind::Var(_)) {
                     return Ok(value);
                 }
-                self.bind(pat, value, &mut env, out)?;
-                self.local(id, args, &env, span, out)
+                self.bind_pattern(pat, value, &mut env, out)?;
+                self.eval_local(id, args, &env, span, out)
             }
             Some(Bound::Recursive(function, defined)) => {
                 let generics = &self.hir[id].scheme.generics;
-                let mut env = self.instantiated(&defined, generics, args, env);
+                let mut env = self.instantiate_env(&defined, generics, args, env);
                 env.bind(id, Bound::Recursive(function, defined));
                 let local = &self.hir[id];
                 let named =
                     Named { name: &local.name, doc: None, id: hir::FunctionName::Local(id) };
-                self.recursive(function, env, named, local.span)
+                self.lower_recursive_function(function, env, named, local.span)
             }
-            None => Err(self.mistaken(span, "this use of a variable")),
+            None => Err(self.report_unsupported(span, "this use of a variable")),
         }
     }
 
-    /// The library's definition for a parameter that is a map or set implementation, with its type
-    /// arguments.
-    pub(crate) fn implementation(&self, id: hir::ParamId) -> Option<(hir::DefId, &'a [TyId])> {
+    /// If the parameter `id` is a map or set implementation, returns the library's definition for
+    /// it and the type arguments.
+    pub(crate) fn library_implementation(
+        &self,
+        id: hir::ParamId,
+    ) -> Option<(hir::DefId, &'a [TyId])> {
         let hir = self.hir;
         let (name, args) = match hir.types.view(hir[id].ty) {
             View::Con(Con::MapSig, args) => ("ordered-map", args),
@@ -542,7 +598,9 @@ impl<'a> Lowering<'a> {
         Some((hir::DefId(place as u32), args))
     }
 
-    fn global(
+    /// Evaluates a reference to the top-level definition `id`, with the type arguments `args`. The
+    /// definition is inlined or becomes an IR function.
+    fn eval_global(
         &mut self,
         id: hir::DefId,
         args: &[TyId],
@@ -550,7 +608,7 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         let def = &self.hir[id];
-        let mut inside = self.instantiated(&Env::default(), &def.scheme.generics, args, env);
+        let mut inside = self.instantiate_env(&Env::default(), &def.scheme.generics, args, env);
         let is_library = (id.0 as usize) < self.hir.library;
         inside.owner = if is_library { env.owner } else { Some(id) };
         if is_library {
@@ -559,34 +617,35 @@ impl<'a> Lowering<'a> {
         let named =
             Named { name: &def.name, doc: def.doc.as_ref(), id: hir::FunctionName::Global(id) };
         if def.kind == DefKind::LetRec {
-            return self.recursive(&def.body, inside, named, def.span);
+            return self.lower_recursive_function(&def.body, inside, named, def.span);
         }
         if is_library && let Some(primitive) = self.sublist_primitive(&def.name) {
             let kind = OperatorKind::Library(Library::Primitive(primitive));
             let operator = Operator { kind, ty: def.body.ty, env: inside, definition: None };
             return Ok(Value::Operator(operator.into(), Vec::new()));
         }
-        if self.is_computed(id, &inside)
+        if self.is_computed_by_function(id, &inside)
             && let Value::Operator(constant, args) =
-                self.function(&def.body, &inside, named, None, def.span)?
+                self.lower_function(&def.body, &inside, named, None, def.span)?
         {
-            return self.operate(&constant, args, def.span, out);
+            return self.apply_operator(&constant, args, def.span, out);
         }
-        if self.is_called(id, &inside) {
-            return self.function(&def.body, &inside, named, Some(id), def.span);
+        if self.is_called_not_inlined(id, &inside) {
+            return self.lower_function(&def.body, &inside, named, Some(id), def.span);
         }
         let value = self.eval(&def.body, &inside, out)?;
         if let Value::Dynamic(result) = &value
             && !is_library
         {
-            self.name_constant(def, result);
+            self.record_named_constant(def, result);
         }
         Ok(value)
     }
 
-    /// Records the name of a definition if its own text gives a literal.
-    fn name_constant(&mut self, def: &hir::Def, value: &Expr) {
-        if let Some(value) = ir::Constant::literal(value)
+    /// Records `def` as a named constant, if `value` is a literal that is written in the body of
+    /// `def`.
+    fn record_named_constant(&mut self, def: &hir::Def, value: &Expr) {
+        if let Some(value) = ir::Constant::evaluate_to_literal(value)
             && def.body.span.contains(value.span)
             && !self.is_named_constant(&value)
         {
@@ -596,12 +655,13 @@ impl<'a> Lowering<'a> {
     }
 
     fn is_named_constant(&self, expr: &Expr) -> bool {
-        self.named_constants.iter().any(|constant| constant.is(expr))
+        self.named_constants.iter().any(|constant| constant.is_used_as(expr))
     }
 
-    /// An environment in which the generic types of a definition are instantiated for a use. A
-    /// recursive reference has no type arguments and keeps those of its context.
-    pub(crate) fn instantiated(
+    /// Returns the environment `defined` with `generics` bound to the type arguments `args` of a
+    /// use in `env`. A recursive reference has no type arguments, and keeps the types of its
+    /// context.
+    pub(crate) fn instantiate_env(
         &mut self,
         defined: &Env<'a>,
         generics: &[evc_hir::ty::GenericId],
@@ -610,8 +670,8 @@ impl<'a> Lowering<'a> {
     ) -> Env<'a> {
         let types = generics.iter().enumerate().filter_map(|(index, generic)| {
             let ty = match args.get(index) {
-                Some(ty) => self.ty(*ty, env),
-                None => env.generic(*generic)?,
+                Some(ty) => self.lower_type(*ty, env),
+                None => env.lookup_generic(*generic)?,
             };
             Some((*generic, ty))
         });
@@ -619,8 +679,8 @@ impl<'a> Lowering<'a> {
         defined.with_generics(types)
     }
 
-    /// A flat tuple, as its type requires: the last component of a product may be a product itself.
-    fn tuple(
+    /// Evaluates a tuple and flattens it to match its type: `(a, (b, c))` becomes `(a, b, c)`.
+    fn eval_tuple(
         &mut self,
         parts: &'a [hir::Expr],
         expr: &'a hir::Expr,
@@ -631,112 +691,22 @@ impl<'a> Lowering<'a> {
         for part in parts {
             values.push(self.eval(part, env, out)?);
         }
-        let wanted = match self.ty(expr.ty, env) {
+        let wanted = match self.lower_type(expr.ty, env) {
             Ty::Tuple(types) => types.len(),
             _ => values.len(),
         };
         if values.len() < wanted {
             match values.pop() {
                 Some(Value::Tuple(tail)) => values.extend(tail),
-                Some(Value::Dynamic(last)) => values.extend(self.split(last, &[], out)),
+                Some(Value::Dynamic(last)) => values.extend(self.destructure(last, &[], out)),
                 last => values.extend(last),
             }
         }
         Ok(Value::Tuple(values))
     }
-
-    /// Evaluates a definition and binds its pattern.
-    pub(crate) fn define(
-        &mut self,
-        pat: &'a hir::Pat,
-        value: &'a hir::Expr,
-        env: &Env<'a>,
-        out: &mut Block,
-    ) -> Lowered<Env<'a>> {
-        let mut inside = env.clone();
-        let polymorphic = self.polymorphic(pat);
-        if matches!(pat.kind, hir::PatKind::Var(_)) && !polymorphic.is_empty() {
-            self.force_general(value, env, out)?;
-        } else {
-            let value = self.eval(value, env, out)?;
-            self.bind(pat, value, &mut inside, out)?;
-        }
-        for id in polymorphic {
-            inside.bind(id, Bound::General(pat, value, env.clone()));
-        }
-        Ok(inside)
-    }
-
-    /// The variables of a pattern whose types have generic parts.
-    fn polymorphic(&self, pat: &hir::Pat) -> Vec<hir::LocalId> {
-        let mut found = Vec::new();
-        pat.each_variable(&mut |id| found.push(id));
-        found.retain(|id| !self.hir[*id].scheme.generics.is_empty());
-        found
-    }
-
-    /// Binds the variables of a pattern.
-    #[deny(clippy::wildcard_enum_match_arm)]
-    pub(crate) fn bind(
-        &mut self,
-        pat: &hir::Pat,
-        value: Value<'a>,
-        env: &mut Env<'a>,
-        out: &mut Block,
-    ) -> Lowered<()> {
-        match &pat.kind {
-            hir::PatKind::Wild | hir::PatKind::Unit => self.evaluate_for_faults(value, out),
-            hir::PatKind::Var(id) => {
-                if let Value::Dynamic(Expr { kind: ExprKind::Local(local), .. }) = value
-                    && !self.place.is_library(pat.span)
-                {
-                    self.action.name_element(local, &self.hir[*id].name);
-                }
-                let value = self.bind_once(self.variable_name(*id), value, out);
-                env.bind(*id, Bound::Value(value));
-            }
-            hir::PatKind::Tuple(pats) => {
-                let mut parts = match value {
-                    Value::Tuple(parts) => parts,
-                    Value::Dynamic(expr) => self.split(expr, pats, out),
-                    Value::Record(..)
-                    | Value::List(_)
-                    | Value::Closure(_)
-                    | Value::Operator(..)
-                    | Value::Class(_) => {
-                        return Err(self.mistaken(pat.span, "this match on a value"));
-                    }
-                };
-                // The last pattern matches all remaining components.
-                let rest = parts.split_off((pats.len() - 1).min(parts.len()));
-                parts.push(whole(rest));
-                for (pat, part) in pats.iter().zip(parts) {
-                    self.bind(pat, part, env, out)?;
-                }
-            }
-            hir::PatKind::Record(fields) => {
-                let value = self.bind_once(ANONYMOUS, value, out);
-                let parts = self.fields_of(value, out);
-                for (field, inner) in fields {
-                    let part = self.hir.field(pat.ty, field, &parts).clone();
-                    self.bind(inner, part, env, out)?;
-                }
-            }
-            hir::PatKind::Int(_)
-            | hir::PatKind::Bool(_)
-            | hir::PatKind::Str(_)
-            | hir::PatKind::Tok(_)
-            | hir::PatKind::Inl(_)
-            | hir::PatKind::Inr(_)
-            | hir::PatKind::Constructor(..)
-            | hir::PatKind::Nil
-            | hir::PatKind::Cons(..) => return Err(self.mistaken(pat.span, "this pattern")),
-        }
-        Ok(())
-    }
 }
 
-/// Whether an expression selects one of several at run time.
+/// Returns whether `expr` is an `if` or a `case`.
 fn is_branching(expr: &hir::Expr) -> bool {
     matches!(expr.kind, hir::ExprKind::If(..) | hir::ExprKind::Case(..))
 }

@@ -1,4 +1,4 @@
-//! Functions of the system: those that are not inlined.
+//! Builds the IR functions of the system, which are the functions that are not inlined.
 //!
 //! Inlining a function lets its computations use what is known at the application. Recursive
 //! functions cannot be inlined, and large ones would make the system grow without bounds. So these
@@ -15,7 +15,7 @@ use smol_str::{SmolStr, format_smolstr};
 use crate::program::builder::ActionBuilder;
 use crate::program::capture::{Capture, Target};
 use crate::program::key::{FunctionKey, RunTime};
-use crate::program::types::holds_class;
+use crate::program::types::contains_class;
 use crate::program::value::{Bound, Closure, Env, Operator, OperatorKind, Value};
 use crate::{Block, Lowered, Lowering};
 
@@ -23,18 +23,18 @@ use crate::{Block, Lowered, Lowering};
 /// applies.
 pub(crate) const WRITTEN_OUT_MAX: u32 = 120;
 
-/// The limit for a function that gives a record with lists or maps: such a function can change some
-/// fields in place and leave the others alone only if it is inlined.
+/// The inlining limit for a function that returns a record with lists or maps. Such a function can
+/// update some fields in place only if it is inlined.
 const UPDATE_MAX: u32 = 600;
 
-/// The maximum size of an inlined function if it is applied in several places and either takes and
-/// gives plain data or is a [query](Lowering::is_query). Inlining repeats the same code at each
+/// The inlining limit for a function that is applied in several places, and either takes and
+/// returns plain data or is a [query](Lowering::is_query). Inlining repeats the same code at each
 /// place. Other functions of lists or maps are inlined, because only then can they change the lists
 /// or maps in place.
 const REPEATED_MAX: u32 = 12;
 
-/// The limit for a step that is applied in several places: a function that gives a state with the
-/// instructions to send. Steps apply each other, so their copies multiply.
+/// The inlining limit for a step that is applied in several places. A step is a function that
+/// returns a state and instructions to send. Steps apply each other, so their copies multiply.
 const STEP_MAX: u32 = 200;
 
 /// The name of a function in the program, with its documentation.
@@ -45,7 +45,7 @@ pub(crate) struct Named<'a> {
     pub(crate) id: hir::FunctionName,
 }
 
-/// The minimum size of a constant that is computed in only one place.
+/// The minimum size at which a constant is computed by one function instead of being inlined.
 const COMPUTED_MIN: u32 = 4;
 
 /// A function of the system.
@@ -67,7 +67,7 @@ pub(crate) struct Functions {
     step_weights: BTreeMap<DefId, u32>,
     /// The number of references to each definition; empty until it is needed.
     uses: BTreeMap<DefId, u32>,
-    /// The definitions in conditions of updates; `None` until it is needed.
+    /// The definitions that occur in the condition of a record update; `None` until it is needed.
     guards: Option<BTreeSet<DefId>>,
 }
 
@@ -76,13 +76,14 @@ impl Functions {
         self.all.get(id.index()).expect("an id comes from its own table")
     }
 
-    /// The number of parameters of a function, including those for captured variables.
-    pub fn params(&self, id: FunctionId) -> usize {
+    /// Returns the number of parameters of the function `id`, including those for captured
+    /// variables.
+    pub fn param_count(&self, id: FunctionId) -> usize {
         self.get(id).params.len()
     }
 
-    /// The type of a parameter.
-    pub fn param(&self, id: FunctionId, index: usize) -> Ty {
+    /// Returns the type of parameter `index` of the function `id`.
+    pub fn param_ty(&self, id: FunctionId, index: usize) -> Ty {
         self.get(id).params.get(index).cloned().unwrap_or(Ty::Unit)
     }
 
@@ -92,55 +93,60 @@ impl Functions {
     }
 
     /// The result type of a function.
-    pub fn result(&self, id: FunctionId) -> Ty {
+    pub fn result_ty(&self, id: FunctionId) -> Ty {
         self.get(id).result.clone()
     }
 
-    /// Takes all functions.
-    pub fn take(&mut self) -> Vec<ir::Function> {
+    /// Removes and returns all completed functions.
+    pub fn take_all(&mut self) -> Vec<ir::Function> {
         std::mem::take(&mut self.all).into_iter().filter_map(|known| known.function).collect()
     }
 }
 
 impl<'a> Lowering<'a> {
-    /// Whether a definition is a function that is too large to be inlined. Functions with
-    /// instructions are inlined unless they are large steps, because each instruction becomes a
-    /// statement.
-    pub(crate) fn is_called(&mut self, id: DefId, env: &Env<'a>) -> bool {
+    /// Returns whether the definition `id` is a function that is called rather than inlined,
+    /// usually because it is too large. Functions with send instructions are inlined unless they
+    /// are large steps, because each instruction becomes a statement.
+    pub(crate) fn is_called_not_inlined(&mut self, id: DefId, env: &Env<'a>) -> bool {
         let hir = self.hir;
-        let (body, params) = hir[id].body.under_lambdas();
+        let (body, params) = hir[id].body.strip_lambdas();
         params > 0
             && match self.keeps_function(id, env) {
                 _ if self.is_outlined(id) => true,
                 Some(is_kept) => is_kept,
                 None if self.has_instructions(id) => self.is_large_step(id),
-                None => !self.passes.inline || self.weight(id) > self.written_out_max(id, env),
+                None => {
+                    !self.passes.inline || self.definition_weight(id) > self.inlining_limit(id, env)
+                }
             }
-            && !holds_class(&self.ty(hir[id].body.ty, env))
+            && !contains_class(&self.lower_type(hir[id].body.ty, env))
             && !matches!(self.hir.types.view(body.ty), View::Con(Con::Prop | Con::Type, _))
     }
 
+    /// Returns whether the type of the definition `id` mentions `Msg`, as send instructions do.
     fn has_instructions(&self, id: DefId) -> bool {
         let sends = |view: View<'_>| matches!(view, View::Con(Con::Msg, _));
-        self.hir.types.any(self.hir[id].body.ty, &sends)
+        self.hir.types.any_part(self.hir[id].body.ty, &sends)
     }
 
-    /// Whether a function with instructions is a large step, which several places apply to data.
+    /// Returns whether the definition `id`, a function with send instructions, takes only data,
+    /// returns a tuple, is used more than once and is larger than `STEP_MAX`.
     fn is_large_step(&mut self, id: DefId) -> bool {
-        let mut ty = self.ty(self.hir[id].body.ty, &Env::default());
+        let mut ty = self.lower_type(self.hir[id].body.ty, &Env::default());
         let mut takes_data = true;
-        for _ in 0..self.hir[id].body.under_lambdas().1 {
+        for _ in 0..self.hir[id].body.strip_lambdas().1 {
             let Ty::Function(from, to) = ty else { return false };
             takes_data &= from.is_data();
             ty = (*to).clone();
         }
         takes_data
             && matches!(ty, Ty::Tuple(_))
-            && self.uses(id) > 1
+            && self.reference_count(id) > 1
             && self.step_weight(id) > STEP_MAX
     }
 
-    /// The size of a function with instructions, including the others that are inlined into it.
+    /// Returns the size of the step function `id`, including the other step functions that are
+    /// inlined into it.
     fn step_weight(&mut self, id: DefId) -> u32 {
         if let Some(weight) = self.functions.step_weights.get(&id) {
             return *weight;
@@ -148,15 +154,16 @@ impl<'a> Lowering<'a> {
         // Recursive definitions are not inlined.
         self.functions.step_weights.insert(id, 0);
         let mut applied = Vec::new();
-        self.hir[id].body.each(&mut |part| {
+        self.hir[id].body.for_each_subexpr(&mut |part| {
             if let ExprKind::Global(other, _) = part.kind {
                 applied.push(other);
             }
         });
-        let mut weight = self.weight(id);
+        let mut weight = self.definition_weight(id);
         for other in applied {
-            // `weight` has counted the small ones.
-            let is_large = self.has_instructions(other) && self.weight(other) > WRITTEN_OUT_MAX;
+            // `definition_weight` has already counted the small functions.
+            let is_large =
+                self.has_instructions(other) && self.definition_weight(other) > WRITTEN_OUT_MAX;
             if is_large && !self.is_large_step(other) {
                 weight = weight.saturating_add(self.step_weight(other));
             }
@@ -165,30 +172,34 @@ impl<'a> Lowering<'a> {
         weight
     }
 
-    /// Whether a definition is a number or truth value that should be computed in only one place,
-    /// because it depends on parameters and several places read it; or other data that is outlined.
-    pub(crate) fn is_computed(&mut self, id: DefId, env: &Env<'a>) -> bool {
+    /// Returns whether the constant `id` is computed by one function instead of being inlined. This
+    /// holds for a number or boolean that depends on parameters and is read in several places, and
+    /// for any outlined data.
+    pub(crate) fn is_computed_by_function(&mut self, id: DefId, env: &Env<'a>) -> bool {
         let hir = self.hir;
         if self.is_outlined(id) {
-            let ty = self.ty(hir[id].body.ty, env);
-            return ty.is_data() && !holds_class(&ty);
+            let ty = self.lower_type(hir[id].body.ty, env);
+            return ty.is_data() && !contains_class(&ty);
         }
         let is_library = (id.0 as usize) < self.hir.library;
         let mut depends = false;
-        hir[id].body.each(&mut |part| depends |= matches!(part.kind, ExprKind::Param(_)));
+        hir[id]
+            .body
+            .for_each_subexpr(&mut |part| depends |= matches!(part.kind, ExprKind::Param(_)));
         depends
             && !is_library
             && self.passes.inline
-            && matches!(self.ty(hir[id].body.ty, env), Ty::Int | Ty::Bool)
-            && self.weight(id) >= COMPUTED_MIN
-            && self.uses(id) > 1
+            && matches!(self.lower_type(hir[id].body.ty, env), Ty::Int | Ty::Bool)
+            && self.definition_weight(id) >= COMPUTED_MIN
+            && self.reference_count(id) > 1
     }
 
-    /// The number of references to a definition.
-    fn uses(&mut self, id: DefId) -> u32 {
+    /// Returns the number of references to the definition `id`.
+    fn reference_count(&mut self, id: DefId) -> u32 {
         if self.functions.uses.is_empty() {
             let all = self.hir.defs.iter().map(|def| &def.body).chain(&self.hir.main);
-            // The classes of a process have copies of its handlers, at the same places.
+            // The classes of a process contain copies of its handlers with the same spans, which
+            // count only once.
             let mut places = BTreeSet::new();
             let mut count = |part: &hir::Expr| {
                 if let ExprKind::Global(id, _) = part.kind
@@ -197,51 +208,54 @@ impl<'a> Lowering<'a> {
                     *self.functions.uses.entry(id).or_default() += 1;
                 }
             };
-            all.for_each(|expr| expr.each(&mut count));
+            for expr in all {
+                expr.for_each_subexpr(&mut count);
+            }
         }
         self.functions.uses.get(&id).copied().unwrap_or_default()
     }
 
-    /// The maximum size at which a definition is inlined.
-    fn written_out_max(&mut self, id: DefId, env: &Env<'a>) -> u32 {
+    /// Returns the maximum size at which the definition `id` is inlined.
+    fn inlining_limit(&mut self, id: DefId, env: &Env<'a>) -> u32 {
         let hir = self.hir;
-        let repeated = self.uses(id) > 1;
-        // An initial value with a call is computed only where its class is placed. A query in it
-        // would change what other nodes store.
+        let repeated = self.reference_count(id) > 1;
+        // An initial value that contains a call is computed only where its class is placed. So
+        // calling a query there would change what other nodes store.
         let is_initial = !(self.action.at_event || self.action.is_offer || self.action.is_function);
-        let mut ty = self.ty(hir[id].body.ty, env);
+        let mut ty = self.lower_type(hir[id].body.ty, env);
         let mut data = true;
         while let Ty::Function(from, to) = ty {
-            data &= from.is_data() && !holds_elements(&from);
+            data &= from.is_data() && !contains_collection(&from);
             ty = (*to).clone();
         }
         match ty {
-            Ty::Record(..) if holds_elements(&ty) => UPDATE_MAX,
+            Ty::Record(..) if contains_collection(&ty) => UPDATE_MAX,
             _ if repeated && data && ty.is_data() => REPEATED_MAX,
             _ if repeated && !is_initial && self.is_query(id, env) => REPEATED_MAX,
             _ => WRITTEN_OUT_MAX,
         }
     }
 
-    /// Whether a function of the specification is a query: it computes plain data from records,
-    /// lists or maps, which it can borrow.
+    /// Returns whether the definition `id` is a query: a function of the specification that
+    /// computes plain data from records, lists or maps, which it can borrow.
     fn is_query(&mut self, id: DefId, env: &Env<'a>) -> bool {
-        let mut ty = self.ty(self.hir[id].body.ty, env);
+        let mut ty = self.lower_type(self.hir[id].body.ty, env);
         let mut borrows = false;
         while let Ty::Function(from, to) = ty {
             let is_lent = matches!(*from, Ty::Record(..) | Ty::List(_) | Ty::Map(..));
-            if !from.is_data() || (holds_elements(&from) && !is_lent) {
+            if !from.is_data() || (contains_collection(&from) && !is_lent) {
                 return false;
             }
-            borrows |= holds_elements(&from);
+            borrows |= contains_collection(&from);
             ty = (*to).clone();
         }
         let is_own = id.0 as usize >= self.hir.library;
-        borrows && is_own && ty.is_data() && !holds_elements(&ty) && !self.guards_update(id)
+        borrows && is_own && ty.is_data() && !contains_collection(&ty) && !self.guards_update(id)
     }
 
-    /// Whether a definition is in the condition of an `if … then {s with …} else s`. No pass moves
-    /// a call, because it may fault, so with a call such an update would change a copy.
+    /// Returns whether the definition `id` occurs in the condition of an
+    /// `if … then {s with …} else s`. No pass moves a call, because it may fail, so a call there
+    /// would make the update change a copy.
     fn guards_update(&mut self, id: DefId) -> bool {
         let hir = self.hir;
         let guards = self.functions.guards.get_or_insert_with(|| {
@@ -256,21 +270,26 @@ impl<'a> Lowering<'a> {
                     && let (ExprKind::Update(..), ExprKind::Local(..))
                     | (ExprKind::Local(..), ExprKind::Update(..)) = (&yes.kind, &no.kind)
                 {
-                    condition.each(&mut add);
+                    condition.for_each_subexpr(&mut add);
                 }
             };
-            hir.defs.iter().for_each(|def| def.body.each(&mut look));
+            for def in &hir.defs {
+                def.body.for_each_subexpr(&mut look);
+            }
             guards
         });
         guards.contains(&id)
     }
 
-    /// Whether an application of a small query is inlined all the same: a call would copy lists or
-    /// maps into a record that the step has not built otherwise.
+    /// Returns whether this application of `query` is inlined although the function is usually
+    /// called. That is so for a small query whose `args` would copy lists or maps into a record
+    /// that is built only for the call.
     pub(crate) fn is_cheaper_inlined(&mut self, query: &Operator<'a>, args: &[Value<'a>]) -> bool {
         let is_new = |arg: &Value<'a>| match arg {
             Value::Record(ty, _)
-            | Value::Dynamic(Expr { kind: ir::ExprKind::Tuple(_), ty, .. }) => holds_elements(ty),
+            | Value::Dynamic(Expr { kind: ir::ExprKind::Tuple(_), ty, .. }) => {
+                contains_collection(ty)
+            }
             _ => false,
         };
         let is_plain =
@@ -278,12 +297,13 @@ impl<'a> Lowering<'a> {
         if let Some(is_kept) = query.definition.and_then(|id| self.keeps_function(id, &query.env)) {
             return is_plain && !is_kept;
         }
-        let is_small = |id| self.is_query(id, &query.env) && self.weight(id) <= WRITTEN_OUT_MAX;
+        let is_small =
+            |id| self.is_query(id, &query.env) && self.definition_weight(id) <= WRITTEN_OUT_MAX;
         is_plain && args.iter().any(is_new) && query.definition.is_some_and(is_small)
     }
 
-    /// The size of a definition after inlining everything that it applies, up to a limit.
-    pub(crate) fn weight(&mut self, id: DefId) -> u32 {
+    /// Returns the size of the definition `id` after inlining the small definitions that it uses.
+    pub(crate) fn definition_weight(&mut self, id: DefId) -> u32 {
         if let Some(weight) = self.functions.weights.get(&id) {
             return *weight;
         }
@@ -294,13 +314,13 @@ impl<'a> Lowering<'a> {
         weight
     }
 
-    /// The size of an expression after inlining.
+    /// Returns the size of `expr` after inlining the small definitions that it uses.
     pub(crate) fn expr_weight(&mut self, expr: &'a hir::Expr) -> u32 {
         let mut parts = Vec::new();
-        expr.each(&mut |part| parts.push(part));
+        expr.for_each_subexpr(&mut |part| parts.push(part));
         parts.into_iter().fold(0, |sum: u32, part| {
             sum.saturating_add(match part.kind {
-                ExprKind::Global(id, _) => match self.weight(id) {
+                ExprKind::Global(id, _) => match self.definition_weight(id) {
                     weight if weight > WRITTEN_OUT_MAX => 1,
                     weight => weight,
                 },
@@ -310,24 +330,25 @@ impl<'a> Lowering<'a> {
         })
     }
 
-    /// A recursive function: a function of the system or, if it returns classes, one that is
-    /// unfolded.
-    pub(crate) fn recursive(
+    /// Lowers the recursive function `code` to an IR function. If it returns classes, it stays a
+    /// closure that is unfolded instead.
+    pub(crate) fn lower_recursive_function(
         &mut self,
         code: &'a hir::Expr,
         mut env: Env<'a>,
         named: Named<'a>,
         span: Span,
     ) -> Lowered<Value<'a>> {
-        if holds_class(&self.ty(code.ty, &env)) {
+        if contains_class(&self.lower_type(code.ty, &env)) {
             env.unfolds = true;
             return Ok(Value::Closure(Closure { code, env }.into()));
         }
-        self.function(code, &env, named, None, span)
+        self.lower_function(code, &env, named, None, span)
     }
 
-    /// The same function, but inlined if it is a definition that [is called](Self::is_called).
-    pub(crate) fn inlined(
+    /// Returns an inlined form of `function` if it is a definition that [is
+    /// called](Self::is_called_not_inlined), and otherwise returns it unchanged.
+    pub(crate) fn force_inline(
         &mut self,
         function: Value<'a>,
         span: Span,
@@ -335,19 +356,20 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         let Value::Operator(operator, args) = &function else { return Ok(function) };
         let Some(id) = operator.definition else { return Ok(function) };
-        // A definition captures only the location for which it signs, which may not be known here.
+        // A definition captures only the location that it signs for, and that location may not be
+        // available here.
         if let OperatorKind::Function(_, around) = &operator.kind
             && !around.iter().all(|own| own.is_same(&self.own))
         {
             return Ok(function);
         }
         let closure = self.eval(&self.hir[id].body, &operator.env, out)?;
-        self.apply_all(closure, args.clone(), span, out)
+        self.apply_to_args(closure, args.clone(), span, out)
     }
 
-    /// A function of the system for a lambda, which is the body of `definition` if it could also be
-    /// inlined.
-    pub(crate) fn function(
+    /// Lowers the lambda `code` to an IR function, or reuses an equivalent function, and returns it
+    /// as a value. `definition` is the definition whose body it is, if it could also be inlined.
+    pub(crate) fn lower_function(
         &mut self,
         code: &'a hir::Expr,
         env: &Env<'a>,
@@ -356,28 +378,31 @@ impl<'a> Lowering<'a> {
         span: Span,
     ) -> Lowered<Value<'a>> {
         let mut capture = Capture::new(Target::Function);
-        let inside = self.capture(code, env, &mut capture);
-        let signs = self.signs(code, env);
+        let inside = self.capture_env(code, env, &mut capture);
+        let signs = self.code_may_sign(code, env);
         let key = FunctionKey {
             definition: (!self.passes.merge).then_some(named.id),
             itself: named.id.occurs_in(code).then_some(named.id),
-            ty: self.ty(code.ty, env),
+            ty: self.lower_type(code.ty, env),
             code: self.code_key(code, &inside),
-            own: self.captured_own(signs, &mut capture).as_ref().map(RunTime::of),
+            own: self.capture_own_location(signs, &mut capture).as_ref().map(RunTime::from_expr),
         };
         let around: Vec<Expr> = capture.args.iter().map(|(_, arg)| arg.clone()).collect();
         let id = match self.functions.by_key.get(&key) {
             Some(id) => *id,
-            None => self.with_own(self.own_inside(key.own.as_ref()), |this| {
-                this.new_function(key, code, &inside, named, &capture.args, span)
-            })?,
+            None => self
+                .with_own_location(self.own_location_from_key(key.own.as_ref()), |this| {
+                    this.build_function(key, code, &inside, named, &capture.args, span)
+                })?,
         };
         let kind = OperatorKind::Function(id, around);
         let env = env.without_locals();
         Ok(Value::Operator(Operator { kind, ty: code.ty, env, definition }.into(), Vec::new()))
     }
 
-    fn new_function(
+    /// Builds the IR function for the lambda `code`, and registers it under `key`. The captured
+    /// values `around` become its first parameters.
+    fn build_function(
         &mut self,
         key: FunctionKey,
         code: &'a hir::Expr,
@@ -386,23 +411,25 @@ impl<'a> Lowering<'a> {
         around: &[(SmolStr, Expr)],
         span: Span,
     ) -> Lowered<FunctionId> {
-        let (body, _) = code.under_lambdas();
+        let (body, _) = code.strip_lambdas();
         let mut params: Vec<(SmolStr, Ty)> =
             around.iter().map(|(name, arg)| (name.clone(), arg.ty.clone())).collect();
         let mut lambda = code;
         while let ExprKind::Lambda(pat, inner) = &lambda.kind {
-            params.push((self.pat_name(pat), self.ty(pat.ty, env)));
+            params.push((self.pat_name(pat), self.lower_type(pat.ty, env)));
             lambda = inner;
         }
-        let result = self.ty(body.ty, env);
+        let result = self.lower_type(body.ty, env);
         let id = self.declare_function(&params, result, span);
         let itself = key.itself;
         self.functions.by_key.insert(key, id);
-        let name = self.function_name(name.clone());
+        let name = self.reserve_function_name(name.clone());
         let count = params.len();
-        let outer = std::mem::replace(&mut self.action, ActionBuilder::function(&params));
-        let expr = self.apart(span, |this| {
-            this.closed(span, |this, out| this.body(code, env.clone(), around.len(), out))
+        let outer = std::mem::replace(&mut self.action, ActionBuilder::for_function(&params));
+        let expr = self.without_call_site(span, |this| {
+            this.build_closed_expr(span, |this, out| {
+                this.eval_function_body(code, env.clone(), around.len(), out)
+            })
         });
         let draft = std::mem::replace(&mut self.action, outer);
         let function = ir::Function {
@@ -411,7 +438,7 @@ impl<'a> Lowering<'a> {
             locals: draft.locals,
             body: expr?,
             is_recursive: itself.is_some(),
-            tail_calls: itself.map_or_else(Vec::new, |itself| tail_calls(itself, code)),
+            tail_calls: itself.map_or_else(Vec::new, |itself| tail_call_spans(itself, code)),
             doc: doc.cloned(),
             span,
         };
@@ -419,7 +446,7 @@ impl<'a> Lowering<'a> {
         Ok(id)
     }
 
-    /// Adds a function without its body, which may call it.
+    /// Adds a function without its body, so that the body can call the function.
     pub(crate) fn declare_function(
         &mut self,
         params: &[(SmolStr, Ty)],
@@ -443,13 +470,15 @@ impl<'a> Lowering<'a> {
         let params = params.collect();
         let result = function.body.ty.clone();
         let span = function.span;
-        let function = Some(ir::Function { name: self.function_name(function.name), ..function });
+        let function =
+            Some(ir::Function { name: self.reserve_function_name(function.name), ..function });
         self.functions.all.push(Known { params, result, span, function });
         FunctionId(self.functions.all.len() as u32 - 1)
     }
 
-    /// Evaluates the body of a lambda whose parameters are the locals from `next` on.
-    fn body(
+    /// Evaluates the body of the lambda `code`, whose parameters are the locals from index `next`
+    /// on.
+    fn eval_function_body(
         &mut self,
         code: &'a hir::Expr,
         mut env: Env<'a>,
@@ -458,13 +487,13 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         let mut lambda = code;
         while let ExprKind::Lambda(pat, inner) = &lambda.kind {
-            let ty = self.ty(pat.ty, &env);
+            let ty = self.lower_type(pat.ty, &env);
             let local = ir::ExprKind::Local(ir::LocalId(next as u32));
             let value = Value::Dynamic(Expr::new(local, ty, pat.span));
             match pat.kind {
                 // The parameter already has its name.
                 hir::PatKind::Var(id) => env.bind(id, Bound::Value(value)),
-                _ => self.bind(pat, value, &mut env, out)?,
+                _ => self.bind_pattern(pat, value, &mut env, out)?,
             }
             next += 1;
             lambda = inner;
@@ -472,11 +501,11 @@ impl<'a> Lowering<'a> {
         self.eval(lambda, &env, out)
     }
 
-    /// A name that no function or primitive has yet. Functions and primitives are applied with the
-    /// same syntax.
-    pub(crate) fn function_name(&mut self, stem: SmolStr) -> SmolStr {
+    /// Reserves a name based on `stem` that no function or primitive has. The two share a
+    /// namespace, because they are applied with the same syntax.
+    pub(crate) fn reserve_function_name(&mut self, stem: SmolStr) -> SmolStr {
         let taken =
-            |name: &SmolStr| ir::Primitive::named(name).is_some() || self.names.contains(name);
+            |name: &SmolStr| ir::Primitive::from_name(name).is_some() || self.names.contains(name);
         let numbered = (2..).map(|n| format_smolstr!("{stem}{n}"));
         let name = std::iter::once(stem.clone()).chain(numbered).find(|name| !taken(name));
         let name = name.unwrap_or_default();
@@ -485,9 +514,10 @@ impl<'a> Lowering<'a> {
     }
 }
 
-/// The places of the tail calls in the lambda that defines a recursive function.
-fn tail_calls(itself: hir::FunctionName, code: &hir::Expr) -> Vec<Span> {
-    let (body, params) = code.under_lambdas();
+/// Returns the spans of the tail calls that the recursive function `itself` makes in its lambda
+/// `code`.
+fn tail_call_spans(itself: hir::FunctionName, code: &hir::Expr) -> Vec<Span> {
+    let (body, params) = code.strip_lambdas();
     let mut places = Vec::new();
     let mut ends = vec![body];
     while let Some(end) = ends.pop() {
@@ -497,16 +527,18 @@ fn tail_calls(itself: hir::FunctionName, code: &hir::Expr) -> Vec<Span> {
             ExprKind::If(_, yes, no) => ends.extend([&**yes, &**no]),
             ExprKind::Case(_, arms) => ends.extend(arms.iter().map(|(_, arm)| arm)),
             _ => {
-                let (function, args) = end.spine();
-                places.extend((itself.is(function) && args.len() == params).then_some(end.span));
+                let (function, args) = end.head_and_args();
+                places.extend(
+                    (itself.is_named_by(function) && args.len() == params).then_some(end.span),
+                );
             }
         }
     }
     places
 }
 
-/// Whether values of a type can contain any number of others.
-fn holds_elements(ty: &Ty) -> bool {
+/// Returns whether `ty` is or contains a list, a bag or a map.
+fn contains_collection(ty: &Ty) -> bool {
     matches!(ty, Ty::List(_) | Ty::Bag(_) | Ty::Map(..))
-        || ty.parts().into_iter().any(holds_elements)
+        || ty.parts().into_iter().any(contains_collection)
 }

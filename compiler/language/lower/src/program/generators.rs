@@ -8,26 +8,27 @@ use crate::program::value::{Env, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
-    /// The values that the generator `expr` takes from a collection.
-    pub(crate) fn generated(
+    /// Evaluates `collection` to the list of values that the generator `expr` iterates over. For
+    /// example, the option `inl v` gives `[v]`, and a set gives its elements.
+    pub(crate) fn eval_generator_source(
         &mut self,
         expr: &'a hir::Expr,
         collection: &'a hir::Expr,
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        let source = self.hir.source(expr, collection);
+        let source = self.hir.generator_source(expr, collection);
         let value = self.eval(collection, env, out)?;
         if source == Source::List {
             return Ok(value);
         }
-        let span = self.at(expr.span);
-        let collection = self.reify(value, span)?;
-        let ty = self.ty(expr.ty, env);
-        let element = self.types.element(&ty);
+        let span = self.runtime_error_span(expr.span);
+        let collection = self.reify_value(value, span)?;
+        let ty = self.lower_type(expr.ty, env);
+        let element = self.types.element_ty(&ty);
         let list = |elements| Expr::new(ExprKind::List(elements), ty.clone(), span);
         let mut one = || {
-            let id = self.action.local(ANONYMOUS, element.clone());
+            let id = self.action.add_local(ANONYMOUS, element.clone());
             (Pat::Local(id), list(vec![Expr::new(ExprKind::Local(id), element.clone(), span)]))
         };
         let kind = match source {

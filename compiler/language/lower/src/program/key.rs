@@ -1,8 +1,8 @@
 //! Keys for sharing: two classes, functions or spawned machines with equal keys are lowered once.
 //!
 //! A key is a copy of the tree, and its equality is derived. The copy loses only what this file
-//! erases: places, the numbers of variables, and types that the rest determines. So a new form or
-//! field of the tree is a part of each key at once.
+//! erases: spans, the ids of variables, and types that the rest determines. So any form or field
+//! that is added to the tree becomes part of each key automatically.
 
 #![deny(clippy::wildcard_enum_match_arm)]
 
@@ -11,17 +11,19 @@ use std::rc::Rc;
 
 use evc_base::{FileId, Span};
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{self as hir, ExprKind, FunctionName, LocalId, PatKind, SelfReference, StateKind};
+use evc_hir::{
+    self as hir, ExprKind, FunctionName, LocalId, PatKind, SelfReference, StateKind, literal,
+};
 use evc_ir::{self as ir, Ty, visit};
 use smol_str::SmolStr;
 
 use crate::Lowering;
 use crate::program::value::{Bound, ClassValue, Closure, Env, Operator, OperatorKind, Value};
 
-/// The place of everything in a key.
+/// The span that replaces all spans in a key.
 const NOWHERE: Span = Span { file: FileId(0), start: 0, end: 0 };
 
-/// The number of each free variable in a key.
+/// The id that replaces all free variables in a key.
 const FREE: LocalId = LocalId(u32::MAX);
 
 /// The key of a function of the system.
@@ -29,9 +31,9 @@ const FREE: LocalId = LocalId(u32::MAX);
 pub(crate) struct FunctionKey {
     /// Its name, if only this definition may use it.
     pub definition: Option<FunctionName>,
-    /// Its name, if it calls itself. The same text under another name has no tail calls.
+    /// Its name, if it calls itself. The same code under another name has no tail calls.
     pub itself: Option<FunctionName>,
-    /// Its type. The code does not tell the type of a parameter that the function ignores.
+    /// Its type. The code does not determine the type of a parameter that the function ignores.
     pub ty: Ty,
     pub code: Code,
     /// The location for which it signs.
@@ -58,35 +60,38 @@ pub(crate) struct NodeKey {
     class: ClassNumber,
 }
 
-/// The number of a [`Class`]. Equal classes have the same one.
+/// The id of an interned [`Class`]. Equal classes have the same id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct ClassNumber(usize);
 
-/// The classes of all keys so far (hash consing). Without it, the key of each handler of a process
-/// would have a copy of the memory, and so of all handlers.
+/// The interned classes of all keys (hash consing). Without interning, the key of each handler of a
+/// process would contain a copy of the memory, and so of all handlers.
 #[derive(Debug, Default)]
 pub(crate) struct Classes<'a> {
     numbers: BTreeMap<Class, ClassNumber>,
-    /// The values of variables by their addresses. An entry keeps its address from being reused.
+    /// The ids of the classes that variables are bound to, by address. Each entry keeps its class
+    /// alive, so that the address is not reused.
     values: BTreeMap<usize, (ClassNumber, Rc<ClassValue<'a>>)>,
 }
 
 impl Classes<'_> {
-    fn number(&mut self, class: Class) -> ClassNumber {
+    fn intern(&mut self, class: Class) -> ClassNumber {
         let next = ClassNumber(self.numbers.len());
         *self.numbers.entry(class).or_insert(next)
     }
 }
 
-/// A declaration, by its include and its name. The three classes of a process have one.
+/// A declaration, identified by its include and its name. The three classes of a process share one
+/// declaration.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Declaration(Option<hir::IncludeId>, SmolStr);
 
 /// An expression with the values of its free variables.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Code {
-    /// The declaration whose value it is, if declarations share nothing. An argument that is
-    /// written in place has none, so that `Count (a'base)` in a claim is the class of the program.
+    /// The declaration whose value it is, if sharing between declarations is off. An argument that
+    /// is written in place has none, so that `Count (a'base)` in a claim is the same class as in
+    /// the program.
     declaration: Option<Declaration>,
     tree: hir::Expr,
     /// The types that the tree does not determine, in the order of the tree.
@@ -99,14 +104,15 @@ pub(crate) struct Code {
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Binding {
     Value(Static),
-    /// A polymorphic definition, with the variable if that is only a part of its pattern.
+    /// A polymorphic definition. The variable is included if the pattern binds only a part of the
+    /// value to it.
     General(Code, Option<LocalId>),
     Recursive(Code),
-    /// A local recursive function, inside itself.
+    /// A reference to a local recursive function from its own body.
     Itself(LocalId),
 }
 
-/// A [`Value`].
+/// The key of a [`Value`].
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Static {
     Dynamic(RunTime),
@@ -118,7 +124,7 @@ enum Static {
     Class(ClassNumber),
 }
 
-/// A [`ClassValue`].
+/// The key of a [`ClassValue`].
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Class {
     /// A state with its operands, and the type of its values. The operands end with those of the
@@ -134,29 +140,31 @@ enum Class {
     Recursive(Code, Static),
 }
 
-/// A run-time expression without its places.
+/// A run-time expression with its spans erased.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct RunTime(ir::Expr);
 
 impl RunTime {
-    pub fn of(expr: &ir::Expr) -> Self {
+    /// Copies `expr`, and erases its spans and origins.
+    pub fn from_expr(expr: &ir::Expr) -> Self {
         let mut expr = expr.clone();
-        visit::each_mut(&mut expr, &mut |part| {
+        visit::each_subexpr_mut(&mut expr, &mut |part| {
             part.span = NOWHERE;
             part.origin = ir::Origin::Derived;
         });
         Self(expr)
     }
 
-    /// The expression, at a place.
-    pub fn at(&self, span: Span) -> ir::Expr {
+    /// Returns the expression with `span` as its outermost span.
+    pub fn to_expr_at(&self, span: Span) -> ir::Expr {
         ir::Expr { span, ..self.0.clone() }
     }
 }
 
-/// Whether a form of classes may need a variable. Such a class belongs to no declaration: texts
-/// repeat it, as in a `State` and its `Memory`, and their proofs need one variable for all copies.
-fn may_remember(code: &hir::Expr) -> bool {
+/// Returns whether the class `code` may need a state variable. Such a class is shared across
+/// declarations: specifications repeat it, as in a `State` and its `Memory`, and their proofs need
+/// one variable for all copies.
+fn may_need_variable(code: &hir::Expr) -> bool {
     matches!(
         code.kind,
         ExprKind::State(..)
@@ -175,24 +183,25 @@ impl<'a> Lowering<'a> {
     pub(crate) fn node_key(&mut self, class: &ClassValue<'a>) -> NodeKey {
         let (code, env) = class.code();
         // The class of a message belongs to no declaration.
-        let is_common = matches!(code.kind, ExprKind::Component(..)) || may_remember(code);
-        let declaration = self.declaration(env.owner.filter(|_| !is_common));
+        let is_common = matches!(code.kind, ExprKind::Component(..)) || may_need_variable(code);
+        let declaration = if is_common { None } else { self.declaration_key(env.owner) };
         NodeKey { declaration, class: self.class_key(class) }
     }
 
-    /// The key of the variable for a `State` or a `Memory`: that of the `State`.
+    /// Returns the key of the variable behind the `State` or `Memory` expression `code`. Both use
+    /// the key of the `State`.
     pub(crate) fn state_key(&mut self, code: &'a hir::Expr, env: &Env<'a>) -> NodeKey {
-        let class = self.state_class(StateKind::State, code, env);
-        NodeKey { declaration: None, class: self.classes.number(class) }
+        let class = self.state_class_key(StateKind::State, code, env);
+        NodeKey { declaration: None, class: self.classes.intern(class) }
     }
 
     /// The key of an expression in an environment.
     pub(crate) fn code_key(&mut self, code: &'a hir::Expr, env: &Env<'a>) -> Code {
         let hir = self.hir;
         let is_whole =
-            |id: &hir::DefId| std::ptr::eq(hir[*id].body.under_lambdas().0, code.under_lambdas().0);
+            |id: &hir::DefId| std::ptr::eq(hir[*id].body.strip_lambdas().0, code.strip_lambdas().0);
         let declaration =
-            self.declaration(env.owner.filter(is_whole).filter(|_| !may_remember(code)));
+            self.declaration_key(env.owner.filter(is_whole).filter(|_| !may_need_variable(code)));
         let mut tree = code.clone();
         let mut eraser = Eraser {
             lowering: self,
@@ -201,23 +210,28 @@ impl<'a> Lowering<'a> {
             types: Vec::new(),
             free: Vec::new(),
         };
-        tree.each_mut(&mut |part| eraser.expr(part));
+        tree.for_each_subexpr_mut(&mut |part| eraser.erase_expr_node(part));
         Code { declaration, tree, types: eraser.types, free: eraser.free }
     }
 
-    /// The declaration of a definition, if declarations share nothing.
-    fn declaration(&self, id: Option<hir::DefId>) -> Option<Declaration> {
-        let def = &self.hir[id.filter(|_| !self.passes.merge)?];
+    /// Returns the declaration of the definition `id` for use in a key, or `None` if declarations
+    /// may share code.
+    fn declaration_key(&self, id: Option<hir::DefId>) -> Option<Declaration> {
+        if self.passes.merge {
+            return None;
+        }
+        let def = &self.hir[id?];
         Some(Declaration(def.include, def.declared_name().into()))
     }
 
+    /// Interns the key of `class`, and returns its id.
     fn class_key(&mut self, class: &ClassValue<'a>) -> ClassNumber {
         if let Some((number, _)) = self.classes.values.get(&std::ptr::from_ref(class).addr()) {
             return *number;
         }
         let class = match class {
             ClassValue::Form(code, env) if let ExprKind::State(kind, ..) = code.kind => {
-                self.state_class(kind, code, env)
+                self.state_class_key(kind, code, env)
             }
             ClassValue::Form(code, env) | ClassValue::Choice(code, env) => {
                 Class::Other(self.code_key(code, env), self.element_ty(code.ty, env))
@@ -226,12 +240,13 @@ impl<'a> Lowering<'a> {
                 Class::Recursive(self.closure_key(closure), self.value_key(value))
             }
         };
-        self.classes.number(class)
+        self.classes.intern(class)
     }
 
-    fn state_class(&mut self, kind: StateKind, code: &'a hir::Expr, env: &Env<'a>) -> Class {
+    /// Returns the key of the state expression `code`, taken as a class of the given `kind`.
+    fn state_class_key(&mut self, kind: StateKind, code: &'a hir::Expr, env: &Env<'a>) -> Class {
         let mut operands = Vec::new();
-        code.each_child(&mut |operand| operands.push(self.code_key(operand, env)));
+        code.for_each_child(&mut |operand| operands.push(self.code_key(operand, env)));
         let is_volatile = matches!(code.kind, ExprKind::State(.., Some(_)));
         Class::State { kind, is_volatile, operands, ty: self.element_ty(code.ty, env) }
     }
@@ -246,7 +261,7 @@ impl<'a> Lowering<'a> {
 
     fn value_key(&mut self, value: &Value<'a>) -> Static {
         match value {
-            Value::Dynamic(expr) => Static::Dynamic(RunTime::of(expr)),
+            Value::Dynamic(expr) => Static::Dynamic(RunTime::from_expr(expr)),
             Value::Tuple(parts) => Static::Tuple(self.value_keys(parts)),
             Value::Record(ty, parts) => Static::Record(ty.clone(), self.value_keys(parts)),
             Value::List(parts) => Static::List(self.value_keys(parts)),
@@ -254,7 +269,7 @@ impl<'a> Lowering<'a> {
             Value::Operator(operator, args) => {
                 // The definition has the same meaning as the function that `kind` names.
                 let Operator { kind, ty, env, definition: _ } = &**operator;
-                Static::Operator(kind.clone(), self.ty(*ty, env), self.value_keys(args))
+                Static::Operator(kind.clone(), self.lower_type(*ty, env), self.value_keys(args))
             }
             Value::Class(class) => {
                 let number = self.class_key(class);
@@ -276,27 +291,38 @@ struct Eraser<'l, 'a> {
 }
 
 impl Eraser<'_, '_> {
-    /// Erases an expression without its subexpressions.
-    fn expr(&mut self, hir::Expr { kind, ty, span }: &mut hir::Expr) {
+    /// Erases the span, type and variable ids of one expression node, but not those of its
+    /// subexpressions.
+    fn erase_expr_node(&mut self, hir::Expr { kind, ty, span }: &mut hir::Expr) {
         *span = NOWHERE;
         let ty = std::mem::replace(ty, TyId::ERASED);
         match kind {
             ExprKind::Local(id, instances) => {
-                self.variable(id);
-                instances.iter_mut().for_each(|instance| self.close(instance));
+                self.renumber_use(id);
+                for instance in instances.iter_mut() {
+                    self.erase_and_record_type(instance);
+                }
             }
             ExprKind::Global(_, instances) | ExprKind::Constant(_, instances) => {
-                instances.iter_mut().for_each(|instance| self.close(instance));
+                for instance in instances.iter_mut() {
+                    self.erase_and_record_type(instance);
+                }
             }
-            ExprKind::Type(argument) => self.close(argument),
+            ExprKind::Type(argument) => self.erase_and_record_type(argument),
             ExprKind::Lambda(pat, _) | ExprKind::Let(pat, _, _) | ExprKind::ClassRec(pat, _, _) => {
-                pat.each_mut(&mut |part| self.pat(part));
+                pat.for_each_subpattern_mut(&mut |part| self.erase_pattern_node(part));
             }
             ExprKind::Case(_, arms) => {
-                arms.iter_mut().for_each(|(pat, _)| pat.each_mut(&mut |part| self.pat(part)));
+                for (pat, _) in arms.iter_mut() {
+                    pat.for_each_subpattern_mut(&mut |part| self.erase_pattern_node(part))
+                }
             }
-            ExprKind::LetRec(id, _, _) => self.number(id),
-            ExprKind::Quantified(_, ids, _) => ids.iter_mut().for_each(|id| self.number(id)),
+            ExprKind::LetRec(id, _, _) => self.renumber_binder(id),
+            ExprKind::Quantified(_, ids, _) => {
+                for id in ids.iter_mut() {
+                    self.renumber_binder(id);
+                }
+            }
             ExprKind::Compose(_, _, Some(SelfReference { default: _, span })) => *span = NOWHERE,
             // The operands of these forms do not determine their types.
             ExprKind::Builtin(_)
@@ -308,16 +334,11 @@ impl Eraser<'_, '_> {
             | ExprKind::Bag(_)
             | ExprKind::State(..)
             | ExprKind::Null
-            | ExprKind::Any(_) => self.keep(ty),
+            | ExprKind::Any(_) => self.record_type(ty),
             ExprKind::Param(_)
             | ExprKind::Component(..)
             | ExprKind::Operation(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
+            | literal!()
             | ExprKind::Tuple(_)
             | ExprKind::Update(..)
             | ExprKind::Access(..)
@@ -345,29 +366,30 @@ impl Eraser<'_, '_> {
         }
     }
 
-    /// Erases a pattern without its parts.
-    fn pat(&mut self, hir::Pat { kind, ty, span }: &mut hir::Pat) {
+    /// Erases the span, type and variable id of one pattern node, but not those of its subpatterns.
+    fn erase_pattern_node(&mut self, hir::Pat { kind, ty, span }: &mut hir::Pat) {
         *span = NOWHERE;
         let ty = std::mem::replace(ty, TyId::ERASED);
         if let PatKind::Var(id) = kind {
-            self.number(id);
-            self.keep(ty);
+            self.renumber_binder(id);
+            self.record_type(ty);
         }
     }
 
     /// Renumbers a variable where it is bound.
-    fn number(&mut self, id: &mut LocalId) {
+    fn renumber_binder(&mut self, id: &mut LocalId) {
         let next = LocalId(self.numbers.len() as u32);
         *id = *self.numbers.entry(*id).or_insert(next);
     }
 
-    /// Renumbers a variable where it is used. The value of a free one joins the key.
-    fn variable(&mut self, id: &mut LocalId) {
+    /// Renumbers a use of the variable `id`. If the variable is free, its value is added to the
+    /// key.
+    fn renumber_use(&mut self, id: &mut LocalId) {
         if let Some(number) = self.numbers.get(id) {
             *id = *number;
             return;
         }
-        self.free.push(match self.env.local(*id) {
+        self.free.push(match self.env.lookup_local(*id) {
             Some(Bound::Value(value)) => Binding::Value(self.lowering.value_key(value)),
             Some(Bound::General(pat, code, env)) => {
                 let is_part = !matches!(pat.kind, hir::PatKind::Var(_));
@@ -381,14 +403,16 @@ impl Eraser<'_, '_> {
         *id = FREE;
     }
 
-    /// Moves a type from the tree to the closed types. Equal types may have different ids.
-    fn close(&mut self, ty: &mut TyId) {
-        self.keep(std::mem::replace(ty, TyId::ERASED));
+    /// Erases `ty` from the tree and records its IR type instead, because equal types may have
+    /// different ids.
+    fn erase_and_record_type(&mut self, ty: &mut TyId) {
+        self.record_type(std::mem::replace(ty, TyId::ERASED));
     }
 
-    /// Adds a closed type. All classes have the same one, so a class adds that of its values, too.
-    fn keep(&mut self, ty: TyId) {
-        self.types.push(self.lowering.ty(ty, self.env));
+    /// Adds the IR type of `ty` to the key. All classes have the same IR type, so a class also adds
+    /// its element type.
+    fn record_type(&mut self, ty: TyId) {
+        self.types.push(self.lowering.lower_type(ty, self.env));
         if let View::Con(Con::Class, _) = self.lowering.hir.types.view(ty) {
             self.types.push(self.lowering.element_ty(ty, self.env));
         }

@@ -15,7 +15,7 @@ use evc_ir::{self as ir, Expr, ExprKind, Pat, Shape, Ty, TypeKind};
 use smol_str::SmolStr;
 
 use crate::program::eval::Finish;
-use crate::program::value::{Bound, Env, Value, whole};
+use crate::program::value::{Bound, Env, Value, tuple_or_single};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 /// An arm that may still be selected.
@@ -66,8 +66,8 @@ struct Matrix<'a> {
 }
 
 impl<'a> Lowering<'a> {
-    /// The decision tree that selects an arm of a `case` for a value.
-    pub(crate) fn decisions(
+    /// Compiles the `arms` of a `case` on `value` to a decision tree.
+    pub(crate) fn compile_match(
         &mut self,
         value: Value<'a>,
         arms: &'a [(hir::Pat, hir::Expr)],
@@ -76,24 +76,31 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Tree<'a>> {
         let rows =
             arms.iter().map(|(pat, arm)| Row { pats: vec![Some(pat)], env: env.clone(), arm });
-        self.decide(Matrix { columns: vec![value], rows: rows.collect(), span })
+        self.compile_matrix(Matrix { columns: vec![value], rows: rows.collect(), span })
     }
 
-    fn decide(&mut self, matrix: Matrix<'a>) -> Lowered<Tree<'a>> {
+    /// Compiles the pattern matrix `matrix` to a decision tree, and charges its size to the budget.
+    fn compile_matrix(&mut self, matrix: Matrix<'a>) -> Lowered<Tree<'a>> {
         let span = matrix.span;
-        self.enter(span)?;
-        self.charge((matrix.rows.len() * matrix.columns.len()) as u32, span)?;
+        self.enter_nested(span)?;
+        self.charge_parts((matrix.rows.len() * matrix.columns.len()) as u32, span)?;
         let mut first = Block::new();
-        let decision = self.decision(matrix, &mut first);
-        self.leave();
+        let decision = self.next_decision(matrix, &mut first);
+        self.leave_nested();
         Ok(Tree { first, decision: decision? })
     }
 
-    fn decision(&mut self, mut matrix: Matrix<'a>, first: &mut Block) -> Lowered<Decision<'a>> {
+    /// Simplifies `matrix` until the first row matches or a run-time test is needed, and returns
+    /// that decision. Definitions that precede it are appended to `first`.
+    fn next_decision(
+        &mut self,
+        mut matrix: Matrix<'a>,
+        first: &mut Block,
+    ) -> Lowered<Decision<'a>> {
         loop {
-            self.bind_first(&mut matrix, first);
+            self.bind_first_row(&mut matrix, first);
             let Some(row) = matrix.rows.first() else {
-                return Err(self.mistaken(matrix.span, "a `case` that may match nothing"));
+                return Err(self.report_unsupported(matrix.span, "a `case` that may match nothing"));
             };
             let test = row.pats.iter().position(Option::is_some);
             let pat = test.and_then(|column| row.pats.get(column).copied().flatten());
@@ -101,50 +108,50 @@ impl<'a> Lowering<'a> {
                 return Ok(Decision::Arm(row.arm, row.env.clone()));
             };
             let Some(value) = matrix.columns.get(column).cloned() else {
-                return Err(self.mistaken(pat.span, "this pattern"));
+                return Err(self.report_unsupported(pat.span, "this pattern"));
             };
             if let PatKind::Tuple(pats) = &pat.kind {
-                self.expand(&mut matrix, column, pats, value, first)?;
+                self.expand_tuple_column(&mut matrix, column, pats, value, first)?;
                 continue;
             }
             if let PatKind::Record(_) = &pat.kind {
-                self.expand_record(&mut matrix, column, value, first);
+                self.expand_record_column(&mut matrix, column, value, first);
                 continue;
             }
-            let shaped = self.pat_form(&pat.kind).is_some();
-            let value = match known(value) {
+            let shaped = self.tested_form(&pat.kind).is_some();
+            let value = match known_constructor(value) {
                 Ok((form, parts)) if shaped => {
-                    let rows = self.specialised(&matrix, column, &form, parts.len(), first);
-                    let columns = replaced(&matrix.columns, column, parts);
+                    let rows = self.specialise_rows(&matrix, column, &form, parts.len(), first);
+                    let columns = splice_at(&matrix.columns, column, parts);
                     matrix = Matrix { columns, rows, span: matrix.span };
                     continue;
                 }
-                Ok(_) => return Err(self.mistaken(pat.span, "this pattern")),
+                Ok(_) => return Err(self.report_unsupported(pat.span, "this pattern")),
                 Err(value) => value,
             };
             let Value::Dynamic(value) = value else {
-                return self.not_yet(matrix.span, "a class as a value at run time");
+                return self.fail_unsupported(matrix.span, "a class as a value at run time");
             };
             if shaped {
-                return self.by_shape(&matrix, column, value, first);
+                return self.branch_on_constructor(&matrix, column, value, first);
             }
-            let test = match literal(&pat.kind) {
+            let test = match literal_of_pattern(&pat.kind) {
                 Some(ExprKind::Bool(_)) => {
-                    return self.by_test(&matrix, column, value, &PatKind::Bool(true));
+                    return self.branch_on_literal(&matrix, column, value, &PatKind::Bool(true));
                 }
                 Some(literal) => {
                     let literal = Expr::new(literal, value.ty.clone(), pat.span);
                     let same = ExprKind::Binary(ir::Binary::Equal, value.into(), literal.into());
                     Expr::new(same, Ty::Bool, pat.span)
                 }
-                None => return Err(self.mistaken(pat.span, "this pattern")),
+                None => return Err(self.report_unsupported(pat.span, "this pattern")),
             };
-            return self.by_test(&matrix, column, test, &pat.kind);
+            return self.branch_on_literal(&matrix, column, test, &pat.kind);
         }
     }
 
-    /// The shape that a pattern tests, if it tests one.
-    fn pat_form(&self, pat: &PatKind) -> Option<Form> {
+    /// Returns the constructor that `pat` tests for, if it matches a sum, a list or a data type.
+    fn tested_form(&self, pat: &PatKind) -> Option<Form> {
         Some(match pat {
             PatKind::Inl(_) => Form::Left,
             PatKind::Inr(_) => Form::Right,
@@ -158,8 +165,8 @@ impl<'a> Lowering<'a> {
         })
     }
 
-    /// The possible shapes of a type's values, with the types of their parts.
-    fn forms(&self, ty: &Ty) -> Vec<(Form, Vec<Ty>)> {
+    /// Returns the constructors of `ty`, each with the types of its arguments.
+    fn forms_of_type(&self, ty: &Ty) -> Vec<(Form, Vec<Ty>)> {
         match ty {
             Ty::Sum(left, right) => {
                 vec![(Form::Left, vec![(**left).clone()]), (Form::Right, vec![(**right).clone()])]
@@ -183,15 +190,15 @@ impl<'a> Lowering<'a> {
 
     /// Binds the variables in the patterns of the first row, so that the remaining patterns are
     /// refutable.
-    fn bind_first(&mut self, matrix: &mut Matrix<'a>, first: &mut Block) {
+    fn bind_first_row(&mut self, matrix: &mut Matrix<'a>, first: &mut Block) {
         let Some(row) = matrix.rows.first_mut() else { return };
         for (pat, value) in row.pats.iter_mut().zip(&matrix.columns) {
-            self.bind_whole(pat, value, &mut row.env, first);
+            self.bind_trivial_pattern(pat, value, &mut row.env, first);
         }
     }
 
-    /// Binds and removes a pattern that matches everything, except a tuple pattern.
-    fn bind_whole(
+    /// If `pat` is a variable, `_` or `()`, binds it to `value` and replaces it by `None`.
+    fn bind_trivial_pattern(
         &mut self,
         pat: &mut Option<&'a hir::Pat>,
         value: &Value<'a>,
@@ -209,8 +216,8 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Replaces a column by one for each component of a tuple.
-    fn expand(
+    /// Replaces `column` of `matrix`, which holds a tuple, by one column for each component.
+    fn expand_tuple_column(
         &mut self,
         matrix: &mut Matrix<'a>,
         column: usize,
@@ -220,51 +227,51 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<()> {
         let parts = match value {
             Value::Tuple(parts) => parts,
-            Value::Dynamic(expr) => self.split(expr, pats, first),
-            _ => return Err(self.mistaken(matrix.span, "this match on a value")),
+            Value::Dynamic(expr) => self.destructure(expr, pats, first),
+            _ => return Err(self.report_unsupported(matrix.span, "this match on a value")),
         };
         for row in &mut matrix.rows {
             let Some(pat) = row.pats.get(column).copied() else { continue };
-            let spread = self.spread(pat, &parts, &mut row.env, first);
-            row.pats = replaced(&row.pats, column, spread);
+            let spread = self.split_tuple_pattern(pat, &parts, &mut row.env, first);
+            row.pats = splice_at(&row.pats, column, spread);
         }
-        matrix.columns = replaced(&matrix.columns, column, parts);
+        matrix.columns = splice_at(&matrix.columns, column, parts);
         Ok(())
     }
 
-    /// Replaces a column by one for each field of a record.
-    fn expand_record(
+    /// Replaces `column` of `matrix`, which holds a record, by one column for each field.
+    fn expand_record_column(
         &mut self,
         matrix: &mut Matrix<'a>,
         column: usize,
         value: Value<'a>,
         first: &mut Block,
     ) {
-        let parts = self.fields_of(value.clone(), first);
+        let parts = self.record_fields(value.clone(), first);
         for row in &mut matrix.rows {
             let mut pat = *row.pats.get(column).expect("each row has a pattern for each column");
-            self.bind_whole(&mut pat, &value, &mut row.env, first);
+            self.bind_trivial_pattern(&mut pat, &value, &mut row.env, first);
             let mut spread = vec![None; parts.len()];
             if let Some(hir::Pat { kind: PatKind::Record(fields), ty, .. }) = pat {
                 for (field, inner) in fields {
-                    *self.hir.field_mut(*ty, field, &mut spread) = Some(inner);
+                    *self.hir.field_value_mut(*ty, field, &mut spread) = Some(inner);
                 }
             }
-            row.pats = replaced(&row.pats, column, spread);
+            row.pats = splice_at(&row.pats, column, spread);
         }
-        matrix.columns = replaced(&matrix.columns, column, parts);
+        matrix.columns = splice_at(&matrix.columns, column, parts);
     }
 
-    /// Splits the pattern for a tuple into one for each component.
-    fn spread(
+    /// Splits `pat`, the pattern for a tuple, into one pattern for each of the components `parts`.
+    fn split_tuple_pattern(
         &mut self,
         mut pat: Option<&'a hir::Pat>,
         parts: &[Value<'a>],
         env: &mut Env<'a>,
         first: &mut Block,
     ) -> Vec<Option<&'a hir::Pat>> {
-        let whole = whole(parts.to_vec());
-        self.bind_whole(&mut pat, &whole, env, first);
+        let whole = tuple_or_single(parts.to_vec());
+        self.bind_trivial_pattern(&mut pat, &whole, env, first);
         match pat.map(|pat| &pat.kind) {
             Some(PatKind::Tuple(pats)) if parts.len() > 1 => {
                 let (last, init) = match pats.split_last() {
@@ -273,15 +280,16 @@ impl<'a> Lowering<'a> {
                 };
                 // The last pattern matches all remaining components.
                 let rest = parts.get(init.len()..).unwrap_or_default();
-                let rest = self.spread(last, rest, env, first);
+                let rest = self.split_tuple_pattern(last, rest, env, first);
                 init.iter().map(Some).chain(rest).collect()
             }
             _ => vec![pat; parts.len()],
         }
     }
 
-    /// Decides by testing whether a column equals a literal.
-    fn by_test(
+    /// Splits `matrix` on the run-time `test` of whether `column` equals `literal`, and compiles
+    /// both halves.
+    fn branch_on_literal(
         &mut self,
         matrix: &Matrix<'a>,
         column: usize,
@@ -308,13 +316,14 @@ impl<'a> Lowering<'a> {
         }
         self.charge_expr(&test)?;
         let smaller = |rows| Matrix { columns: matrix.columns.clone(), rows, span: matrix.span };
-        let yes = self.decide(smaller(yes))?;
-        let no = self.decide(smaller(no))?;
+        let yes = self.compile_matrix(smaller(yes))?;
+        let no = self.compile_matrix(smaller(no))?;
         Ok(Decision::If(test, yes.into(), no.into()))
     }
 
-    /// Decides by the shape of a value.
-    fn by_shape(
+    /// Splits `matrix` on the constructor of `value`, the value in `column`, and compiles one
+    /// subtree for each constructor.
+    fn branch_on_constructor(
         &mut self,
         matrix: &Matrix<'a>,
         column: usize,
@@ -322,17 +331,18 @@ impl<'a> Lowering<'a> {
         first: &mut Block,
     ) -> Lowered<Decision<'a>> {
         let mut arms = Vec::new();
-        for (form, types) in self.forms(&self.types.revealed(&value.ty)) {
-            let rows = self.specialised(matrix, column, &form, types.len(), first);
+        for (form, types) in self.forms_of_type(&self.types.reveal_abstract(&value.ty)) {
+            let rows = self.specialise_rows(matrix, column, &form, types.len(), first);
             let mut pats = Vec::new();
             let mut parts = Vec::new();
             for (index, ty) in types.into_iter().enumerate() {
-                let (pat, part) = self.part(ty, &rows, column + index, value.span);
+                let (pat, part) =
+                    self.bind_constructor_argument(ty, &rows, column + index, value.span);
                 pats.push(pat);
                 parts.push(part);
             }
-            let columns = replaced(&matrix.columns, column, parts);
-            let tree = self.decide(Matrix { columns, rows, span: matrix.span })?;
+            let columns = splice_at(&matrix.columns, column, parts);
+            let tree = self.compile_matrix(Matrix { columns, rows, span: matrix.span })?;
             let mut pats = pats.into_iter();
             let mut next = || pats.next().unwrap_or(Pat::Wild);
             let shape = match form {
@@ -345,13 +355,14 @@ impl<'a> Lowering<'a> {
             arms.push((shape, tree));
         }
         if arms.is_empty() {
-            return Err(self.mistaken(matrix.span, "this match on a value"));
+            return Err(self.report_unsupported(matrix.span, "this match on a value"));
         }
         Ok(Decision::Case(value, arms))
     }
 
-    /// The rows that can match a value of some shape, with patterns for its parts.
-    fn specialised(
+    /// Returns the rows that can match if `column` has the constructor `form`. In each row, that
+    /// column is replaced by `count` patterns for the constructor's arguments.
+    fn specialise_rows(
         &mut self,
         matrix: &Matrix<'a>,
         column: usize,
@@ -364,36 +375,44 @@ impl<'a> Lowering<'a> {
             let mut row = row.clone();
             let Some(value) = matrix.columns.get(column) else { continue };
             let Some(pat) = row.pats.get_mut(column) else { continue };
-            self.bind_whole(pat, value, &mut row.env, first);
+            self.bind_trivial_pattern(pat, value, &mut row.env, first);
             let inner = match pat {
-                Some(pat) if self.pat_form(&pat.kind).as_ref() == Some(form) => match &pat.kind {
-                    PatKind::Inl(part) | PatKind::Inr(part) | PatKind::Constructor(_, _, part) => {
-                        Some(vec![Some(&**part)])
+                Some(pat) if self.tested_form(&pat.kind).as_ref() == Some(form) => {
+                    match &pat.kind {
+                        PatKind::Inl(part)
+                        | PatKind::Inr(part)
+                        | PatKind::Constructor(_, _, part) => Some(vec![Some(&**part)]),
+                        PatKind::Cons(head, tail) => Some(vec![Some(&**head), Some(&**tail)]),
+                        _ => Some(Vec::new()),
                     }
-                    PatKind::Cons(head, tail) => Some(vec![Some(&**head), Some(&**tail)]),
-                    _ => Some(Vec::new()),
-                },
+                }
                 Some(_) => None,
                 None => Some(vec![None; count]),
             };
             if let Some(inner) = inner {
-                row.pats = replaced(&row.pats, column, inner);
+                row.pats = splice_at(&row.pats, column, inner);
                 rows.push(row);
             }
         }
         rows
     }
 
-    /// Binds a part of a value. If a pattern destructures it, each component of the tuple gets its
-    /// own local.
-    fn part(&mut self, ty: Ty, rows: &[Row<'a>], column: usize, span: Span) -> (Pat, Value<'a>) {
+    /// Creates the pattern and the value for one argument of a constructor. If a row destructures
+    /// the argument as a tuple, each component gets its own local.
+    fn bind_constructor_argument(
+        &mut self,
+        ty: Ty,
+        rows: &[Row<'a>],
+        column: usize,
+        span: Span,
+    ) -> (Pat, Value<'a>) {
         let mut kinds = rows.iter().filter_map(|row| row.pats.get(column).copied().flatten());
         let taken_apart = kinds.any(|pat| matches!(pat.kind, PatKind::Tuple(_)));
         let mut local = |ty: Ty| {
-            let id = self.action.local(ANONYMOUS, ty.clone());
+            let id = self.action.add_local(ANONYMOUS, ty.clone());
             (Pat::Local(id), Value::Dynamic(Expr::new(ExprKind::Local(id), ty, span)))
         };
-        match self.types.revealed(&ty) {
+        match self.types.reveal_abstract(&ty) {
             Ty::Tuple(types) if taken_apart => {
                 let (pats, values) = types.iter().cloned().map(local).unzip();
                 (Pat::Tuple(pats), Value::Tuple(values))
@@ -402,9 +421,9 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The value of a `case`, where `then` evaluates the selected arm. Statements that must run
-    /// before it are appended to `out`.
-    pub(crate) fn chosen(
+    /// Converts the decision tree `tree` to a value, calling `then` to evaluate each arm.
+    /// Statements that must run before it are appended to `out`.
+    pub(crate) fn eval_decision_tree(
         &mut self,
         tree: Tree<'a>,
         span: Span,
@@ -412,12 +431,14 @@ impl<'a> Lowering<'a> {
         then: Finish<'_, 'a>,
     ) -> Lowered<Value<'a>> {
         if self.constants {
-            let chosen = self.closed(span, |this, out| this.chosen(tree, span, out, then));
+            let chosen = self.build_closed_expr(span, |this, out| {
+                this.eval_decision_tree(tree, span, out, then)
+            });
             return chosen.map(Value::Dynamic);
         }
         out.extend(tree.first);
         let branch = |this: &mut Self, tree: Tree<'a>| {
-            this.closed(span, |this, out| this.chosen(tree, span, out, then))
+            this.build_closed_expr(span, |this, out| this.eval_decision_tree(tree, span, out, then))
         };
         let expr = match tree.decision {
             Decision::Arm(arm, env) => return then(self, arm, &env, out),
@@ -433,7 +454,7 @@ impl<'a> Lowering<'a> {
                     arms.push((shape, branch(self, tree)?));
                 }
                 match arms.first().map(|(_, arm)| arm.ty.clone()) {
-                    Some(ty) if !arms.iter().all(|arm| rebuilds(&value.ty, arm)) => {
+                    Some(ty) if !arms.iter().all(|arm| rebuilds_scrutinee(&value.ty, arm)) => {
                         Expr::new(ExprKind::Case(value.into(), arms), ty, span)
                     }
                     _ => value,
@@ -444,8 +465,9 @@ impl<'a> Lowering<'a> {
     }
 }
 
-/// The shape and the parts of a value whose constructor is known; otherwise the value.
-fn known<'a>(value: Value<'a>) -> Result<(Form, Vec<Value<'a>>), Value<'a>> {
+/// Returns the constructor and arguments of `value` if they are known at compile time, and
+/// otherwise returns `value` in `Err`.
+fn known_constructor<'a>(value: Value<'a>) -> Result<(Form, Vec<Value<'a>>), Value<'a>> {
     match value {
         Value::Dynamic(Expr { kind: ExprKind::Inl(part), .. }) => {
             Ok((Form::Left, vec![Value::Dynamic(*part)]))
@@ -465,8 +487,8 @@ fn known<'a>(value: Value<'a>) -> Result<(Form, Vec<Value<'a>>), Value<'a>> {
     }
 }
 
-/// Whether an arm rebuilds the value that it matches.
-fn rebuilds(ty: &Ty, (shape, arm): &(Shape, Expr)) -> bool {
+/// Returns whether an arm only rebuilds the value that it matches, as in `inl x => inl x`.
+fn rebuilds_scrutinee(ty: &Ty, (shape, arm): &(Shape, Expr)) -> bool {
     let is = |pat: &Pat, part: &Expr| match (pat, &part.kind) {
         (Pat::Local(id), ExprKind::Local(same)) => id == same,
         _ => false,
@@ -485,14 +507,14 @@ fn rebuilds(ty: &Ty, (shape, arm): &(Shape, Expr)) -> bool {
         }
 }
 
-/// Replaces one item by several others.
-fn replaced<T: Clone>(items: &[T], at: usize, by: Vec<T>) -> Vec<T> {
+/// Returns a copy of `items` in which the item at index `at` is replaced by the items `by`.
+fn splice_at<T: Clone>(items: &[T], at: usize, by: Vec<T>) -> Vec<T> {
     let (before, rest) = items.split_at(at.min(items.len()));
     before.iter().cloned().chain(by).chain(rest.iter().skip(1).cloned()).collect()
 }
 
-/// The value that a literal pattern matches.
-fn literal(pat: &PatKind) -> Option<ExprKind> {
+/// Returns the value that `pat` matches, if it is a literal pattern.
+fn literal_of_pattern(pat: &PatKind) -> Option<ExprKind> {
     match pat {
         PatKind::Int(value) => Some(ExprKind::Int(*value)),
         PatKind::Bool(value) => Some(ExprKind::Bool(*value)),

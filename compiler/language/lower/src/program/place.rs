@@ -1,10 +1,10 @@
-//! Determines the source locations that faults report.
+//! Determines the source locations that run-time errors report.
 //!
-//! Faults report locations in the user's text. A fault in the library belongs to the innermost
-//! enclosing expression outside the library: the place that called the library. Evaluation follows
-//! the same path through the program as a run, so this place is known as long as functions are
-//! inlined. Library functions that remain functions keep locations in the library, and engines
-//! report the location of the application instead.
+//! Run-time errors report locations in the user's specification. An error in the library belongs to
+//! the innermost enclosing expression outside the library, which is the call of the library.
+//! Evaluation follows the same path through the program as a run, so this call is known as long as
+//! functions are inlined. Library functions that remain functions keep locations in the library,
+//! and engines report the location of the application instead.
 
 use std::ops::Range;
 
@@ -19,14 +19,14 @@ use crate::program::value::{ClassValue, Env, OperatorKind, Value};
 pub(crate) struct Place {
     /// The files of the library, which are consecutive.
     library: Range<u32>,
-    /// The location that faults in the library report.
+    /// The location that run-time errors in the library report.
     here: Span,
     /// The innermost expression under evaluation that is not in the library.
     entered: Span,
 }
 
 impl Place {
-    /// The position of the main class.
+    /// Creates the initial position, at the main class.
     pub fn new(hir: &Hir, main: Span) -> Self {
         let constants = hir.constants.iter().filter(|constant| constant.library);
         let spans = hir.defs.iter().take(hir.library).map(|def| def.span);
@@ -42,19 +42,25 @@ impl Place {
 }
 
 impl<'a> Lowering<'a> {
-    /// The location that a fault in some expression reports.
-    pub(crate) fn at(&self, span: Span) -> Span {
+    /// Returns the location that a run-time error at `span` reports. That is `span` itself, or the
+    /// call site if `span` is in the library.
+    pub(crate) fn runtime_error_span(&self, span: Span) -> Span {
         if self.place.is_library(span) { self.place.here } else { span }
     }
 
-    /// The location that a diagnostic reports.
-    pub(crate) fn found_at(&self, span: Span) -> Span {
+    /// Returns the location that a diagnostic at `span` reports. That is `span` itself, or the
+    /// enclosing user expression if `span` is in the library.
+    pub(crate) fn diagnostic_span(&self, span: Span) -> Span {
         if self.place.is_library(span) { self.place.entered } else { span }
     }
 
-    /// Evaluates something that belongs to an expression. An expression in the library belongs to
-    /// the enclosing expression outside the library.
-    pub(crate) fn inside<T>(&mut self, span: Span, go_on: impl FnOnce(&mut Self) -> T) -> T {
+    /// Runs `go_on` with `span` as the location that errors in library code report. If `span` is in
+    /// the library itself, the current location stays.
+    pub(crate) fn with_call_site<T>(
+        &mut self,
+        span: Span,
+        go_on: impl FnOnce(&mut Self) -> T,
+    ) -> T {
         if self.place.is_library(span) {
             return go_on(self);
         }
@@ -65,8 +71,14 @@ impl<'a> Lowering<'a> {
         result
     }
 
-    /// Evaluates the body of a function that is applied elsewhere.
-    pub(crate) fn apart<T>(&mut self, function: Span, go_on: impl FnOnce(&mut Self) -> T) -> T {
+    /// Runs `go_on` to evaluate the body of a function that is applied elsewhere. If its span
+    /// `function` is in the library, run-time errors report that span instead of the current call
+    /// site.
+    pub(crate) fn without_call_site<T>(
+        &mut self,
+        function: Span,
+        go_on: impl FnOnce(&mut Self) -> T,
+    ) -> T {
         if !self.place.is_library(function) {
             return go_on(self);
         }
@@ -76,8 +88,9 @@ impl<'a> Lowering<'a> {
         result
     }
 
-    /// The source location of a function, if it is known to be in the library; otherwise `span`.
-    pub(crate) fn written_at(&self, function: &Value<'a>, span: Span) -> Span {
+    /// Returns the source location of `function` if it is known to be in the library, and otherwise
+    /// `span`.
+    pub(crate) fn library_span_or(&self, function: &Value<'a>, span: Span) -> Span {
         let written = match function {
             Value::Closure(closure) => closure.code.span,
             Value::Operator(operator, _) => match &operator.kind {
@@ -89,8 +102,8 @@ impl<'a> Lowering<'a> {
         if self.place.is_library(written) { written } else { span }
     }
 
-    /// The environment of a class, with the location where it is created.
-    pub(crate) fn of_class(&self, env: &Env<'a>) -> Env<'a> {
+    /// Returns `env` marked with the current call site, as the location where a class is created.
+    pub(crate) fn env_with_call_site(&self, env: &Env<'a>) -> Env<'a> {
         let mut env = env.clone();
         env.made_at = Some(self.place.here);
         env
@@ -98,8 +111,8 @@ impl<'a> Lowering<'a> {
 }
 
 impl ClassValue<'_> {
-    /// The location that faults in the class itself report.
-    pub fn place(&self) -> Span {
+    /// Returns the location that run-time errors in the class itself report.
+    pub fn error_span(&self) -> Span {
         match self {
             Self::Form(code, env) | Self::Choice(code, env) => env.made_at.unwrap_or(code.span),
             Self::Recursive(closure, _) => closure.code.span,

@@ -1,4 +1,4 @@
-//! The library's primitives, which its texts declare as constants and engines implement.
+//! The primitives that the library declares as constants and that engines implement.
 
 use evc_ir::Primitive;
 
@@ -19,8 +19,8 @@ pub(crate) enum Library {
 }
 
 impl Library {
-    /// The primitive with that name.
-    pub fn named(name: &str) -> Option<Self> {
+    /// Returns the primitive called `name`, if there is one.
+    pub fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "fault" => Self::Fault,
             "list_accum" => Self::ListAccum,
@@ -30,7 +30,7 @@ impl Library {
             "bag-elements" => Self::BagElements,
             "map-empty" => Self::MapEmpty,
             "mk-deq" | "map-implementation" | "set-implementation" => Self::Given,
-            name => Self::Primitive(Primitive::named(name)?),
+            name => Self::Primitive(Primitive::from_name(name)?),
         })
     }
 

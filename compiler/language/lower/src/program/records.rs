@@ -10,8 +10,8 @@ use crate::program::value::{Env, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
-    /// `{f := a; g := b}`
-    pub(crate) fn record(
+    /// Evaluates a record literal, `{f := a; g := b}`.
+    pub(crate) fn eval_record(
         &mut self,
         expr: &'a hir::Expr,
         fields: &'a [hir::Expr],
@@ -19,11 +19,11 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         let values: Lowered<_> = fields.iter().map(|field| self.eval(field, env, out)).collect();
-        Ok(Value::Record(self.ty(expr.ty, env), values?))
+        Ok(Value::Record(self.lower_type(expr.ty, env), values?))
     }
 
-    /// `{r with f := a}`
-    pub(crate) fn updated(
+    /// Evaluates a record update, `{r with f := a}`.
+    pub(crate) fn eval_record_update(
         &mut self,
         record: &'a hir::Expr,
         fields: &'a [(SmolStr, hir::Expr)],
@@ -31,17 +31,18 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         let old = self.eval(record, env, out)?;
-        let mut parts = self.fields_of(old, out);
+        let mut parts = self.record_fields(old, out);
         for (field, value) in fields {
             let value = self.eval(value, env, out)?;
-            let old = std::mem::replace(self.hir.field_mut(record.ty, field, &mut parts), value);
+            let old =
+                std::mem::replace(self.hir.field_value_mut(record.ty, field, &mut parts), value);
             self.evaluate_for_faults(old, out);
         }
-        Ok(Value::Record(self.ty(record.ty, env), parts))
+        Ok(Value::Record(self.lower_type(record.ty, env), parts))
     }
 
-    /// `r.f`
-    pub(crate) fn access(
+    /// Evaluates a field access, `r.f`, where `r` is a record or a signed record.
+    pub(crate) fn eval_field_access(
         &mut self,
         expr: &'a hir::Expr,
         record: &'a hir::Expr,
@@ -49,44 +50,51 @@ impl<'a> Lowering<'a> {
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        let at = self.hir.position(record.ty, field);
-        let span = self.at(expr.span);
+        let at = self.hir.field_index(record.ty, field);
+        let span = self.runtime_error_span(expr.span);
         let value = match self.eval(record, env, out)? {
-            Value::Dynamic(signed) if let Ty::Signed(content) = self.types.revealed(&signed.ty) => {
+            Value::Dynamic(signed)
+                if let Ty::Signed(content) = self.types.reveal_abstract(&signed.ty) =>
+            {
                 let kind = ExprKind::Primitive(Primitive::Content, vec![signed]);
-                let content = Expr::new(kind, self.types.revealed(&content), span);
-                return Ok(Value::Dynamic(content.field(at)));
+                let content = Expr::new(kind, self.types.reveal_abstract(&content), span);
+                return Ok(Value::Dynamic(content.select_field(at)));
             }
             value => value,
         };
-        let mut parts = self.fields_of(value, out);
+        let mut parts = self.record_fields(value, out);
         let part = parts.remove(at);
-        parts.into_iter().for_each(|other| self.evaluate_for_faults(other, out));
+        for other in parts {
+            self.evaluate_for_faults(other, out);
+        }
         Ok(match part {
             Value::Dynamic(part) if part.is_path() => Value::Dynamic(Expr { span, ..part }),
             part => part,
         })
     }
 
-    /// The values of the fields of a record.
-    pub(crate) fn fields_of(&mut self, record: Value<'a>, out: &mut Block) -> Vec<Value<'a>> {
+    /// Returns the values of the fields of `record`, and first binds the record to a local if
+    /// necessary.
+    pub(crate) fn record_fields(&mut self, record: Value<'a>, out: &mut Block) -> Vec<Value<'a>> {
         match record {
             Value::Record(_, parts) => parts,
             Value::Dynamic(record) => {
-                let record = Expr { ty: self.types.revealed(&record.ty), ..record };
+                let record = Expr { ty: self.types.reveal_abstract(&record.ty), ..record };
                 if record.is_path() || matches!(record.kind, ExprKind::Tuple(_)) {
                     return self.fields_of_path(record);
                 }
                 let bound = self.bind_once(ANONYMOUS, Value::Dynamic(record), out);
-                self.fields_of(bound, out)
+                self.record_fields(bound, out)
             }
             _ => panic!("the type checker accepts only records here"),
         }
     }
 
-    /// The fields of a path or of a record literal. These fields need no definitions.
+    /// Returns the fields of `record`, which is a record literal or a path such as `s.f.g`. They
+    /// need no `let` definitions.
     ///
-    /// An action begins by destructuring its message and the old value of a state variable.
+    /// The fields of the message body and of a state's old value are locals, which the action binds
+    /// at its start.
     pub(crate) fn fields_of_path(&mut self, record: Expr) -> Vec<Value<'a>> {
         let Ty::Record(fields, types) = record.ty.clone() else {
             panic!("the type checker accepts only records here");
@@ -102,14 +110,16 @@ impl<'a> Lowering<'a> {
                 _ => false,
             };
         if !is_taken_apart {
-            return (0..fields.len()).map(|at| Value::Dynamic(record.clone().field(at))).collect();
+            return (0..fields.len())
+                .map(|at| Value::Dynamic(record.clone().select_field(at)))
+                .collect();
         }
         let known = match record.kind {
             ExprKind::When(var) => self.action.when.get(&var),
             _ => self.action.body.as_ref(),
         };
         let ids = known.cloned().unwrap_or_else(|| {
-            let local = |(field, ty): (&SmolStr, &Ty)| self.action.local(field, ty.clone());
+            let local = |(field, ty): (&SmolStr, &Ty)| self.action.add_local(field, ty.clone());
             fields.iter().zip(types.iter()).map(local).collect()
         });
         match record.kind {

@@ -1,4 +1,4 @@
-//! Converts inferred types to closed types.
+//! Converts inferred types to IR types, which are closed: they have no type variables.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -24,14 +24,14 @@ pub(crate) struct Types {
     pub records: BTreeMap<Ty, SmolStr>,
     /// For each type parameter, the parameter that decides its equality.
     pub deciders: BTreeMap<SmolStr, hir::ParamId>,
-    /// For each data type with such a parameter in it, the function that compares its values at a
-    /// place.
+    /// The functions that compare values of data types that contain a type with a decider, by type
+    /// name and by the span of the comparison.
     pub equalities: BTreeMap<(SmolStr, Span), FunctionId>,
     /// The closed types of the records without generic types. The type of a large state occurs in
     /// most expressions.
     ground_records: BTreeMap<TyId, Ty>,
-    /// The types that abbreviations stand for, each with its closed type once that is known. All
-    /// uses get copies of it, by which generated code recognises them.
+    /// The types that abbreviations stand for, each with its IR type once that is known. All uses
+    /// share that IR type, which lets code generation recognise the abbreviation.
     abbreviated: BTreeMap<TyId, Option<Ty>>,
     /// The number of times that a conversion has met a generic type.
     generics_met: u64,
@@ -40,12 +40,13 @@ pub(crate) struct Types {
 impl Types {
     pub fn new(hir: &hir::Hir) -> Self {
         let ground = hir.abbreviations.iter().filter(|it| it.scheme.generics.is_empty());
-        let abbreviated = ground.map(|it| (hir.types.shallow(it.scheme.ty), None)).collect();
+        let abbreviated = ground.map(|it| (hir.types.follow_links(it.scheme.ty), None)).collect();
         Self { abbreviated, ..Self::default() }
     }
 
-    /// A unique name for a declared type: its own, with a number if that is taken.
-    fn name(&mut self, id: TypeDefId, stem: &SmolStr) -> SmolStr {
+    /// Declares the type `id` under a unique name, which is `stem` or `stem` with a number, and
+    /// returns that name.
+    fn declare_type(&mut self, id: TypeDefId, stem: &SmolStr) -> SmolStr {
         let taken = |name: &SmolStr| self.defs.iter().any(|def| def.name == *name);
         let numbered = (2..).map(|n| format_smolstr!("{stem}{n}"));
         let name = std::iter::once(stem.clone()).chain(numbered).find(|name| !taken(name));
@@ -55,16 +56,16 @@ impl Types {
         name
     }
 
-    /// The representation of a type.
-    pub fn revealed(&self, ty: &Ty) -> Ty {
+    /// Returns the representation of `ty` if it is an abstract type, and otherwise `ty` itself.
+    pub fn reveal_abstract(&self, ty: &Ty) -> Ty {
         let Ty::Named(name) = ty else { return ty.clone() };
         match self.defs.iter().find(|def| def.name == *name).map(|def| &def.kind) {
-            Some(TypeKind::Abstract(ty)) => self.revealed(ty),
+            Some(TypeKind::Abstract(ty)) => self.reveal_abstract(ty),
             _ => ty.clone(),
         }
     }
 
-    /// The constructors of a data type; none for another declared type.
+    /// Returns the constructors of the data type `name`, or an empty slice for any other type.
     pub fn constructors(&self, name: &str) -> &[(SmolStr, Ty)] {
         match self.defs.iter().find(|def| def.name == name).map(|def| &def.kind) {
             Some(TypeKind::Data(constructors)) => constructors,
@@ -72,8 +73,9 @@ impl Types {
         }
     }
 
-    /// Whether a type contains a declared type with a wanted name, also inside data types.
-    pub fn contains(&self, ty: &Ty, is_wanted: &dyn Fn(&SmolStr) -> bool) -> bool {
+    /// Returns whether `ty` contains a declared type whose name satisfies `is_wanted`. Also looks
+    /// inside data types.
+    pub fn contains_named(&self, ty: &Ty, is_wanted: &dyn Fn(&SmolStr) -> bool) -> bool {
         let mut seen = BTreeSet::new();
         let mut left = vec![ty];
         while let Some(ty) = left.pop() {
@@ -88,19 +90,20 @@ impl Types {
         false
     }
 
-    /// The type of the elements of a list or bag.
-    pub fn element(&self, ty: &Ty) -> Ty {
-        self.revealed(ty).element().cloned().unwrap_or(Ty::Unit)
+    /// Returns the element type of the list or bag type `ty`.
+    pub fn element_ty(&self, ty: &Ty) -> Ty {
+        self.reveal_abstract(ty).element_type().cloned().unwrap_or(Ty::Unit)
     }
 
-    /// An opaque type.
-    fn opaque(&mut self, name: &str) -> Ty {
+    /// Returns the opaque type called `name`, and declares it if necessary.
+    fn declare_opaque(&mut self, name: &str) -> Ty {
         if !self.defs.iter().any(|def| def.name == name) {
             self.defs.push(TypeDef { name: name.into(), kind: TypeKind::Parameter });
         }
         Ty::Named(name.into())
     }
 
+    /// Sets the definition of the declared type `name` to `kind`.
     fn define(&mut self, name: &SmolStr, kind: TypeKind) {
         if let Some(def) = self.defs.iter_mut().find(|def| def.name == *name) {
             def.kind = kind;
@@ -108,20 +111,20 @@ impl Types {
     }
 }
 
-/// Whether a closed type is that of classes or contains it.
-pub(crate) fn holds_class(ty: &Ty) -> bool {
-    matches!(ty, Ty::Named(name) if name == CLASS) || ty.parts().into_iter().any(holds_class)
+/// Returns whether the IR type `ty` is a class type or contains one.
+pub(crate) fn contains_class(ty: &Ty) -> bool {
+    matches!(ty, Ty::Named(name) if name == CLASS) || ty.parts().into_iter().any(contains_class)
 }
 
 impl<'a> Lowering<'a> {
-    /// The closed type for an inferred one, given the generic types of its environment.
-    /// Undetermined types become `Unit`, because any type is correct.
-    pub(crate) fn ty(&mut self, ty: TyId, env: &Env<'a>) -> Ty {
+    /// Converts the inferred type `ty` to an IR type, using the generic types of `env`.
+    /// Undetermined types become `Unit`, because any type would be correct.
+    pub(crate) fn lower_type(&mut self, ty: TyId, env: &Env<'a>) -> Ty {
         let hir = self.hir;
         match hir.types.view(ty) {
             View::Generic(generic) => {
                 self.types.generics_met += 1;
-                env.generic(generic).unwrap_or(Ty::Unit)
+                env.lookup_generic(generic).unwrap_or(Ty::Unit)
             }
             View::Var => Ty::Unit,
             View::Con(Con::Record(fields), args) => {
@@ -129,22 +132,22 @@ impl<'a> Lowering<'a> {
                     return known.clone();
                 }
                 let generics_met = self.types.generics_met;
-                let types = args.iter().map(|arg| self.ty(*arg, env)).collect();
+                let types = args.iter().map(|arg| self.lower_type(*arg, env)).collect();
                 let record = Ty::Record(fields.clone(), types);
-                self.name_record(&record, ty);
+                self.name_record_type(&record, ty);
                 if self.types.generics_met == generics_met {
                     self.types.ground_records.insert(ty, record.clone());
                 }
                 record
             }
-            View::Con(con, []) => self.constructor(con, &[], env),
+            View::Con(con, []) => self.lower_type_constructor(con, &[], env),
             View::Con(con, args) => {
-                let node = hir.types.shallow(ty);
+                let node = hir.types.follow_links(ty);
                 match self.types.abbreviated.get(&node) {
-                    None => self.constructor(con, args, env),
+                    None => self.lower_type_constructor(con, args, env),
                     Some(Some(known)) => known.clone(),
                     Some(None) => {
-                        let closed = self.constructor(con, args, env);
+                        let closed = self.lower_type_constructor(con, args, env);
                         self.types.abbreviated.insert(node, Some(closed.clone()));
                         closed
                     }
@@ -153,9 +156,9 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The abbreviations whose types the system can have. Any other one would add its declared
-    /// types to the system.
-    pub(crate) fn aliases(&mut self) -> Vec<Alias> {
+    /// Returns the type abbreviations that can be expressed in the system. Others are omitted,
+    /// because converting them would add their declared types to the system.
+    pub(crate) fn lower_aliases(&mut self) -> Vec<Alias> {
         let hir = self.hir;
         let mut aliases = Vec::new();
         for hir::Abbreviation { name, scheme, doc, span, .. } in &hir.abbreviations {
@@ -170,32 +173,34 @@ impl<'a> Lowering<'a> {
                 }
                 _ => true,
             };
-            if !hir.types.any(scheme.ty, &is_foreign) {
-                let ty = self.ty(scheme.ty, &Env::default());
+            if !hir.types.any_part(scheme.ty, &is_foreign) {
+                let ty = self.lower_type(scheme.ty, &Env::default());
                 aliases.push(Alias { name: name.clone(), ty, doc: doc.clone(), span: *span });
             }
         }
         aliases
     }
 
-    /// Names the closed type of a record after the first declaration of this type or, if there is
-    /// none, after the first with these fields.
-    fn name_record(&mut self, record: &Ty, inferred: TyId) {
+    /// Names the IR type `record` after the first declaration of that type or, if there is none,
+    /// after the first declaration with the same field names.
+    fn name_record_type(&mut self, record: &Ty, inferred: TyId) {
         if self.types.records.contains_key(record) {
             return;
         }
         let types = &self.hir.types;
         let named = || types.named_records().iter();
         let exact = named().find(|named| types.is_same(named.ty, inferred));
-        let found = exact.or_else(|| named().find(|named| types.is_alike(named.ty, inferred)));
+        let found =
+            exact.or_else(|| named().find(|named| types.has_same_constructor(named.ty, inferred)));
         self.types.records.extend(found.map(|named| (record.clone(), named.name.clone())));
     }
 
-    fn constructor(&mut self, con: &Con, args: &[TyId], env: &Env<'a>) -> Ty {
+    /// Converts the type constructor `con`, applied to `args`, to an IR type.
+    fn lower_type_constructor(&mut self, con: &Con, args: &[TyId], env: &Env<'a>) -> Ty {
         if let Con::Named(id, name) = con {
-            return self.declared(*id, name, args, env);
+            return self.lower_declared_type(*id, name, args, env);
         }
-        let args: Vec<Ty> = args.iter().map(|arg| self.ty(*arg, env)).collect();
+        let args: Vec<Ty> = args.iter().map(|arg| self.lower_type(*arg, env)).collect();
         match (con, &args[..]) {
             (Con::Int | Con::Nat, _) => Ty::Int,
             (Con::Bool, _) => Ty::Bool,
@@ -209,25 +214,37 @@ impl<'a> Lowering<'a> {
             (Con::Bag, [element]) => Ty::Bag(element.clone().into()),
             (Con::Sum, [left, right]) => Ty::Sum(left.clone().into(), right.clone().into()),
             (Con::Arrow, [from, to]) => Ty::Function(from.clone().into(), to.clone().into()),
-            (Con::Deq, [ty]) => Ty::functions([ty.clone(), ty.clone()], Ty::Bool),
+            (Con::Deq, [ty]) => Ty::curried_function([ty.clone(), ty.clone()], Ty::Bool),
             (Con::Product, _) => Ty::product(args),
-            (Con::MapSig, [key, value]) => map_operations(key, value, &self.types.opaque("map")),
-            (Con::SetSig, [element]) => set_operations(element, &self.types.opaque("set")),
+            (Con::MapSig, [key, value]) => {
+                map_implementation_ty(key, value, &self.types.declare_opaque("map"))
+            }
+            (Con::SetSig, [element]) => {
+                set_implementation_ty(element, &self.types.declare_opaque("set"))
+            }
             // Propositions, events and types have no run-time meaning.
             _ => Ty::Unit,
         }
     }
 
-    /// The closed type of a data type.
-    pub(crate) fn named(&mut self, id: TypeDefId) -> Ty {
+    /// Returns the IR type of the data type `id`.
+    pub(crate) fn lower_data_type(&mut self, id: TypeDefId) -> Ty {
         let hir = self.hir;
-        self.declared(id, &hir[id].name, &[], &Env::default())
+        self.lower_declared_type(id, &hir[id].name, &[], &Env::default())
     }
 
-    fn declared(&mut self, id: TypeDefId, stem: &SmolStr, args: &[TyId], env: &Env<'a>) -> Ty {
+    /// Converts the declared type `id`, applied to `args`, to an IR type. On first use, adds its
+    /// definition to the system under a name based on `stem`.
+    fn lower_declared_type(
+        &mut self,
+        id: TypeDefId,
+        stem: &SmolStr,
+        args: &[TyId],
+        env: &Env<'a>,
+    ) -> Ty {
         let hir = self.hir;
         if let TypeDefKind::Constant { library: Some(library), .. } = hir[id].kind {
-            let mut args = args.iter().map(|arg| Arc::new(self.ty(*arg, env)));
+            let mut args = args.iter().map(|arg| Arc::new(self.lower_type(*arg, env)));
             match (library, args.next(), args.next()) {
                 (LibraryType::Map, Some(key), Some(value)) => return Ty::Map(key, value),
                 (LibraryType::Signed, Some(content), _) => return Ty::Signed(content),
@@ -242,31 +259,32 @@ impl<'a> Lowering<'a> {
             TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
                 let is_map = matches!(hir[id].kind, TypeDefKind::Map { .. });
                 match implementation.kind {
-                    ExprKind::Param(param) if self.implementation(param).is_none() => {
-                        self.types.name(id, stem)
+                    ExprKind::Param(param) if self.library_implementation(param).is_none() => {
+                        self.types.declare_type(id, stem)
                     }
-                    _ => return self.representation(implementation, is_map),
+                    _ => return self.representation_ty(implementation, is_map),
                 }
             }
             TypeDefKind::Parameter { decider } => {
-                let name = self.types.name(id, stem);
+                let name = self.types.declare_type(id, stem);
                 let decider = decider.map(|decider| (name.clone(), decider));
                 self.types.deciders.extend(decider);
                 name
             }
-            TypeDefKind::Constant { .. } | TypeDefKind::Unread => self.types.name(id, stem),
+            TypeDefKind::Constant { .. } | TypeDefKind::Unread => self.types.declare_type(id, stem),
             TypeDefKind::Data(constructors) => {
-                let name = self.types.name(id, stem);
+                let name = self.types.declare_type(id, stem);
                 let all = constructors.iter();
-                let all =
-                    all.map(|variant| (variant.name.clone(), self.ty(variant.ty, &Env::default())));
+                let all = all.map(|variant| {
+                    (variant.name.clone(), self.lower_type(variant.ty, &Env::default()))
+                });
                 let all = all.collect();
                 self.types.define(&name, TypeKind::Data(all));
                 name
             }
             TypeDefKind::Abstract(ty) => {
-                let name = self.types.name(id, stem);
-                let ty = self.ty(*ty, &Env::default());
+                let name = self.types.declare_type(id, stem);
+                let ty = self.lower_type(*ty, &Env::default());
                 self.types.define(&name, TypeKind::Abstract(ty));
                 name
             }
@@ -274,11 +292,13 @@ impl<'a> Lowering<'a> {
         Ty::Named(name)
     }
 
-    /// The representation of the maps or sets of an implementation that the program defines: the
-    /// type of its empty map or set.
-    fn representation(&mut self, implementation: &'a hir::Expr, is_map: bool) -> Ty {
+    /// Returns the type that represents the maps or sets of a user-defined `implementation`. This
+    /// is the type of its empty map or set.
+    fn representation_ty(&mut self, implementation: &'a hir::Expr, is_map: bool) -> Ty {
         let place = if is_map { 3 } else { 1 };
-        let found = self.aside(|this| this.eval(implementation, &Env::default(), &mut Vec::new()));
+        let found = self.with_temporary_action(|this| {
+            this.eval(implementation, &Env::default(), &mut Vec::new())
+        });
         match found {
             Ok(Value::Tuple(parts)) => match parts.get(place).cloned() {
                 Some(Value::Dynamic(empty)) => empty.ty,
@@ -288,13 +308,13 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The type of a parameter. A set or map implementation determines the type of its sets or
-    /// maps.
+    /// Returns the IR type of the parameter `id`. A set or map implementation becomes the tuple of
+    /// its operations.
     pub(crate) fn param_ty(&mut self, id: hir::ParamId) -> Ty {
         let hir = self.hir;
         let param = &hir[id];
         let View::Con(con @ (Con::SetSig | Con::MapSig), args) = hir.types.view(param.ty) else {
-            return self.ty(param.ty, &Env::default());
+            return self.lower_type(param.ty, &Env::default());
         };
         let is_own = |def: &hir::TypeDef| match &def.kind {
             TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
@@ -304,49 +324,50 @@ impl<'a> Lowering<'a> {
         };
         let def = hir.type_defs.iter().position(is_own).map(|place| TypeDefId(place as u32));
         let env = Env::default();
-        let args: Vec<Ty> = args.iter().map(|arg| self.ty(*arg, &env)).collect();
+        let args: Vec<Ty> = args.iter().map(|arg| self.lower_type(*arg, &env)).collect();
         let ty = match def {
-            Some(def) => self.declared(def, &hir[def].name, &[], &env),
-            None => self.types.opaque(&param.name),
+            Some(def) => self.lower_declared_type(def, &hir[def].name, &[], &env),
+            None => self.types.declare_opaque(&param.name),
         };
         match (con, &args[..]) {
-            (Con::MapSig, [key, value]) => map_operations(key, value, &ty),
-            (_, [element, ..]) => set_operations(element, &ty),
+            (Con::MapSig, [key, value]) => map_implementation_ty(key, value, &ty),
+            (_, [element, ..]) => set_implementation_ty(element, &ty),
             _ => Ty::Unit,
         }
     }
 }
 
-/// The type of a map implementation: its operations in the order of the library.
-fn map_operations(key: &Ty, value: &Ty, map: &Ty) -> Ty {
+/// Returns the type of a map implementation, which is a tuple of its operations in the library's
+/// order.
+fn map_implementation_ty(key: &Ty, value: &Ty, map: &Ty) -> Ty {
     let key = || key.clone();
     let value = || value.clone();
     let map = || map.clone();
     let operations = [
-        Ty::functions([key(), key()], Ty::Bool),
-        Ty::functions([key(), map()], Ty::Sum(value().into(), Ty::Unit.into())),
-        Ty::functions([key(), map()], Ty::Bool),
+        Ty::curried_function([key(), key()], Ty::Bool),
+        Ty::curried_function([key(), map()], Ty::Sum(value().into(), Ty::Unit.into())),
+        Ty::curried_function([key(), map()], Ty::Bool),
         map(),
-        Ty::functions([map()], Ty::Bool),
-        Ty::functions([key(), value(), map()], map()),
-        Ty::functions([key(), value(), map()], map()),
-        Ty::functions([key(), map()], map()),
+        Ty::curried_function([map()], Ty::Bool),
+        Ty::curried_function([key(), value(), map()], map()),
+        Ty::curried_function([key(), value(), map()], map()),
+        Ty::curried_function([key(), map()], map()),
     ];
     Ty::Tuple(operations.into())
 }
 
-/// The type of a set implementation.
-fn set_operations(element: &Ty, set: &Ty) -> Ty {
+/// Returns the type of a set implementation, which is a tuple of its operations.
+fn set_implementation_ty(element: &Ty, set: &Ty) -> Ty {
     let element = || element.clone();
     let set = || set.clone();
     let operations = [
-        Ty::functions([element(), set()], Ty::Bool),
+        Ty::curried_function([element(), set()], Ty::Bool),
         set(),
-        Ty::functions([set()], Ty::Bool),
-        Ty::functions([element()], set()),
-        Ty::functions([element(), set()], set()),
-        Ty::functions([set(), set()], set()),
-        Ty::functions([element(), set()], set()),
+        Ty::curried_function([set()], Ty::Bool),
+        Ty::curried_function([element()], set()),
+        Ty::curried_function([element(), set()], set()),
+        Ty::curried_function([set(), set()], set()),
+        Ty::curried_function([element(), set()], set()),
     ];
     Ty::Tuple(operations.into())
 }

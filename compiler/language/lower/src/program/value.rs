@@ -1,4 +1,5 @@
-//! The static value of an expression, as far as the program determines it.
+//! The values of partial evaluation, which record what is known about an expression at compile
+//! time.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -23,7 +24,7 @@ pub(crate) enum Value<'a> {
     List(Vec<Value<'a>>),
     /// A function of the program.
     Closure(Rc<Closure<'a>>),
-    /// A function that is not written in the program, with the arguments applied so far.
+    /// A built-in, library or IR function, with the arguments applied so far.
     Operator(Rc<Operator<'a>>, Vec<Value<'a>>),
     /// An event class.
     Class(Rc<ClassValue<'a>>),
@@ -36,7 +37,7 @@ pub(crate) struct Closure<'a> {
     pub env: Env<'a>,
 }
 
-/// A function that is not written in the program.
+/// A function that is not a closure: a built-in, library or IR function.
 #[derive(Clone, Debug)]
 pub(crate) struct Operator<'a> {
     pub kind: OperatorKind,
@@ -47,7 +48,7 @@ pub(crate) struct Operator<'a> {
     pub definition: Option<hir::DefId>,
 }
 
-/// The kind of such a function.
+/// The kind of an `Operator`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum OperatorKind {
     /// A built-in function.
@@ -100,10 +101,10 @@ pub(crate) struct Env<'a> {
     /// Whether this is the body of a recursive function that returns classes. Its unfolding then
     /// ends at run-time decisions.
     pub unfolds: bool,
-    /// The location that faults report, if a class was created in this environment.
+    /// The location that run-time errors report, if a class was created in this environment.
     pub made_at: Option<Span>,
-    /// The definition of the program that the expression belongs to. Library definitions belong to
-    /// the one that uses them.
+    /// The user's definition that the expression belongs to. Library code belongs to the definition
+    /// that uses it.
     pub owner: Option<hir::DefId>,
     /// Inside the library, the environment of the call in the definition `owner`.
     pub caller: Option<Rc<Env<'a>>>,
@@ -121,7 +122,7 @@ pub(crate) enum Bound<'a> {
 }
 
 impl<'a> Env<'a> {
-    pub fn local(&self, id: hir::LocalId) -> Option<&Bound<'a>> {
+    pub fn lookup_local(&self, id: hir::LocalId) -> Option<&Bound<'a>> {
         self.locals.get(&id)
     }
 
@@ -129,7 +130,7 @@ impl<'a> Env<'a> {
         Rc::make_mut(&mut self.locals).insert(id, bound);
     }
 
-    pub fn generic(&self, id: GenericId) -> Option<Ty> {
+    pub fn lookup_generic(&self, id: GenericId) -> Option<Ty> {
         self.generics.get(&id).cloned()
     }
 
@@ -147,7 +148,8 @@ impl<'a> Env<'a> {
 }
 
 impl Value<'_> {
-    /// Whether it only refers to existing values.
+    /// Returns whether the value only compares or refers to existing values, so that it is cheap to
+    /// evaluate.
     pub fn is_cheap(&self) -> bool {
         match self {
             Self::Dynamic(expr) => is_cheap(expr),
@@ -156,7 +158,7 @@ impl Value<'_> {
         }
     }
 
-    /// Whether evaluating it may fault.
+    /// Returns whether evaluating the value may fail at run time.
     pub fn may_fault(&self) -> bool {
         match self {
             Self::Dynamic(expr) => expr.may_fault(),
@@ -169,8 +171,8 @@ impl Value<'_> {
     }
 }
 
-/// The remaining components of a tuple: a tuple, or the component itself if there is only one.
-pub(crate) fn whole(parts: Vec<Value<'_>>) -> Value<'_> {
+/// Returns the tuple of `parts`, or the part itself if there is only one.
+pub(crate) fn tuple_or_single(parts: Vec<Value<'_>>) -> Value<'_> {
     match <[Value<'_>; 1]>::try_from(parts) {
         Ok([only]) => only,
         Err(rest) => Value::Tuple(rest),
@@ -182,16 +184,16 @@ pub(crate) fn is_cheap(expr: &Expr) -> bool {
     let cheap = match &expr.kind {
         ExprKind::Tuple(_) | ExprKind::And(..) | ExprKind::Or(..) => true,
         ExprKind::Unary(op, _) => matches!(op, Unary::Not | Unary::Field(_)),
-        ExprKind::Binary(op, a, _) => op.compares() && is_small(&a.ty),
+        ExprKind::Binary(op, a, _) => op.is_comparison() && has_cheap_comparison(&a.ty),
         _ => expr.is_atomic(),
     };
     cheap && visit::parts(expr).into_iter().all(is_cheap)
 }
 
 /// Whether comparing values of a type takes constant time.
-fn is_small(ty: &Ty) -> bool {
+fn has_cheap_comparison(ty: &Ty) -> bool {
     match ty {
-        Ty::Tuple(parts) | Ty::Record(_, parts) => parts.iter().all(is_small),
+        Ty::Tuple(parts) | Ty::Record(_, parts) => parts.iter().all(has_cheap_comparison),
         ty => matches!(ty, Ty::Unit | Ty::Bool | Ty::Int | Ty::Loc | Ty::Tok),
     }
 }

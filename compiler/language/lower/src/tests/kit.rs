@@ -42,7 +42,7 @@ pub fn parts(text: &str, passes: &Passes) -> u32 {
     let hir = analysed(text);
     let main = hir.main.as_ref().expect("there is a main class");
     let mut lowering = Lowering::new(&hir, main.span, passes, &[], Budget::new(PARTS_MAX, 100));
-    lowering.root(main).unwrap_or_else(|_| panic!("{:#?}", lowering.diagnostics));
+    lowering.build_root_machine(main).unwrap_or_else(|_| panic!("{:#?}", lowering.diagnostics));
     lowering.budget.used()
 }
 
@@ -54,7 +54,7 @@ pub fn check_ir(text: &str, expected: &Expect) {
 
 /// Compares the functions and machines of a system.
 pub fn check_system(system: &System, expected: &Expect) {
-    let printed = evc_ir::text::print(system);
+    let printed = evc_ir::text::print_system(system);
     let start =
         ["\nfunction ", "\nmachine "].into_iter().filter_map(|word| printed.find(word)).min();
     expected.assert_eq(start.map_or("", |start| &printed[start + 1..]));

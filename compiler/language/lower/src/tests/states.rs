@@ -258,7 +258,7 @@ fn volatile_states_have_their_released_layout() {
         class Events = State (\l. 0, \l.\x.\s. s + x, Once (Skip (Sum (p + 1)))) ;;
         volatile Sum, Events ;;
         main (\l.\x.\s.\t. {ou'send c (s + t)}) o (a'base, Sum (p + 2), Events)";
-    let storage = Storage::of(&try_lower(text).unwrap(), &SourceMap::new());
+    let storage = Storage::describe(&try_lower(text).unwrap(), &SourceMap::new());
     let released = [
         "machine main",
         "  constant _ : Int",

@@ -14,7 +14,7 @@ const TEXT_MAX: usize = 100_000;
 
 fn check_small(text: &str) {
     let system = try_lower(text).unwrap_or_else(|findings| panic!("{findings:#?}"));
-    let size = evc_ir::text::print(&system).len();
+    let size = evc_ir::text::print_system(&system).len();
     assert!(size < TEXT_MAX, "{size} bytes");
 }
 
@@ -101,12 +101,12 @@ fn outlining_does_not_change_stored_states() {
     let main = r"main a'base >>= (\u. (\l.\x. f13 u x) o a'base)";
     let text = format!("let f0 (u : Int) x = {{ou'send c x}} ;; {} {main}", lines(13, link));
     let hir = analysed(&text);
-    assert!(parts(&text, &Passes::ALL) > budget::in_proportion(&hir));
+    assert!(parts(&text, &Passes::ALL) > budget::proportional_parts_limit(&hir));
     let arguments = [false, true].map(|outline| {
         let simplify = simplify::Passes { unused: true, ..simplify::Passes::NONE };
         let passes = Passes { outline, simplify, ..Passes::USUAL };
         let system = lower_with(&hir, "test.evml", &passes).expect("it is lowered");
-        system.machines.iter().map(Machine::arguments).sum::<usize>()
+        system.machines.iter().map(Machine::argument_count).sum::<usize>()
     });
     assert_eq!(arguments, [0, 1]);
 }

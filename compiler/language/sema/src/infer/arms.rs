@@ -1,4 +1,4 @@
-//! Detects arms of a `case` without their `of`.
+//! Detects arms of a `case` that lack the keyword `of`.
 //!
 //! In `case x of inl a => 1 inr b => 2`, the first arm contains the rest, because `=>` is also an
 //! operator: `1` is applied to `inr` and `b`, and implies `2`. The resulting type errors would not
@@ -11,24 +11,30 @@ use super::Infer;
 use crate::names::Entry;
 use crate::problems;
 
-/// Text inside the body of an arm that looks like the start of another arm.
+/// A part of an arm's body that looks like the start of another arm whose `of` is missing.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LostArm {
-    /// The pattern.
+    /// The source range that looks like a pattern.
     pattern: Span,
-    /// The left operand of its `=>`.
+    /// The whole left operand of the `=>` that follows the pattern.
     operand: Span,
     /// The enclosing body.
     body: Span,
 }
 
 impl Infer {
-    /// The first arm of a `case` that seems to lack its `of`.
-    pub(super) fn lost_arm(&self, arms: &[(ast::Pattern, ast::Expr)]) -> Option<LostArm> {
-        arms.iter().find_map(|(_, body)| self.lost_in(body))
+    /// Returns the first place in the bodies of `arms` that looks like another arm with a missing
+    /// `of`.
+    pub(super) fn find_arm_without_of(
+        &self,
+        arms: &[(ast::Pattern, ast::Expr)],
+    ) -> Option<LostArm> {
+        arms.iter().find_map(|(_, body)| self.find_arm_in_body(body))
     }
 
-    fn lost_in(&self, body: &ast::Expr) -> Option<LostArm> {
+    /// Returns the apparent arm in `body`, if `body` ends in an implication whose left operand ends
+    /// in something like a pattern. For example, it finds `inr b` in `1 inr b => 2`.
+    fn find_arm_in_body(&self, body: &ast::Expr) -> Option<LostArm> {
         let mut tail = body;
         while let ExprKind::Let(_, _, inner) | ExprKind::Lambda(_, inner) = &tail.kind {
             if inner.span.end != tail.span.end {
@@ -41,25 +47,25 @@ impl Infer {
         if left.span.start != tail.span.start {
             return None;
         }
-        let (pattern, operand) = self.last_pattern(left)?;
+        let (pattern, operand) = self.trailing_pattern_spans(left)?;
         Some(LostArm { pattern, operand, body: body.span })
     }
 
-    /// The last operand of an expression, if it could be a pattern, and the whole application that
-    /// ends with this operand.
-    fn last_pattern(&self, expr: &ast::Expr) -> Option<(Span, Span)> {
+    /// If `expr` ends in an application whose last arguments could be a pattern, returns the spans
+    /// of that pattern and of the whole application. For `1 inr b`, the pattern is `inr b`.
+    fn trailing_pattern_spans(&self, expr: &ast::Expr) -> Option<(Span, Span)> {
         match &expr.kind {
             ExprKind::If(_, _, last) | ExprKind::Connective(_, _, last)
                 if last.span.end == expr.span.end =>
             {
-                self.last_pattern(last)
+                self.trailing_pattern_spans(last)
             }
             ExprKind::Infix(head, op, tail) if tail.span.end == expr.span.end => {
-                match self.last_pattern(head) {
+                match self.trailing_pattern_spans(head) {
                     Some((pattern, row)) if op.text == "." => {
                         Some((pattern.to(tail.span), row.to(tail.span)))
                     }
-                    _ => self.last_pattern(tail),
+                    _ => self.trailing_pattern_spans(tail),
                 }
             }
             ExprKind::Apply(function, argument) if argument.span.end == expr.span.end => {
@@ -67,7 +73,7 @@ impl Infer {
                     ExprKind::Apply(_, constructor) => Some(constructor),
                     _ => None,
                 };
-                let constructor = constructor.filter(|name| self.names_constructor(name));
+                let constructor = constructor.filter(|name| self.is_constructor_name(name));
                 let start = constructor.map_or(argument.span, |name| name.span);
                 Some((start.to(argument.span), expr.span))
             }
@@ -75,7 +81,8 @@ impl Infer {
         }
     }
 
-    fn names_constructor(&self, expr: &ast::Expr) -> bool {
+    /// Returns whether `expr` is the name `inl`, `inr` or that of a data constructor.
+    fn is_constructor_name(&self, expr: &ast::Expr) -> bool {
         use crate::hir::{Builtin, DataFunction};
         let ExprKind::Name(name) = &expr.kind else { return false };
         matches!(
@@ -87,10 +94,10 @@ impl Infer {
         )
     }
 
-    /// Replaces the diagnostics since `before` by one saying that an arm lacks its `of`, if that is
-    /// their cause. It counts as the cause if there is an error to the left of the `=>`, or an
-    /// error that something is not a proposition.
-    pub(super) fn explain_lost_arm(&mut self, lost: LostArm, before: usize) -> bool {
+    /// If the missing `of` of `lost` explains the diagnostics from index `before` on, replaces them
+    /// by one error that says so, and returns `true`. It explains them if there is an error to the
+    /// left of the `=>`, or an error in the body that something is not a proposition.
+    pub(super) fn explain_missing_of(&mut self, lost: LostArm, before: usize) -> bool {
         let within = |outer: Span, inner: Span| outer.to(inner) == outer;
         let explained = self.diagnostics.iter().skip(before).any(|found| {
             let place = found.primary.span;

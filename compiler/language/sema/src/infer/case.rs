@@ -1,4 +1,4 @@
-//! `case` (`expressions.md` of the manual).
+//! Type-checks `case` expressions (`expressions.md` of the manual).
 
 use evc_base::Span;
 use evc_syntax::ast;
@@ -14,8 +14,9 @@ use crate::problems::Meant;
 use crate::ty::{Con, TyId, View};
 
 impl Infer {
-    /// A choice by patterns whose arms have an expected type.
-    pub(super) fn case(
+    /// Type-checks a `case` on `value` against the type `expected`. If the errors come from an arm
+    /// that lacks its `of`, reports that instead.
+    pub(super) fn check_case(
         &mut self,
         span: Span,
         value: &ast::Expr,
@@ -23,24 +24,28 @@ impl Infer {
         expected: TyId,
         reason: &Reason,
     ) -> Expr {
-        let lost = self.lost_arm(arms).filter(|_| !self.is_proposition(expected));
-        let Some(lost) = lost else { return self.arms(span, value, arms, expected, reason) };
+        let lost = if self.is_prop_type(expected) { None } else { self.find_arm_without_of(arms) };
+        let Some(lost) = lost else {
+            return self.check_case_arms(span, value, arms, expected, reason);
+        };
         let before = self.diagnostics.len();
         let comparisons = self.comparisons.len();
-        let ty = self.fresh();
-        let found = self.arms(span, value, arms, ty, &None);
-        if self.explain_lost_arm(lost, before) {
+        let ty = self.fresh_type();
+        let found = self.check_case_arms(span, value, arms, ty, &None);
+        if self.explain_missing_of(lost, before) {
             self.comparisons.truncate(comparisons);
-            return Expr { ty: expected, ..self.error(span) };
+            return Expr { ty: expected, ..self.error_expr(span) };
         }
-        self.fit(found, expected, reason)
+        self.coerce_to(found, expected, reason)
     }
 
-    fn is_proposition(&self, ty: TyId) -> bool {
+    fn is_prop_type(&self, ty: TyId) -> bool {
         matches!(self.hir.types.view(ty), View::Con(Con::Prop, _))
     }
 
-    fn arms(
+    /// Type-checks the matched `value` and all `arms` of a `case`, and checks their coverage if the
+    /// patterns have no errors.
+    fn check_case_arms(
         &mut self,
         span: Span,
         value: &ast::Expr,
@@ -48,37 +53,40 @@ impl Infer {
         expected: TyId,
         reason: &Reason,
     ) -> Expr {
-        let value = self.infer(value);
+        let value = self.infer_expr(value);
         let matched = Some((value.span, "the value that is matched".into()));
         let mut sound = !matches!(value.kind, ExprKind::Error);
         let mut same = None;
         let found_before = self.diagnostics.len();
         let mut checked: Vec<(Pat, Expr)> = Vec::new();
         let has_some = self.scope.get("some").is_none()
-            && arms.iter().any(|(pat, _)| names_some(Part::Pattern(pat)));
+            && arms.iter().any(|(pat, _)| contains_some_pattern(Part::Pattern(pat)));
         for (at, (pat, body)) in arms.iter().enumerate() {
-            // Without `import none`, EventML reads `none` as a variable. Such a text keeps that
-            // meaning wherever it has one: a variable cannot precede another arm.
+            // Without `import none`, EventML reads `none` as a variable. That reading is kept
+            // wherever it is valid. It is not valid before another arm, which a variable would make
+            // unreachable.
             let is_whole = matches!(pat.kind, ast::PatternKind::Var(_));
             self.matches_options = has_some || is_whole && at + 1 < arms.len();
             let mark = self.scope.mark();
             let before = self.diagnostics.len();
-            let pat = self.arm_pat(pat, value.ty, &matched);
+            let pat = self.check_arm_pattern(pat, value.ty, &matched);
             sound &= self.diagnostics.len() == before;
-            self.forget_repeated(found_before, before);
-            let body = self.check(body, expected, if reason.is_some() { reason } else { &same });
+            self.drop_repeated_diagnostics(found_before, before);
+            let body =
+                self.check_expr(body, expected, if reason.is_some() { reason } else { &same });
             self.scope.leave(mark);
             same = same.or(Some((body.span, "the first arm has this type".into())));
             checked.push((pat, body));
         }
         if sound {
-            self.check_arms(span, &value, &checked, swallows(span, arms));
+            self.check_case_coverage(span, &value, &checked, trailing_inner_case(span, arms));
         }
         Expr { kind: ExprKind::Case(value.into(), checked), ty: expected, span }
     }
 
-    /// Drops diagnostics about a pattern that repeat those of an arm above it.
-    fn forget_repeated(&mut self, from: usize, new: usize) {
+    /// Drops the diagnostics from index `new` on that repeat an earlier diagnostic from index
+    /// `from` on, so that the same error in several arms is reported once.
+    fn drop_repeated_diagnostics(&mut self, from: usize, new: usize) {
         let fresh = self.diagnostics.split_off(new);
         for found in fresh {
             let earlier = self.diagnostics.get(from..).unwrap_or_default();
@@ -95,33 +103,34 @@ impl Infer {
     }
 
     /// Reports uncovered values and unreachable arms.
-    fn check_arms(
+    fn check_case_coverage(
         &mut self,
         case: Span,
         value: &Expr,
         arms: &[(Pat, Expr)],
         swallows: Option<Span>,
     ) {
-        let patterns = Pattern::all(&arms.iter().map(|(pat, _)| pat).collect::<Vec<_>>());
-        match exhaust::missing(&self.hir, &patterns) {
+        let patterns = Pattern::from_arms(&arms.iter().map(|(pat, _)| pat).collect::<Vec<_>>());
+        match exhaust::find_unmatched_values(&self.hir, &patterns) {
             Ok(None) => {}
             Ok(Some(missing)) => {
-                let text = exhaust::show(&self.hir, &missing);
-                let arm = exhaust::show(&self.hir, &exhaust::general(&missing));
+                let text = exhaust::format_pattern(&self.hir, &missing);
+                let arm =
+                    exhaust::format_pattern(&self.hir, &exhaust::generalise_literals(&missing));
                 self.report(problems::not_exhaustive(case, value.span, &text, &arm, swallows));
             }
-            Err(TooLarge) => return self.report(problems::too_many_combinations(value.span)),
+            Err(TooLarge) => return self.report(problems::exhaustiveness_undecided(value.span)),
         }
-        let redundant = match exhaust::redundant(&self.hir, &patterns) {
+        let redundant = match exhaust::find_redundant_arms(&self.hir, &patterns) {
             Ok(redundant) => redundant,
-            Err(TooLarge) => return self.report(problems::arms_not_followed(value.span)),
+            Err(TooLarge) => return self.report(problems::reachability_undecided(value.span)),
         };
         let mut explained = None;
         for Redundant { arm, by } in redundant {
             let (Some((arm, _)), earlier) = (arms.get(arm), by.and_then(|by| arms.get(by))) else {
                 continue;
             };
-            let variable = earlier.and_then(|(pat, _)| self.meant(pat));
+            let variable = earlier.and_then(|(pat, _)| self.shadowed_meaning(pat));
             if variable.is_some() && explained == by {
                 continue;
             }
@@ -132,8 +141,9 @@ impl Infer {
         }
     }
 
-    /// The meaning that the name of a catch-all variable has outside the `case`.
-    fn meant(&self, pat: &Pat) -> Option<(SmolStr, Meant)> {
+    /// If `pat` is a variable whose name is also in scope outside the `case`, returns the name and
+    /// whether it denotes a constructor or a value there.
+    fn shadowed_meaning(&self, pat: &Pat) -> Option<(SmolStr, Meant)> {
         let PatKind::Var(id) = pat.kind else { return None };
         let name = &self.hir[id].name;
         let meant = match self.scope.get(name)? {
@@ -144,17 +154,18 @@ impl Infer {
     }
 }
 
-/// Whether a pattern has the constructor `some`.
-fn names_some(part: Part<'_>) -> bool {
+/// Returns whether `part` is a pattern that contains the constructor `some`.
+fn contains_some_pattern(part: Part<'_>) -> bool {
     let Part::Pattern(pattern) = part else { return false };
     let mut found =
         matches!(&pattern.kind, ast::PatternKind::Constructor(name, _) if name.text == "some");
-    part.each_child(&mut |child| found |= names_some(child));
+    part.for_each_child(&mut |child| found |= contains_some_pattern(child));
     found
 }
 
-/// The inner `case` at the end of a `case`, if it takes all the arms after it.
-fn swallows(span: Span, arms: &[(ast::Pattern, ast::Expr)]) -> Option<Span> {
+/// If the last of `arms` is an inner `case` without parentheses, returns its span. Such a `case`
+/// takes all following arms, even those meant for the outer `case`.
+fn trailing_inner_case(span: Span, arms: &[(ast::Pattern, ast::Expr)]) -> Option<Span> {
     let (_, last) = arms.last()?;
     let inner = matches!(last.kind, ast::ExprKind::Case(..));
     (inner && last.span.end == span.end).then_some(last.span)

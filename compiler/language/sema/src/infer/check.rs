@@ -1,4 +1,4 @@
-//! Expressions of an expected type.
+//! Type-checks expressions against an expected type.
 //!
 //! The expected type is passed on to subexpressions, so that a mismatch is reported at its cause
 //! and not for the whole expression.
@@ -12,42 +12,46 @@ use crate::problems;
 use crate::ty::{Con, TyId, View};
 
 impl Infer {
-    /// An expression of an expected type.
-    pub(super) fn check(&mut self, expr: &ast::Expr, expected: TyId, reason: &Reason) -> Expr {
+    /// Type-checks `expr` against the type `expected` and returns the typed expression. `reason`
+    /// explains in a mismatch error why that type is expected.
+    pub(super) fn check_expr(&mut self, expr: &ast::Expr, expected: TyId, reason: &Reason) -> Expr {
         let span = expr.span;
         if self.branches.ends.remove(&span) {
-            return self.open_end(expr, expected);
+            return self.infer_marked_tail(expr, expected);
         }
         match &expr.kind {
             ast::ExprKind::If(condition, yes, no) => {
                 let condition = self.check_bool(condition, "a condition is a `Bool`");
-                let yes = self.check(yes, expected, reason);
+                let yes = self.check_expr(yes, expected, reason);
                 let same = Some((yes.span, "the other branch has this type".into()));
-                let no = self.check(no, expected, if reason.is_some() { reason } else { &same });
+                let no =
+                    self.check_expr(no, expected, if reason.is_some() { reason } else { &same });
                 let kind = ExprKind::If(condition.into(), yes.into(), no.into());
                 return Expr { kind, ty: expected, span };
             }
             ast::ExprKind::Let(kind, binding, body) => {
-                return self.local_definition(span, *kind, binding, body, expected, reason);
+                return self.check_local_let(span, *kind, binding, body, expected, reason);
             }
             ast::ExprKind::Case(value, arms) => {
-                return self.case(span, value, arms, expected, reason);
+                return self.check_case(span, value, arms, expected, reason);
             }
             ast::ExprKind::Map(_) | ast::ExprKind::Set(_) => {
-                return self.map(expr, expected, reason);
+                return self.check_map_literal(expr, expected, reason);
             }
-            ast::ExprKind::Bag(elements) if self.is_mistaken_record(elements, expected) => {
-                return Expr { ty: expected, ..self.error(span) };
+            ast::ExprKind::Bag(elements) if self.reject_bag_meant_as_record(elements, expected) => {
+                return Expr { ty: expected, ..self.error_expr(span) };
             }
-            ast::ExprKind::Record(fields) => return self.record(span, fields, expected, reason),
+            ast::ExprKind::Record(fields) => {
+                return self.check_record_literal(span, fields, expected, reason);
+            }
             ast::ExprKind::Update(record, fields) => {
-                return self.update(span, record, fields, expected, reason);
+                return self.check_record_update(span, record, fields, expected, reason);
             }
             ast::ExprKind::Comprehension(collected, clauses) => {
-                return self.comprehension(span, collected, clauses, expected, reason);
+                return self.check_comprehension(span, collected, clauses, expected, reason);
             }
             ast::ExprKind::Wait(seconds, value) => {
-                return self.wait(span, seconds, value, expected, reason);
+                return self.check_wait(span, seconds, value, expected, reason);
             }
             _ => {}
         }
@@ -55,14 +59,15 @@ impl Infer {
             View::Con(con, args) => {
                 let con = con.clone();
                 let args = args.to_vec();
-                self.check_against(expr, &con, &args, expected, reason)
+                self.check_against_constructor(expr, &con, &args, expected, reason)
             }
-            View::Var | View::Generic(_) => self.check_inferred(expr, expected, reason),
+            View::Var | View::Generic(_) => self.infer_then_coerce(expr, expected, reason),
         }
     }
 
-    /// An expression whose expected type is built by a known constructor.
-    fn check_against(
+    /// Type-checks `expr` against the type `expected`, which is known to be `con` applied to
+    /// `args`.
+    fn check_against_constructor(
         &mut self,
         expr: &ast::Expr,
         con: &Con,
@@ -73,28 +78,30 @@ impl Infer {
         let span = expr.span;
         match (&expr.kind, con, args) {
             (ast::ExprKind::Bounded(quantifier, clauses, body), Con::Prop | Con::Bool, _) => {
-                self.bounded_quantifier(span, *quantifier, clauses, body, Some(con.clone()))
+                self.check_bounded_quantifier(span, *quantifier, clauses, body, Some(con.clone()))
             }
             (_, Con::Prop, _) => {
-                let found = self.infer(expr);
-                self.as_proposition(found)
+                let found = self.infer_expr(expr);
+                self.coerce_to_proposition(found)
             }
             (ast::ExprKind::Lambda(pat, body), Con::Arrow, [from, to]) => {
-                self.lambda(span, pat, *from, reason, |infer| infer.check(body, *to, reason))
+                self.check_lambda(span, pat, *from, reason, |infer| {
+                    infer.check_expr(body, *to, reason)
+                })
             }
             (ast::ExprKind::Tuple(parts), Con::Product, _) => {
-                self.tuple(span, parts, expected, reason)
+                self.check_tuple(span, parts, expected, reason)
             }
             (ast::ExprKind::List(elements), Con::List, [element]) => {
-                self.elements(span, elements, Con::List, *element, reason)
+                self.check_collection_elements(span, elements, Con::List, *element, reason)
             }
             (ast::ExprKind::Bag(elements), Con::Bag, [element]) => {
-                self.elements(span, elements, Con::Bag, *element, reason)
+                self.check_collection_elements(span, elements, Con::Bag, *element, reason)
             }
             (ast::ExprKind::Infix(left, op, right), Con::Class, _)
                 if self.class_operator_of(op).is_some() =>
             {
-                self.class_operator(span, left, op, right, expected, reason)
+                self.check_class_operator(span, left, op, right, expected, reason)
             }
             (ast::ExprKind::Infix(left, op, right), Con::Bool, _)
                 if op.text == "||" && self.class_operator_of(op).is_some() =>
@@ -112,67 +119,77 @@ impl Infer {
             (ast::ExprKind::Row(first, rest), Con::Class | Con::Bool, _)
                 if rest.iter().any(|(op, _)| self.class_operator_of(op).is_some()) =>
             {
-                self.row(span, first, rest, Some((expected, reason)))
+                self.check_operator_row(span, first, rest, Some((expected, reason)))
             }
-            (kind, Con::Class, _) if is_class_form(kind) => self.class_form(expr, expected, reason),
-            _ => self.check_inferred(expr, expected, reason),
+            (kind, Con::Class, _) if is_class_form(kind) => {
+                self.check_class_form(expr, expected, reason)
+            }
+            _ => self.infer_then_coerce(expr, expected, reason),
         }
     }
 
-    /// An expression that is inferred first and then compared with the expected type.
-    fn check_inferred(&mut self, expr: &ast::Expr, expected: TyId, reason: &Reason) -> Expr {
-        let found = self.infer(expr);
+    /// Infers the type of `expr`, then coerces the result to `expected` or reports a mismatch.
+    fn infer_then_coerce(&mut self, expr: &ast::Expr, expected: TyId, reason: &Reason) -> Expr {
+        let found = self.infer_expr(expr);
         let bool = matches!(self.hir.types.view(expected), View::Con(Con::Bool, _));
-        if bool && self.is_misplaced(expr, &found, reason) {
+        if bool && self.reject_prop_as_condition(expr, &found, reason) {
             return found;
         }
         let before = self.diagnostics.len();
         let ty = found.ty;
-        let fitted = self.fit(found, expected, reason);
-        self.explain_wrapped(before, expr, expected, ty);
+        let fitted = self.coerce_to(found, expected, reason);
+        self.explain_needless_wrapping(before, expr, expected, ty);
         fitted
     }
 
-    /// A tuple where a product is expected, component by component.
-    fn tuple(&mut self, span: Span, parts: &[ast::Expr], expected: TyId, reason: &Reason) -> Expr {
+    /// Type-checks the tuple `parts` against the product type `expected`, component by component.
+    fn check_tuple(
+        &mut self,
+        span: Span,
+        parts: &[ast::Expr],
+        expected: TyId,
+        reason: &Reason,
+    ) -> Expr {
         let before = self.diagnostics.len();
-        let wanted = self.split(expected, parts.len());
+        let wanted = self.split_product_type(expected, parts.len());
         let mut checked = Vec::new();
         for (at, part) in parts.iter().enumerate() {
             let wanted = wanted.as_ref().and_then(|wanted| wanted.get(at)).copied();
             checked.push(match wanted {
-                Some(wanted) if !self.lacks_components(part, wanted) => {
-                    self.check(part, wanted, reason)
+                Some(wanted) if !self.may_lack_components(part, wanted) => {
+                    self.check_expr(part, wanted, reason)
                 }
-                _ => self.infer(part),
+                _ => self.infer_expr(part),
             });
         }
         let types: Vec<_> = checked.iter().map(|part| part.ty).collect();
         let ty = self.hir.types.product(&types);
         // A wrong component has already been reported.
-        if !self.reported_since(before) && self.hir.types.unify(expected, ty).is_err() {
-            self.report_tuple(span, expected, ty, parts.len(), reason);
+        if !self.has_errors_since(before) && self.hir.types.unify(expected, ty).is_err() {
+            self.report_tuple_mismatch(span, expected, ty, parts.len(), reason);
         }
-        if self.reported_since(before) {
+        if self.has_errors_since(before) {
             return Expr { kind: ExprKind::Error, ty: expected, span };
         }
         Expr { kind: ExprKind::Tuple(checked), ty: expected, span }
     }
 
-    /// Whether there are errors after the first `before` diagnostics.
-    fn reported_since(&self, before: usize) -> bool {
+    /// Returns whether any diagnostic from index `before` on is an error.
+    fn has_errors_since(&self, before: usize) -> bool {
         self.diagnostics.iter().skip(before).any(Diagnostic::is_error)
     }
 
-    /// Whether a product is expected of an expression that is not a literal tuple, as for the last
-    /// component of a tuple that is too short: then the whole tuple may be wrong.
-    fn lacks_components(&self, part: &ast::Expr, wanted: TyId) -> bool {
+    /// Returns whether `wanted` is a product type but `part` is not written as a tuple. This
+    /// happens for the last component of a tuple that is too short, so the error may concern the
+    /// whole tuple.
+    fn may_lack_components(&self, part: &ast::Expr, wanted: TyId) -> bool {
         matches!(self.hir.types.view(wanted), View::Con(Con::Product, _))
             && !matches!(part.kind, ast::ExprKind::Tuple(_))
     }
 
-    /// The types of the components of a tuple of this length, if the product determines them.
-    fn split(&self, ty: TyId, count: usize) -> Option<Vec<TyId>> {
+    /// Splits the product type `ty` into `count` component types, of which the last may itself be a
+    /// product. Returns `None` if `ty` is not known to have that many components.
+    fn split_product_type(&self, ty: TyId, count: usize) -> Option<Vec<TyId>> {
         let mut components = Vec::new();
         let mut rest = ty;
         while components.len() + 1 < count {
@@ -186,7 +203,9 @@ impl Infer {
         Some(components)
     }
 
-    fn report_tuple(
+    /// Reports that a tuple of `parts` components does not have the type `expected`, with a
+    /// specific message if the lengths differ.
+    fn report_tuple_mismatch(
         &mut self,
         span: Span,
         expected: TyId,
@@ -194,29 +213,29 @@ impl Infer {
         parts: usize,
         reason: &Reason,
     ) {
-        let components = self.hir.types.components(expected).len();
+        let components = self.hir.types.product_components(expected).len();
         if components == parts || self.ungrouped {
             return self.unify(span, expected, found, reason);
         }
-        let (expected, found) = self.texts(expected, found);
-        self.report(problems::tuple_length(
+        let (expected, found) = self.format_type_pair(expected, found);
+        self.report(problems::wrong_tuple_length(
             span,
             &expected,
             &found,
-            self.in_words(reason),
+            self.format_reason(reason),
             components,
         ));
     }
 
-    /// Two types as text, with shared names of variables.
-    pub(super) fn texts(&self, one: TyId, other: TyId) -> (String, String) {
+    /// Formats two types so that a type variable has the same name in both.
+    pub(super) fn format_type_pair(&self, one: TyId, other: TyId) -> (String, String) {
         let mut texts = self.hir.types.show_all(&[one, other]).into_iter();
         let mut next = || texts.next().unwrap_or_default();
         (next(), next())
     }
 }
 
-/// Whether an expression is a class form with a keyword.
+/// Returns whether `kind` is built-in syntax for an event class, such as `State (…)` or `f o X`.
 fn is_class_form(kind: &ast::ExprKind) -> bool {
     matches!(
         kind,

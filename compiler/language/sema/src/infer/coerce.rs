@@ -12,20 +12,23 @@ use crate::ty::{Con, TyId, View};
 
 /// The conversion to the expected type.
 enum Coercion {
-    /// A `Nat` is an `Int`.
+    /// A `Nat` is used as an `Int`.
     ToInt,
-    /// A literal is a `Nat`.
+    /// A non-negative integer literal is used as a `Nat`.
     Natural,
-    /// A decider used as its function, with this type for the first operand.
+    /// An equality decider is used as its comparison function. Contains the type of the first
+    /// operand.
     Function(TyId),
-    /// A function with this number of arguments, from a `Bool` result to a `Prop` result.
+    /// A function that returns a `Bool` is used as one that returns a `Prop`. Contains the number
+    /// of its arguments.
     Predicate(usize),
 }
 
 impl Infer {
-    /// Converts an inferred expression to the expected type.
-    pub(super) fn fit(&mut self, found: Expr, expected: TyId, reason: &Reason) -> Expr {
-        match self.coercion(&found, expected) {
+    /// Converts `found` to the type `expected` with an implicit conversion if one applies.
+    /// Otherwise unifies the two types and reports any mismatch.
+    pub(super) fn coerce_to(&mut self, found: Expr, expected: TyId, reason: &Reason) -> Expr {
+        match self.find_coercion(&found, expected) {
             None => {
                 self.unify(found.span, expected, found.ty, reason);
                 found
@@ -40,31 +43,33 @@ impl Infer {
                 let decider = self.hir.types.con(Con::Deq, [operand]);
                 self.unify(found.span, decider, found.ty, reason);
                 let function = self.function_of_decider(found, operand);
-                self.fit(function, expected, reason)
+                self.coerce_to(function, expected, reason)
             }
             Some(Coercion::Predicate(arguments)) => {
-                let bool = self.atom(Con::Bool);
-                let wanted = self.with_result(expected, arguments, bool);
+                let bool = self.atomic_type(Con::Bool);
+                let wanted = self.replace_result_type(expected, arguments, bool);
                 self.unify(found.span, wanted, found.ty, reason);
-                self.predicate(found, arguments)
+                self.lift_to_proposition(found, arguments)
             }
         }
     }
 
-    /// The type of a function with its result replaced after this number of arguments.
-    fn with_result(&mut self, function: TyId, arguments: usize, result: TyId) -> TyId {
+    /// Returns the type `function` with its result after `arguments` arguments replaced by
+    /// `result`.
+    fn replace_result_type(&mut self, function: TyId, arguments: usize, result: TyId) -> TyId {
         match self.hir.types.view(function) {
             View::Con(Con::Arrow, [from, to]) if arguments > 0 => {
                 let from = *from;
                 let to = *to;
-                let to = self.with_result(to, arguments - 1, result);
+                let to = self.replace_result_type(to, arguments - 1, result);
                 self.hir.types.arrow(from, to)
             }
             _ => result,
         }
     }
 
-    fn coercion(&self, found: &Expr, expected: TyId) -> Option<Coercion> {
+    /// Returns the implicit conversion that turns `found` into the type `expected`, if any.
+    fn find_coercion(&self, found: &Expr, expected: TyId) -> Option<Coercion> {
         let types = &self.hir.types;
         let View::Con(wanted, args) = types.view(expected) else { return None };
         let View::Con(given, _) = types.view(found.ty) else { return None };
@@ -75,14 +80,15 @@ impl Infer {
             }
             (Con::Arrow, Con::Deq, [operand, _]) => Some(Coercion::Function(*operand)),
             (Con::Arrow, Con::Arrow, _) => {
-                self.predicate_arguments(expected, found.ty).map(Coercion::Predicate)
+                self.predicate_arity(expected, found.ty).map(Coercion::Predicate)
             }
             _ => None,
         }
     }
 
-    /// After how many arguments a function returns a `Bool` where a `Prop` is expected.
-    fn predicate_arguments(&self, expected: TyId, found: TyId) -> Option<usize> {
+    /// If the function type `found` returns a `Bool` where `expected` returns a `Prop`, returns the
+    /// number of arguments before that result.
+    fn predicate_arity(&self, expected: TyId, found: TyId) -> Option<usize> {
         let mut expected = expected;
         let mut found = found;
         let mut arguments = 0;
@@ -98,10 +104,10 @@ impl Infer {
         }
     }
 
-    /// `eqof d`
+    /// Builds `eqof decider`, the function that compares two values of type `decided`.
     fn function_of_decider(&mut self, decider: Expr, decided: TyId) -> Expr {
         let span = decider.span;
-        let bool = self.atom(Con::Bool);
+        let bool = self.atomic_type(Con::Bool);
         let types = &mut self.hir.types;
         let rest = types.arrow(decided, bool);
         let ty = types.arrow(decided, rest);
@@ -110,8 +116,9 @@ impl Infer {
         Expr { kind: ExprKind::Apply(equal_by.into(), decider.into()), ty, span }
     }
 
-    /// `\x y. f x y holds` for a function of that many arguments to `Bool`.
-    fn predicate(&mut self, function: Expr, arguments: usize) -> Expr {
+    /// Turns `function`, which returns a `Bool` after `arguments` arguments, into a function that
+    /// returns a `Prop`. With two arguments, `f` becomes `\x0 x1. f x0 x1 holds`.
+    fn lift_to_proposition(&mut self, function: Expr, arguments: usize) -> Expr {
         let span = function.span;
         let mut pats = Vec::new();
         let mut body = function;
@@ -119,13 +126,13 @@ impl Infer {
             let View::Con(Con::Arrow, [from, to]) = self.hir.types.view(body.ty) else { break };
             let from = *from;
             let to = *to;
-            let local = self.local(SmolStr::new(format!("x{at}")), from, span);
+            let local = self.add_local(SmolStr::new(format!("x{at}")), from, span);
             pats.push(Pat { kind: PatKind::Var(local), ty: from, span });
             let argument = Expr { kind: ExprKind::Local(local, Vec::new()), ty: from, span };
             let kind = ExprKind::Apply(body.into(), argument.into());
             body = Expr { kind, ty: to, span };
         }
-        let prop = self.atom(Con::Prop);
+        let prop = self.atomic_type(Con::Prop);
         let holds = Expr { kind: ExprKind::Holds(body.into()), ty: prop, span };
         pats.into_iter().rev().fold(holds, |body, pat| {
             let ty = self.hir.types.arrow(pat.ty, body.ty);

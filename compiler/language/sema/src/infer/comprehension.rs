@@ -1,30 +1,34 @@
 //! Comprehensions and bounded quantifiers (`expressions.md` of the manual).
 //!
-//! They stand for loops of the library: one loop for each generator, with the later clauses inside.
-//! A quantifier of a proposition stands for a quantifier over a type, bounded by membership.
+//! They are desugared to the library's loops: one loop for each generator, with the later clauses
+//! nested inside. A bounded quantifier over a proposition becomes a quantifier over the element
+//! type, guarded by a membership test.
 
 use evc_base::Span;
 use evc_syntax::ast::{self, Collected, Quantifier};
 
-use super::build::conditional;
+use super::build::build_if;
 use super::waiting::{Need, Waiting};
 use super::{Infer, Reason};
 use crate::hir::{Builtin, Connective, Expr, ExprKind, Pat, PatKind, Spelling};
 use crate::prelude::{FLAT_MAP, FOLD};
 use crate::ty::{Con, TyId, View};
 
-/// A clause with its types.
+/// A type-checked clause of a comprehension or bounded quantifier.
 enum Clause {
-    /// A pattern, and the list of the values that it takes.
+    /// A generator `p in xs`, with its pattern and the list of values that it iterates over.
     Generator(Pat, Expr),
     Condition(Expr),
 }
 
 impl Infer {
-    /// Checks clauses, and binds their variables in the current scope.
-    fn clauses(&mut self, clauses: &[ast::Clause], needs_order: bool) -> Vec<Clause> {
+    /// Type-checks `clauses` and binds their variables in the current scope. `needs_order` is set
+    /// if the result is a list.
+    fn check_clauses(&mut self, clauses: &[ast::Clause], needs_order: bool) -> Vec<Clause> {
         let clause = |clause: &ast::Clause| match clause {
-            ast::Clause::Generator(pattern, source) => self.generator(pattern, source, needs_order),
+            ast::Clause::Generator(pattern, source) => {
+                self.check_generator(pattern, source, needs_order)
+            }
             ast::Clause::Condition(condition) => {
                 Clause::Condition(self.check_bool(condition, "a condition is a `Bool`"))
             }
@@ -32,23 +36,30 @@ impl Infer {
         clauses.iter().map(clause).collect()
     }
 
-    /// `p in xs`
-    fn generator(&mut self, pattern: &ast::Pattern, source: &ast::Expr, is_list: bool) -> Clause {
-        let source = self.infer(source);
+    /// Type-checks the generator `pattern in source`. The element type is resolved once the type of
+    /// `source` is known.
+    fn check_generator(
+        &mut self,
+        pattern: &ast::Pattern,
+        source: &ast::Expr,
+        is_list: bool,
+    ) -> Clause {
+        let source = self.infer_expr(source);
         let span = source.span;
-        let result = self.fresh();
+        let result = self.fresh_type();
         if !matches!(source.kind, ExprKind::Error) {
             let need = Need::Values { pattern: pattern.span, needs_order: is_list };
-            self.wait_for(Waiting { subject: source.ty, span, need, result });
+            self.resolve_or_postpone(Waiting { subject: source.ty, span, need, result });
         }
         let why = Some((span, "the collection has values of this type".into()));
-        let pat = self.pat(pattern, result, &why);
+        let pat = self.check_binding_pattern(pattern, result, &why);
         let ty = self.hir.types.con(Con::List, [result]);
         Clause::Generator(pat, Expr { kind: ExprKind::Elements(source.into()), ty, span })
     }
 
-    /// `{e | c, …}` and the same for other collections.
-    pub(super) fn comprehension(
+    /// Type-checks a list, bag, set or map comprehension such as `{e | c, …}` against `expected`,
+    /// and desugars it to loops.
+    pub(super) fn check_comprehension(
         &mut self,
         span: Span,
         collected: &Collected,
@@ -56,47 +67,50 @@ impl Infer {
         expected: TyId,
         reason: &Reason,
     ) -> Expr {
-        let element = self.fresh();
+        let element = self.fresh_type();
         let value = match collected {
-            Collected::Set(_) => self.atom(Con::Unit),
-            _ => self.fresh(),
+            Collected::Set(_) => self.atomic_type(Con::Unit),
+            _ => self.fresh_type(),
         };
         let empty = match collected {
-            Collected::List(_) => self.collection_of(span, Con::List, element, Vec::new()),
-            Collected::Bag(_) => self.collection_of(span, Con::Bag, element, Vec::new()),
-            Collected::Set(_) | Collected::Map(..) => self.empty_map(span, element, value),
+            Collected::List(_) => self.build_collection(span, Con::List, element, Vec::new()),
+            Collected::Bag(_) => self.build_collection(span, Con::Bag, element, Vec::new()),
+            Collected::Set(_) | Collected::Map(..) => self.build_empty_map(span, element, value),
         };
-        // The parts are checked against the expected type. If it is another collection, that is
-        // reported below.
+        // The elements are checked against the expected type. If a different kind of collection is
+        // expected, the mismatch is reported below.
         let fits = self.hir.types.unify(expected, empty.ty).is_ok();
         let inside = if fits { reason } else { &None };
         let mark = self.scope.mark();
-        let clauses = self.clauses(clauses, matches!(collected, Collected::List(_)));
+        let clauses = self.check_clauses(clauses, matches!(collected, Collected::List(_)));
         let made = match collected {
             Collected::List(member) | Collected::Bag(member) => {
-                let member = self.check(member, element, inside);
-                self.joined(clauses.into_iter(), member, empty)
+                let member = self.check_expr(member, element, inside);
+                self.desugar_to_flat_map(clauses.into_iter(), member, empty)
             }
             Collected::Set(key) => {
-                let key = self.check(key, element, inside);
-                let unit = self.constant(key.span, ExprKind::Unit, Con::Unit);
-                self.inserted(clauses.into_iter(), [key, unit], empty)
+                let key = self.check_expr(key, element, inside);
+                let unit = self.expr_of_atomic_type(key.span, ExprKind::Unit, Con::Unit);
+                self.desugar_to_map_inserts(clauses.into_iter(), [key, unit], empty)
             }
             Collected::Map(key, mapped) => {
-                let entry = [self.check(key, element, inside), self.check(mapped, value, inside)];
-                self.inserted(clauses.into_iter(), entry, empty)
+                let entry =
+                    [self.check_expr(key, element, inside), self.check_expr(mapped, value, inside)];
+                self.desugar_to_map_inserts(clauses.into_iter(), entry, empty)
             }
         };
         self.scope.leave(mark);
-        if fits { made } else { self.fit(made, expected, reason) }
+        if fits { made } else { self.coerce_to(made, expected, reason) }
     }
 
-    fn collection_of(&mut self, span: Span, con: Con, element: TyId, parts: Vec<Expr>) -> Expr {
+    /// Builds a list literal from `parts` if `con` is `List`, and a bag literal otherwise.
+    fn build_collection(&mut self, span: Span, con: Con, element: TyId, parts: Vec<Expr>) -> Expr {
         let kind = if con == Con::List { ExprKind::List(parts) } else { ExprKind::Bag(parts) };
         Expr { kind, ty: self.hir.types.con(con, [element]), span }
     }
 
-    fn empty_map(&mut self, span: Span, key: TyId, value: TyId) -> Expr {
+    /// Builds the library's empty map with the types `key` and `value`.
+    fn build_empty_map(&mut self, span: Span, key: TyId, value: TyId) -> Expr {
         let empty = self.library_value(span, "map-empty");
         if let View::Con(_, &[own_key, own_value]) = self.hir.types.view(empty.ty) {
             self.unify(span, own_key, key, &None);
@@ -105,9 +119,10 @@ impl Infer {
         empty
     }
 
-    /// A list or bag, of the same kind as `empty`, with an element for each choice that the clauses
-    /// allow.
-    fn joined(
+    /// Desugars a list or bag comprehension to nested flat-maps and conditionals. The result is the
+    /// same kind of collection as `empty`. For example, `[e | x in xs, c]` becomes a flat-map of
+    /// `\x. if c then [e] else []` over `xs`.
+    fn desugar_to_flat_map(
         &mut self,
         mut clauses: impl Iterator<Item = Clause>,
         element: Expr,
@@ -119,25 +134,26 @@ impl Infer {
             None if is_bag => Expr { kind: ExprKind::Bag(vec![element]), ..empty },
             None => Expr { kind: ExprKind::List(vec![element]), ..empty },
             Some(Clause::Condition(condition)) => {
-                let rest = self.joined(clauses, element, empty.clone());
-                conditional(span, condition, rest, empty)
+                let rest = self.desugar_to_flat_map(clauses, element, empty.clone());
+                build_if(span, condition, rest, empty)
             }
             Some(Clause::Generator(pat, values)) => {
                 let View::Con(_, &[ty]) = self.hir.types.view(empty.ty) else {
                     panic!("a list or bag has a type of elements");
                 };
-                let none = self.collection_of(span, Con::List, ty, Vec::new());
-                let rest = self.joined(clauses, element, none);
-                let each = self.wrap_lambda(pat, rest);
+                let none = self.build_collection(span, Con::List, ty, Vec::new());
+                let rest = self.desugar_to_flat_map(clauses, element, none);
+                let each = self.build_lambda(pat, rest);
                 let flat_map = self.library_value(span, FLAT_MAP);
-                let list = self.call(span, flat_map, [each, values]);
+                let list = self.build_call(span, flat_map, [each, values]);
                 if is_bag { Expr { kind: ExprKind::ToBag(list.into()), ..empty } } else { list }
             }
         }
     }
 
-    /// A map with an entry added for each choice that the clauses allow.
-    fn inserted(
+    /// Desugars a set or map comprehension to nested folds that start from `map` and insert `key`
+    /// and `value` for each combination of values that satisfies `clauses`.
+    fn desugar_to_map_inserts(
         &mut self,
         mut clauses: impl Iterator<Item = Clause>,
         [key, value]: [Expr; 2],
@@ -147,22 +163,22 @@ impl Infer {
         match clauses.next() {
             None => {
                 let put = self.library_value(key.span, "map-put");
-                self.call(span, put, [key, value, map])
+                self.build_call(span, put, [key, value, map])
             }
             Some(Clause::Condition(condition)) => {
-                let rest = self.inserted(clauses, [key, value], map.clone());
-                conditional(span, condition, rest, map)
+                let rest = self.desugar_to_map_inserts(clauses, [key, value], map.clone());
+                build_if(span, condition, rest, map)
             }
             Some(Clause::Generator(pat, values)) => {
-                let (state, so_far) = self.fresh_argument(span, "entries", map.ty);
-                let rest = self.inserted(clauses, [key, value], so_far);
-                self.fold(span, [state, pat], rest, map, values)
+                let (state, so_far) = self.fresh_variable(span, "entries", map.ty);
+                let rest = self.desugar_to_map_inserts(clauses, [key, value], so_far);
+                self.build_fold(span, [state, pat], rest, map, values)
             }
         }
     }
 
-    /// `list_accum (\state. \element. step) start list`
-    fn fold(
+    /// Builds the fold `list_accum (\state. \element. step) start list`.
+    fn build_fold(
         &mut self,
         span: Span,
         [state, element]: [Pat; 2],
@@ -170,15 +186,15 @@ impl Infer {
         start: Expr,
         list: Expr,
     ) -> Expr {
-        let step = self.wrap_lambda(element, step);
-        let step = self.wrap_lambda(state, step);
+        let step = self.build_lambda(element, step);
+        let step = self.build_lambda(state, step);
         let fold = self.library_value(span, FOLD);
-        self.call(span, fold, [step, start, list])
+        self.build_call(span, fold, [step, start, list])
     }
 
-    /// `forall c, … : e` or `exists c, … : e`: a `Bool`, or a `Prop` if `e` is a `Prop` or a `Prop`
-    /// is `wanted`.
-    pub(super) fn bounded_quantifier(
+    /// Type-checks and desugars `forall c, … : e` or `exists c, … : e`. The result is a `Prop` if
+    /// `e` is a `Prop` or `wanted` is `Prop`, and a `Bool` otherwise.
+    pub(super) fn check_bounded_quantifier(
         &mut self,
         span: Span,
         quantifier: Quantifier,
@@ -187,53 +203,55 @@ impl Infer {
         wanted: Option<Con>,
     ) -> Expr {
         let mark = self.scope.mark();
-        let clauses = self.clauses(clauses, false);
+        let clauses = self.check_clauses(clauses, false);
         let why = "the body of a quantifier is a `Bool`";
         let body = match wanted {
-            Some(Con::Prop) => self.proposition(body),
+            Some(Con::Prop) => self.check_proposition(body),
             Some(_) => self.check_bool(body, why),
-            None => self.infer(body),
+            None => self.infer_expr(body),
         };
         self.scope.leave(mark);
         if !matches!(self.hir.types.view(body.ty), View::Con(Con::Prop, _)) {
-            let bool = self.atom(Con::Bool);
-            let body = self.fit(body, bool, &Some((span, why.into())));
-            return self.decided(span, quantifier, clauses, body);
+            let bool = self.atomic_type(Con::Bool);
+            let body = self.coerce_to(body, bool, &Some((span, why.into())));
+            return self.desugar_bool_quantifier(span, quantifier, clauses, body);
         }
-        match self.as_boolean(&body) {
+        match self.proposition_as_boolean(&body) {
             Some(body) => {
-                let decided = self.decided(span, quantifier, clauses, body);
-                self.as_proposition(decided)
+                let decided = self.desugar_bool_quantifier(span, quantifier, clauses, body);
+                self.coerce_to_proposition(decided)
             }
-            None => self.stated(span, quantifier, clauses, body),
+            None => self.desugar_prop_quantifier(span, quantifier, clauses, body),
         }
     }
 
-    /// The `Bool` that is equivalent to a proposition, if the proposition only connects booleans.
-    fn as_boolean(&mut self, proposition: &Expr) -> Option<Expr> {
+    /// Converts `proposition` to an equivalent `Bool` expression, if it consists only of booleans
+    /// joined by connectives. For example, `a => b` becomes `(not a) or b`.
+    fn proposition_as_boolean(&mut self, proposition: &Expr) -> Option<Expr> {
         let span = proposition.span;
         let kind = match &proposition.kind {
             ExprKind::Holds(condition) => return Some((**condition).clone()),
             ExprKind::Logic(connective, a, b) if !connective.is_boolean() => {
-                let a = self.as_boolean(a)?;
-                let b = self.as_boolean(b)?;
+                let a = self.proposition_as_boolean(a)?;
+                let b = self.proposition_as_boolean(b)?;
                 match connective {
-                    Connective::And(_) => both(a, b),
-                    Connective::Or(_) => either(a, b),
-                    Connective::Implies => either(self.call_builtin(Builtin::Not, a), b),
+                    Connective::And(_) => boolean_and(a, b),
+                    Connective::Or(_) => boolean_or(a, b),
+                    Connective::Implies => boolean_or(self.build_builtin_call(Builtin::Not, a), b),
                     Connective::Iff => {
-                        let equal = self.builtin(span, Builtin::Equal);
-                        return Some(self.call(span, equal, [a, b]));
+                        let equal = self.build_builtin_ref(span, Builtin::Equal);
+                        return Some(self.build_call(span, equal, [a, b]));
                     }
                 }
             }
             _ => return None,
         };
-        Some(self.constant(span, kind, Con::Bool))
+        Some(self.expr_of_atomic_type(span, kind, Con::Bool))
     }
 
-    /// A quantifier of a `Bool`. The first choice that decides it ends the search.
-    fn decided(
+    /// Desugars a bounded quantifier with a `Bool` body to folds. The body is not evaluated again
+    /// once an element has decided the result.
+    fn desugar_bool_quantifier(
         &mut self,
         span: Span,
         quantifier: Quantifier,
@@ -241,26 +259,31 @@ impl Infer {
         body: Expr,
     ) -> Expr {
         let is_all = quantifier == Quantifier::Forall;
-        let bool = self.atom(Con::Bool);
+        let bool = self.atomic_type(Con::Bool);
         clauses.into_iter().rev().fold(body, |rest, clause| {
             let expr = |kind| Expr { kind, ty: bool, span };
             match clause {
                 Clause::Condition(condition) if is_all => {
-                    expr(either(self.call_builtin(Builtin::Not, condition), rest))
+                    expr(boolean_or(self.build_builtin_call(Builtin::Not, condition), rest))
                 }
-                Clause::Condition(condition) => expr(both(condition, rest)),
+                Clause::Condition(condition) => expr(boolean_and(condition, rest)),
                 Clause::Generator(pat, values) => {
                     let name = if is_all { "holds" } else { "found" };
-                    let (state, so_far) = self.fresh_argument(span, name, bool);
-                    let step = expr(if is_all { both(so_far, rest) } else { either(so_far, rest) });
-                    self.fold(span, [state, pat], step, expr(ExprKind::Bool(is_all)), values)
+                    let (state, so_far) = self.fresh_variable(span, name, bool);
+                    let step = expr(if is_all {
+                        boolean_and(so_far, rest)
+                    } else {
+                        boolean_or(so_far, rest)
+                    });
+                    self.build_fold(span, [state, pat], step, expr(ExprKind::Bool(is_all)), values)
                 }
             }
         })
     }
 
-    /// A quantifier of a proposition.
-    fn stated(
+    /// Desugars a bounded quantifier with a `Prop` body to a quantifier over the element type. For
+    /// example, `forall x in xs : P` becomes "for all `x`, if `x` is a member of `xs`, then `P`".
+    fn desugar_prop_quantifier(
         &mut self,
         span: Span,
         quantifier: Quantifier,
@@ -276,45 +299,55 @@ impl Infer {
             let bound = match clause {
                 Clause::Condition(condition) => condition,
                 Clause::Generator(pat, values) => {
-                    let value = if is_written_out(&pat) {
-                        self.pattern_value(&pat, &mut variables)
+                    let value = if covers_whole_value(&pat) {
+                        self.pattern_to_expr(&pat, &mut variables)
                     } else {
-                        let (whole, value) = self.fresh_argument(pat.span, "element", pat.ty);
-                        whole.each_variable(&mut |id| variables.push(id));
+                        let (whole, value) = self.fresh_variable(pat.span, "element", pat.ty);
+                        whole.for_each_variable(&mut |id| variables.push(id));
                         let kind = ExprKind::Let(pat.into(), value.clone().into(), rest.into());
-                        rest = self.constant(span, kind, Con::Prop);
+                        rest = self.expr_of_atomic_type(span, kind, Con::Prop);
                         value
                     };
                     let place = value.span.to(values.span);
-                    self.constant(place, ExprKind::Member(value.into(), values.into()), Con::Bool)
+                    self.expr_of_atomic_type(
+                        place,
+                        ExprKind::Member(value.into(), values.into()),
+                        Con::Bool,
+                    )
                 }
             };
-            let bound = self.constant(bound.span, ExprKind::Holds(bound.into()), Con::Prop);
+            let bound =
+                self.expr_of_atomic_type(bound.span, ExprKind::Holds(bound.into()), Con::Prop);
             let kind = ExprKind::Logic(connective, bound.into(), rest.into());
-            let body = self.constant(span, kind, Con::Prop);
+            let body = self.expr_of_atomic_type(span, kind, Con::Prop);
             if variables.is_empty() {
                 return body;
             }
-            self.constant(span, ExprKind::Quantified(quantifier, variables, body.into()), Con::Prop)
+            self.expr_of_atomic_type(
+                span,
+                ExprKind::Quantified(quantifier, variables, body.into()),
+                Con::Prop,
+            )
         })
     }
 }
 
-/// Whether a pattern has a part for each part of its values: a record pattern may omit fields.
-fn is_written_out(pat: &Pat) -> bool {
+/// Returns whether `pat` covers every component of the matched value. That excludes record
+/// patterns, which may omit fields.
+fn covers_whole_value(pat: &Pat) -> bool {
     match &pat.kind {
         PatKind::Record(_) => false,
-        PatKind::Tuple(parts) => parts.iter().all(is_written_out),
+        PatKind::Tuple(parts) => parts.iter().all(covers_whole_value),
         _ => true,
     }
 }
 
-/// `a & b`
-fn both(a: Expr, b: Expr) -> ExprKind {
+/// Builds the boolean conjunction `a & b`.
+fn boolean_and(a: Expr, b: Expr) -> ExprKind {
     ExprKind::Logic(Connective::BOOLEAN_AND, a.into(), b.into())
 }
 
-/// `a or b`
-fn either(a: Expr, b: Expr) -> ExprKind {
+/// Builds the boolean disjunction `a or b`.
+fn boolean_or(a: Expr, b: Expr) -> ExprKind {
     ExprKind::Logic(Connective::BOOLEAN_OR, a.into(), b.into())
 }

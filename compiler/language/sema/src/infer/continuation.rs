@@ -15,68 +15,70 @@ use super::{Alias, Infer, Others};
 use crate::hir::{
     DefId, DefKind, Expr, ExprKind, Hir, MessageId, Param, ParamId, TypeDefId, TypeDefKind,
 };
-use crate::names::{Entry, similar};
+use crate::names::{Entry, closest_name};
 use crate::problems;
 use crate::ty::Con;
 
-/// The internal name of the requested definition, which no text can contain.
+/// The internal name of the definition that holds the queried value. No source file can contain
+/// this name.
 const ASKED: &str = "(asked)";
 
-/// Text after the end of a program without errors.
+/// Declarations and a query to be analysed after the end of an error-free program, as in the REPL.
 #[derive(Clone, Copy, Debug)]
 pub struct Continuation<'a> {
     /// The arguments of the program's type parameters.
     pub types: &'a [(SmolStr, ast::Type)],
-    /// The locations in scope, unless the program uses their names.
+    /// The names of the locations to bring into scope, unless the program already uses those names.
     pub locations: &'a [SmolStr],
     /// Further declarations.
     pub items: &'a [ast::Item],
-    /// The requested expression or message, after all of them.
+    /// The expression or message to analyse after `items`, if any.
     pub asked: Option<Asked<'a>>,
 }
 
-/// A query.
+/// The expression or message that a tool such as the REPL wants to have type-checked.
 #[derive(Clone, Copy, Debug)]
 pub enum Asked<'a> {
     /// An expression of any type.
     Expr(&'a ast::Expr),
-    /// A message, given by its name or its only token, with its body.
+    /// A message and its body. The message is identified by its name or by the only token of its
+    /// header.
     Named(&'a ast::Name, &'a ast::Expr),
-    /// A message, given by a header that is written out, with its body.
+    /// A message and its body. The message is identified by a literal header.
     Headed(&'a ast::Expr, &'a ast::Expr),
     /// The main class.
     Main,
 }
 
-/// A program with the text after it.
+/// The result of analysing a program together with its `Continuation`.
 #[derive(Clone, Debug)]
 pub struct Continued {
-    /// All of it as one tree, without the main class.
+    /// The program and the further declarations as one tree, without the main class.
     pub hir: Hir,
     /// The locations in scope, as parameters that follow the program's own.
     pub locations: Vec<(ParamId, SmolStr)>,
-    /// The requested definition.
+    /// The definition that holds the queried value.
     pub asked: Option<DefId>,
     /// The names of all values in scope at the end, in order.
     pub names: Vec<SmolStr>,
 }
 
-/// Analyses a program and the text after it.
+/// Analyses `program`, followed by the further declarations and the query in `continuation`.
 pub fn analyse_continuation(
     program: &ast::Program,
     continuation: &Continuation<'_>,
     others: Others<'_>,
 ) -> (Continued, Vec<Diagnostic>) {
     let declared = |mixed: &BTreeSet<Span>| {
-        let mut infer = Infer::program(program, others);
+        let mut infer = Infer::from_program(program, others);
         infer.branches.mixed.clone_from(mixed);
-        let locations = infer.open(continuation.locations);
+        let locations = infer.bind_locations_and_library(continuation.locations);
         for (name, ty) in continuation.types {
-            infer.give_named(name, ty);
+            infer.instantiate_type_parameter(name, ty);
         }
         for item in continuation.items {
-            infer.release();
-            infer.item(item);
+            infer.allow_redeclarations();
+            infer.analyse_item(item);
         }
         (infer, locations)
     };
@@ -84,9 +86,9 @@ pub fn analyse_continuation(
     if !infer.branches.mixed.is_empty() {
         (infer, locations) = declared(&infer.branches.mixed);
     }
-    infer.release();
-    let asked = continuation.asked.and_then(|asked| infer.ask(asked));
-    infer.settle_program();
+    infer.allow_redeclarations();
+    let asked = continuation.asked.and_then(|asked| infer.define_query(asked));
+    infer.run_whole_program_checks();
     infer.hir.main = None;
     let is_usable = |name: &&SmolStr| {
         !matches!(infer.scope.get(name), Some(Entry::NeverSent(_) | Entry::Unread))
@@ -97,7 +99,7 @@ pub fn analyse_continuation(
 
 impl Infer {
     /// Allows every name to be redeclared.
-    fn release(&mut self) {
+    fn allow_redeclarations(&mut self) {
         self.fixed.clear();
         self.declared.clear();
         for alias in self.aliases.values_mut() {
@@ -107,10 +109,10 @@ impl Infer {
         }
     }
 
-    /// Adds locations and the whole library to the scope where the names are free; returns the
-    /// parameters for the locations.
-    fn open(&mut self, locations: &[SmolStr]) -> Vec<(ParamId, SmolStr)> {
-        let ty = self.atom(Con::Loc);
+    /// Adds `locations` and the whole library to the scope, except for names that are already
+    /// bound. Returns the parameters created for the locations.
+    fn bind_locations_and_library(&mut self, locations: &[SmolStr]) -> Vec<(ParamId, SmolStr)> {
+        let ty = self.atomic_type(Con::Loc);
         let place = self.hir.main.as_ref().map(|main| main.span);
         let place = place.unwrap_or(Span::new(FileId(0), 0, 0));
         let mut opened = Vec::new();
@@ -138,41 +140,43 @@ impl Infer {
         opened
     }
 
-    /// Replaces a type parameter of the program by a type.
-    fn give_named(&mut self, name: &SmolStr, ty: &ast::Type) {
+    /// Instantiates the program's type parameter `name` with the type `ty`.
+    fn instantiate_type_parameter(&mut self, name: &SmolStr, ty: &ast::Type) {
         let mut defs = self.hir.type_defs.iter();
         let is_meant = |kind: &TypeDefKind| matches!(kind, TypeDefKind::Parameter { .. });
         let at = defs.position(|def| def.name == *name && is_meant(&def.kind));
-        let ty = self.with_variables(&[], |infer| infer.ty(ty)).1;
+        let ty = self.with_type_parameters(&[], |infer| infer.resolve_type(ty)).1;
         if let Some(at) = at {
-            self.hir.types.define(TypeDefId(at as u32), ty);
+            self.hir.types.replace_declared_type(TypeDefId(at as u32), ty);
         }
     }
 
-    /// Defines the requested expression or message.
-    fn ask(&mut self, asked: Asked<'_>) -> Option<DefId> {
+    /// Type-checks the query `asked` and adds a definition that holds its value. Returns the
+    /// definition's ID.
+    fn define_query(&mut self, asked: Asked<'_>) -> Option<DefId> {
         match asked {
             Asked::Expr(expr) => {
-                self.item(&definition(expr));
+                self.analyse_item(&query_as_let_item(expr));
                 let last = self.hir.defs.len().checked_sub(1)?;
                 Some(DefId(last as u32))
             }
             Asked::Main => {
                 let main = self.hir.main.clone()?;
-                Some(self.define_asked(main))
+                Some(self.add_query_definition(main))
             }
             Asked::Named(name, body) => {
-                let id = self.message_named(name);
-                self.ask_message(id, name.span, body)
+                let id = self.resolve_message_name(name);
+                self.define_message_query(id, name.span, body)
             }
             Asked::Headed(header, body) => {
-                let id = self.declared_header(header);
-                self.ask_message(id, header.span, body)
+                let id = self.resolve_header(header);
+                self.define_message_query(id, header.span, body)
             }
         }
     }
 
-    fn define_asked(&mut self, value: Expr) -> DefId {
+    /// Adds a definition with the internal name `ASKED` for the typed expression `value`.
+    fn add_query_definition(&mut self, value: Expr) -> DefId {
         let name = ast::Name { text: ASKED.into(), span: value.span };
         let item = ast::Item {
             doc: None,
@@ -184,31 +188,33 @@ impl Infer {
         id
     }
 
-    fn ask_message(
+    /// Type-checks `body` as the body of the message `id`, and adds a definition that holds the
+    /// whole message. If `id` is `None`, only reports the errors in `body`.
+    fn define_message_query(
         &mut self,
         id: Option<MessageId>,
         place: Span,
         body: &ast::Expr,
     ) -> Option<DefId> {
-        self.begin();
+        self.begin_declaration();
         let Some(id) = id else {
-            self.infer(body);
+            self.infer_expr(body);
             return None;
         };
         let ty = self.hir[id].ty;
         let declared = self.hir[id].span;
         let why = Some((declared, "the message has bodies of this type".into()));
-        let body = self.check(body, ty, &why);
-        self.settle_overloads();
-        self.settle_comparisons();
-        let message = self.constant(place, ExprKind::Msg(id, body.into()), Con::Msg);
-        Some(self.define_asked(message))
+        let body = self.check_expr(body, ty, &why);
+        self.resolve_all_overloads();
+        self.check_pending_comparisons();
+        let message = self.expr_of_atomic_type(place, ExprKind::Msg(id, body.into()), Con::Msg);
+        Some(self.add_query_definition(message))
     }
 
-    /// The message of that name, or the one whose header is that token; reports an error if there
-    /// is none.
-    fn message_named(&mut self, name: &ast::Name) -> Option<MessageId> {
-        if let Some(id) = self.unit.message(&name.text) {
+    /// Returns the message that is called `name` or whose header is the single token `name`.
+    /// Reports an error if there is none.
+    fn resolve_message_name(&mut self, name: &ast::Name) -> Option<MessageId> {
+        if let Some(id) = self.unit.find_message(&name.text) {
             return Some(id);
         }
         let mut messages = self.hir.messages.iter();
@@ -218,15 +224,15 @@ impl Infer {
             return Some(MessageId(at as u32));
         }
         let names: Vec<&SmolStr> = self.hir.messages.iter().map(|message| &message.name).collect();
-        let similar = similar(&name.text, names.iter().copied());
+        let similar = closest_name(&name.text, names.iter().copied());
         let found = problems::unknown_message(name.span, &name.text, similar, &names);
         self.report(found);
         None
     }
 }
 
-/// The definition of a requested expression.
-fn definition(expr: &ast::Expr) -> ast::Item {
+/// Builds a `let` declaration that binds the queried `expr` to the internal name `ASKED`.
+fn query_as_let_item(expr: &ast::Expr) -> ast::Item {
     let name = ast::Name { text: ASKED.into(), span: expr.span };
     let target = ast::Pattern { kind: PatternKind::Var(name), span: expr.span };
     let binding = ast::Binding {

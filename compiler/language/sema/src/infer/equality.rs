@@ -1,7 +1,8 @@
 //! Determines which types have equality, and where values are compared (`types.md` of the manual).
 //!
-//! The decider of a comparison is constructed from its type at its place in the text. So that type
-//! must be known: it may not contain a variable over which the definition is generalised.
+//! The equality decider of a comparison is derived from the operand type at that point in the
+//! source. That type must therefore be known: it may not contain a variable over which the
+//! definition is generalised.
 
 use std::collections::BTreeSet;
 
@@ -13,99 +14,105 @@ use crate::hir::{Def, DefId, ExprKind, TypeDef, TypeDefId, TypeDefKind};
 use crate::problems::{self, Lack};
 use crate::ty::{Con, TyId, View};
 
-/// The places where equality is needed.
+/// The pending checks that a type has equality, each with its source location.
 #[derive(Debug, Default)]
 pub(super) struct Equality {
-    /// Types of equality variables `''a` in the current declaration.
+    /// The types that instantiate equality variables such as `''a` in the current declaration.
     demands: Vec<(TyId, Span)>,
     /// Comparisons whose type is determined only by the whole program.
     undecided: Vec<(TyId, Span)>,
-    /// The undecided demands on equality variables.
+    /// The instances of equality variables whose type is determined only by the whole program.
     undecided_demands: Vec<(TyId, Span)>,
-    /// The reported comparisons of unknown types.
+    /// The comparisons that have been reported because their operand type is unknown.
     reported: Vec<NotGround>,
 }
 
-/// A comparison of an unknown type.
+/// A comparison whose operand type still contains type variables.
 #[derive(Debug)]
 struct NotGround {
     span: Span,
-    /// The names with unknown types, each with its type as text.
+    /// The local variables whose types are not fully known, each with its formatted type.
     open: Vec<(SmolStr, String)>,
-    /// The type of the first of them.
+    /// The type of the first variable in `open`.
     first: Option<TyId>,
 }
 
 impl Infer {
-    /// The type of an equality variable.
+    /// Records that `ty` must have equality, because it instantiates an equality variable at
+    /// `span`.
     pub(super) fn demand_equality(&mut self, span: Span, ty: TyId) {
         self.equality.demands.push((ty, span));
     }
 
-    /// Checks the comparisons of the current declaration after its generalisation.
-    pub(super) fn settle_comparisons(&mut self) {
-        self.settle_waiting();
+    /// Checks that each comparison in the current declaration has a known operand type with
+    /// equality. Must run after the declaration is generalised.
+    pub(super) fn check_pending_comparisons(&mut self) {
+        self.finish_postponed_uses();
         // An existing error may be the reason why a type is unknown.
-        let sound = self.is_sound();
+        let sound = self.is_error_free();
         let mut comparisons = std::mem::take(&mut self.comparisons);
         comparisons.dedup();
         for (ty, span) in comparisons {
-            if self.has_equality(ty, span) && self.is_open(ty) {
-                if !self.is_undecided(ty) {
-                    self.not_ground(ty, span, sound);
+            if self.check_has_equality(ty, span) && self.has_type_variables(ty) {
+                if !self.can_be_determined_later(ty) {
+                    self.report_unknown_compared_type(ty, span, sound);
                 } else if sound {
                     self.equality.undecided.push((ty, span));
                 }
             }
         }
         for (ty, span) in std::mem::take(&mut self.equality.demands) {
-            self.settle_demand(ty, span);
+            self.check_equality_demand(ty, span);
         }
     }
 
-    /// Checks the comparisons that needed the whole program.
-    pub(super) fn settle_undecided(&mut self, sound: bool) {
+    /// Checks the comparisons that were postponed because only the whole program determines their
+    /// type.
+    pub(super) fn check_postponed_comparisons(&mut self, sound: bool) {
         for (ty, span) in std::mem::take(&mut self.equality.undecided) {
-            if self.has_equality(ty, span) && self.is_open(ty) {
-                self.not_ground(ty, span, sound);
+            if self.check_has_equality(ty, span) && self.has_type_variables(ty) {
+                self.report_unknown_compared_type(ty, span, sound);
             }
         }
         for (ty, span) in std::mem::take(&mut self.equality.undecided_demands) {
-            self.has_equality(ty, span);
+            self.check_has_equality(ty, span);
         }
     }
 
-    /// Reports a comparison of an unknown type, unless that follows from another error.
-    fn not_ground(&mut self, ty: TyId, span: Span, sound: bool) {
+    /// Reports that the comparison at `span` has the unknown type `ty`. Does nothing unless
+    /// `sound`, since an earlier error may be the cause.
+    fn report_unknown_compared_type(&mut self, ty: TyId, span: Span, sound: bool) {
         if sound {
             let text = self.hir.types.show(ty);
-            let open = self.open_parameters(ty);
+            let open = self.locals_sharing_generics(ty);
             let first = open.first().map(|(_, _, ty)| *ty);
             let open: Vec<_> = open.into_iter().map(|(name, shown, _)| (name, shown)).collect();
-            let help = problems::type_to_write(&open, None);
+            let help = problems::type_annotation_help(&open, None);
             self.report(problems::equality_not_ground(span, &text).help(help));
             self.equality.reported.push(NotGround { span, open, first });
         }
     }
 
-    /// Adds a suggestion to the reports about comparisons of unknown types: the type of all uses of
-    /// the definition, if they agree.
-    pub(super) fn name_compared_types(&mut self) {
+    /// Suggests a type annotation in each error about a comparison of an unknown type, if all uses
+    /// of the enclosing definition agree on that type.
+    pub(super) fn suggest_compared_types(&mut self) {
         for NotGround { span, open, first } in std::mem::take(&mut self.equality.reported) {
-            let Some(used) = first.and_then(|ty| self.type_in_uses(span, ty)) else { continue };
+            let Some(used) = first.and_then(|ty| self.common_type_of_uses(span, ty)) else {
+                continue;
+            };
             let mut found = self.diagnostics.iter_mut();
             let diagnostic = found.find(|found| {
                 found.code == codes::EQUALITY_NOT_GROUND && found.primary.span == span
             });
             if let Some(diagnostic) = diagnostic {
-                diagnostic.help = Some(problems::type_to_write(&open, Some(&used)));
+                diagnostic.help = Some(problems::type_annotation_help(&open, Some(&used)));
             }
         }
     }
 
-    /// The instance of `ty`, a type inside the definition around `place`, if it is the same in all
-    /// uses of that definition.
-    fn type_in_uses(&mut self, place: Span, ty: TyId) -> Option<String> {
+    /// Returns the formatted type that `ty` is instantiated to in all uses of the definition that
+    /// contains `place`. Returns `None` if the uses disagree or leave the type unknown.
+    fn common_type_of_uses(&mut self, place: Span, ty: TyId) -> Option<String> {
         let is_around = |def: &&Def| {
             let span = def.body.span;
             span.file == place.file && span.start <= place.start && place.end <= span.end
@@ -115,7 +122,7 @@ impl Infer {
         let generics = self.hir.defs.get(at)?.scheme.generics.clone();
         let mut uses: Vec<Vec<TyId>> = Vec::new();
         for body in self.hir.defs.iter().map(|def| &def.body).chain(&self.hir.main) {
-            body.each(&mut |part| match &part.kind {
+            body.for_each_subexpr(&mut |part| match &part.kind {
                 ExprKind::Global(used, args) if *used == id => uses.push(args.clone()),
                 _ => {}
             });
@@ -124,7 +131,7 @@ impl Infer {
         for args in uses {
             let by = generics.iter().copied().zip(args).collect();
             let used = self.hir.types.substitute(ty, &by);
-            let used = (!self.is_open(used)).then(|| self.hir.types.show(used))?;
+            let used = (!self.has_type_variables(used)).then(|| self.hir.types.show(used))?;
             if shown.get_or_insert_with(|| used.clone()) != &used {
                 return None;
             }
@@ -132,11 +139,11 @@ impl Infer {
         shown
     }
 
-    /// The names of the current declaration whose types contain a variable of the compared type,
-    /// each with its type.
-    fn open_parameters(&self, compared: TyId) -> Vec<(SmolStr, String, TyId)> {
+    /// Returns the local variables of the current declaration whose types share a generic variable
+    /// with `compared`, except functions. Each comes with its formatted type and its type.
+    fn locals_sharing_generics(&self, compared: TyId) -> Vec<(SmolStr, String, TyId)> {
         let mut variables = Vec::new();
-        self.variables_of(compared, &mut variables);
+        self.collect_generics(compared, &mut variables);
         let shares = |view: View<'_>| match view {
             View::Generic(generic) => variables.contains(&generic),
             View::Con(..) | View::Var => false,
@@ -146,7 +153,7 @@ impl Infer {
             let ty = local.scheme.ty;
             let general = !matches!(self.hir.types.view(ty), View::Con(Con::Arrow, _));
             if general
-                && self.hir.types.any(ty, &shares)
+                && self.hir.types.any_part(ty, &shares)
                 && found.iter().all(|(name, ..)| *name != local.name)
             {
                 found.push((local.name.clone(), self.hir.types.show(ty), ty));
@@ -155,17 +162,17 @@ impl Infer {
         found
     }
 
-    /// Checks that the type of an equality variable has equality; generalised variables become
-    /// equality variables.
-    fn settle_demand(&mut self, ty: TyId, span: Span) {
-        if !self.has_equality(ty, span) {
+    /// Checks that `ty`, the instance of an equality variable, has equality. Its generalised
+    /// variables become equality variables.
+    fn check_equality_demand(&mut self, ty: TyId, span: Span) {
+        if !self.check_has_equality(ty, span) {
             return;
         }
-        if self.is_undecided(ty) {
+        if self.can_be_determined_later(ty) {
             self.equality.undecided_demands.push((ty, span));
         }
         let mut generics = Vec::new();
-        self.variables_of(ty, &mut generics);
+        self.collect_generics(ty, &mut generics);
         for generic in generics {
             match self.hir.types.explicit_name(generic) {
                 Some(name) if !self.hir.types.needs_equality(generic) => {
@@ -173,59 +180,64 @@ impl Infer {
                     self.report(found);
                 }
                 Some(_) => {}
-                None => self.hir.types.demand_equality(generic),
+                None => self.hir.types.require_equality(generic),
             }
         }
     }
 
-    /// Adds the generic variables of a type.
-    pub(super) fn variables_of(&self, ty: TyId, found: &mut Vec<crate::ty::GenericId>) {
+    /// Adds the generic type variables that occur in `ty` to `found`.
+    pub(super) fn collect_generics(&self, ty: TyId, found: &mut Vec<crate::ty::GenericId>) {
         match self.hir.types.view(ty) {
             View::Generic(generic) => found.push(generic),
-            View::Con(_, args) => args.iter().for_each(|arg| self.variables_of(*arg, found)),
+            View::Con(_, args) => {
+                for arg in args {
+                    self.collect_generics(*arg, found);
+                }
+            }
             View::Var => {}
         }
     }
 
-    /// Reports an operand whose type has no equality; returns whether it did.
-    pub(super) fn compares_nothing(&mut self, operator: Span, operand: TyId) -> bool {
-        if self.has_equality(operand, operator) {
+    /// Reports an error and returns `true` if the type `operand` has no equality. The comparison at
+    /// `operator` is then not checked again.
+    pub(super) fn reject_incomparable(&mut self, operator: Span, operand: TyId) -> bool {
+        if self.check_has_equality(operand, operator) {
             return false;
         }
         self.comparisons.retain(|(_, place)| *place != operator);
         true
     }
 
-    /// Whether a type has variables.
-    pub(super) fn is_open(&self, ty: TyId) -> bool {
-        self.hir.types.any(ty, &|view| matches!(view, View::Var | View::Generic(_)))
+    /// Returns whether `ty` contains type variables.
+    pub(super) fn has_type_variables(&self, ty: TyId) -> bool {
+        self.hir.types.any_part(ty, &|view| matches!(view, View::Var | View::Generic(_)))
     }
 
-    /// Whether later declarations will determine the variables of a type: none of them belongs to a
-    /// binding.
-    fn is_undecided(&self, ty: TyId) -> bool {
+    /// Returns whether later declarations can still determine all variables of `ty`, because none
+    /// of them belongs to a binding.
+    fn can_be_determined_later(&self, ty: TyId) -> bool {
         match self.hir.types.view(ty) {
-            View::Var => self.hir.types.level(ty) == Some(0),
+            View::Var => self.hir.types.variable_level(ty) == Some(0),
             View::Generic(_) => false,
-            View::Con(_, args) => args.iter().all(|arg| self.is_undecided(*arg)),
+            View::Con(_, args) => args.iter().all(|arg| self.can_be_determined_later(*arg)),
         }
     }
 
-    /// Whether the values of a type can be compared, as far as the type is known; reports an error
-    /// if not.
-    fn has_equality(&mut self, ty: TyId, span: Span) -> bool {
+    /// Returns whether values of `ty` can be compared, as far as the type is known. Reports an
+    /// error at `span` if they cannot.
+    fn check_has_equality(&mut self, ty: TyId, span: Span) -> bool {
         let Some(part) = self.part_without_equality(ty, span, &mut BTreeSet::new()) else {
             return true;
         };
         let whole = self.hir.types.show(ty);
         let text = self.hir.types.show(part);
-        let lack = self.lack(part);
+        let lack = self.no_equality_reason(part);
         self.report(problems::no_equality(span, &whole, &text, &lack));
         false
     }
 
-    /// The first part of a type that has no equality at a place. `seen` has the data types whose
-    /// contents are checked already: a recursive type has equality if its other parts have.
+    /// Returns the first component of `ty` that has no equality at `span`. `seen` contains the data
+    /// types already visited: a recursive type has equality if its other components do.
     fn part_without_equality(
         &mut self,
         ty: TyId,
@@ -246,7 +258,7 @@ impl Infer {
             Con::Named(id, _) => match &self.hir[*id].kind {
                 TypeDefKind::Parameter { decider: Some(decider) } => {
                     let decider = self.hir[*decider].ty;
-                    return (!self.decides(decider, ty)).then_some(ty);
+                    return (!self.unify_decided_type(decider, ty)).then_some(ty);
                 }
                 TypeDefKind::Constant { decider: Some(_), .. } | TypeDefKind::Unread => {
                     return None;
@@ -256,7 +268,7 @@ impl Infer {
                     let contents: Vec<TyId> = constructors.iter().map(|it| it.ty).collect();
                     let is_unit =
                         |ty: &TyId| matches!(self.hir.types.view(*ty), View::Con(Con::Unit, _));
-                    if self.is_eventml(span) && !contents.iter().all(is_unit) {
+                    if self.follows_eventml_rules(span) && !contents.iter().all(is_unit) {
                         return Some(ty);
                     }
                     let mut contents = contents.into_iter();
@@ -277,8 +289,9 @@ impl Infer {
         args.into_iter().find_map(|arg| self.part_without_equality(arg, span, seen))
     }
 
-    /// Whether a decider is for this type. May determine the type's arguments.
-    fn decides(&mut self, decider: TyId, ty: TyId) -> bool {
+    /// Returns whether the decider type `decider` can compare values of `ty`. This unifies the
+    /// types, so it may determine the arguments of `ty`.
+    fn unify_decided_type(&mut self, decider: TyId, ty: TyId) -> bool {
         match self.hir.types.view(decider) {
             View::Con(Con::Deq, [decided]) => {
                 let decided = *decided;
@@ -288,11 +301,11 @@ impl Infer {
         }
     }
 
-    /// Why a type without equality has none.
-    fn lack(&self, ty: TyId) -> Lack {
+    /// Returns the reason why `ty` has no equality, for a diagnostic.
+    fn no_equality_reason(&self, ty: TyId) -> Lack {
         let plural = |text| Lack::Built(text);
         match self.hir.types.view(ty) {
-            View::Con(Con::Named(id, _), _) => declared_lack(&self.hir[*id]),
+            View::Con(Con::Named(id, _), _) => declared_no_equality_reason(&self.hir[*id]),
             View::Con(Con::Arrow, _) => plural("functions"),
             View::Con(Con::Class, _) => plural("event classes"),
             View::Con(Con::Deq, _) => plural("deciders"),
@@ -305,8 +318,8 @@ impl Infer {
     }
 }
 
-/// Why a declared type has no equality.
-fn declared_lack(def: &TypeDef) -> Lack {
+/// Returns the reason why the declared type `def` has no equality.
+fn declared_no_equality_reason(def: &TypeDef) -> Lack {
     match &def.kind {
         TypeDefKind::Parameter { decider: Some(_) } => Lack::OtherDecider(def.span),
         TypeDefKind::Data(_) => Lack::Data(def.span),

@@ -1,7 +1,7 @@
-//! Detects habits from other languages.
+//! Detects errors that come from the habits of other programming languages.
 //!
-//! A type error alone does not explain these mistakes: `a ++ b` of two bags, `f (a, b)` of a
-//! curried function, `x :: xs`.
+//! A type error alone does not explain these errors: `a ++ b` on two bags, `f (a, b)` for a curried
+//! function, and `x :: xs`.
 
 use evc_base::{Diagnostic, Span, codes};
 use evc_syntax::ast::{self, TypeKind};
@@ -12,8 +12,9 @@ use crate::problems;
 use crate::ty::{Con, TyId, View};
 
 impl Infer {
-    /// The only diagnostic since `before`, if it is a type mismatch.
-    fn only_mismatch(&mut self, before: usize, place: Span) -> Option<&mut Diagnostic> {
+    /// Returns the diagnostic at index `before`, if it is the last one and is a type mismatch at
+    /// `place`.
+    fn sole_mismatch_since(&mut self, before: usize, place: Span) -> Option<&mut Diagnostic> {
         match self.diagnostics.get_mut(before..) {
             Some([found]) if found.code == codes::TYPE_MISMATCH && found.primary.span == place => {
                 Some(found)
@@ -26,8 +27,9 @@ impl Infer {
         matches!(self.hir.types.view(ty), View::Con(Con::Bag, _))
     }
 
-    /// `x :: xs`: the type argument is meant as the rest of a list.
-    pub(super) fn is_rest_of_list(&self, argument: &ast::Expr) -> bool {
+    /// Returns whether `argument` is the `:: xs` in `x :: xs`, which parses as a type argument
+    /// although `xs` is a value and is meant as the tail of a list.
+    pub(super) fn is_mistaken_cons(&self, argument: &ast::Expr) -> bool {
         let ast::ExprKind::TypeArg(ast::Type { kind: TypeKind::Constructor(name, args), .. }) =
             &argument.kind
         else {
@@ -36,9 +38,9 @@ impl Infer {
         args.is_empty() && !self.is_type_name(&name.text) && self.scope.get(&name.text).is_some()
     }
 
-    /// `a ++ b` where the operand that was checked last is a bag: replaces the diagnostic, and
-    /// returns the intended bag type.
-    pub(super) fn bags_joined(
+    /// Handles `a ++ b` where `operand`, the operand checked last, is a bag. Replaces the type
+    /// mismatch by a specific error, and returns an error placeholder of the bag's type.
+    pub(super) fn explain_append_of_bags(
         &mut self,
         function: &Expr,
         before: usize,
@@ -49,18 +51,19 @@ impl Infer {
         if !is_append || !self.is_bag(operand.ty) {
             return None;
         }
-        self.only_mismatch(before, operand.span)?;
+        self.sole_mismatch_since(before, operand.span)?;
         self.diagnostics.truncate(before);
-        let other = other.map(|other| self.infer(other));
+        let other = other.map(|other| self.infer_expr(other));
         let bags = [Some(operand), other.as_ref()].into_iter().flatten();
         let bags = bags.filter(|bag| self.is_bag(bag.ty));
         let bags: Vec<_> = bags.map(|bag| (bag.span, self.hir.types.show(bag.ty))).collect();
-        self.report(problems::bags_joined(function.span, &bags));
-        Some(Expr { ty: operand.ty, ..self.error(operand.span) })
+        self.report(problems::append_of_bags(function.span, &bags));
+        Some(Expr { ty: operand.ty, ..self.error_expr(operand.span) })
     }
 
-    /// Adds a suggestion to a wrong argument type, based on the function.
-    pub(super) fn explain_argument(
+    /// Adds a suggestion to the type mismatch of `argument`, if it is a bag of locations passed to
+    /// a send, or a tuple passed to a curried `function`.
+    pub(super) fn explain_argument_mismatch(
         &mut self,
         before: usize,
         function: &Expr,
@@ -72,33 +75,42 @@ impl Infer {
             (_, View::Con(Con::Bag, [to]))
                 if matches!(self.hir.types.view(*to), View::Con(Con::Loc, _)) =>
             {
-                self.broadcast(function)
+                self.broadcast_variant_name(function)
                     .map(|name| format!("write `{name}`, {}", problems::SENT_TO_SEVERAL))
             }
-            (ast::ExprKind::Tuple(parts), _) if self.takes_at_least(function.ty, parts.len()) => {
+            (ast::ExprKind::Tuple(parts), _)
+                if self.takes_curried_arguments(function.ty, parts.len()) =>
+            {
                 Some(problems::ARGUMENTS_IN_TUPLE.to_owned())
             }
             _ => None,
         };
-        if let (Some(help), Some(found)) = (help, self.only_mismatch(before, written.span)) {
+        if let (Some(help), Some(found)) = (help, self.sole_mismatch_since(before, written.span)) {
             found.help = Some(help);
         }
     }
 
-    /// Adds a suggestion to a number in the place of a destination, which may be meant as a delay.
-    pub(super) fn explain_destination(&mut self, before: usize, function: &Expr, argument: &Expr) {
+    /// Adds a suggestion to the type mismatch if a send receives a number as its destination, since
+    /// the number may be meant as a delay.
+    pub(super) fn explain_numeric_destination(
+        &mut self,
+        before: usize,
+        function: &Expr,
+        argument: &Expr,
+    ) {
         if let ExprKind::Component(id, Component::Send) = function.kind
             && matches!(self.hir.types.view(argument.ty), View::Con(Con::Int | Con::Nat, _))
         {
-            let help = problems::number_as_destination(&self.hir[id].name);
-            if let Some(found) = self.only_mismatch(before, argument.span) {
+            let help = problems::numeric_destination_help(&self.hir[id].name);
+            if let Some(found) = self.sole_mismatch_since(before, argument.span) {
                 found.help = Some(help);
             }
         }
     }
 
-    /// The broadcast component that corresponds to a send component.
-    fn broadcast(&self, function: &Expr) -> Option<String> {
+    /// If `function` sends a message to one location, returns the name of the variant that sends to
+    /// several. For example, `m'send` yields `m'broadcast`.
+    fn broadcast_variant_name(&self, function: &Expr) -> Option<String> {
         let (function, is_delayed) = match &function.kind {
             ExprKind::Apply(function, _) => (&**function, true),
             _ => (function, false),
@@ -113,8 +125,9 @@ impl Infer {
         }
     }
 
-    /// Whether a function takes this number of arguments, the first of which is not a tuple.
-    fn takes_at_least(&self, function: TyId, count: usize) -> bool {
+    /// Returns whether the type `function` takes at least `count` curried arguments, and the first
+    /// is not a tuple.
+    fn takes_curried_arguments(&self, function: TyId, count: usize) -> bool {
         let mut ty = function;
         let mut taken = 0;
         while let View::Con(Con::Arrow, [from, to]) = self.hir.types.view(ty) {
@@ -126,8 +139,9 @@ impl Infer {
         taken >= count
     }
 
-    /// Adds a suggestion to the wrong type of `{x}` or `[x]`, if `x` has the right one.
-    pub(super) fn explain_wrapped(
+    /// Adds a suggestion to the type mismatch of `{x}` or `[x]` if `x` alone has the `expected`
+    /// type.
+    pub(super) fn explain_needless_wrapping(
         &mut self,
         before: usize,
         written: &ast::Expr,
@@ -139,17 +153,18 @@ impl Infer {
         };
         let types = &self.hir.types;
         let View::Con(_, [element]) = types.view(found) else { return };
-        if elements.len() != 1 || !types.is_alike(*element, expected) {
+        if elements.len() != 1 || !types.has_same_constructor(*element, expected) {
             return;
         }
-        let help = problems::one_too_wrapped(matches!(written.kind, ast::ExprKind::Bag(_)));
-        if let Some(found) = self.only_mismatch(before, written.span) {
+        let help = problems::needless_wrapping_help(matches!(written.kind, ast::ExprKind::Bag(_)));
+        if let Some(found) = self.sole_mismatch_since(before, written.span) {
             found.help = Some(help);
         }
     }
 
-    /// Reports `List<Int>` and `List Int`, with types after the name; returns whether it did.
-    pub(super) fn is_behind(&mut self, ty: &ast::Type) -> bool {
+    /// Reports an error and returns `true` if `ty` has its arguments after the constructor, as in
+    /// `List<Int>` or `List Int` for `Int List`.
+    pub(super) fn reject_trailing_type_args(&mut self, ty: &ast::Type) -> bool {
         let mut names = Vec::new();
         let mut part = ty;
         while let TypeKind::Constructor(name, args) = &part.kind {
@@ -181,7 +196,7 @@ impl Infer {
             [only] => format!("{only} {}", family.text),
             taken => format!("({}) {}", taken.join(", "), family.text),
         };
-        self.report(problems::types_behind(ty.span, &family.text, &right));
+        self.report(problems::type_arguments_after_name(ty.span, &family.text, &right));
         true
     }
 }

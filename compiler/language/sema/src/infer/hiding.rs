@@ -1,11 +1,11 @@
-//! Variables that have the name of a constructor.
+//! Reports variables that shadow a constructor.
 //!
 //! Only an arm of a `case` can match a constructor. In `exists (_, Leader) in roles : true`,
 //! `Leader` is a new variable, which matches the followers too. Each such variable is reported:
 //!
-//! - It is an error if only the constructor can be meant: the pattern gets values of the
-//!   constructor's type, and nothing uses the variable.
-//! - Otherwise it is a warning, because the text may be right, as `\leader. leader + 1` is.
+//! - It is an error if only the constructor can be meant: the pattern matches values of the
+//!   constructor's type, and the variable is unused.
+//! - Otherwise it is a warning, because the code may be correct, as `\leader. leader + 1` is.
 //!
 //! The check runs after inference, because a later call can determine the type of an argument.
 
@@ -27,24 +27,25 @@ pub(super) enum Binder {
     Pattern,
     /// The pattern of an arm. A variable in the last arm may match only the intended values.
     Arm,
-    /// A construct that matches nothing, such as `forall x : T`.
+    /// A construct that binds a name without pattern matching, such as `forall x : T`.
     Declaration,
 }
 
-/// The facts that inference collects for the check.
+/// What inference collects for the check for variables that shadow a constructor.
 #[derive(Debug, Default)]
 pub(super) struct Hiding {
     /// The variables that have not been checked yet.
     pub(super) variables: Vec<Variable>,
-    /// The places of the declarations that some name refers to.
+    /// The source locations of the declarations that are referred to at least once.
     pub(super) used: Vec<Span>,
-    /// The generic type variables, each with the types that its uses give it.
+    /// For each generic type variable, the types that it is instantiated with.
     pub(super) instances: BTreeMap<GenericId, Vec<TyId>>,
-    /// The diagnostics by place, because a text that is included twice binds its variables twice.
+    /// The diagnostics, keyed by source location because a file that is included twice binds its
+    /// variables twice.
     found: BTreeMap<Span, Diagnostic>,
 }
 
-/// A variable, with the meaning that its name had before.
+/// A bound variable, with what its name denoted before the variable shadowed it.
 #[derive(Debug)]
 pub(super) struct Variable {
     name: ast::Name,
@@ -54,27 +55,30 @@ pub(super) struct Variable {
     hidden: Option<(TypeDefId, u32)>,
     /// Whether the name was that of the library's `some` or `none`.
     hides_option: bool,
-    /// Whether it is in an included text, which does not know the constructors of its includer.
+    /// Whether the variable is in an included file, which cannot see the constructors of the
+    /// including file.
     is_included: bool,
 }
 
-/// The uses of a variable, and the types of its values.
+/// Whether a variable is used, and which types its values have.
 struct Usage<'t> {
     is_used: bool,
-    /// Its type. In a polymorphic function, these are the types that the calls give it.
+    /// The variable's type or, in a polymorphic function, the types that the calls instantiate it
+    /// with.
     types: Vec<View<'t>>,
 }
 
 impl Infer {
-    /// Records a variable, before it enters the scope.
-    pub(super) fn note_variable(&mut self, name: &ast::Name, ty: TyId, binder: Binder) {
+    /// Records the variable `name` for the later check that it shadows no constructor. Must be
+    /// called before the variable enters the scope.
+    pub(super) fn record_for_shadow_check(&mut self, name: &ast::Name, ty: TyId, binder: Binder) {
         if self.in_library {
             return;
         }
         let hides_option = is_option_name(&name.text)
             && match self.scope.get(&name.text) {
                 Some(_) => self.option_constructor(name.span, &name.text).is_some(),
-                None => self.outer || self.is_left_to_library(name.span, &name.text),
+                None => self.outer || self.may_resolve_to_library(name.span, &name.text),
             };
         let hidden = self.constructor_in_scope(&name.text);
         let is_included = self.unit.include.is_some();
@@ -83,12 +87,14 @@ impl Infer {
         self.hiding.variables.push(variable);
     }
 
-    /// Exempts the variable of the short pattern `{leader}`, whose name is that of a field.
-    pub(super) fn note_field_pattern(&mut self, field: &ast::Name) {
+    /// Exempts the variable of a shorthand record pattern such as `{leader}` from the shadowing
+    /// check, because `field` dictates its name.
+    pub(super) fn exempt_from_shadow_check(&mut self, field: &ast::Name) {
         self.hiding.variables.pop_if(|variable| variable.name.span == field.span);
     }
 
-    /// The data type and the index of the constructor that a name stands for.
+    /// Returns the data type and index of the constructor that `name` denotes in the current scope,
+    /// if any.
     pub(super) fn constructor_in_scope(&self, name: &str) -> Option<(TypeDefId, u32)> {
         match self.scope.get(name)? {
             Entry::Data(id, index, DataFunction::Build) => Some((id, index)),
@@ -98,15 +104,16 @@ impl Infer {
 
     /// Reports all variables that have the name of a constructor. After an error, types and uses
     /// are incomplete, so nothing is reported.
-    pub(super) fn report_hiding(&mut self) {
+    pub(super) fn report_shadowed_constructors(&mut self) {
         if !self.diagnostics.iter().any(Diagnostic::is_error) {
-            self.check_hiding(0);
+            self.check_constructor_shadowing(0);
             self.diagnostics.extend(std::mem::take(&mut self.hiding.found).into_values());
         }
     }
 
-    /// Checks the variables from an index on. Their data types must still be in the tree.
-    pub(super) fn check_hiding(&mut self, first: usize) {
+    /// Checks whether the recorded variables from index `first` on shadow a constructor, and stores
+    /// the diagnostics. Their data types must still be in the tree.
+    pub(super) fn check_constructor_shadowing(&mut self, first: usize) {
         let variables = self.hiding.variables.split_off(first);
         if variables.is_empty() {
             return;
@@ -122,28 +129,39 @@ impl Infer {
             let name = variable.name.text.as_str();
             let declared = by_name.get(name).into_iter().flatten().copied();
             let constructors = declared.chain(variable.hidden);
-            let of_data = constructors.filter_map(|(id, index)| self.of_data(&variable, id, index));
+            let of_data = constructors
+                .filter_map(|(id, index)| self.data_shadowing_diagnostic(&variable, id, index));
             let earlier = self.hiding.found.get(&variable.name.span).cloned();
-            let all = self.of_option(&variable).into_iter().chain(of_data).chain(earlier);
+            let all = self
+                .option_shadowing_diagnostic(&variable)
+                .into_iter()
+                .chain(of_data)
+                .chain(earlier);
             if let Some(worst) = all.max_by_key(Diagnostic::is_error) {
                 self.hiding.found.insert(variable.name.span, worst);
             }
         }
     }
 
-    /// The diagnostic for a variable with the name of a constructor of a data type.
-    fn of_data(&self, variable: &Variable, id: TypeDefId, index: u32) -> Option<Diagnostic> {
+    /// Returns the diagnostic, if one is warranted, for `variable`, which has the same name as the
+    /// constructor `index` of the data type `id`.
+    fn data_shadowing_diagnostic(
+        &self,
+        variable: &Variable,
+        id: TypeDefId,
+        index: u32,
+    ) -> Option<Diagnostic> {
         let ast::Name { text: name, span } = &variable.name;
         let TypeDefKind::Data(constructors) = &self.hir[id].kind else { return None };
         let constructor = constructors.get(index as usize).expect("the type has this constructor");
         let is_in_scope = variable.hidden == Some((id, index));
         let is_known = is_in_scope
             || !variable.is_included
-            || self.includes.reaches(span.file, constructor.span.file);
+            || self.includes.includes_transitively(span.file, constructor.span.file);
         if !is_known {
             return None;
         }
-        let Usage { is_used, types } = self.usage(variable);
+        let Usage { is_used, types } = self.variable_usage(variable);
         let data = Con::Named(id, self.hir[id].name.clone());
         let is_data = |ty: &View<'_>| *ty == View::Con(&data, &[]);
         let gets_data = types.iter().any(is_data);
@@ -180,14 +198,14 @@ impl Infer {
         Some(found.label(constructor.span, format!("a constructor of `{}`", self.hir[id].name)))
     }
 
-    /// The diagnostic for a variable with the name `some` or `none`. These are common words, so a
-    /// variable that is used, and is no option, may have them.
-    fn of_option(&self, variable: &Variable) -> Option<Diagnostic> {
+    /// Returns the diagnostic, if one is warranted, for a `variable` named `some` or `none`. These
+    /// are common words, so they are allowed for a variable that is used and is not an option.
+    fn option_shadowing_diagnostic(&self, variable: &Variable) -> Option<Diagnostic> {
         let ast::Name { text: name, span } = &variable.name;
         if !is_option_name(name) {
             return None;
         }
-        let Usage { is_used, types } = self.usage(variable);
+        let Usage { is_used, types } = self.variable_usage(variable);
         let is_sum = |ty: &View<'_>| matches!(ty, View::Con(Con::Sum, _));
         let gets_sums = types.iter().any(is_sum);
         let may_be_meant = variable.hides_option && !is_used;
@@ -207,7 +225,9 @@ impl Infer {
         Some(problems::hidden_constructor(*span, name, help))
     }
 
-    fn usage(&self, variable: &Variable) -> Usage<'_> {
+    /// Returns whether `variable` is used, and the concrete types that it has across all
+    /// instantiations.
+    fn variable_usage(&self, variable: &Variable) -> Usage<'_> {
         let mut types = Vec::new();
         let mut followed = BTreeSet::new();
         let mut pending = vec![variable.ty];

@@ -1,10 +1,11 @@
-//! `include`: another specification, elaborated into the same tree (`declarations.md`
-//! of the manual).
+//! Elaborates the specification that an `include` names into the same tree (`declarations.md` of
+//! the manual).
 //!
-//! The included text is checked like a separate one, but with the arguments of the `include` for
-//! its parameters. The including text sees its definitions with the name of the specification in
-//! front: `S_main` is its main class, and `S_x` its definition `x`. The name after `as` replaces
-//! that of the specification, and is also the prefix of its messages, types and constructors.
+//! The included file is checked like a separate specification, but with the arguments of the
+//! `include` in place of its parameters. The including file sees its definitions with the
+//! specification's name as a prefix: `S_main` is its main class, and `S_x` its definition `x`. A
+//! name after `as` replaces that prefix, and also prefixes the included messages, types and
+//! constructors.
 
 use std::sync::Arc;
 
@@ -20,45 +21,47 @@ use crate::names::Entry;
 use crate::prelude::monomorphic;
 use crate::problems;
 
-/// An `include` whose text was found.
+/// An `include` declaration whose file was found.
 struct Inclusion<'a> {
     item: &'a ast::Item,
     id: IncludeId,
     file: &'a ast::Name,
-    /// The name by which the including text knows it.
+    /// The name that the including file uses for the included specification.
     name: SmolStr,
-    /// Whether that name follows `as`.
+    /// Whether `name` was given with `as`.
     has_alias: bool,
 }
 
 impl Inclusion<'_> {
-    /// The name of one of its definitions in the including text.
-    fn prefixed(&self, name: &str) -> SmolStr {
+    /// Returns the name that the included definition `name` has in the including file, such as
+    /// `S_x` for `x`.
+    fn prefixed_name(&self, name: &str) -> SmolStr {
         format_smolstr!("{}_{name}", self.name)
     }
 }
 
 impl Infer {
-    /// `include F as a where …`
-    pub(super) fn include(
+    /// Analyses `include F as a where …`: finds the file, rejects a second include under the same
+    /// name, and elaborates the file.
+    pub(super) fn declare_include(
         &mut self,
         item: &ast::Item,
         file: &ast::Name,
         alias: Option<&ast::Name>,
         args: &[IncludeArg],
     ) {
-        let Some(program) = self.included_text("include", file) else {
+        let Some(program) = self.resolve_included_file("include", file) else {
             // The name of its main class is unknown.
             self.unread = true;
             return;
         };
         let name: SmolStr = match alias.or(program.name.as_ref()) {
             Some(name) => name.text.clone(),
-            None => Included::of(&file.text).stem().into(),
+            None => Included::parse(&file.text).stem().into(),
         };
-        let spec = match self.unit.spec.as_ref().filter(|_| self.unit.is_renamed) {
-            Some(outer) => format_smolstr!("{outer}_{name}"),
-            None => name.clone(),
+        let spec = match self.unit.spec.as_ref() {
+            Some(outer) if self.unit.is_renamed => format_smolstr!("{outer}_{name}"),
+            _ => name.clone(),
         };
         if let Some(first) = self.specifications.get(&spec).copied() {
             let is_own = self.hir.includes.iter().all(|include| include.span != first);
@@ -74,12 +77,12 @@ impl Infer {
         let parent = self.unit.include;
         self.hir.includes.push(Include { name: spec, parent, main: None, span: file.span });
         let inclusion = Inclusion { item, id, file, name, has_alias: alias.is_some() };
-        self.included(&inclusion, &program, args);
+        self.elaborate_include(&inclusion, &program, args);
     }
 
-    /// The text that an `include` or `refines` names; `word` is the keyword. Reports an error if
-    /// there is no such text.
-    pub(super) fn included_text(
+    /// Returns the syntax tree of the `file` that an `include` or `refines` names; `word` is that
+    /// keyword. Reports an error if the file is missing or unreadable, or would close a cycle.
+    pub(super) fn resolve_included_file(
         &mut self,
         word: &str,
         file: &ast::Name,
@@ -88,7 +91,7 @@ impl Infer {
         match found {
             Some(Ok(target)) => {
                 let target = *target;
-                if let Some(chain) = self.cycle(target, file) {
+                if let Some(chain) = self.find_include_cycle(target, file) {
                     self.report(problems::include_cycle(word, &chain));
                     return None;
                 }
@@ -116,8 +119,9 @@ impl Infer {
         }
     }
 
-    /// The cycle of includes that the include `last` closes, if any.
-    fn cycle(&self, target: FileId, last: &ast::Name) -> Option<Vec<(Span, SmolStr)>> {
+    /// Returns the chain of includes that forms a cycle if the include `last` of the file `target`
+    /// is added, or `None` if there is no cycle.
+    fn find_include_cycle(&self, target: FileId, last: &ast::Name) -> Option<Vec<(Span, SmolStr)>> {
         let mut chain = Vec::new();
         let mut at = self.unit.include;
         while let Some(id) = at {
@@ -131,21 +135,28 @@ impl Infer {
         Some(chain.split_off(first))
     }
 
-    /// Checks an included text with its arguments.
-    fn included(&mut self, inclusion: &Inclusion<'_>, program: &ast::Program, args: &[IncludeArg]) {
+    /// Type-checks the included `program` with the arguments `args`, and makes its definitions
+    /// visible to the including file.
+    fn elaborate_include(
+        &mut self,
+        inclusion: &Inclusion<'_>,
+        program: &ast::Program,
+        args: &[IncludeArg],
+    ) {
         let Inclusion { id, file, has_alias, .. } = *inclusion;
-        let given = self.sort_arguments(program, args);
+        let given = self.match_include_arguments(program, args);
         let before = self.diagnostics.len();
         let is_renamed = has_alias || self.unit.is_renamed;
         let spec = (is_renamed || program.name.is_some()).then(|| self.hir[id].name.clone());
-        let mut inner = Aside::at_the_start(Unit::included(id, spec, given).renamed(is_renamed));
-        self.exchange(&mut inner);
+        let mut inner =
+            Aside::with_prelude(Unit::for_include(id, spec, given).with_renamed(is_renamed));
+        self.swap_file_state(&mut inner);
         self.includers.push(inner);
-        let main = self.included_declarations(program);
+        let main = self.check_included_program(program);
         let is_readable = !self.unread;
         if let Some(mut outer) = self.includers.pop() {
-            self.exchange(&mut outer);
-            self.label_findings(before, program, file.span);
+            self.swap_file_state(&mut outer);
+            self.label_include_site(before, program, file.span);
             let exported = outer.definitions().filter(|(_, def)| {
                 let def = &self.hir[*def];
                 def.include == Some(id) && !matches!(def.kind, DefKind::Argument | DefKind::Main)
@@ -153,23 +164,23 @@ impl Infer {
             let definitions = exported.map(|(name, def)| (name.clone(), def)).collect();
             self.unit.records.extend_from_slice(outer.records());
             if has_alias {
-                self.show_declarations(inclusion, &outer);
+                self.bind_prefixed_declarations(inclusion, &outer);
             }
-            let prefix = inclusion.prefixed("");
+            let prefix = inclusion.prefixed_name("");
             let file_name = file.text.clone();
-            let given = outer.take_given();
-            self.fix_main(inclusion, main, is_readable);
-            self.require_arguments(inclusion, &given);
+            let given = outer.into_include_arguments();
+            self.define_included_main(inclusion, main, is_readable);
+            self.report_missing_arguments(inclusion, &given);
             self.unit.visible.push(Visible { prefix, file: file_name, definitions, given });
         }
     }
 
-    /// Adds the messages, types and constructors of an included text to the scope, with its name in
-    /// front.
-    fn show_declarations(&mut self, inclusion: &Inclusion<'_>, text: &Aside) {
+    /// Adds the messages, types and constructors of the included file `text` to the scope, under
+    /// their prefixed names.
+    fn bind_prefixed_declarations(&mut self, inclusion: &Inclusion<'_>, text: &Aside) {
         for (name, id) in text.messages() {
-            let name = inclusion.prefixed(name);
-            self.components(id, self.hir[id].direction, &name);
+            let name = inclusion.prefixed_name(name);
+            self.bind_message_components(id, self.hir[id].direction, &name);
             self.unit.foreign_messages.insert(name, id);
         }
         for (name, alias, place) in text.types() {
@@ -177,48 +188,57 @@ impl Infer {
                 Alias::Fixed(scheme, _) => Alias::Known(scheme),
                 alias => alias,
             };
-            self.aliases.insert(inclusion.prefixed(name), alias);
-            self.type_places.insert(inclusion.prefixed(name), place);
+            self.aliases.insert(inclusion.prefixed_name(name), alias);
+            self.type_places.insert(inclusion.prefixed_name(name), place);
         }
         for (name, entry) in text.data_functions() {
-            self.scope.bind(inclusion.prefixed(name), entry);
+            self.scope.bind(inclusion.prefixed_name(name), entry);
         }
     }
 
-    /// A definition of an included text, by its name prefixed with the name of that specification.
-    pub(super) fn included_value(&mut self, span: Span, name: &str) -> Option<Expr> {
+    /// If `name` is the prefixed name of an included definition, such as `S_x`, builds a reference
+    /// to it. Reports an error if the definition depends on a parameter without an argument.
+    pub(super) fn resolve_included_value(&mut self, span: Span, name: &str) -> Option<Expr> {
         let mut all = self.unit.visible.iter();
         let (included, id) = all.find_map(|visible| {
             let name = name.strip_prefix(&*visible.prefix)?;
             Some((visible, *visible.definitions.get(name)?))
         })?;
-        let needed = self.needed(&included.given, [&self.hir[id].body].into_iter());
+        let needed =
+            self.missing_needed_arguments(&included.given, [&self.hir[id].body].into_iter());
         let file = included.file.clone();
         if !needed.is_empty() {
-            self.report(problems::depends_on_missing(span, name, &file, &needed));
+            self.report(problems::needs_unset_parameters(span, name, &file, &needed));
         }
         self.unsound.present |= self.unsound.defs.contains(&id);
         let scheme = self.hir[id].scheme.clone();
-        let (ty, args) = self.instance(span, &scheme);
-        self.note(span, Referent::Def(id), Some(self.hir[id].span), Some(ty));
+        let (ty, args) = self.instantiate_scheme(span, &scheme);
+        self.record_name_use(span, Referent::Def(id), Some(self.hir[id].span), Some(ty));
         Some(Expr { kind: ExprKind::Global(id, args), ty, span })
     }
 
-    /// Checks the declarations of an included text; returns its main class.
-    pub(super) fn included_declarations(&mut self, program: &ast::Program) -> Option<Expr> {
-        self.remember_declared(&program.items);
+    /// Type-checks all declarations of the included `program` and returns its main class, if it has
+    /// one.
+    pub(super) fn check_included_program(&mut self, program: &ast::Program) -> Option<Expr> {
+        self.record_declared_names(&program.items);
         for item in &program.items {
-            self.item(item);
+            self.analyse_item(item);
         }
         let main = program.main.as_ref().map(|main| self.main(main));
         for item in &program.properties {
-            self.item(item);
+            self.analyse_item(item);
         }
         main
     }
 
-    /// Adds the place of the `include` to the diagnostics in an included text.
-    pub(super) fn label_findings(&mut self, before: usize, program: &ast::Program, include: Span) {
+    /// Adds the label "included here" at `include` to the diagnostics from index `before` on that
+    /// lie in `program`.
+    pub(super) fn label_include_site(
+        &mut self,
+        before: usize,
+        program: &ast::Program,
+        include: Span,
+    ) {
         let place = program.items.first().map(|item| item.span);
         let file = place.or(program.main.as_ref().map(|main| main.span)).map(|span| span.file);
         for found in self.diagnostics.iter_mut().skip(before) {
@@ -229,10 +249,16 @@ impl Infer {
         }
     }
 
-    /// Adds the main class of an included text to the scope.
-    fn fix_main(&mut self, inclusion: &Inclusion<'_>, main: Option<Expr>, is_readable: bool) {
+    /// Defines `S_main` as the main class of the included specification `S`. Reports an error if
+    /// there is no main class, unless the include has an alias or the file has a syntax error.
+    fn define_included_main(
+        &mut self,
+        inclusion: &Inclusion<'_>,
+        main: Option<Expr>,
+        is_readable: bool,
+    ) {
         let Inclusion { item, id, file, has_alias, .. } = *inclusion;
-        let name = &ast::Name { text: inclusion.prefixed("main"), span: file.span };
+        let name = &ast::Name { text: inclusion.prefixed_name("main"), span: file.span };
         let Some(main) = main else {
             if is_readable && !has_alias {
                 self.report(problems::included_without_main(file.span, &file.text));
@@ -242,7 +268,7 @@ impl Infer {
             }
             return;
         };
-        self.refuse_fixed(name);
+        self.reject_redeclaration(name);
         let def = self.add_definition(item, name, DefKind::Main);
         self.complete_definition(def, monomorphic(main.ty), main);
         if let Some(added) = self.hir.defs.get_mut(def.0 as usize) {
@@ -254,21 +280,22 @@ impl Infer {
         self.scope.bind(name.text.clone(), Entry::Global(def));
     }
 
-    /// Reports the parameters without an argument on which the processes of an included text
-    /// depend.
-    fn require_arguments(&mut self, inclusion: &Inclusion<'_>, given: &Given) {
+    /// Reports the parameters that lack an argument although the included main class or `enable`
+    /// declarations depend on them.
+    fn report_missing_arguments(&mut self, inclusion: &Inclusion<'_>, given: &Given) {
         let Inclusion { id, file, .. } = *inclusion;
-        let enables = self.hir.enables.iter().filter(|enable| self.is_inside(enable.include, id));
+        let enables =
+            self.hir.enables.iter().filter(|enable| self.is_within_include(enable.include, id));
         let enabling = enables.flat_map(|enable| enable.after.iter().chain([&enable.class]));
         let main = self.hir[id].main.map(|main| &self.hir[main].body);
-        let needed = self.needed(given, enabling.chain(main));
+        let needed = self.missing_needed_arguments(given, enabling.chain(main));
         if !needed.is_empty() {
             self.report(problems::missing_arguments(file.span, &file.text, &needed));
         }
     }
 
     /// Whether `include` is `outer`, or is nested inside `outer`.
-    fn is_inside(&self, mut include: Option<IncludeId>, outer: IncludeId) -> bool {
+    fn is_within_include(&self, mut include: Option<IncludeId>, outer: IncludeId) -> bool {
         while let Some(id) = include.filter(|id| *id != outer) {
             include = self.hir[id].parent;
         }

@@ -1,7 +1,8 @@
-//! Indexing as in other languages: `m[k]`, which evml reads as `m` applied to a list.
+//! Diagnoses the indexing syntax of other languages, `m[k]`, which evml parses as `m` applied to a
+//! list.
 //!
-//! In `f m[k]`, the function gets two arguments, and that can be meant. So the brackets count as an
-//! index only where this reading has no type.
+//! In `f m[k]`, the function receives two arguments, which may be intended. So the brackets count
+//! as an index only if that reading is ill-typed.
 
 use evc_base::Span;
 use evc_syntax::ast;
@@ -13,22 +14,27 @@ use crate::problems;
 use crate::ty::{Con, TyId, View};
 
 impl Infer {
-    /// Reports `m[k]` of a map or a list. The result has the type of an element, so that the errors
-    /// around it are found too.
-    pub(super) fn index(&mut self, span: Span, subject: &Expr, list: &ast::Expr) -> Option<Expr> {
+    /// Reports an error if `subject` is a map or a list and `list` is `[k]`, as in `m[k]`. Returns
+    /// a placeholder of the element type, so that errors in the surrounding code are found too.
+    pub(super) fn reject_indexing(
+        &mut self,
+        span: Span,
+        subject: &Expr,
+        list: &ast::Expr,
+    ) -> Option<Expr> {
         let ast::ExprKind::List(elements) = &list.kind else { return None };
         let [key] = &elements[..] else { return None };
         let element = self.indexed_type(subject.ty)?;
         let found = self.hir.types.show(subject.ty);
         let is_map = self.hir.library_type(subject.ty).is_some();
-        self.report(problems::indexed(subject.span.to(list.span), &found, is_map));
-        self.infer(key);
-        Some(Expr { ty: element, ..self.error(span) })
+        self.report(problems::bracket_indexing(subject.span.to(list.span), &found, is_map));
+        self.infer_expr(key);
+        Some(Expr { ty: element, ..self.error_expr(span) })
     }
 
-    /// The application `function argument`, if it has the form `f m[k]`, `f m[k].field` or
-    /// `m[k].field`.
-    pub(super) fn with_index(
+    /// Type-checks `function argument` if it has the form `f m[k]`, `f m[k].field` or `m[k].field`,
+    /// where `m` is a map or a list. Returns `None` for any other application.
+    pub(super) fn infer_indexed_application(
         &mut self,
         span: Span,
         function: &ast::Expr,
@@ -42,18 +48,19 @@ impl Infer {
             return None;
         }
         let ty = self.path_type(subject).filter(|ty| self.indexed_type(*ty).is_some())?;
-        let lookup = regrouped(subject, argument)?;
+        let lookup = regroup_as_lookup(subject, argument)?;
         let has_field = matches!(argument.kind, ast::ExprKind::Access(..));
-        let Some(callee) = callee else { return has_field.then(|| self.infer(&lookup)) };
-        let callee = self.infer(callee);
-        if has_field || self.refuses_both(callee.ty, ty) {
-            return Some(self.apply(span, callee, &lookup));
+        let Some(callee) = callee else { return has_field.then(|| self.infer_expr(&lookup)) };
+        let callee = self.infer_expr(callee);
+        if has_field || self.cannot_take_subject_and_list(callee.ty, ty) {
+            return Some(self.apply_to_argument(span, callee, &lookup));
         }
-        let partial = self.apply(function.span, callee, subject);
-        Some(self.apply(span, partial, argument))
+        let partial = self.apply_to_argument(function.span, callee, subject);
+        Some(self.apply_to_argument(span, partial, argument))
     }
 
-    /// The type of the values of a map, or of the elements of a list.
+    /// Returns the value type of the map type `ty` or the element type of the list type `ty`, and
+    /// `None` for other types.
     fn indexed_type(&self, ty: TyId) -> Option<TyId> {
         match (self.hir.types.view(ty), self.hir.library_type(ty)) {
             (View::Con(Con::List, &[element]), _)
@@ -62,7 +69,8 @@ impl Infer {
         }
     }
 
-    /// The type of a variable or of a field of one, as far as it is known.
+    /// Returns the type of `path` if it is a variable or a chain of field accesses on a variable,
+    /// such as `s.log`, and the type is known.
     fn path_type(&self, path: &ast::Expr) -> Option<TyId> {
         match &path.kind {
             ast::ExprKind::Name(name) => match self.scope.get(&name.text)? {
@@ -72,14 +80,15 @@ impl Infer {
                 _ => None,
             },
             ast::ExprKind::Access(record, field) => {
-                self.hir.types.record(self.path_type(record)?)?.ty(&field.text)
+                self.hir.types.as_record(self.path_type(record)?)?.field_type(&field.text)
             }
             _ => None,
         }
     }
 
-    /// Whether a function certainly cannot take a value of the type `subject` and then a list.
-    fn refuses_both(&self, function: TyId, subject: TyId) -> bool {
+    /// Returns whether the type `function` certainly cannot be applied to a value of type `subject`
+    /// and then to a list.
+    fn cannot_take_subject_and_list(&self, function: TyId, subject: TyId) -> bool {
         let types = &self.hir.types;
         let differs = |ty: TyId, wanted: &Con| match types.view(ty) {
             View::Con(con, _) => con != wanted,
@@ -98,14 +107,15 @@ impl Infer {
     }
 }
 
-/// The tree of `(m [k]).field` for the subject `m` and the argument `[k].field`.
-fn regrouped(subject: &ast::Expr, argument: &ast::Expr) -> Option<ast::Expr> {
+/// Regroups the `subject` `m` and the `argument` `[k].field` as `(m [k]).field`. Returns `None` if
+/// `argument` is not `[k]` followed by zero or more field accesses.
+fn regroup_as_lookup(subject: &ast::Expr, argument: &ast::Expr) -> Option<ast::Expr> {
     let kind = match &argument.kind {
         ast::ExprKind::List(elements) if elements.len() == 1 => {
             ast::ExprKind::Apply(subject.clone().into(), argument.clone().into())
         }
         ast::ExprKind::Access(record, field) => {
-            ast::ExprKind::Access(regrouped(subject, record)?.into(), field.clone())
+            ast::ExprKind::Access(regroup_as_lookup(subject, record)?.into(), field.clone())
         }
         _ => return None,
     };

@@ -1,4 +1,4 @@
-//! Maps and sets that are written out. They stand for applications of the library.
+//! Type-checks map and set literals, and desugars them to calls of library functions.
 
 use std::collections::BTreeMap;
 
@@ -16,41 +16,47 @@ use crate::ty::{Con, TyId, View};
 /// list, so that the tree stays shallow.
 const PUT_MAX: usize = 16;
 
-/// A key and its value; an element of a set has none.
+/// A key and its value in a map literal. The value is `None` for an element of a set literal.
 type Entry<'e> = (&'e ast::Expr, Option<&'e ast::Expr>);
 
 impl Infer {
-    /// `{a -> x; b -> y}` or `{| a; b |}`, which binds its elements to `()`.
-    pub(super) fn map(&mut self, expr: &ast::Expr, expected: TyId, reason: &Reason) -> Expr {
+    /// Type-checks the map literal `{a -> x; b -> y}` or the set literal `{| a; b |}`, and desugars
+    /// it to library calls. A set is a map whose values are `()`.
+    pub(super) fn check_map_literal(
+        &mut self,
+        expr: &ast::Expr,
+        expected: TyId,
+        reason: &Reason,
+    ) -> Expr {
         let span = expr.span;
         let entries: Vec<Entry<'_>> = match &expr.kind {
             ast::ExprKind::Map(entries) => {
                 entries.iter().map(|(key, value)| (key, Some(value))).collect()
             }
             ast::ExprKind::Set(keys) => keys.iter().map(|key| (key, None)).collect(),
-            _ => return self.error(span),
+            _ => return self.error_expr(span),
         };
         let (Some(empty), Some(put)) =
-            (self.primitive(span, "map-empty"), self.primitive(span, "map-put"))
+            (self.library_primitive(span, "map-empty"), self.library_primitive(span, "map-put"))
         else {
-            return self.undeclared(span, MAKE_MAP);
+            return self.report_unknown_name(span, MAKE_MAP);
         };
-        let (key, rest) = self.ends(put.ty);
-        let (value, step) = self.ends(rest);
+        let (key, rest) = self.split_function_type(put.ty);
+        let (value, step) = self.split_function_type(rest);
         let same = self.hir.types.arrow(empty.ty, empty.ty);
         self.unify(span, step, same, &None);
         // The parts are checked against the expected type. If that type is not a map, the whole
         // expression is reported below.
         let fits = self.hir.types.unify(expected, empty.ty).is_ok();
-        self.once_each(&entries);
-        let entries = self.entries(&entries, key, value);
+        self.reject_duplicate_keys(&entries);
+        let entries = self.check_map_entries(&entries, key, value);
         let apply = |function: Expr, argument: Expr, ty| {
             let span = function.span.to(argument.span);
             Expr { kind: ExprKind::Apply(function.into(), argument.into()), ty, span }
         };
         let map = empty.ty;
         let made = if entries.len() > PUT_MAX {
-            let (function, pairs) = self.of_list(span, entries, map);
+            let (function, pairs) = self.build_map_from_list(span, entries, map);
             apply(function, pairs, map)
         } else {
             entries.into_iter().fold(empty, |made, (key, value)| {
@@ -58,36 +64,43 @@ impl Infer {
                 Expr { span, ..apply(put, made, map) }
             })
         };
-        if fits { made } else { self.fit(made, expected, reason) }
+        if fits { made } else { self.coerce_to(made, expected, reason) }
     }
 
-    /// A constant of the library.
-    fn primitive(&mut self, span: Span, name: &str) -> Option<Expr> {
+    /// Builds a reference to the library's primitive constant `name`, or returns `None` if the tree
+    /// does not contain it.
+    fn library_primitive(&mut self, span: Span, name: &str) -> Option<Expr> {
         let is_it = |constant: &crate::hir::Constant| constant.library && constant.name == name;
         let place = self.hir.constants.iter().position(is_it)?;
-        Some(self.constant_value(span, ConstantId(place as u32)))
+        Some(self.build_constant_ref(span, ConstantId(place as u32)))
     }
 
-    /// The argument type and the result type of a function.
-    fn ends(&self, ty: TyId) -> (TyId, TyId) {
+    /// Returns the parameter type and the result type of `ty`, which must be a function type.
+    fn split_function_type(&self, ty: TyId) -> (TyId, TyId) {
         match self.hir.types.view(ty) {
             View::Con(Con::Arrow, &[from, to]) => (from, to),
             _ => unreachable!("the library declares it as a function"),
         }
     }
 
-    /// The keys and values of a map, each of the same type as the first, or the elements of a set.
-    fn entries(&mut self, entries: &[Entry<'_>], key: TyId, value: TyId) -> Vec<(Expr, Expr)> {
+    /// Type-checks the `entries` of a map or set literal against the types `key` and `value`. Each
+    /// element of a set is paired with `()`.
+    fn check_map_entries(
+        &mut self,
+        entries: &[Entry<'_>],
+        key: TyId,
+        value: TyId,
+    ) -> Vec<(Expr, Expr)> {
         let mut first_key: Reason = None;
         let mut first_value: Reason = None;
         let mut checked = Vec::new();
         for (own_key, own_value) in entries {
-            let own_key = self.check(own_key, key, &first_key);
+            let own_key = self.check_expr(own_key, key, &first_key);
             let own_value = match own_value {
-                Some(own_value) => self.check(own_value, value, &first_value),
+                Some(own_value) => self.check_expr(own_value, value, &first_value),
                 None => {
-                    let nothing = self.constant(own_key.span, ExprKind::Unit, Con::Unit);
-                    self.fit(nothing, value, &None)
+                    let nothing = self.expr_of_atomic_type(own_key.span, ExprKind::Unit, Con::Unit);
+                    self.coerce_to(nothing, value, &None)
                 }
             };
             let first = match entries {
@@ -102,10 +115,16 @@ impl Infer {
         checked
     }
 
-    /// The function that converts a list to a map, and the entries as a list.
-    fn of_list(&mut self, span: Span, entries: Vec<(Expr, Expr)>, map: TyId) -> (Expr, Expr) {
+    /// Returns the library function that builds a map from a list of pairs, and `entries` as such a
+    /// list.
+    fn build_map_from_list(
+        &mut self,
+        span: Span,
+        entries: Vec<(Expr, Expr)>,
+        map: TyId,
+    ) -> (Expr, Expr) {
         let function = self.library_value(span, MAKE_MAP);
-        let (list, made) = self.ends(function.ty);
+        let (list, made) = self.split_function_type(function.ty);
         self.unify(span, map, made, &None);
         let View::Con(Con::List, &[pair]) = self.hir.types.view(list) else {
             unreachable!("the library declares that it takes a list")
@@ -118,13 +137,13 @@ impl Infer {
         (function, pairs)
     }
 
-    /// Reports the keys of a map that are written twice: one of their values would be lost.
-    fn once_each(&mut self, entries: &[Entry<'_>]) {
+    /// Reports each key that occurs twice in a map literal, since one of its values would be lost.
+    fn reject_duplicate_keys(&mut self, entries: &[Entry<'_>]) {
         let mut first: BTreeMap<String, Span> = BTreeMap::new();
         for (key, _) in entries.iter().filter(|(_, value)| value.is_some()) {
-            let Some(words) = words(key) else { continue };
+            let Some(words) = canonical_key_text(key) else { continue };
             if let Some(first) = first.get(&words) {
-                self.report(problems::key_twice(key.span, *first));
+                self.report(problems::duplicate_key(key.span, *first));
             } else {
                 first.insert(words, key.span);
             }
@@ -132,11 +151,11 @@ impl Infer {
     }
 }
 
-/// The text of a key, if it is made of names and literals. Keys with equal texts are certainly
-/// equal.
-fn words(key: &ast::Expr) -> Option<String> {
+/// Returns a canonical string for `key` if it consists only of names and literals. Keys with equal
+/// strings are certainly equal.
+fn canonical_key_text(key: &ast::Expr) -> Option<String> {
     let all = |parts: &[ast::Expr]| {
-        let parts: Option<Vec<_>> = parts.iter().map(words).collect();
+        let parts: Option<Vec<_>> = parts.iter().map(canonical_key_text).collect();
         Some(parts?.join(", "))
     };
     Some(match &key.kind {
@@ -149,7 +168,7 @@ fn words(key: &ast::Expr) -> Option<String> {
         ast::ExprKind::Tuple(parts) => format!("({})", all(parts)?),
         ast::ExprKind::List(parts) => format!("[{}]", all(parts)?),
         ast::ExprKind::Apply(function, argument) => {
-            format!("({} {})", words(function)?, words(argument)?)
+            format!("({} {})", canonical_key_text(function)?, canonical_key_text(argument)?)
         }
         _ => return None,
     })

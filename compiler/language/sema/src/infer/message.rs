@@ -1,4 +1,4 @@
-//! Message declarations (`declarations.md` of the manual).
+//! Analyses message declarations (`declarations.md` of the manual).
 
 use evc_base::Span;
 use evc_syntax::ast::{self, Direction, Fairness};
@@ -11,20 +11,21 @@ use crate::problems;
 use crate::ty::{Con, TyId, Types};
 
 impl Infer {
-    /// The input for a restart, if a text has it so far.
-    fn known_restart(&self) -> Option<MessageId> {
+    /// Returns the input message that signals a restart, if any file has declared it so far.
+    fn find_restart_message(&self) -> Option<MessageId> {
         self.headers.get(&Message::RESTARTED.map(SmolStr::from)[..]).copied()
     }
 
-    /// The input for a restart. If no text has declared it yet, it is declared at `span`.
-    pub(super) fn restart(&mut self, span: Span) -> MessageId {
-        if let Some(id) = self.known_restart() {
+    /// Returns the input message that signals a restart, and declares it at `span` if no file has
+    /// declared it yet.
+    pub(super) fn ensure_restart_message(&mut self, span: Span) -> MessageId {
+        if let Some(id) = self.find_restart_message() {
             return id;
         }
         let id = MessageId(self.hir.messages.len() as u32);
         let tokens = Message::RESTARTED.map(SmolStr::from).to_vec();
         self.headers.insert(tokens.clone(), id);
-        let ty = self.atom(Con::Unit);
+        let ty = self.atomic_type(Con::Unit);
         self.hir.messages.push(Message {
             name: "restarted".into(),
             direction: Direction::Input,
@@ -39,8 +40,9 @@ impl Infer {
         id
     }
 
-    /// One message declaration.
-    pub(super) fn message(
+    /// Analyses a message declaration and binds its components, such as `m'base` and `m'send`. If
+    /// another file has a message with the same header, the two are merged.
+    pub(super) fn declare_message(
         &mut self,
         item: &ast::Item,
         direction: Direction,
@@ -49,22 +51,22 @@ impl Infer {
         header: Option<&ast::Expr>,
         ty: &ast::Type,
     ) {
-        let header = self.header(direction, name, header);
+        let header = self.resolve_message_header(direction, name, header);
         let written = ty;
-        let ty = self.ty(written);
-        self.name_record(name, written, ty);
+        let ty = self.resolve_type(written);
+        self.name_record_type(name, written, ty);
         let sound = self.diagnostics.len();
-        self.settle_comparisons();
+        self.check_pending_comparisons();
         if header.literal().is_some_and(|tokens| tokens == ["evc", "boot"]) {
             self.report(problems::reserved_header(name.span));
         }
         if header.literal().is_some_and(|tokens| tokens == Message::RESTARTED) {
-            let unit = self.atom(Con::Unit);
+            let unit = self.atomic_type(Con::Unit);
             if direction != Direction::Input || self.hir.types.unify(unit, ty).is_err() {
-                self.report(problems::restart_is_input(name.span, &name.text));
+                self.report(problems::bad_restart_declaration(name.span, &name.text));
             }
         }
-        let id = match self.known_message(&header, direction, name.span) {
+        let id = match self.find_message_to_merge(&header, direction, name.span) {
             Some(id) => {
                 self.merge_message(id, item, direction, name, ty);
                 id
@@ -76,21 +78,21 @@ impl Infer {
         {
             message.input_of.push(self.unit.include);
         }
-        if let Some(first) = self.unit.message_place(&name.text)
+        if let Some(first) = self.unit.message_span_by_name(&name.text)
             && sound == self.diagnostics.len()
         {
-            self.report(problems::message_twice(name.span, &name.text, first));
+            self.report(problems::duplicate_message_name(name.span, &name.text, first));
         }
         self.unit.declare_message(name, id);
-        let place = self.unit.place(id);
-        self.note(name.span, Referent::Message(id, None), place, None);
-        self.components(id, direction, &name.text);
+        let place = self.unit.message_span(id);
+        self.record_name_use(name.span, Referent::Message(id, None), place, None);
+        self.bind_message_components(id, direction, &name.text);
     }
 
-    /// The message of another text with that header. Reports a duplicate header if this text
-    /// declares that message, or if either message is an action: no other text can send or receive
-    /// an action.
-    fn known_message(
+    /// Returns the message that another file declares with `header`. Reports a duplicate header
+    /// instead if the current file declares that message, or if either message is an action, since
+    /// no other file can send or receive an action.
+    fn find_message_to_merge(
         &mut self,
         header: &Header,
         direction: Direction,
@@ -100,7 +102,7 @@ impl Infer {
         let id = *self.headers.get(tokens)?;
         let message = &self.hir[id];
         let is_action = [direction, message.direction].contains(&Direction::Action);
-        let first = match self.unit.place(id) {
+        let first = match self.unit.message_span(id) {
             Some(first) => first,
             None if is_action => message.span,
             None => return Some(id),
@@ -109,6 +111,7 @@ impl Infer {
         None
     }
 
+    /// Adds a new message to the HIR, and indexes it by its header if that is a literal.
     fn add_message(
         &mut self,
         item: &ast::Item,
@@ -136,7 +139,9 @@ impl Infer {
         id
     }
 
-    /// Merges two messages of different texts with the same header.
+    /// Merges the declaration `item` into the message `id`, which another file declares with the
+    /// same header. The body types must agree; if the directions differ, the message becomes
+    /// internal.
     fn merge_message(
         &mut self,
         id: MessageId,
@@ -173,8 +178,9 @@ impl Infer {
         }
     }
 
-    /// The header of a message (`declarations.md` of the manual).
-    fn header(
+    /// Type-checks the `written` header of a message, or derives the default header from `name` if
+    /// there is none (`declarations.md` of the manual).
+    fn resolve_message_header(
         &mut self,
         direction: Direction,
         name: &ast::Name,
@@ -188,17 +194,18 @@ impl Infer {
                 (None, _) | (_, Direction::Input | Direction::Output) => vec![name.text.clone()],
             });
         };
-        let tok = self.atom(Con::Tok);
+        let tok = self.atomic_type(Con::Tok);
         let tokens = self.hir.types.con(Con::List, vec![tok]);
         let why = Some((name.span, "a header is a list of tokens".into()));
-        let expr = self.check(written, tokens, &why);
+        let expr = self.check_expr(written, tokens, &why);
         match self.literal_tokens(&expr) {
             Some(tokens) => Header::Literal(tokens),
             None => Header::Computed(expr.into()),
         }
     }
 
-    /// The tokens of a literal list, here or in a definition.
+    /// Returns the tokens of `expr` if it is a list of token literals, or the name of a definition
+    /// that is such a list.
     pub(super) fn literal_tokens(&self, expr: &Expr) -> Option<Vec<SmolStr>> {
         let mut expr = expr;
         while let ExprKind::Global(id, _) = expr.kind {
@@ -217,9 +224,15 @@ impl Infer {
         elements.iter().map(token).collect()
     }
 
-    /// Adds the components of a message to the scope. An input also has sending components, and an
-    /// action all components, but only for a helpful error.
-    pub(super) fn components(&mut self, id: MessageId, direction: Direction, name: &SmolStr) {
+    /// Binds the components of the message `id`, such as `name'base` and `name'send`. The
+    /// components that an input or an action lacks are bound too, so that using them gives a
+    /// helpful error.
+    pub(super) fn bind_message_components(
+        &mut self,
+        id: MessageId,
+        direction: Direction,
+        name: &SmolStr,
+    ) {
         for (suffix, component) in COMPONENTS {
             let exists = match direction {
                 Direction::Input => matches!(component, Component::Base | Component::Verify),
@@ -232,27 +245,32 @@ impl Infer {
         }
     }
 
-    /// A component of a message as a value.
-    pub(super) fn component(&mut self, span: Span, id: MessageId, component: Component) -> Expr {
+    /// Builds a reference to a `component` of the message `id`, such as `m'send`, with its type.
+    pub(super) fn build_component_ref(
+        &mut self,
+        span: Span,
+        id: MessageId,
+        component: Component,
+    ) -> Expr {
         let body = self.hir[id].ty;
         let types = &mut self.hir.types;
         let one = types.atom(Con::Loc);
-        let all = types.interface();
+        let all = types.interface_type();
         let ty = match component {
             Component::Base | Component::Verify => types.con(Con::Class, vec![body]),
-            Component::Send | Component::Sign => sender(types, &[one, body], all),
+            Component::Send | Component::Sign => curried_function_type(types, &[one, body], all),
             Component::SendAfter => {
                 let delay = types.atom(Con::Int);
-                sender(types, &[delay, one, body], all)
+                curried_function_type(types, &[delay, one, body], all)
             }
             Component::Broadcast | Component::SignAll | Component::BroadcastAfter => {
                 let locations = types.con(Con::Bag, vec![one]);
                 let instructions = types.con(Con::Bag, vec![all]);
                 if component == Component::BroadcastAfter {
                     let delay = types.atom(Con::Int);
-                    sender(types, &[delay, locations, body], instructions)
+                    curried_function_type(types, &[delay, locations, body], instructions)
                 } else {
-                    sender(types, &[locations, body], instructions)
+                    curried_function_type(types, &[locations, body], instructions)
                 }
             }
         };
@@ -260,12 +278,12 @@ impl Infer {
     }
 }
 
-/// The type of a curried function.
-fn sender(types: &mut Types, arguments: &[TyId], result: TyId) -> TyId {
+/// Builds the type of a curried function from `arguments` to `result`.
+fn curried_function_type(types: &mut Types, arguments: &[TyId], result: TyId) -> TyId {
     arguments.iter().rev().fold(result, |to, from| types.arrow(*from, to))
 }
 
-/// The components of a message by their suffixes.
+/// The components of a message, each with the suffix that is appended to the message's name.
 const COMPONENTS: &[(&str, Component)] = &[
     ("'base", Component::Base),
     ("'verify", Component::Verify),

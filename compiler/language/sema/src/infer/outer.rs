@@ -1,4 +1,4 @@
-//! Texts from outside a specification: expressions and types of a configuration.
+//! Analyses expressions and types from outside a specification, such as those in a configuration.
 
 use evc_base::{Diagnostic, Span};
 use evc_syntax::ast;
@@ -14,19 +14,19 @@ use crate::names::Entry;
 use crate::prelude;
 use crate::ty::{Con, Scheme, TyId, View};
 
-/// The names that an expression from outside may use, besides library definitions in the
-/// specification's tree and constructors of data types.
+/// The names that an expression from outside the specification may use, in addition to the data
+/// constructors and the library definitions in the specification's tree.
 #[derive(Clone, Debug, Default)]
 pub struct ExprContext {
     /// The locations in scope, each of type `Loc`.
     pub locations: Vec<SmolStr>,
     /// Parameters of the specification that already have a value.
     pub params: Vec<ParamId>,
-    /// Whether a constructor without content is a function of `()`, as in EventML.
+    /// Whether a constructor without a payload is a function that takes `()`, as in EventML.
     pub constructors_are_functions: bool,
 }
 
-/// An analysed expression from outside.
+/// A type-checked expression from outside the specification, for example from a configuration.
 #[derive(Clone, Debug)]
 pub struct OuterExpr {
     /// The specification's tree with the expression's locals and types added.
@@ -37,25 +37,26 @@ pub struct OuterExpr {
     pub expr: Expr,
 }
 
-/// Analyses an expression that must have a given type of `hir`. The definitions of the
-/// specification are not in scope, and its parameters are in scope only if `context` lists them.
+/// Type-checks `expr`, which comes from outside the specification, against the type `expected` of
+/// `hir`. The specification's definitions are not in scope, and its parameters are in scope only if
+/// `context` lists them.
 pub fn analyse_expr(
     hir: Hir,
     context: &ExprContext,
     expr: &ast::Expr,
     expected: TyId,
 ) -> (OuterExpr, Vec<Diagnostic>) {
-    let mut infer = Infer::outside(hir);
+    let mut infer = Infer::for_outer_text(hir);
     infer.constructors_are_functions = context.constructors_are_functions;
     infer.declare_signed();
     infer.declare_digest();
     infer.bind_library();
     infer.bind_constructors();
-    infer.declare_records(expected);
-    let loc = infer.atom(Con::Loc);
+    infer.register_anonymous_records(expected);
+    let loc = infer.atomic_type(Con::Loc);
     let mut locations = Vec::new();
     for name in &context.locations {
-        let id = infer.local(name.clone(), loc, expr.span);
+        let id = infer.add_local(name.clone(), loc, expr.span);
         infer.scope.bind(name.clone(), Entry::Local(id));
         locations.push((id, name.clone()));
     }
@@ -63,43 +64,45 @@ pub fn analyse_expr(
     for param in &context.params {
         infer.scope.bind(infer.hir[*param].name.clone(), Entry::Param(*param));
     }
-    let expr = infer.check(expr, expected, &None);
-    infer.settle_comparisons();
-    infer.settle_program();
+    let expr = infer.check_expr(expr, expected, &None);
+    infer.check_pending_comparisons();
+    infer.run_whole_program_checks();
     (OuterExpr { hir: infer.hir, locations, expr }, infer.diagnostics)
 }
 
-/// Replaces a type parameter without variables by a type of `hir`, everywhere in the tree. The type
+/// Replaces the type `parameter`, which takes no type arguments, by `ty` everywhere in `hir`. `ty`
 /// must not contain the parameter.
 pub fn give_type(hir: &mut Hir, parameter: TypeDefId, ty: TyId) {
-    hir.types.define(parameter, ty);
+    hir.types.replace_declared_type(parameter, ty);
 }
 
-/// Analyses a type from outside. In scope are the built-in types, those of the library, the
-/// abbreviations, data types and abstract types of `hir`, and [given](give_type) type parameters.
-/// The result is `hir` with the type added; it has no variables unless there are errors.
+/// Resolves `ty`, which comes from outside the specification, and returns a copy of `hir` with the
+/// type added. In scope are the built-in types, the library's types, the abbreviations, data types
+/// and abstract types of `hir`, and [instantiated](give_type) type parameters. The type has no
+/// variables unless there are errors.
 pub fn analyse_type(hir: &Hir, ty: &ast::Type) -> (Hir, TyId, Vec<Diagnostic>) {
-    let mut infer = Infer::outside(hir.clone());
-    infer.declare_types();
-    let ty = infer.with_variables(&[], |infer| infer.ty(ty)).1;
+    let mut infer = Infer::for_outer_text(hir.clone());
+    infer.bind_configuration_types();
+    let ty = infer.with_type_parameters(&[], |infer| infer.resolve_type(ty)).1;
     (infer.hir, ty, infer.diagnostics)
 }
 
 impl Infer {
-    /// The state for texts from outside.
-    fn outside(hir: Hir) -> Self {
+    /// Creates the state for analysing expressions and types from outside the specification `hir`.
+    fn for_outer_text(hir: Hir) -> Self {
         let mut infer = Self { outer: true, ..Self::default() };
-        prelude::populate(&mut infer.scope);
+        prelude::bind_predefined_names(&mut infer.scope);
         for record in hir.types.named_records() {
             let View::Con(Con::Record(fields), _) = hir.types.view(record.ty) else { continue };
-            infer.unit.records.push(Written::known(fields.clone(), record.ty));
+            infer.unit.records.push(Written::without_spans(fields.clone(), record.ty));
         }
         Self { hir, ..infer }
     }
 
-    /// Makes the record types without a name known that occur in a type or in a data type. The
-    /// argument of a function such as `some` is checked before the type of its result.
-    fn declare_records(&mut self, ty: TyId) {
+    /// Registers the anonymous record types that occur in `ty` or in any data type. This is needed
+    /// because the argument of a function such as `some` is checked before the type of its result
+    /// is known.
+    fn register_anonymous_records(&mut self, ty: TyId) {
         let mut left = vec![ty];
         for def in &self.hir.type_defs {
             if let TypeDefKind::Data(constructors) = &def.kind {
@@ -112,12 +115,13 @@ impl Infer {
             if let Con::Record(fields) = con
                 && !self.unit.records.iter().any(|known| self.hir.types.is_same(known.ty, ty))
             {
-                self.unit.records.push(Written::known(fields.clone(), ty));
+                self.unit.records.push(Written::without_spans(fields.clone(), ty));
             }
         }
     }
 
-    /// Adds the library definitions in the tree to the scope: a configuration has no imports.
+    /// Adds all library definitions in the tree to the scope, because a configuration has no
+    /// imports.
     fn bind_library(&mut self) {
         let constants = self.hir.constants.iter().enumerate();
         let defs = self.hir.defs.iter();
@@ -130,32 +134,34 @@ impl Infer {
         }
     }
 
-    /// Declares `signed l v` for values that clients have signed, unless the specification knows no
-    /// signed values. Only texts from outside have it: specifications sign with `sign`.
+    /// Declares `signed l v`, which denotes a value that a client has signed, if the specification
+    /// uses signed values. It exists only outside specifications, which use `sign` instead.
     fn declare_signed(&mut self) {
         let Some(id) = self.find_library_type(LibraryType::Signed) else { return };
         let con = Con::Named(id, self.hir[id].name.clone());
-        let loc = self.atom(Con::Loc);
+        let loc = self.atomic_type(Con::Loc);
         let types = &mut self.hir.types;
-        let (content, generic) = types.generic();
+        let (content, generic) = types.new_generic_variable();
         let signed = types.con(con, vec![content]);
         let function = types.arrow(content, signed);
         let scheme = Scheme { generics: vec![generic], ty: types.arrow(loc, function) };
         self.declare_library_constant("signed", scheme, id);
     }
 
-    /// Declares the library's `digest`, which a specification need not use to have digests.
+    /// Declares the library's function `digest` if the specification has the digest type, which it
+    /// may have without using the function.
     fn declare_digest(&mut self) {
         let Some(id) = self.find_library_type(LibraryType::Digest) else { return };
-        let digest = self.atom(Con::Named(id, self.hir[id].name.clone()));
+        let digest = self.atomic_type(Con::Named(id, self.hir[id].name.clone()));
         let types = &mut self.hir.types;
-        let (content, generic) = types.generic();
-        types.demand_equality(generic);
+        let (content, generic) = types.new_generic_variable();
+        types.require_equality(generic);
         let scheme = Scheme { generics: vec![generic], ty: types.arrow(content, digest) };
         self.declare_library_constant("digest", scheme, id);
     }
 
-    /// Adds the constructor of a type of the library to the tree, unless the tree has it.
+    /// Adds the library constant `name`, which constructs values of the type `of`, unless the tree
+    /// already contains it.
     fn declare_library_constant(&mut self, name: &str, scheme: Scheme, of: TypeDefId) {
         let constants = &self.hir.constants;
         if !constants.iter().any(|constant| constant.library && constant.name == name) {
@@ -173,24 +179,27 @@ impl Infer {
         self.hir.type_defs.iter().position(is_wanted).map(|index| TypeDefId(index as u32))
     }
 
-    /// The type of the library that a text from outside names. The tree has only the part of the
-    /// library that the specification uses, so the type is added to it if it is missing.
-    pub(super) fn library_type_for_outside(&mut self, name: &ast::Name) -> Option<Alias> {
+    /// Resolves `name` as a library type if it occurs outside the specification. The tree contains
+    /// only the part of the library that the specification uses, so the type is added if it is
+    /// missing.
+    pub(super) fn resolve_outer_library_type(&mut self, name: &ast::Name) -> Option<Alias> {
         if !self.outer {
             return None;
         }
         if name.text == "Set" {
-            let map = self.add_library_type(LibraryType::Map, "Map", name.span);
-            let unit = self.atom(Con::Unit);
-            let (element, generic) = self.hir.types.generic();
+            let map = self.ensure_library_type(LibraryType::Map, "Map", name.span);
+            let unit = self.atomic_type(Con::Unit);
+            let (element, generic) = self.hir.types.new_generic_variable();
             let ty = self.hir.types.con(Con::Named(map, "Map".into()), [element, unit]);
             return Some(Alias::Known(Scheme { generics: vec![generic], ty }));
         }
-        let id = self.add_library_type(LibraryType::named(&name.text)?, &name.text, name.span);
-        Some(self.declared_type(id))
+        let id =
+            self.ensure_library_type(LibraryType::from_name(&name.text)?, &name.text, name.span);
+        Some(self.alias_for_type_def(id))
     }
 
-    fn add_library_type(&mut self, library: LibraryType, name: &str, span: Span) -> TypeDefId {
+    /// Returns the ID of the `library` type, and adds the type to the tree if it is missing.
+    fn ensure_library_type(&mut self, library: LibraryType, name: &str, span: Span) -> TypeDefId {
         self.find_library_type(library).unwrap_or_else(|| {
             let kind = TypeDefKind::Constant { decider: None, library: Some(library) };
             let arity = library.arity();
@@ -199,7 +208,7 @@ impl Infer {
         })
     }
 
-    /// Adds the functions of all data constructors to the scope.
+    /// Adds `C`, `is_C` and `get_C` to the scope for every data constructor `C`.
     fn bind_constructors(&mut self) {
         for (index, def) in self.hir.type_defs.iter().enumerate() {
             let TypeDefKind::Data(constructors) = &def.kind else { continue };
@@ -218,7 +227,7 @@ impl Infer {
     }
 
     /// Brings into scope the declared types that a configuration may use.
-    fn declare_types(&mut self) {
+    fn bind_configuration_types(&mut self) {
         let (own, included): (Vec<_>, Vec<_>) =
             self.hir.abbreviations.iter().partition(|it| it.include.is_none());
         // Each entry hides the earlier ones of its name.
@@ -234,23 +243,25 @@ impl Infer {
             let is_known = match def.kind {
                 TypeDefKind::Data(_) | TypeDefKind::Abstract(_) => true,
                 TypeDefKind::Constant { library, .. } => library.is_some(),
-                TypeDefKind::Parameter { .. } => self.hir.types.is_defined(id),
+                TypeDefKind::Parameter { .. } => self.hir.types.is_replaced(id),
                 TypeDefKind::Set { .. } | TypeDefKind::Map { .. } | TypeDefKind::Unread => false,
             };
             if is_known {
                 let name = def.name.clone();
-                let alias = self.declared_type(id);
+                let alias = self.alias_for_type_def(id);
                 self.aliases.insert(name, alias);
             }
         }
     }
 
-    /// The meaning of the name of a declared type.
-    fn declared_type(&mut self, id: TypeDefId) -> Alias {
+    /// Returns the alias that the name of the declared type `id` denotes: its constructor applied
+    /// to generic variables.
+    fn alias_for_type_def(&mut self, id: TypeDefId) -> Alias {
         let con = Con::Named(id, self.hir[id].name.clone());
         let arity = self.hir[id].arity;
         let types = &mut self.hir.types;
-        let (args, generics): (Vec<_>, Vec<_>) = (0..arity).map(|_| types.generic()).unzip();
+        let (args, generics): (Vec<_>, Vec<_>) =
+            (0..arity).map(|_| types.new_generic_variable()).unzip();
         Alias::Known(Scheme { generics, ty: types.con(con, args) })
     }
 }

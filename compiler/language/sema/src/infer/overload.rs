@@ -1,8 +1,8 @@
-//! Overloaded constants (`declarations.md` of the manual).
+//! Declares overloaded constants and resolves their uses (`declarations.md` of the manual).
 //!
-//! A use is resolved when the outermost constructors of its variables are known, which may be
-//! later. Until then it is pending, and no binding is generalised over its variables. Every pending
-//! use has a constant of its own, which is replaced by the chosen one.
+//! A use is resolved once the outermost constructors of its type variables are known, which may
+//! happen later. Until then it is pending, and no binding is generalised over its variables. Every
+//! pending use has its own placeholder constant, which is replaced by the chosen alternative.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +28,7 @@ pub(super) struct Overloads {
 #[derive(Debug)]
 struct Overloaded {
     constant: Constant,
-    /// Its own variables and those of its choices.
+    /// The generic variables of the constant's type and of its alternatives.
     generics: Vec<GenericId>,
     choices: Choices,
 }
@@ -37,32 +37,34 @@ struct Overloaded {
 #[derive(Clone, Debug)]
 pub(super) struct Choices {
     vars: Vec<TyId>,
-    /// The constant's name for each alternative, and one type per variable.
+    /// For each alternative, the name of its constant, if it has one, and one type for each
+    /// variable in `vars`.
     choices: Vec<(Option<SmolStr>, Vec<TyId>)>,
 }
 
-/// An unresolved use.
+/// A use of an overloaded constant whose alternative has not been chosen yet.
 #[derive(Debug)]
 struct Use {
     overloaded: usize,
     span: Span,
-    /// The types of the variables here.
+    /// The types that instantiate the overloading variables at this use.
     vars: Vec<TyId>,
-    /// The types of each alternative here.
+    /// The types of each alternative, instantiated for this use.
     choices: Vec<Vec<TyId>>,
     constant: ConstantId,
 }
 
 impl Infer {
-    /// Where an overloaded constant is declared.
-    pub(super) fn overloaded_place(&self, index: u32) -> Option<Span> {
+    /// Returns the source location of the declaration of the overloaded constant `index`.
+    pub(super) fn overload_declaration_span(&self, index: u32) -> Option<Span> {
         let declared = self.overloads.declared.get(index as usize);
         declared.map(|overloaded| overloaded.constant.span)
     }
 
-    /// `with ('a, 'b) in {(t, u), …}`
-    pub(super) fn choices(&mut self, written: &ast::Overloads) -> Choices {
-        let vars = written.vars.iter().map(|var| self.explicit_variable(var)).collect();
+    /// Resolves the alternatives in the clause `with ('a, 'b) in {(t, u), …}` of an overloaded
+    /// constant. Reports and skips those that are malformed or indistinguishable.
+    pub(super) fn resolve_overload_choices(&mut self, written: &ast::Overloads) -> Choices {
+        let vars = written.vars.iter().map(|var| self.resolve_type_variable(var)).collect();
         let mut choices: Vec<(Option<SmolStr>, Vec<TyId>)> = Vec::new();
         let mut places = Vec::new();
         for (name, types) in &written.choices {
@@ -70,17 +72,18 @@ impl Infer {
             if types.len() != written.vars.len() {
                 let expected = written.vars.len();
                 let found = types.len();
-                self.report(problems::choice_size(span, expected, found));
+                self.report(problems::wrong_choice_size(span, expected, found));
                 continue;
             }
-            let types: Vec<_> = types.iter().map(|ty| self.ty(ty)).collect();
+            let types: Vec<_> = types.iter().map(|ty| self.resolve_type(ty)).collect();
             if types.iter().any(|ty| matches!(self.hir.types.view(*ty), View::Generic(_))) {
                 self.report(problems::choice_is_variable(span));
                 continue;
             }
-            let same = choices.iter().position(|(_, other)| self.same_heads(other, &types));
+            let same =
+                choices.iter().position(|(_, other)| self.have_same_constructors(other, &types));
             if let Some(first) = same.and_then(|at| places.get(at)) {
-                self.report(problems::choices_alike(span, *first));
+                self.report(problems::indistinguishable_choices(span, *first));
                 continue;
             }
             places.push(span);
@@ -89,12 +92,14 @@ impl Infer {
         Choices { vars, choices }
     }
 
-    /// Whether two alternatives have the same outermost constructors.
-    fn same_heads(&self, some: &[TyId], others: &[TyId]) -> bool {
-        some.iter().zip(others).all(|(a, b)| self.same_head(*a, *b))
+    /// Returns whether the types in `some` and `others` have pairwise the same outermost
+    /// constructors.
+    fn have_same_constructors(&self, some: &[TyId], others: &[TyId]) -> bool {
+        some.iter().zip(others).all(|(a, b)| self.have_same_constructor(*a, *b))
     }
 
-    fn same_head(&self, a: TyId, b: TyId) -> bool {
+    /// Returns whether the types `a` and `b` have the same outermost constructor.
+    fn have_same_constructor(&self, a: TyId, b: TyId) -> bool {
         match (self.hir.types.view(a), self.hir.types.view(b)) {
             (View::Con(a, _), View::Con(b, _)) => a == b,
             _ => false,
@@ -102,7 +107,7 @@ impl Infer {
     }
 
     /// Declares an overloaded constant.
-    pub(super) fn overloaded(
+    pub(super) fn declare_overloaded(
         &mut self,
         item: &ast::Item,
         name: &ast::Name,
@@ -115,7 +120,7 @@ impl Infer {
         let generics = self.hir.types.generalise(all, self.level).generics;
         for var in &choices.vars {
             let variable = self.hir.types.view(*var);
-            if !self.hir.types.any(scheme.ty, &|view| view == variable) {
+            if !self.hir.types.any_part(scheme.ty, &|view| view == variable) {
                 let text = self.hir.types.show(*var);
                 self.report(problems::overloading_unused(name.span, &text));
             }
@@ -131,16 +136,17 @@ impl Infer {
         Entry::Overloaded(self.overloads.declared.len() as u32 - 1)
     }
 
-    /// A use of an overloaded constant.
-    pub(super) fn overloaded_value(&mut self, span: Span, index: u32) -> Expr {
+    /// Builds a reference to the overloaded constant `index`, and records the use as pending until
+    /// an alternative can be chosen.
+    pub(super) fn build_overloaded_ref(&mut self, span: Span, index: u32) -> Expr {
         let overloaded = index as usize;
         let Some(declared) = self.overloads.declared.get(overloaded) else {
-            return self.error(span);
+            return self.error_expr(span);
         };
         let constant = declared.constant.clone();
         let choices = declared.choices.clone();
         let generics = declared.generics.clone();
-        let args: Vec<_> = generics.iter().map(|_| self.fresh()).collect();
+        let args: Vec<_> = generics.iter().map(|_| self.fresh_type()).collect();
         let by: BTreeMap<_, _> = generics.into_iter().zip(args.iter().copied()).collect();
         let types = &mut self.hir.types;
         let ty = types.substitute(constant.scheme.ty, &by);
@@ -155,24 +161,25 @@ impl Infer {
         Expr { kind: ExprKind::Constant(id, args), ty, span }
     }
 
-    /// Resolves uses as far as possible, and prevents the enclosing binding from being generalised
-    /// over the variables of unresolved uses.
-    pub(super) fn hold_overloads(&mut self) {
+    /// Resolves the pending uses of overloaded constants as far as possible, and prevents the
+    /// enclosing binding from being generalised over the variables of the unresolved uses.
+    pub(super) fn try_resolve_overloads(&mut self) {
         for pending in std::mem::take(&mut self.overloads.pending) {
-            if let Some(pending) = self.resolve(pending) {
+            if let Some(pending) = self.resolve_overload_use(pending) {
                 for var in &pending.vars {
-                    self.hir.types.hold(*var, self.level);
+                    self.hir.types.prevent_generalisation(*var, self.level);
                 }
                 self.overloads.pending.push(pending);
             }
         }
     }
 
-    /// Resolves all uses in a top-level declaration; a later one may determine an earlier one.
-    pub(super) fn settle_overloads(&mut self) {
+    /// Resolves all uses of overloaded constants in the current top-level declaration, and reports
+    /// those that stay ambiguous. It iterates, because a later use may determine an earlier one.
+    pub(super) fn resolve_all_overloads(&mut self) {
         loop {
             let before = self.overloads.pending.len();
-            self.hold_overloads();
+            self.try_resolve_overloads();
             if self.overloads.pending.len() == before {
                 break;
             }
@@ -180,41 +187,42 @@ impl Infer {
         for pending in std::mem::take(&mut self.overloads.pending) {
             if let Some(declared) = self.overloads.declared.get(pending.overloaded) {
                 let name = declared.constant.name.clone();
-                let choices = self.alternatives(&pending);
+                let choices = self.format_alternatives(&pending);
                 let found = problems::unresolved_overloading(pending.span, &name, &choices);
                 self.report(found);
             }
         }
     }
 
-    /// Resolves a use, or returns it if several alternatives are possible.
-    fn resolve(&mut self, pending: Use) -> Option<Use> {
+    /// Chooses the alternative for the use `pending` if exactly one fits, and reports an error if
+    /// none does. Returns the use if several alternatives are still possible.
+    fn resolve_overload_use(&mut self, pending: Use) -> Option<Use> {
         let possible = |choice: &Vec<TyId>| {
             let mut pairs = pending.vars.iter().zip(choice);
             pairs.all(|(var, ty)| {
-                self.hir.types.view(*var) == View::Var || self.same_head(*var, *ty)
+                self.hir.types.view(*var) == View::Var || self.have_same_constructor(*var, *ty)
             })
         };
         let mut fitting = (0..).zip(&pending.choices).filter(|(_, choice)| possible(choice));
         match (fitting.next(), fitting.next()) {
             (Some(_), Some(_)) => Some(pending),
             (Some((at, choice)), None) => {
-                let reason = self.declared_choices(&pending);
+                let reason = self.overload_mismatch_reason(&pending);
                 for (var, ty) in pending.vars.iter().zip(choice) {
                     self.unify(pending.span, *ty, *var, &reason);
                 }
-                self.choose(&pending, at);
+                self.commit_overload_choice(&pending, at);
                 None
             }
             (None, _) => {
-                self.report_no_choice(&pending);
+                self.report_no_matching_overload(&pending);
                 None
             }
         }
     }
 
-    /// Replaces the constant of a use by the chosen one.
-    fn choose(&mut self, pending: &Use, at: usize) {
+    /// Replaces the placeholder constant of the use `pending` by alternative `at`.
+    fn commit_overload_choice(&mut self, pending: &Use, at: usize) {
         let Some(declared) = self.overloads.declared.get(pending.overloaded) else { return };
         let Some((name, types_of)) = declared.choices.choices.get(at) else { return };
         let mut by = BTreeMap::new();
@@ -231,29 +239,31 @@ impl Infer {
         }
     }
 
-    /// The reason for the type of a resolved use.
-    fn declared_choices(&self, pending: &Use) -> Reason {
+    /// Returns the explanation for a mismatch at a resolved use, which lists the alternatives that
+    /// the constant is declared for.
+    fn overload_mismatch_reason(&self, pending: &Use) -> Reason {
         let declared = self.overloads.declared.get(pending.overloaded)?;
-        let choices = problems::either(&self.alternatives(pending));
+        let choices = problems::join_with_or(&self.format_alternatives(pending));
         Some((declared.constant.span, format!("declared for {choices}").into()))
     }
 
-    fn report_no_choice(&mut self, pending: &Use) {
+    /// Reports that no alternative of the overloaded constant fits the use `pending`.
+    fn report_no_matching_overload(&mut self, pending: &Use) {
         let Some(declared) = self.overloads.declared.get(pending.overloaded) else { return };
         let name = declared.constant.name.clone();
         let place = declared.constant.span;
-        let choices = self.alternatives(pending);
-        let found = self.tuple_text(&pending.vars);
-        self.report(problems::no_choice(pending.span, &name, place, &choices, &found));
+        let choices = self.format_alternatives(pending);
+        let found = self.format_type_tuple(&pending.vars);
+        self.report(problems::no_matching_overload(pending.span, &name, place, &choices, &found));
     }
 
-    /// The alternatives of a use as text.
-    fn alternatives(&self, pending: &Use) -> Vec<String> {
-        pending.choices.iter().map(|choice| self.tuple_text(choice)).collect()
+    /// Formats the types of each alternative of the use `pending`.
+    fn format_alternatives(&self, pending: &Use) -> Vec<String> {
+        pending.choices.iter().map(|choice| self.format_type_tuple(choice)).collect()
     }
 
-    /// A single type as it is, several in parentheses.
-    fn tuple_text(&self, types_of: &[TyId]) -> String {
+    /// Formats one type as `Int`, and several types as `(Int, Bool)`.
+    fn format_type_tuple(&self, types_of: &[TyId]) -> String {
         match &self.hir.types.show_all(types_of)[..] {
             [one] => one.clone(),
             several => format!("({})", several.join(", ")),

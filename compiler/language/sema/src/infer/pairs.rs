@@ -2,14 +2,17 @@
 
 use crate::hir::{Expr, ExprKind, Pat};
 
-/// An expression for the first component of a pair, and one for the second. `None` if a branch does
-/// not write its pair out, or if both components read a definition inside a branch, which would
-/// have to be repeated.
-pub(super) fn components(pair: &Expr) -> Option<[Expr; 2]> {
-    divide(pair, false)
+/// Splits `pair` into one expression for each component. For example,
+/// `if c then (a, b) else (x, y)` yields `if c then a else x` and `if c then b else y`. Returns
+/// `None` if a branch is not a literal pair, or if both components use a `let` inside a branch,
+/// which would have to be duplicated.
+pub(super) fn split_pair_expr(pair: &Expr) -> Option<[Expr; 2]> {
+    split_pair_within(pair, false)
 }
 
-fn divide(pair: &Expr, is_branch: bool) -> Option<[Expr; 2]> {
+/// Implements `split_pair_expr` recursively. `is_branch` is set inside a branch of an `if` or
+/// `case`.
+fn split_pair_within(pair: &Expr, is_branch: bool) -> Option<[Expr; 2]> {
     let around = |inner: Expr, kind: &dyn Fn(Expr) -> ExprKind| {
         let ty = inner.ty;
         Expr { kind: kind(inner), ty, span: pair.span }
@@ -17,20 +20,20 @@ fn divide(pair: &Expr, is_branch: bool) -> Option<[Expr; 2]> {
     match &pair.kind {
         ExprKind::Tuple(parts) => parts.clone().try_into().ok(),
         ExprKind::Let(pat, value, body) => {
-            let [first, second] = divide(body, is_branch)?;
+            let [first, second] = split_pair_within(body, is_branch)?;
             let defined =
                 |body| around(body, &|body| ExprKind::Let(pat.clone(), value.clone(), body.into()));
-            match (reads(&first, pat), reads(&second, pat)) {
+            match (uses_pattern_variable(&first, pat), uses_pattern_variable(&second, pat)) {
                 (true, true) if is_branch => None,
                 (true, true) => Some([defined(first), defined(second)]),
                 (false, true) => Some([first, defined(second)]),
-                // A definition that is not read may still fault.
+                // An unused `let` is kept, because evaluating it may fail at run time.
                 (_, false) => Some([defined(first), second]),
             }
         }
         ExprKind::If(condition, yes, no) => {
-            let [first, second] = divide(yes, true)?;
-            let [other_first, other_second] = divide(no, true)?;
+            let [first, second] = split_pair_within(yes, true)?;
+            let [other_first, other_second] = split_pair_within(no, true)?;
             Some([(first, other_first), (second, other_second)].map(|(yes, no)| {
                 around(yes, &|yes| ExprKind::If(condition.clone(), yes.into(), no.clone().into()))
             }))
@@ -38,7 +41,7 @@ fn divide(pair: &Expr, is_branch: bool) -> Option<[Expr; 2]> {
         ExprKind::Case(value, arms) => {
             let mut divided = [Vec::new(), Vec::new()];
             for (pat, arm) in arms {
-                for (arms, part) in divided.iter_mut().zip(divide(arm, true)?) {
+                for (arms, part) in divided.iter_mut().zip(split_pair_within(arm, true)?) {
                     arms.push((pat.clone(), part));
                 }
             }
@@ -52,10 +55,10 @@ fn divide(pair: &Expr, is_branch: bool) -> Option<[Expr; 2]> {
     }
 }
 
-/// Whether an expression reads a variable of a pattern.
-fn reads(expr: &Expr, pat: &Pat) -> bool {
+/// Returns whether `expr` uses a variable that `pat` binds.
+fn uses_pattern_variable(expr: &Expr, pat: &Pat) -> bool {
     let free = expr.free_variables();
     let mut is_read = false;
-    pat.each_variable(&mut |id| is_read |= free.contains(&id));
+    pat.for_each_variable(&mut |id| is_read |= free.contains(&id));
     is_read
 }

@@ -1,6 +1,5 @@
-//! Types and constants that are declared without a definition: type parameters, constants, and
-//! implementations of sets and maps (`declarations.md` and `types.md` of the
-//! manual).
+//! Analyses types and constants that are declared without a definition: type parameters, constants,
+//! and implementations of sets and maps (`declarations.md` and `types.md` of the manual).
 
 use evc_syntax::ast::{self, TypeKind};
 use smol_str::{SmolStr, format_smolstr};
@@ -16,23 +15,25 @@ use crate::prelude::monomorphic;
 use crate::problems;
 use crate::ty::{Con, Scheme, TyId};
 
-/// A declared type without a definition: `'a T`, possibly with a decider.
+/// The declaration of a type without a definition, such as `'a T`, with an optional equality
+/// decider.
 #[derive(Clone, Copy)]
 pub(super) struct Declared<'a> {
     /// The declaration.
     pub(super) item: &'a ast::Item,
-    /// The variables before its name.
+    /// The type variables that precede the type's name.
     pub(super) vars: &'a [ast::Name],
-    /// Its name.
+    /// The name of the type.
     pub(super) name: &'a ast::Name,
-    /// The name of its decider.
+    /// The name of the type's equality decider, if it has one.
     pub(super) decider: Option<&'a ast::Name>,
     /// The text after the colon: `Type`, or `Type * T Deq`.
     pub(super) ty: &'a ast::Type,
 }
 
 impl Infer {
-    /// Adds a declared type and its type constructor; its definition may follow.
+    /// Adds a type named `name` with the variables `vars` to the HIR, and returns its ID and type
+    /// scheme. `define_type` sets its definition later.
     pub(super) fn add_type(
         &mut self,
         item: &ast::Item,
@@ -47,29 +48,30 @@ impl Infer {
             doc: item.doc.clone(),
             span: name.span,
         });
-        let (generics, args) = self.with_variables(vars, |infer| {
-            vars.iter().map(|var| infer.explicit_variable(var)).collect::<Vec<_>>()
+        let (generics, args) = self.with_type_parameters(vars, |infer| {
+            vars.iter().map(|var| infer.resolve_type_variable(var)).collect::<Vec<_>>()
         });
         let ty = self.hir.types.con(Con::Named(id, name.text.clone()), args);
         (id, Scheme { generics, ty })
     }
 
-    /// Defines a declared type.
+    /// Sets the definition of the type `id`, which `add_type` has added, to `kind`.
     pub(super) fn define_type(&mut self, id: TypeDefId, kind: TypeDefKind) {
         if let Some(def) = self.hir.type_defs.get_mut(id.0 as usize) {
             def.kind = kind;
         }
     }
 
-    /// `parameter T : Type`, with variables or a decider.
-    pub(super) fn type_parameter(&mut self, declared: Declared<'_>) {
+    /// Declares the type in `parameter T : Type`, which may have type variables or a decider. In an
+    /// included file, binds it to the argument of the `include`.
+    pub(super) fn declare_type_parameter(&mut self, declared: Declared<'_>) {
         if self.unit.include.is_some() {
-            return self.type_argument(declared);
+            return self.bind_type_argument(declared);
         }
         let (id, scheme) = self.add_type(declared.item, declared.name, declared.vars);
         self.declare_type(declared.name, Alias::Fixed(scheme.clone(), declared.name.span));
         let decider = declared.decider.map(|name| {
-            let ty = self.decider_type(declared, &scheme);
+            let ty = self.check_decider_type(declared, &scheme);
             let param = Param {
                 name: name.text.clone(),
                 ty,
@@ -80,37 +82,38 @@ impl Infer {
             self.add_param(name, param)
         });
         if decider.is_none() && !is_type(declared.ty) {
-            self.report(problems::type_of_types(declared.ty.span, &declared.name.text));
+            self.report(problems::not_declared_as_type(declared.ty.span, &declared.name.text));
         }
         self.define_type(id, TypeDefKind::Parameter { decider });
     }
 
-    /// `constant T : Type`, with variables or a decider.
-    pub(super) fn type_constant(&mut self, declared: Declared<'_>) {
+    /// Declares the type in `constant T : Type`, which may have type variables or a decider.
+    pub(super) fn declare_type_constant(&mut self, declared: Declared<'_>) {
         let (id, scheme) = self.add_type(declared.item, declared.name, declared.vars);
         self.declare_type(declared.name, Alias::Fixed(scheme.clone(), declared.name.span));
         let decider = declared.decider.map(|name| {
-            self.enter();
-            let ty = self.decider_type(declared, &scheme);
-            self.leave();
+            self.enter_level();
+            let ty = self.check_decider_type(declared, &scheme);
+            self.leave_level();
             let scheme = self.hir.types.generalise(ty, self.level);
             self.add_constant(declared.item, name, name.text.clone(), scheme)
         });
         if decider.is_none() && !is_type(declared.ty) {
-            self.report(problems::type_of_types(declared.ty.span, &declared.name.text));
+            self.report(problems::not_declared_as_type(declared.ty.span, &declared.name.text));
         }
         if let Some(id) = decider
             && let Some(name) = declared.decider
         {
             self.bind_constant(name, Entry::Constant(id));
         }
-        let known = || LibraryType::named(&declared.name.text);
+        let known = || LibraryType::from_name(&declared.name.text);
         let library = if self.in_library { known() } else { None };
         self.define_type(id, TypeDefKind::Constant { decider, library });
     }
 
-    /// The type of the decider of `T` in `T, d : Type * T Deq`.
-    pub(super) fn decider_type(&mut self, declared: Declared<'_>, scheme: &Scheme) -> TyId {
+    /// Returns `T Deq`, the type of the decider `d` in `T, d : Type * T Deq`. Reports an error if
+    /// the declaration states another type.
+    pub(super) fn check_decider_type(&mut self, declared: Declared<'_>, scheme: &Scheme) -> TyId {
         let (decided, _) = self.hir.types.instantiate(scheme, self.level);
         let wanted = self.hir.types.con(Con::Deq, [decided]);
         match &declared.ty.kind {
@@ -118,22 +121,29 @@ impl Infer {
                 [first, second] if is_type(first) => {
                     let why =
                         format!("the decider compares values of type `{}`", declared.name.text);
-                    let written = self.ty(second);
+                    let written = self.resolve_type(second);
                     let reason = Some((declared.name.span, why.into()));
                     self.unify(second.span, wanted, written, &reason);
                 }
-                _ => self.report(problems::decider_type(declared.ty.span, &declared.name.text)),
+                _ => {
+                    self.report(problems::wrong_decider_type(declared.ty.span, &declared.name.text))
+                }
             },
-            _ => self.report(problems::decider_type(declared.ty.span, &declared.name.text)),
+            _ => self.report(problems::wrong_decider_type(declared.ty.span, &declared.name.text)),
         }
         wanted
     }
 
-    /// The value of a parameter, added to the scope: a parameter of the specification, or the
-    /// argument of an `include`.
-    pub(super) fn value_parameter(&mut self, item: &ast::Item, name: &ast::Name, ty: TyId) -> Expr {
+    /// Binds the value parameter `name` and returns an expression that refers to it. In an included
+    /// file, the name is bound to the argument of the `include`.
+    pub(super) fn bind_value_parameter(
+        &mut self,
+        item: &ast::Item,
+        name: &ast::Name,
+        ty: TyId,
+    ) -> Expr {
         if self.unit.include.is_some() {
-            return self.value_argument(item, name, ty);
+            return self.bind_value_argument(item, name, ty);
         }
         let param = Param {
             name: name.text.clone(),
@@ -148,16 +158,16 @@ impl Infer {
 
     /// Adds a value parameter and brings it into scope.
     pub(super) fn add_param(&mut self, name: &ast::Name, param: Param) -> ParamId {
-        self.fix(name);
-        self.refuse_reserved(name);
+        self.forbid_redeclaration(name);
+        self.reject_reserved_name(name);
         let id = ParamId(self.hir.params.len() as u32);
         self.scope.bind(name.text.clone(), Entry::Param(id));
         self.hir.params.push(param);
         id
     }
 
-    /// `constant f (x : T) : U`
-    pub(super) fn constant_declaration(
+    /// Declares a constant such as `constant f (x : T) : U`, which may be overloaded.
+    pub(super) fn declare_constant(
         &mut self,
         item: &ast::Item,
         name: &ast::Name,
@@ -165,33 +175,34 @@ impl Infer {
         ty: &ast::Type,
         overloads: Option<&ast::Overloads>,
     ) {
-        self.enter();
-        let result = self.ty(ty);
-        let whole = self.curried(args, result);
-        let choices = overloads.map(|overloads| self.choices(overloads));
-        let whole = self.bounded(name.span, whole);
-        self.leave();
+        self.enter_level();
+        let result = self.resolve_type(ty);
+        let whole = self.constant_function_type(args, result);
+        let choices = overloads.map(|overloads| self.resolve_overload_choices(overloads));
+        let whole = self.limit_type_size(name.span, whole);
+        self.leave_level();
         let scheme = self.hir.types.generalise(whole, self.level);
         let entry = match choices {
-            Some(choices) => self.overloaded(item, name, scheme, choices),
+            Some(choices) => self.declare_overloaded(item, name, scheme, choices),
             None => Entry::Constant(self.add_constant(item, name, name.text.clone(), scheme)),
         };
         self.bind_constant(name, entry);
     }
 
-    /// The type of a function of declared arguments, which may be functions themselves.
-    fn curried(&mut self, args: &[ast::ConstantArg], result: TyId) -> TyId {
+    /// Builds the curried function type from the declared `args` of a constant to `result`. An
+    /// argument may itself have arguments.
+    fn constant_function_type(&mut self, args: &[ast::ConstantArg], result: TyId) -> TyId {
         let args: Vec<_> = args
             .iter()
             .map(|arg| {
-                let ty = self.ty(&arg.ty);
-                self.curried(&arg.args, ty)
+                let ty = self.resolve_type(&arg.ty);
+                self.constant_function_type(&arg.args, ty)
             })
             .collect();
         args.into_iter().rev().fold(result, |to, from| self.hir.types.arrow(from, to))
     }
 
-    /// Adds a constant.
+    /// Adds a constant to the HIR, without bringing it into scope, and returns its ID.
     pub(super) fn add_constant(
         &mut self,
         item: &ast::Item,
@@ -212,26 +223,27 @@ impl Infer {
 
     /// Brings a constant into scope.
     fn bind_constant(&mut self, name: &ast::Name, entry: Entry) {
-        self.fix(name);
-        self.refuse_reserved(name);
+        self.forbid_redeclaration(name);
+        self.reject_reserved_name(name);
         self.scope.bind(name.text.clone(), entry);
     }
 
-    /// `[set] S : T`
-    pub(super) fn set_parameter(
+    /// Declares the parameter `[set] S : T`, with its type `S'set` and its operations such as
+    /// `S'member`.
+    pub(super) fn declare_set_parameter(
         &mut self,
         item: &ast::Item,
         name: &ast::Name,
         element: &ast::Type,
     ) {
-        let element = self.ty(element);
+        let element = self.resolve_type(element);
         let signature = self.hir.types.con(Con::SetSig, [element]);
-        let (set, implementation) = self.implementation(item, name, "set", signature);
-        let bool = self.atom(Con::Bool);
+        let (set, implementation) = self.declare_implementation(item, name, "set", signature);
+        let bool = self.atomic_type(Con::Bool);
         let kind = TypeDefKind::Set { implementation: implementation.clone().into() };
         self.define_type(set.0, kind);
         let set = set.1;
-        self.operations(
+        self.bind_operations(
             name,
             &implementation,
             &[
@@ -246,25 +258,26 @@ impl Infer {
         );
     }
 
-    /// `[map] M : K, V`
-    pub(super) fn map_parameter(
+    /// Declares the parameter `[map] M : K, V`, with its type `M'map` and its operations such as
+    /// `M'find`.
+    pub(super) fn declare_map_parameter(
         &mut self,
         item: &ast::Item,
         name: &ast::Name,
         key: &ast::Type,
         value: &ast::Type,
     ) {
-        let key = self.ty(key);
-        let value = self.ty(value);
+        let key = self.resolve_type(key);
+        let value = self.resolve_type(value);
         let signature = self.hir.types.con(Con::MapSig, [key, value]);
-        let (map, implementation) = self.implementation(item, name, "map", signature);
-        let bool = self.atom(Con::Bool);
-        let unit = self.atom(Con::Unit);
+        let (map, implementation) = self.declare_implementation(item, name, "map", signature);
+        let bool = self.atomic_type(Con::Bool);
+        let unit = self.atomic_type(Con::Unit);
         let found = self.hir.types.con(Con::Sum, [value, unit]);
         let kind = TypeDefKind::Map { implementation: implementation.clone().into() };
         self.define_type(map.0, kind);
         let map = map.1;
-        self.operations(
+        self.bind_operations(
             name,
             &implementation,
             &[
@@ -280,15 +293,16 @@ impl Infer {
         );
     }
 
-    /// The parameter that implements sets or maps, and the type of those sets or maps.
-    fn implementation(
+    /// Declares a `[set]` or `[map]` parameter and its collection type `name'suffix`. Returns that
+    /// type and an expression that refers to the parameter.
+    fn declare_implementation(
         &mut self,
         item: &ast::Item,
         name: &ast::Name,
         suffix: &str,
         signature: TyId,
     ) -> ((TypeDefId, TyId), Expr) {
-        let value = self.value_parameter(item, name, signature);
+        let value = self.bind_value_parameter(item, name, signature);
         let type_name = format_smolstr!("{}'{suffix}", name.text);
         let type_name = ast::Name { text: type_name, span: name.span };
         let (def, scheme) = self.add_type(item, &type_name, &[]);
@@ -297,9 +311,9 @@ impl Infer {
         ((def, ty), value)
     }
 
-    /// Adds the operations of an implementation to the scope: their suffixes, argument types and
-    /// result types.
-    fn operations(
+    /// Binds `name'suffix` for each of the `operations` of a `[set]` or `[map]` parameter. Each
+    /// entry gives the operation, its suffix, its argument types and its result type.
+    fn bind_operations(
         &mut self,
         name: &ast::Name,
         implementation: &Expr,
@@ -315,8 +329,8 @@ impl Infer {
         }
     }
 
-    /// `type ('a, 'b) T = U`
-    pub(super) fn abbreviation(
+    /// Declares the type abbreviation `type ('a, 'b) T = U`.
+    pub(super) fn declare_abbreviation(
         &mut self,
         item: &ast::Item,
         vars: &[ast::Name],
@@ -324,7 +338,7 @@ impl Infer {
         ty: &ast::Type,
     ) {
         let written = ty;
-        let (generics, ty) = self.with_variables(vars, |infer| infer.ty(written));
+        let (generics, ty) = self.with_type_parameters(vars, |infer| infer.resolve_type(written));
         let scheme = if generics.is_empty() { monomorphic(ty) } else { Scheme { generics, ty } };
         self.hir.abbreviations.push(Abbreviation {
             name: name.text.clone(),
@@ -334,6 +348,6 @@ impl Infer {
             span: name.span,
         });
         self.declare_type(name, Alias::Known(scheme));
-        self.name_record(name, written, ty);
+        self.name_record_type(name, written, ty);
     }
 }

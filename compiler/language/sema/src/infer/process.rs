@@ -1,7 +1,7 @@
-//! `process` (`classes.md` of the manual).
+//! Type-checks and desugars `process` declarations (`classes.md` of the manual).
 //!
 //! A process `P` defines three classes. `P'memory` and `P'state` have a transition for each handler
-//! that gives a next state. `P` composes each sending handler with that handler's class and
+//! that returns a next state. `P` composes each sending handler with that handler's class and
 //! `P'memory`.
 
 use std::collections::BTreeMap;
@@ -11,7 +11,7 @@ use evc_syntax::ast::{self, StateKind};
 use evc_syntax::parts::Part;
 use smol_str::format_smolstr;
 
-use super::branches::ends;
+use super::branches::tail_spans;
 use super::given::{Given, Role};
 use super::{Infer, pairs};
 use crate::hir::{Builtin, Component, DefKind, Expr, ExprKind, Pat, PatKind, Referent};
@@ -22,22 +22,23 @@ use crate::ty::{Con, Scheme, TyId, View};
 /// The number of arguments of a handler: the location, a value of its class, and the state.
 const HANDLER_ARITY: usize = 3;
 
-/// The words by which a mismatch names an earlier branch.
+/// The phrases in a type mismatch's label that show that it is between two branches.
 const BRANCH_LABELS: [&str; 2] = ["the other branch", "the first arm"];
 
-/// A handler with its types.
+/// A type-checked handler of a process.
 struct Handler {
     class: Expr,
     function: Expr,
-    /// The type of its result.
+    /// The type of the handler's result.
     result: TyId,
-    /// The place of its body.
+    /// The source location of the handler's body.
     span: Span,
-    /// Whether its branches give different parts, so that its ends have to be completed.
+    /// Whether its branches return different kinds of result, so that each must be completed to a
+    /// pair of a state and a bag.
     is_mixed: bool,
 }
 
-/// The handlers of a process, divided by what they give.
+/// The handlers of a process, split into state transitions and outputs.
 #[derive(Default)]
 struct Parts {
     /// The functions that compute the next state, each with its class.
@@ -47,50 +48,51 @@ struct Parts {
 }
 
 impl Infer {
-    /// `process P p… = i on X q… = e …`
-    pub(super) fn process(&mut self, item: &ast::Item, process: &ast::Process) {
+    /// Type-checks `process P p… = i on X q… = e …` and desugars it to the classes `P'memory`,
+    /// `P'state` and `P`.
+    pub(super) fn declare_process(&mut self, item: &ast::Item, process: &ast::Process) {
         let name = &process.name;
         self.check_redefinition(name);
-        self.enter_text(Part::Item(item));
+        self.enter_level_for(Part::Item(item));
         self.defining = Some(name.span);
         let mark = self.scope.mark();
         let mut args = Vec::new();
         for arg in &process.args {
-            let ty = self.fresh();
-            args.push(self.pat(arg, ty, &None));
+            let ty = self.fresh_type();
+            args.push(self.check_binding_pattern(arg, ty, &None));
         }
-        let state = self.fresh();
+        let state = self.fresh_type();
         let needs = "the initial state is a function of the location";
-        let init = self.function_of_location(&process.init, name.span, state, needs, &None);
+        let init = self.check_location_function(&process.init, name.span, state, needs, &None);
         let handlers =
-            process.handlers.iter().map(|handler| self.handler(handler, init.span, state));
+            process.handlers.iter().map(|handler| self.check_handler(handler, init.span, state));
         let handlers: Vec<Handler> = handlers.collect();
         self.scope.leave(mark);
         self.defining = None;
-        self.settle_waiting();
-        let produced = self.fresh();
-        let parts = self.divide(handlers, state, produced);
-        self.refuse_double_transitions(&parts);
+        self.finish_postponed_uses();
+        let produced = self.fresh_type();
+        let parts = self.partition_handlers(handlers, state, produced);
+        self.reject_double_transitions(&parts);
         let ty = self.hir.types.con(Con::Class, [state]);
         let [memory, after] = [StateKind::Memory, StateKind::State].map(|kind| {
             let kind = ExprKind::State(kind, init.clone().into(), parts.transitions.clone(), None);
             Expr { kind, ty, span: item.span }
         });
-        let outputs = self.producing(item.span, parts.outputs, memory.clone(), produced);
+        let outputs = self.build_output_class(item.span, parts.outputs, memory.clone(), produced);
         let classes = [memory, after, outputs].map(|class| {
-            args.iter().rev().fold(class, |body, arg| self.wrap_lambda(arg.clone(), body))
+            args.iter().rev().fold(class, |body, arg| self.build_lambda(arg.clone(), body))
         });
-        self.define_process(item, name, classes);
+        self.define_process_classes(item, name, classes);
     }
 
     /// Generalises and defines `P'memory`, `P'state` and `P`.
-    fn define_process(&mut self, item: &ast::Item, name: &ast::Name, classes: [Expr; 3]) {
+    fn define_process_classes(&mut self, item: &ast::Item, name: &ast::Name, classes: [Expr; 3]) {
         let all = self.hir.types.product(&classes.each_ref().map(|class| class.ty));
-        let all = self.bounded(name.span, all);
-        self.leave();
-        self.settle_overloads();
+        let all = self.limit_type_size(name.span, all);
+        self.leave_level();
+        self.resolve_all_overloads();
         let generics = self.hir.types.generalise(all, self.level).generics;
-        self.settle_comparisons();
+        self.check_pending_comparisons();
         for (suffix, class) in ["'memory", "'state", ""].into_iter().zip(classes) {
             let name = ast::Name { text: format_smolstr!("{}{suffix}", name.text), ..*name };
             let kind = if suffix.is_empty() { DefKind::Process } else { DefKind::ProcessState };
@@ -104,15 +106,16 @@ impl Infer {
         }
     }
 
-    /// `on X q… = e`, in a process whose initial state is at `init`.
-    fn handler(&mut self, handler: &ast::Handler, init: Span, state: TyId) -> Handler {
+    /// Type-checks the handler `on X q… = e` of a process with the state type `state`. `init` is
+    /// the span of the initial state.
+    fn check_handler(&mut self, handler: &ast::Handler, init: Span, state: TyId) -> Handler {
         let before = self.diagnostics.len();
-        let (class, value) = self.handled(&handler.class);
-        let result = self.fresh();
+        let (class, value) = self.check_handled_class(&handler.class);
+        let result = self.fresh_type();
         let role = Role {
             form: handler.class.span,
             args: vec![
-                Given::location(self.atom(Con::Loc)),
+                Given::location(self.atomic_type(Con::Loc)),
                 Given { ty: value, from: Some((class.span, "the handler gets these values")) },
                 Given { ty: state, from: Some((init, "the handler gets the state")) },
             ],
@@ -132,22 +135,27 @@ impl Infer {
         if let [first, .., last] = &handler.args[..]
             && handler.args.len() > HANDLER_ARITY
         {
-            self.report(problems::handler_arguments(first.span.to(last.span), handler.args.len()));
-            let function = self.infer(&function);
+            self.report(problems::too_many_handler_arguments(
+                first.span.to(last.span),
+                handler.args.len(),
+            ));
+            let function = self.infer_expr(&function);
             return Handler { class, function, result, span, is_mixed: false };
         }
         let before = self.diagnostics.len();
         let is_mixed = self.branches.mixed.contains(&span);
         if is_mixed {
-            self.branches.ends = ends(&handler.body);
+            self.branches.ends = tail_spans(&handler.body);
         }
-        let function = self.given(&function, &role);
+        let function = self.check_form_function(&function, &role);
         self.branches.ends.clear();
         let differs = |found: &Diagnostic| {
             found.labels.iter().any(|label| BRANCH_LABELS.iter().any(|it| label.text.contains(it)))
         };
+        // A mismatch between branches may only mean that they return different kinds of result. The
+        // second pass then types them separately.
         if handler.args.len() == HANDLER_ARITY
-            && ends(&handler.body).len() > 1
+            && tail_spans(&handler.body).len() > 1
             && self.diagnostics.iter().skip(before).any(differs)
         {
             self.branches.mixed.insert(span);
@@ -155,55 +163,60 @@ impl Infer {
         Handler { class, function, result, span, is_mixed }
     }
 
-    /// The class after `on` with the type of its values. The name of a message stands for its base.
-    fn handled(&mut self, class: &ast::Expr) -> (Expr, TyId) {
+    /// Type-checks the class that follows `on` in a handler, and returns it with its element type.
+    /// The name of a message `m` means `m'base`.
+    fn check_handled_class(&mut self, class: &ast::Expr) -> (Expr, TyId) {
         let ast::ExprKind::Name(name) = &class.kind else {
-            return self.any_class(class, (class.span, "a handler is for a message or a class"));
+            return self
+                .check_any_class(class, (class.span, "a handler is for a message or a class"));
         };
         let foreign = || self.unit.foreign_messages.get(&name.text).copied();
-        if let Some(id) = self.unit.message(&name.text).or_else(foreign) {
-            let place = self.unit.place(id).unwrap_or(self.hir[id].span);
-            self.note(name.span, Referent::Message(id, None), Some(place), None);
-            return (self.component(name.span, id, Component::Base), self.hir[id].ty);
+        if let Some(id) = self.unit.find_message(&name.text).or_else(foreign) {
+            let place = self.unit.message_span(id).unwrap_or(self.hir[id].span);
+            self.record_name_use(name.span, Referent::Message(id, None), Some(place), None);
+            return (self.build_component_ref(name.span, id, Component::Base), self.hir[id].ty);
         }
-        let similar = evc_base::similar(&name.text, self.unit.message_names()).cloned();
+        let similar = evc_base::closest_name(&name.text, self.unit.message_names()).cloned();
         let before = self.diagnostics.len();
-        let found = self.any_class(class, (class.span, "a handler is for a message or a class"));
+        let found =
+            self.check_any_class(class, (class.span, "a handler is for a message or a class"));
         if self.scope.get(&name.text).is_none() && self.diagnostics.len() > before {
             let is_later = self.declared.contains_key(&name.text);
-            if let Some(first) = self.diagnostics.get_mut(before).filter(|_| !is_later) {
-                *first = problems::unknown_handled(name, similar.as_deref());
+            if !is_later && let Some(first) = self.diagnostics.get_mut(before) {
+                *first = problems::unknown_handled_message(name, similar.as_deref());
             }
         }
         found
     }
 
-    /// Divides handlers by the types of their results: a state, a bag of `produced`, or both.
-    fn divide(&mut self, handlers: Vec<Handler>, state: TyId, produced: TyId) -> Parts {
+    /// Sorts `handlers` into transitions and outputs by their result type: a `state`, a bag of
+    /// `produced`, or a pair of both, which yields one of each.
+    fn partition_handlers(&mut self, handlers: Vec<Handler>, state: TyId, produced: TyId) -> Parts {
         let bag = self.hir.types.con(Con::Bag, [produced]);
         let both = self.hir.types.product(&[state, bag]);
         let mut parts = Parts::default();
         for Handler { class, mut function, result, span, is_mixed } in handlers {
             if is_mixed && self.hir.types.unify(both, result).is_ok() {
-                self.complete_ends(&mut function, state, bag);
+                self.complete_tail_exprs(&mut function, state, bag);
             }
             if self.hir.types.unify(state, result).is_ok() {
                 parts.transitions.push((function, class));
             } else if self.hir.types.unify(bag, result).is_ok() {
                 parts.outputs.push((function, class));
             } else if self.hir.types.unify(both, result).is_ok() {
-                let [transition, output] = self.parts_of(function);
+                let [transition, output] = self.split_handler_function(function);
                 parts.transitions.push((transition, class.clone()));
                 parts.outputs.push((output, class));
             } else {
-                self.report_result(span, state, bag, result);
+                self.report_handler_result(span, state, bag, result);
             }
         }
         parts
     }
 
-    /// The functions that compute the first and the second component of a handler's result.
-    fn parts_of(&mut self, function: Expr) -> [Expr; 2] {
+    /// Splits the handler `function`, which returns a pair, into a function for the next state and
+    /// a function for the outputs.
+    fn split_handler_function(&mut self, function: Expr) -> [Expr; 2] {
         let mut pats = Vec::new();
         let mut body = function;
         for name in ["slf", "m", "s"] {
@@ -214,34 +227,41 @@ impl Infer {
                 continue;
             }
             let View::Con(Con::Arrow, &[from, _]) = self.hir.types.view(body.ty) else {
-                return [self.error(span), self.error(span)];
+                return [self.error_expr(span), self.error_expr(span)];
             };
-            let (pat, argument) = self.fresh_argument(span, name, from);
+            let (pat, argument) = self.fresh_variable(span, name, from);
             pats.push(pat);
-            body = self.call(span, body, [argument]);
+            body = self.build_call(span, body, [argument]);
         }
-        let bodies = pairs::components(&body).unwrap_or_else(|| {
-            [Builtin::First, Builtin::Second].map(|part| self.call_builtin(part, body.clone()))
+        let bodies = pairs::split_pair_expr(&body).unwrap_or_else(|| {
+            [Builtin::First, Builtin::Second]
+                .map(|part| self.build_builtin_call(part, body.clone()))
         });
         bodies.map(|body| {
-            pats.iter().rev().fold(body, |body, pat| self.wrap_lambda(pat.clone(), body))
+            pats.iter().rev().fold(body, |body, pat| self.build_lambda(pat.clone(), body))
         })
     }
 
-    /// Reports two transitions for one message: the process would have two states after it.
-    fn refuse_double_transitions(&mut self, parts: &Parts) {
+    /// Reports an error if two transitions handle the same message, because the process would then
+    /// have two next states.
+    fn reject_double_transitions(&mut self, parts: &Parts) {
         let mut first = BTreeMap::new();
         for (_, class) in &parts.transitions {
             let ExprKind::Component(id, _) = class.kind else { continue };
             let first = *first.entry(id).or_insert(class.span);
             if first != class.span {
-                self.report(problems::handler_twice(class.span, &self.hir[id].name, first));
+                self.report(problems::duplicate_state_handler(
+                    class.span,
+                    &self.hir[id].name,
+                    first,
+                ));
             }
         }
     }
 
-    /// The class of what the handlers produce in the state `memory`. It never halts.
-    fn producing(
+    /// Builds the class of everything that a process produces: the parallel composition of each
+    /// handler in `outputs` applied to its class and the state `memory`. The class never halts.
+    fn build_output_class(
         &mut self,
         span: Span,
         outputs: Vec<(Expr, Expr)>,
@@ -250,36 +270,37 @@ impl Infer {
     ) -> Expr {
         let ty = self.hir.types.con(Con::Class, [produced]);
         if outputs.is_empty() {
-            return self.idle(span, produced);
+            return self.build_idle_class(span, produced);
         }
-        let (pat, old) = self.fresh_argument(span, "memory", memory.ty);
+        let (pat, old) = self.fresh_variable(span, "memory", memory.ty);
         let composed = outputs.into_iter().map(|(function, class)| {
             let span = class.span.to(function.span);
             let kind = ExprKind::Compose(function.into(), vec![class, old.clone()], None);
             Expr { kind, ty, span }
         });
-        let all = Expr { span, ..side_by_side(composed.collect()) };
+        let all = Expr { span, ..join_in_parallel(composed.collect()) };
         Expr { kind: ExprKind::Let(pat.into(), memory.into(), all.into()), ty, span }
     }
 
-    /// A class of values of a type that produces nothing but, unlike `Null`, does not halt.
-    pub(super) fn idle(&mut self, span: Span, produced: TyId) -> Expr {
+    /// Builds a class with the element type `produced` that produces nothing but, unlike `Null`,
+    /// does not halt.
+    pub(super) fn build_idle_class(&mut self, span: Span, produced: TyId) -> Expr {
         let bag = self.hir.types.con(Con::Bag, [produced]);
         let nothing = Expr { kind: ExprKind::Bag(Vec::new()), ty: bag, span };
-        let slf = Pat { kind: PatKind::Wild, ty: self.atom(Con::Loc), span };
-        let function = self.wrap_lambda(slf, nothing);
+        let slf = Pat { kind: PatKind::Wild, ty: self.atomic_type(Con::Loc), span };
+        let function = self.build_lambda(slf, nothing);
         let ty = self.hir.types.con(Con::Class, [produced]);
         Expr { kind: ExprKind::ComposeBags(function.into(), Vec::new()), ty, span }
     }
 }
 
-/// One class or more, joined by `||`. There can be many, so the tree is balanced.
-fn side_by_side(mut classes: Vec<Expr>) -> Expr {
+/// Joins `classes`, which must not be empty, with `||`. There can be many, so the tree is balanced.
+fn join_in_parallel(mut classes: Vec<Expr>) -> Expr {
     if classes.len() == 1 {
         return classes.remove(0);
     }
-    let right = side_by_side(classes.split_off(classes.len() / 2));
-    let left = side_by_side(classes);
+    let right = join_in_parallel(classes.split_off(classes.len() / 2));
+    let left = join_in_parallel(classes);
     let span = left.span.to(right.span);
     Expr { ty: left.ty, kind: ExprKind::Parallel(left.into(), right.into()), span }
 }

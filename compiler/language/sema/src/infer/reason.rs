@@ -1,8 +1,8 @@
-//! The reason for an expected type.
+//! Records why a type is expected, for the label of a type mismatch.
 //!
 //! Most reasons are never printed, because most types agree, so the text is created only when a
-//! diagnostic needs it. A reason refers to a type as it was when the reason was created: later
-//! solutions may already be consequences of the error.
+//! diagnostic needs it. A reason shows a type as it was when the reason was created, because later
+//! unifications may already be consequences of the error.
 
 use evc_base::Span;
 use smol_str::SmolStr;
@@ -10,10 +10,11 @@ use smol_str::SmolStr;
 use super::Infer;
 use crate::ty::{Moment, TyId};
 
-/// A place and a short text.
+/// Why a type is expected, if known: the source location to label in a type mismatch, and the
+/// label's content.
 pub(super) type Reason = Option<(Span, Why)>;
 
-/// The words of a reason.
+/// The content of a label that explains why a type is expected. It is formatted only when needed.
 #[derive(Clone, Debug)]
 pub(super) enum Why {
     /// Static text.
@@ -41,8 +42,8 @@ impl From<String> for Why {
 }
 
 impl Infer {
-    /// The text of a reason.
-    pub(super) fn in_words(&self, reason: &Reason) -> Option<(Span, String)> {
+    /// Formats `reason` as a diagnostic label, and returns it with its source location.
+    pub(super) fn format_reason(&self, reason: &Reason) -> Option<(Span, String)> {
         let (place, why) = reason.as_ref()?;
         let show = |ty: &TyId, moment: &Moment| self.hir.types.show_at(*ty, *moment);
         let words = match why {

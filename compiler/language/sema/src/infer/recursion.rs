@@ -1,4 +1,4 @@
-//! `letrec`, `classrec`, top-level patterns and `typeof`.
+//! Type-checks `letrec`, `classrec`, top-level pattern bindings and `typeof`.
 
 use std::collections::BTreeMap;
 
@@ -14,37 +14,39 @@ use crate::problems;
 use crate::ty::{Con, GenericId, TyId};
 
 impl Infer {
-    /// `letrec f x = e`: inside `e`, the function is monomorphic.
+    /// Type-checks and defines the top-level `letrec f x = e`. Inside `e`, the function is
+    /// monomorphic.
     pub(super) fn define_recursive(&mut self, item: &ast::Item, binding: &ast::Binding) {
         let PatternKind::Var(name) = &binding.target.kind else {
             // The parser has reported the missing function.
-            return self.leave_unread(&binding.target);
+            return self.bind_as_erroneous(&binding.target);
         };
         self.check_redefinition(name);
         self.enter_binding(binding);
         let id = self.add_definition(item, name, DefKind::LetRec);
         self.scope.bind(name.text.clone(), Entry::Global(id));
-        let body = self.function(&binding.args, binding, LetKind::LetRec);
+        let body = self.infer_binding_value(&binding.args, binding, LetKind::LetRec);
         self.complete_recursion(id, name, body);
     }
 
-    /// Generalises a recursive definition, after unifying its type with that of its uses inside.
+    /// Unifies the type of the recursive definition `id` with the type that its recursive calls
+    /// need, then generalises it and stores `body`.
     fn complete_recursion(&mut self, id: DefId, name: &ast::Name, body: Expr) {
         let assumed = self.hir[id].scheme.ty;
         let why = "its recursive calls need another type".into();
         self.unify(name.span, assumed, body.ty, &Some((name.span, why)));
-        self.constrain(name, body.ty);
-        self.settle_waiting();
-        let ty = self.bounded(name.span, body.ty);
-        self.leave();
-        self.settle_overloads();
+        self.apply_variable_declaration(name, body.ty);
+        self.finish_postponed_uses();
+        let ty = self.limit_type_size(name.span, body.ty);
+        self.leave_level();
+        self.resolve_all_overloads();
         let scheme = self.hir.types.generalise(ty, self.level);
-        self.settle_comparisons();
+        self.check_pending_comparisons();
         self.complete_definition(id, scheme, body);
     }
 
-    /// `letrec f x = e in body`
-    pub(super) fn local_recursion(
+    /// Type-checks the local `letrec f x = e in body` against `expected`.
+    pub(super) fn check_local_letrec(
         &mut self,
         span: Span,
         binding: &ast::Binding,
@@ -54,21 +56,21 @@ impl Infer {
     ) -> Expr {
         let mark = self.scope.mark();
         self.enter_binding(binding);
-        let assumed = self.fresh();
-        let pat = self.pat(&binding.target, assumed, &None);
-        let value = self.function(&binding.args, binding, LetKind::LetRec);
+        let assumed = self.fresh_type();
+        let pat = self.check_binding_pattern(&binding.target, assumed, &None);
+        let value = self.infer_binding_value(&binding.args, binding, LetKind::LetRec);
         let why = "its recursive calls need another type".into();
         self.unify(pat.span, assumed, value.ty, &Some((pat.span, why)));
-        let ty = self.bounded(pat.span, value.ty);
-        self.leave();
-        self.settle_overloads();
+        let ty = self.limit_type_size(pat.span, value.ty);
+        self.leave_level();
+        self.resolve_all_overloads();
         let scheme = self.hir.types.generalise(ty, self.level);
         if let PatKind::Var(id) = pat.kind
             && let Some(local) = self.hir.locals.get_mut(id.0 as usize)
         {
             local.scheme = scheme;
         }
-        let body = self.check(body, expected, reason);
+        let body = self.check_expr(body, expected, reason);
         self.scope.leave(mark);
         let kind = match pat.kind {
             PatKind::Var(id) => ExprKind::LetRec(id, value.into(), body.into()),
@@ -78,62 +80,65 @@ impl Infer {
         Expr { kind, ty: expected, span }
     }
 
-    /// `classrec F p = X || Y >>= F`, the only valid form.
+    /// Type-checks and defines a `classrec`. Reports an error unless it has the form
+    /// `classrec F p = X || Y >>= F`.
     pub(super) fn define_recursive_class(&mut self, item: &ast::Item, binding: &ast::Binding) {
         let PatternKind::Var(name) = &binding.target.kind else {
-            return self.leave_unread(&binding.target);
+            return self.bind_as_erroneous(&binding.target);
         };
-        let (Ok((x, y)), [arg]) = (shape(name, &binding.body), &*binding.args) else {
-            if let Err((place, wrong)) = shape(name, &binding.body)
+        let (Ok((x, y)), [arg]) = (match_classrec_body(name, &binding.body), &*binding.args) else {
+            if let Err((place, wrong)) = match_classrec_body(name, &binding.body)
                 && !matches!(binding.body.kind, ast::ExprKind::Error)
             {
                 self.report(problems::bad_class_recursion(place, &name.text, wrong));
             }
-            return self.leave_unread(&binding.target);
+            return self.bind_as_erroneous(&binding.target);
         };
         self.check_redefinition(name);
         self.enter_binding(binding);
         let id = self.add_definition(item, name, DefKind::ClassRec);
         self.scope.bind(name.text.clone(), Entry::Global(id));
-        let body = self.recursive_class(binding, arg, x, y);
+        let body = self.check_recursive_class(binding, arg, x, y);
         if let ExprKind::ClassRec(_, x, y) = &body.kind
-            && let Some(place) = names_global(id, [x, y])
+            && let Some(place) = find_use_of_definition(id, [x, y])
         {
             self.report(problems::class_recursion_elsewhere(place, &name.text));
         }
         self.complete_recursion(id, name, body);
     }
 
-    /// The function of a recursive class, given `X` and `Y`.
-    fn recursive_class(
+    /// Type-checks the parts `x` and `y` of `classrec F p = X || Y >>= F`, and builds the function
+    /// from the parameter `arg` to the class.
+    fn check_recursive_class(
         &mut self,
         binding: &ast::Binding,
         arg: &ast::Pattern,
         x: &ast::Expr,
         y: &ast::Expr,
     ) -> Expr {
-        let from = self.fresh();
-        let element = self.fresh();
+        let from = self.fresh_type();
+        let element = self.fresh_type();
         let class = self.hir.types.con(Con::Class, vec![element]);
         let mark = self.scope.mark();
-        let pat = self.pat(arg, from, &None);
+        let pat = self.check_binding_pattern(arg, from, &None);
         if let Some(written) = &binding.ty {
-            let ty = self.ty(written);
+            let ty = self.resolve_type(written);
             let reason = "annotated with this type".into();
             self.unify(binding.body.span, ty, class, &Some((written.span, reason)));
         }
         let why = "`X` in `X || Y >>= F` is a class".into();
-        let x = self.check(x, class, &Some((binding.target.span, why)));
+        let x = self.check_expr(x, class, &Some((binding.target.span, why)));
         let of_arguments = self.hir.types.con(Con::Class, vec![from]);
         let why = "`Y` in `Y >>= F` is a class of arguments for `F`".into();
-        let y = self.check(y, of_arguments, &Some((arg.span, why)));
+        let y = self.check_expr(y, of_arguments, &Some((arg.span, why)));
         self.scope.leave(mark);
         let ty = self.hir.types.arrow(from, class);
         let kind = ExprKind::ClassRec(pat.into(), x.into(), y.into());
         Expr { kind, ty, span: arg.span.to(binding.body.span) }
     }
 
-    /// `let (a, b) = e` at top level: one definition of the whole, and one of each variable.
+    /// Type-checks a top-level pattern binding such as `let (a, b) = e`. Adds one definition for
+    /// the whole value and one for each variable.
     pub(super) fn define_pattern(
         &mut self,
         item: &ast::Item,
@@ -142,50 +147,50 @@ impl Infer {
     ) {
         let mut names = Vec::new();
         decl::each_variable(&binding.target, &mut |name| names.push(name));
-        // `pat` reports reserved constructors.
-        names.iter().for_each(|name| {
-            self.refuse_fixed(name);
-        });
+        // `check_binding_pattern` reports reserved constructors.
+        for name in &names {
+            self.reject_redeclaration(name);
+        }
         self.enter_binding(binding);
-        let value = self.function(&[], binding, decl::let_kind(kind));
+        let value = self.infer_binding_value(&[], binding, decl::let_kind(kind));
         let mark = self.scope.mark();
-        let pat = self.pat(&binding.target, value.ty, &None);
+        let pat = self.check_binding_pattern(&binding.target, value.ty, &None);
         self.scope.leave(mark);
-        self.settle_waiting();
-        let ty = self.bounded(binding.target.span, value.ty);
-        self.leave();
-        self.settle_overloads();
+        self.finish_postponed_uses();
+        let ty = self.limit_type_size(binding.target.span, value.ty);
+        self.leave_level();
+        self.resolve_all_overloads();
         let scheme = self.hir.types.generalise(ty, self.level);
-        self.settle_comparisons();
+        self.check_pending_comparisons();
         let texts: Vec<_> = names.iter().map(|name| name.text.as_str()).collect();
         let text = SmolStr::new(format!("({})", texts.join(", ")));
         let whole = ast::Name { text, span: binding.target.span };
         let whole = self.add_definition(item, &whole, DefKind::Whole);
         self.complete_definition(whole, scheme, value);
         let mut variables = Vec::new();
-        pat.each_variable(&mut |id| variables.push(id));
+        pat.for_each_variable(&mut |id| variables.push(id));
         for id in variables {
-            self.define_component(item, whole, &pat, id);
+            self.define_pattern_variable(item, whole, &pat, id);
         }
     }
 
-    /// The definition of one variable of a top-level pattern: its body matches the pattern against
-    /// the whole value.
-    fn define_component(&mut self, item: &ast::Item, whole: DefId, pat: &Pat, id: LocalId) {
+    /// Defines the variable `id` of the top-level pattern `pat` by matching the pattern against the
+    /// definition `whole`. For example, `a` is defined as `let (a, _) = whole in a`.
+    fn define_pattern_variable(&mut self, item: &ast::Item, whole: DefId, pat: &Pat, id: LocalId) {
         let local = &self.hir[id];
         let name = ast::Name { text: local.name.clone(), span: local.span };
         let scheme = self.hir[whole].scheme.clone();
-        self.enter();
+        self.enter_level();
         let (ty, args) = self.hir.types.instantiate(&scheme, self.level);
         let by: BTreeMap<_, _> =
             scheme.generics.iter().copied().zip(args.iter().copied()).collect();
-        let pat = self.only(pat, id, &by);
+        let pat = self.keep_only_variable(pat, id, &by);
         let local_ty = self.hir.types.substitute(self.hir[id].scheme.ty, &by);
         if let Some(local) = self.hir.locals.get_mut(id.0 as usize) {
             local.scheme = prelude::monomorphic(local_ty);
         }
-        self.leave();
-        self.settle_overloads();
+        self.leave_level();
+        self.resolve_all_overloads();
         let span = pat.span;
         let value = Expr { kind: ExprKind::Global(whole, args), ty, span };
         let variable =
@@ -197,15 +202,23 @@ impl Infer {
         self.scope.bind(name.text, Entry::Global(def));
     }
 
-    /// A copy of a pattern that binds only the variable `id`, with some types replaced.
-    fn only(&mut self, pat: &Pat, id: LocalId, by: &BTreeMap<GenericId, TyId>) -> Pat {
+    /// Copies `pat` with all variables except `id` replaced by `_`, and with the substitution `by`
+    /// applied to its types.
+    fn keep_only_variable(
+        &mut self,
+        pat: &Pat,
+        id: LocalId,
+        by: &BTreeMap<GenericId, TyId>,
+    ) -> Pat {
         let kind = match &pat.kind {
             PatKind::Var(bound) if *bound == id => PatKind::Var(id),
-            PatKind::Tuple(parts) => {
-                PatKind::Tuple(parts.iter().map(|part| self.only(part, id, by)).collect())
-            }
+            PatKind::Tuple(parts) => PatKind::Tuple(
+                parts.iter().map(|part| self.keep_only_variable(part, id, by)).collect(),
+            ),
             PatKind::Record(fields) => {
-                let only = |(name, part): &(SmolStr, Pat)| (name.clone(), self.only(part, id, by));
+                let only = |(name, part): &(SmolStr, Pat)| {
+                    (name.clone(), self.keep_only_variable(part, id, by))
+                };
                 PatKind::Record(fields.iter().map(only).collect())
             }
             _ => PatKind::Wild,
@@ -213,10 +226,10 @@ impl Infer {
         Pat { kind, ty: self.hir.types.substitute(pat.ty, by), span: pat.span }
     }
 
-    /// `typeof (x)`
-    pub(super) fn type_of(&mut self, name: &ast::Name) {
+    /// Handles `typeof (x)` by reporting the type of `name` in a diagnostic.
+    pub(super) fn report_typeof(&mut self, name: &ast::Name) {
         let before = self.diagnostics.len();
-        let value = self.name(name.span, &name.text);
+        let value = self.infer_name(name.span, &name.text);
         self.comparisons.clear();
         if self.diagnostics.len() > before || matches!(value.kind, ExprKind::Error) {
             return;
@@ -226,12 +239,13 @@ impl Infer {
             _ => value.ty,
         };
         let shown = self.hir.types.show(ty);
-        self.report(problems::type_of(name.span, &name.text, &shown));
+        self.report(problems::typeof_answer(name.span, &name.text, &shown));
     }
 }
 
-/// `X` and `Y` of a body `X || Y >>= F`, or the deviation from this form.
-fn shape<'a>(
+/// If `body` has the form `X || Y >>= F` and `F` is `name`, returns `X` and `Y`. Otherwise returns
+/// where and how it deviates from that form.
+fn match_classrec_body<'a>(
     name: &ast::Name,
     body: &'a ast::Expr,
 ) -> Result<(&'a ast::Expr, &'a ast::Expr), (Span, problems::NotRecursive)> {
@@ -250,11 +264,11 @@ fn shape<'a>(
     }
 }
 
-/// The first use of a definition in some expressions, if there is one.
-fn names_global(id: DefId, exprs: [&Expr; 2]) -> Option<Span> {
+/// Returns the source location of the first use of the definition `id` in `exprs`, if there is one.
+fn find_use_of_definition(id: DefId, exprs: [&Expr; 2]) -> Option<Span> {
     let mut place = None;
     for expr in exprs {
-        expr.each(&mut |part| {
+        expr.for_each_subexpr(&mut |part| {
             if matches!(&part.kind, ExprKind::Global(other, _) if *other == id) {
                 place = place.or(Some(part.span));
             }

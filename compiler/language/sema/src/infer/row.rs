@@ -1,9 +1,9 @@
-//! Long rows of operators that associate.
+//! Type-checks rows, which are long chains of associative operators such as `a + b - c + …`.
 //!
-//! A row is flat, however long it is, and the expression built from it is shallow. If the order in
-//! which the operators are applied does not matter, that expression is a balanced tree. Otherwise
-//! the intermediate value gets a name after every `PART` operators, and the row continues from that
-//! name.
+//! A row is flat in the syntax tree, however long it is, and the expression built from it is
+//! shallow. If the order in which the operators are applied does not matter, that expression is a
+//! balanced tree. Otherwise the intermediate value is bound to a variable after every `PART`
+//! operators, and the row continues from that variable.
 
 use evc_base::Span;
 use evc_syntax::ast;
@@ -14,46 +14,48 @@ use crate::hir::{Builtin, Expr, ExprKind, Pat, PatKind};
 use crate::problems;
 use crate::ty::{Con, TyId, View};
 
-/// After how many operators a value gets a name.
+/// The number of operators in a row after which the intermediate value is bound to a variable.
 const PART: usize = 64;
 
-/// The operators of a row, each with the operand behind it.
+/// The operators of a row, each with its right operand.
 type Rest<'r> = &'r [(ast::Name, ast::Expr)];
 
 impl Infer {
-    /// A row; `expected` is the expected type with its reason, if there is one.
-    pub(super) fn row(
+    /// Type-checks a long chain of operators, such as `a + b - …` or `X || Y || …`, and builds a
+    /// shallow expression for it. `expected` is the expected type with its reason, if there is one.
+    pub(super) fn check_operator_row(
         &mut self,
         span: Span,
         first: &ast::Expr,
         rest: Rest<'_>,
         expected: Option<(TyId, &Reason)>,
     ) -> Expr {
-        let Some((operator, _)) = rest.first() else { return self.infer(first) };
+        let Some((operator, _)) = rest.first() else { return self.infer_expr(first) };
         if self.class_operator_of(operator).is_some() {
-            return self.classes(span, first, rest, expected);
+            return self.check_parallel_row(span, first, rest, expected);
         }
-        let function = self.name(operator.span, &operator.text);
+        let function = self.infer_name(operator.span, &operator.text);
         let (ExprKind::Builtin(Builtin::Append), Some((list, _))) =
-            (&function.kind, self.operands(function.ty))
+            (&function.kind, self.operand_types(function.ty))
         else {
-            return self.calculation(span, first, rest);
+            return self.infer_left_to_right_row(span, first, rest);
         };
-        let why = Why::Operator(operator.text.clone(), function.ty, self.hir.types.now());
+        let why =
+            Why::Operator(operator.text.clone(), function.ty, self.hir.types.current_moment());
         let reason = Some((operator.span, why));
         let all = std::iter::once(first).chain(rest.iter().map(|(_, operand)| operand));
-        let lists = all.map(|operand| self.check(operand, list, &reason)).collect();
+        let lists = all.map(|operand| self.check_expr(operand, list, &reason)).collect();
         let joined = |a: Expr, b: Expr| {
             let span = a.span.to(b.span);
             let partial = ExprKind::Apply(function.clone().into(), a.into());
             let partial = Expr { kind: partial, ty: function.ty, span };
             Expr { kind: ExprKind::Apply(partial.into(), b.into()), ty: list, span }
         };
-        balanced(lists, &joined)
+        build_balanced_tree(lists, &joined)
     }
 
-    /// `X || Y || …`
-    fn classes(
+    /// Type-checks the chain `X || Y || …` and builds a balanced tree of parallel compositions.
+    fn check_parallel_row(
         &mut self,
         span: Span,
         first: &ast::Expr,
@@ -66,12 +68,12 @@ impl Infer {
         if let Some((bool, _)) = expected.filter(is_bool) {
             let operator = rest.first().map_or(span, |(operator, _)| operator.span);
             self.report(problems::classes_as_condition(operator));
-            operands().for_each(|operand| {
+            for operand in operands() {
                 self.check_bool(operand, "an operand of a boolean operator is a `Bool`");
-            });
-            return Expr { ty: bool, ..self.error(span) };
+            }
+            return Expr { ty: bool, ..self.error_expr(span) };
         }
-        let element = self.fresh();
+        let element = self.fresh_type();
         let class = self.hir.types.con(Con::Class, [element]);
         if let Some((ty, reason)) = expected {
             self.unify(span, ty, class, reason);
@@ -79,26 +81,27 @@ impl Infer {
         let mut reason = expected.and_then(|(_, reason)| reason.clone());
         let mut classes = Vec::new();
         for operand in operands() {
-            classes.push(self.check(operand, class, &reason));
+            classes.push(self.check_expr(operand, class, &reason));
             reason = reason.or(Some((first.span, "the first class has this type".into())));
         }
         let beside = |a: Expr, b: Expr| {
             let span = a.span.to(b.span);
             Expr { kind: ExprKind::Parallel(a.into(), b.into()), ty: class, span }
         };
-        balanced(classes, &beside)
+        build_balanced_tree(classes, &beside)
     }
 
-    /// `a + b - …`, from left to right.
-    fn calculation(&mut self, span: Span, first: &ast::Expr, rest: Rest<'_>) -> Expr {
+    /// Infers a chain such as `a + b - …` from left to right. To keep the tree shallow, binds the
+    /// intermediate value with a `let` after every `PART` operators.
+    fn infer_left_to_right_row(&mut self, span: Span, first: &ast::Expr, rest: Rest<'_>) -> Expr {
         let mut named: Vec<(Pat, Expr)> = Vec::new();
-        let mut value = self.infer(first);
+        let mut value = self.infer_expr(first);
         for (at, part) in rest.chunks(PART).enumerate() {
             if at > 0 {
-                value = self.named(value, &mut named);
+                value = self.bind_intermediate_value(value, &mut named);
             }
             for (operator, operand) in part {
-                value = self.calculated(value, operator, operand);
+                value = self.apply_row_operator(value, operator, operand);
             }
         }
         named.into_iter().rev().fold(value, |body, (pat, value)| {
@@ -107,36 +110,40 @@ impl Infer {
         })
     }
 
-    /// A name for a value.
-    fn named(&mut self, value: Expr, named: &mut Vec<(Pat, Expr)>) -> Expr {
+    /// Binds `value` to a new local variable, pushes the binding onto `named`, and returns a
+    /// reference to the variable.
+    fn bind_intermediate_value(&mut self, value: Expr, named: &mut Vec<(Pat, Expr)>) -> Expr {
         let ty = value.ty;
         let span = value.span;
-        let id = self.local("part".into(), ty, span);
+        let id = self.add_local("part".into(), ty, span);
         named.push((Pat { kind: PatKind::Var(id), ty, span }, value));
         Expr { kind: ExprKind::Local(id, Vec::new()), ty, span }
     }
 
-    /// Applies the next operator of a row.
-    fn calculated(&mut self, left: Expr, operator: &ast::Name, right: &ast::Expr) -> Expr {
-        let function = self.name(operator.span, &operator.text);
-        let first = self.fresh();
-        let second = self.fresh();
-        let result = self.fresh();
+    /// Type-checks `left operator right`, where `left` is the already typed start of an operator
+    /// chain.
+    fn apply_row_operator(&mut self, left: Expr, operator: &ast::Name, right: &ast::Expr) -> Expr {
+        let function = self.infer_name(operator.span, &operator.text);
+        let first = self.fresh_type();
+        let second = self.fresh_type();
+        let result = self.fresh_type();
         let rest = self.hir.types.arrow(second, result);
         let whole = self.hir.types.arrow(first, rest);
         self.unify(operator.span, whole, function.ty, &None);
-        let why = Why::Operator(operator.text.clone(), function.ty, self.hir.types.now());
+        let why =
+            Why::Operator(operator.text.clone(), function.ty, self.hir.types.current_moment());
         let reason = Some((operator.span, why));
         let span = left.span.to(right.span);
-        let left = self.fit(left, first, &reason);
-        let right = self.check(right, second, &reason);
+        let left = self.coerce_to(left, first, &reason);
+        let right = self.check_expr(right, second, &reason);
         let partial = Expr { kind: ExprKind::Apply(function.into(), left.into()), ty: rest, span };
         Expr { kind: ExprKind::Apply(partial.into(), right.into()), ty: result, span }
     }
 }
 
-/// A balanced tree with the given leaves, in order.
-fn balanced(mut leaves: Vec<Expr>, join: &dyn Fn(Expr, Expr) -> Expr) -> Expr {
+/// Combines `leaves`, in order, into a balanced tree with `join`: four leaves yield
+/// `join(join(a, b), join(c, d))`.
+fn build_balanced_tree(mut leaves: Vec<Expr>, join: &dyn Fn(Expr, Expr) -> Expr) -> Expr {
     while leaves.len() > 1 {
         let mut joined = Vec::with_capacity(leaves.len().div_ceil(2));
         let mut left = leaves.into_iter();

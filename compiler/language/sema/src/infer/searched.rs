@@ -1,5 +1,5 @@
-//! The list after `only-searched` in a proof. It is the only expression that can name a property or
-//! a refinement, which are no values.
+//! Type-checks the list after `only-searched` in a proof. It is the only expression that can name a
+//! property or a refinement, which are not values.
 
 use evc_base::Span;
 use evc_syntax::ast;
@@ -11,9 +11,10 @@ use crate::names::Entry;
 use crate::ty::Con;
 
 impl Infer {
-    /// `only-searched [a; b]`; `None` for any other application. A property or a refinement becomes
-    /// a hole with its full name, such as ``any(`paxos_ordered`)``.
-    pub(super) fn searched_claims(
+    /// Type-checks `only-searched [a; b]`, or returns `None` for any other application. The name of
+    /// a property or a refinement becomes a hole with its qualified name, such as
+    /// ``any(`paxos_ordered`)``.
+    pub(super) fn check_only_searched(
         &mut self,
         span: Span,
         function: &Expr,
@@ -24,11 +25,11 @@ impl Infer {
         if self.hir[id].name != "only-searched" {
             return None;
         }
-        let proposition = self.atom(Con::Prop);
+        let proposition = self.atomic_type(Con::Prop);
         let ty = self.hir.types.con(Con::List, vec![proposition]);
-        let unit = self.atom(Con::Unit);
+        let unit = self.atomic_type(Con::Unit);
         let expected = self.hir.types.arrow(ty, unit);
-        // A text may declare a constant of its own with this name.
+        // A specification may declare its own constant with this name.
         if !self.hir.types.is_same(expected, function.ty) {
             return None;
         }
@@ -37,27 +38,29 @@ impl Infer {
         let mut claims = Vec::new();
         for element in elements {
             if let ast::ExprKind::Name(name) = &element.kind {
-                if let Some((full_name, place)) = self.property_or_refinement(&name.text) {
-                    self.note(name.span, Referent::Property, Some(place), None);
-                    let token = self.constant(name.span, ExprKind::Tok(full_name), Con::Tok);
+                if let Some((full_name, place)) = self.find_property_or_refinement(&name.text) {
+                    self.record_name_use(name.span, Referent::Property, Some(place), None);
+                    let token =
+                        self.expr_of_atomic_type(name.span, ExprKind::Tok(full_name), Con::Tok);
                     let kind = ExprKind::Any(token.into());
                     claims.push(Expr { kind, ty: proposition, span: name.span });
                     continue;
                 }
-                // The refinements of an included text are not read, so their names are unknown.
-                if self.unit.include.is_some() && self.entry(name.span, &name.text).is_none() {
+                // The refinements of an included file are not analysed, so their names are unknown.
+                if self.unit.include.is_some() && self.lookup_value(name.span, &name.text).is_none()
+                {
                     continue;
                 }
             }
-            claims.push(self.check(element, proposition, &reason));
+            claims.push(self.check_expr(element, proposition, &reason));
         }
         let list = Expr { kind: ExprKind::List(claims), ty, span: list.span };
         Some(Expr { kind: ExprKind::Apply(function.clone().into(), list.into()), ty: unit, span })
     }
 
-    /// The full name and the place of the property or refinement that the current text calls
-    /// `name`. A guarantee with that name hides it.
-    fn property_or_refinement(&self, name: &str) -> Option<(SmolStr, Span)> {
+    /// Returns the qualified name and the source location of the property or refinement that the
+    /// current file calls `name`. Returns `None` if a guarantee with that name shadows it.
+    fn find_property_or_refinement(&self, name: &str) -> Option<(SmolStr, Span)> {
         let hir = &self.hir;
         if let Some(Entry::Global(id)) = self.scope.get(name)
             && hir

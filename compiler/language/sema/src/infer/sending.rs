@@ -1,6 +1,6 @@
 //! Finds sends that do not produce an instruction.
 //!
-//! A send without its body, or a broadcast inside a bag, becomes a type error only where the class
+//! A send without its body, or a broadcast inside a bag, causes a type error only where the class
 //! is used in `main`. The search for the cause starts there.
 
 use std::collections::BTreeSet;
@@ -13,9 +13,9 @@ use crate::problems;
 use crate::ty::{Con, View};
 
 impl Infer {
-    /// Replaces the diagnostics since `before` by one about the send that caused them, if all of
-    /// them say that a class does not produce instructions.
-    pub(super) fn explain_main(&mut self, main: &Expr, before: usize) {
+    /// If all diagnostics from index `before` on say that a class in `main` does not produce
+    /// instructions, replaces them by one error about the malformed send that causes them.
+    pub(super) fn explain_main_mismatch(&mut self, main: &Expr, before: usize) {
         let findings = self.diagnostics.get(before..).unwrap_or_default();
         let Some(first) = findings.first().map(|found| found.primary.span) else { return };
         let is_about_main = |found: &Diagnostic| {
@@ -26,21 +26,21 @@ impl Infer {
         if !findings.iter().all(is_about_main) {
             return;
         }
-        if let Some(explained) = self.wrong_send(main, &mut BTreeSet::new()) {
+        if let Some(explained) = self.find_malformed_send(main, &mut BTreeSet::new()) {
             let explained = explained.label(first, "`main` is a class of instructions");
             self.diagnostics.truncate(before);
             self.report(explained);
         }
     }
 
-    /// A send that does not produce an instruction, in an expression or the definitions that it
-    /// uses.
-    fn wrong_send(&self, expr: &Expr, seen: &mut BTreeSet<DefId>) -> Option<Diagnostic> {
+    /// Searches `expr` and the definitions that it uses for a send that does not produce an
+    /// instruction, and returns the diagnostic for the first one.
+    fn find_malformed_send(&self, expr: &Expr, seen: &mut BTreeSet<DefId>) -> Option<Diagnostic> {
         let mut found = None;
         let mut named = Vec::new();
-        expr.each(&mut |part| {
+        expr.for_each_subexpr(&mut |part| {
             if let ExprKind::Bag(elements) = &part.kind {
-                let wrong = elements.iter().find_map(|element| self.wrong_element(element));
+                let wrong = elements.iter().find_map(|element| self.diagnose_bag_element(element));
                 found = found.take().or(wrong);
             }
             if let ExprKind::Global(id, _) = part.kind {
@@ -49,14 +49,17 @@ impl Infer {
         });
         let in_named = |id: DefId, seen: &mut BTreeSet<DefId>| {
             let is_own = id.0 as usize >= self.hir.library;
-            (is_own && seen.insert(id)).then(|| self.wrong_send(&self.hir[id].body, seen)).flatten()
+            (is_own && seen.insert(id))
+                .then(|| self.find_malformed_send(&self.hir[id].body, seen))
+                .flatten()
         };
         found.or_else(|| named.into_iter().find_map(|id| in_named(id, seen)))
     }
 
-    /// An element of a bag that is a send without its body or a whole broadcast.
-    fn wrong_element(&self, element: &Expr) -> Option<Diagnostic> {
-        let (head, _) = element.spine();
+    /// Returns a diagnostic if `element`, an element of a bag literal, is a send that lacks an
+    /// argument, or a broadcast, which is itself a bag.
+    fn diagnose_bag_element(&self, element: &Expr) -> Option<Diagnostic> {
+        let (head, _) = element.head_and_args();
         let ExprKind::Component(message, component) = head.kind else { return None };
         let name = format!("{}{}", self.hir[message].name, component.suffix());
         let place: Span = element.span;

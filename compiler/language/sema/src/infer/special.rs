@@ -1,4 +1,4 @@
-//! `any`, `MSG` and `wait`.
+//! Type-checks the special forms `any`, `MSG` and `wait`.
 
 use evc_base::Span;
 use evc_syntax::ast::{self, Literal};
@@ -6,44 +6,45 @@ use smol_str::SmolStr;
 
 use super::{Infer, Reason};
 use crate::hir::{Direction, Expr, ExprKind, MessageId};
-use crate::names::similar;
+use crate::names::closest_name;
 use crate::problems;
 use crate::ty::{Con, TyId};
 
 impl Infer {
-    /// `any(e)`: a hole.
-    pub(super) fn hole(&mut self, span: Span, inner: &ast::Expr) -> Expr {
-        let inner = self.infer(inner);
-        Expr { kind: ExprKind::Any(inner.into()), ty: self.fresh(), span }
+    /// Type-checks the hole `any(e)`, which can have any type.
+    pub(super) fn infer_hole(&mut self, span: Span, inner: &ast::Expr) -> Expr {
+        let inner = self.infer_expr(inner);
+        Expr { kind: ExprKind::Any(inner.into()), ty: self.fresh_type(), span }
     }
 
-    /// ``MSG(``h``, e)``: a message with a declared header.
-    pub(super) fn message_value(
+    /// Type-checks the message value ``MSG(``h``, e)``, whose header must belong to a declared
+    /// message.
+    pub(super) fn infer_message_value(
         &mut self,
         span: Span,
         header: &ast::Expr,
         body: &ast::Expr,
     ) -> Expr {
-        let Some(id) = self.declared_header(header) else {
-            self.infer(body);
-            let msg = self.atom(Con::Msg);
-            return Expr { ty: msg, ..self.error(span) };
+        let Some(id) = self.resolve_header(header) else {
+            self.infer_expr(body);
+            let msg = self.atomic_type(Con::Msg);
+            return Expr { ty: msg, ..self.error_expr(span) };
         };
         if self.hir[id].direction == Direction::Action {
-            let used = format!("MSG({})", written(header));
+            let used = format!("MSG({})", format_header(header));
             self.report(problems::action_is_never_sent(span, &used, &self.hir[id]));
         }
         let ty = self.hir[id].ty;
         let declared = self.hir[id].span;
         let why = Some((declared, "the message with this header has bodies of this type".into()));
-        let body = self.check(body, ty, &why);
-        self.constant(span, ExprKind::Msg(id, body.into()), Con::Msg)
+        let body = self.check_expr(body, ty, &why);
+        self.expr_of_atomic_type(span, ExprKind::Msg(id, body.into()), Con::Msg)
     }
 
-    /// The message with a header; reports an error if there is none. The parser reports headers
-    /// that are not literals.
-    pub(super) fn declared_header(&mut self, header: &ast::Expr) -> Option<MessageId> {
-        let tokens = tokens(header)?;
+    /// Returns the message that is declared with `header`, or reports an error if there is none.
+    /// The parser reports headers that are not literals.
+    pub(super) fn resolve_header(&mut self, header: &ast::Expr) -> Option<MessageId> {
+        let tokens = header_tokens(header)?;
         let messages = &self.hir.messages;
         let same = messages.iter().position(|message| message.header.literal() == Some(&tokens));
         if let Some(at) = same {
@@ -57,14 +58,14 @@ impl Infer {
         let named = messages.iter().find(|message| message.name == joined);
         let named = named.and_then(|message| Some(message.header.literal()?.join(" ")));
         let similar =
-            named.as_deref().or_else(|| similar(&joined, known.iter()).map(SmolStr::as_str));
+            named.as_deref().or_else(|| closest_name(&joined, known.iter()).map(SmolStr::as_str));
         let found = problems::unknown_header(header.span, &joined, similar);
         self.report(found);
         None
     }
 
-    /// `wait(t, e)`, where a value of a type is expected.
-    pub(super) fn wait(
+    /// Type-checks `wait(t, e)`: `t` must be an `Int`, and `e` must have the expected type `ty`.
+    pub(super) fn check_wait(
         &mut self,
         span: Span,
         seconds: &ast::Expr,
@@ -72,21 +73,21 @@ impl Infer {
         ty: TyId,
         reason: &Reason,
     ) -> Expr {
-        let int = self.atom(Con::Int);
+        let int = self.atomic_type(Con::Int);
         let why = Some((span, "`wait` takes a number of seconds".into()));
-        let seconds = self.check(seconds, int, &why);
-        let value = self.check(value, ty, reason);
+        let seconds = self.check_expr(seconds, int, &why);
+        let value = self.check_expr(value, ty, reason);
         Expr { kind: ExprKind::Wait(seconds.into(), value.into()), ty, span }
     }
 }
 
-/// A literal header as text.
-fn written(header: &ast::Expr) -> String {
-    format!("``{}``", tokens(header).unwrap_or_default().join(" "))
+/// Formats the literal `header` in evml syntax: its tokens between double back quotes.
+fn format_header(header: &ast::Expr) -> String {
+    format!("``{}``", header_tokens(header).unwrap_or_default().join(" "))
 }
 
-/// The tokens of a literal header.
-fn tokens(header: &ast::Expr) -> Option<Vec<SmolStr>> {
+/// Returns the tokens of `header`, or `None` if it is not a literal list of tokens.
+fn header_tokens(header: &ast::Expr) -> Option<Vec<SmolStr>> {
     match &header.kind {
         ast::ExprKind::Lit(Literal::TokenList(tokens)) => Some(tokens.clone()),
         ast::ExprKind::List(elements) => elements

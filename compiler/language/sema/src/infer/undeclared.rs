@@ -1,5 +1,6 @@
-//! Records whose type is not declared. Each use of their fields fails, also above the record, but
-//! one declaration mends all. So only the first such record keeps its error.
+//! Suppresses follow-on errors for records whose type is not declared. Every use of their fields
+//! fails, even before the record, but one declaration fixes them all. So only the first such record
+//! keeps its error.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -11,16 +12,20 @@ use smol_str::SmolStr;
 /// The errors about missing record types and unknown fields.
 #[derive(Debug, Default)]
 pub(super) struct UndeclaredRecords {
-    /// The places and the fields of the records without a type.
+    /// The source location and the fields of each record literal that has no declared type.
     records: Vec<(Span, Arc<[SmolStr]>)>,
-    /// The places and the names of the fields that no type has there.
+    /// The source location and the name of each field use that no declared type allows.
     uses: Vec<(Span, SmolStr)>,
 }
 
 impl UndeclaredRecords {
-    /// Notes the error for a record without a type. Returns its fields, in the order of the first
-    /// such record that has them.
-    pub(super) fn note_record(&mut self, span: Span, names: &[&ast::Name]) -> Arc<[SmolStr]> {
+    /// Records that the record literal at `span` has no declared type. Returns its fields, ordered
+    /// as in the first such literal with the same fields.
+    pub(super) fn add_untyped_record(
+        &mut self,
+        span: Span,
+        names: &[&ast::Name],
+    ) -> Arc<[SmolStr]> {
         let is_alike = |fields: &&Arc<[SmolStr]>| {
             fields.len() == names.len() && names.iter().all(|name| fields.contains(&name.text))
         };
@@ -30,13 +35,14 @@ impl UndeclaredRecords {
         fields
     }
 
-    /// Notes an error at `span` that a type with this field may mend.
-    pub(super) fn note_use(&mut self, span: Span, field: &ast::Name) {
+    /// Records an error at `span` that would disappear if a record type with `field` were declared.
+    pub(super) fn add_unknown_field_use(&mut self, span: Span, field: &ast::Name) {
         self.uses.push((span, field.text.clone()));
     }
 
-    /// Removes the errors that the declaration for another error mends.
-    pub(super) fn remove_consequences(&self, diagnostics: &mut Vec<Diagnostic>) {
+    /// Removes from `diagnostics` the errors that would disappear if the missing record type of an
+    /// earlier error were declared.
+    pub(super) fn remove_follow_on_errors(&self, diagnostics: &mut Vec<Diagnostic>) {
         let mut causes = BTreeSet::new();
         let mut consequences = BTreeSet::new();
         for (span, fields) in &self.records {

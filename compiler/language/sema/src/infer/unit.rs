@@ -1,8 +1,8 @@
-//! One of several texts that are analysed together: the specification, an included text, or a
-//! library file.
+//! Holds the per-file state of the files that are analysed together: the specification, its
+//! includes and the library.
 //!
-//! A text sees only its imports, and the definitions of its includes with the names of their
-//! specifications in front. While another text is checked, its state is saved.
+//! A file sees only its imports and the definitions of its includes, which are prefixed with the
+//! names of their specifications. While another file is checked, its state is saved.
 
 use std::collections::BTreeMap;
 
@@ -18,78 +18,79 @@ use crate::names::{Entry, Scope};
 use crate::prelude;
 use crate::ty::TyId;
 
-/// The state of the current text, besides its scope.
+/// The state of the file being analysed, apart from its scope.
 #[derive(Debug, Default)]
 pub(super) struct Unit {
-    /// The `include` that refers to it; `None` for the specification itself.
+    /// The `include` that refers to this file; `None` for the top-level specification.
     pub(super) include: Option<IncludeId>,
-    /// Its specification name, which prefixes the headers of its internal messages.
+    /// The file's specification name, which prefixes the headers of its internal messages.
     pub(super) spec: Option<SmolStr>,
-    /// Whether it has its name from an `as`, its own or that of an including text. Its includes
-    /// then have that name in front of theirs.
+    /// Whether this file, or a file that includes it, was included with `as`. If so, its name also
+    /// prefixes the names of its own includes.
     pub(super) is_renamed: bool,
-    /// The arguments of its parameters.
+    /// The arguments that the `include` passes for this file's parameters.
     pub(super) given: Given,
-    /// The messages of its includes with `as`, by their prefixed names.
+    /// The messages of the files that this file includes with `as`, by their prefixed names.
     pub(super) foreign_messages: BTreeMap<SmolStr, MessageId>,
-    /// Its messages by name, with the place of each name.
+    /// The messages that this file declares, by name, each with the location of the declaration.
     messages: BTreeMap<SmolStr, (MessageId, Span)>,
-    /// The places of its declarations.
+    /// The source location at which this file declares each of its messages.
     places: BTreeMap<MessageId, Span>,
-    /// The types that it imports, with the places.
+    /// The types that this file imports, each with the location of the import.
     imported_types: BTreeMap<SmolStr, Span>,
-    /// The definitions of the specifications that it includes.
+    /// The definitions of the specifications that this file includes.
     pub(super) visible: Vec<Visible>,
-    /// Its record types so far, with those of its includes.
+    /// The record types written so far in this file and in its includes.
     pub(super) records: Vec<Written>,
 }
 
-/// The definitions of an included text, as the including text sees them.
+/// The definitions of an included file, as the including file sees them.
 #[derive(Debug)]
 pub(super) struct Visible {
-    /// The prefix of each name: that of the specification, and `_`.
+    /// The prefix of each name: the included specification's name followed by `_`.
     pub(super) prefix: SmolStr,
     /// The name after `include`.
     pub(super) file: SmolStr,
-    /// The definitions by their own names.
+    /// The definitions, by their unprefixed names.
     pub(super) definitions: BTreeMap<SmolStr, DefId>,
-    /// The arguments of the text's parameters.
+    /// The arguments that the `include` passes for the file's parameters.
     pub(super) given: Given,
 }
 
 impl Unit {
-    /// An included text, before its first declaration.
-    pub(super) fn included(include: IncludeId, spec: Option<SmolStr>, given: Given) -> Self {
+    /// Creates the initial state of the file that `include` refers to, with the arguments `given`.
+    pub(super) fn for_include(include: IncludeId, spec: Option<SmolStr>, given: Given) -> Self {
         Self { include: Some(include), spec, given, ..Self::default() }
     }
 
-    /// The same text, which has its name from an `as` or not.
-    pub(super) fn renamed(self, is_renamed: bool) -> Self {
+    /// Returns this state with its `is_renamed` flag set as given.
+    pub(super) fn with_renamed(self, is_renamed: bool) -> Self {
         Self { is_renamed, ..self }
     }
 
-    /// Its message of that name.
-    pub(super) fn message(&self, name: &str) -> Option<MessageId> {
+    /// Returns the message that this file declares under `name`.
+    pub(super) fn find_message(&self, name: &str) -> Option<MessageId> {
         self.messages.get(name).map(|(id, _)| *id)
     }
 
-    /// The names of its messages.
+    /// Returns the names of the messages that this file declares.
     pub(super) fn message_names(&self) -> impl Iterator<Item = &SmolStr> {
         self.messages.keys()
     }
 
-    /// Where it declares a message of that name.
-    pub(super) fn message_place(&self, name: &str) -> Option<Span> {
+    /// Returns the source location at which this file declares the message `name`.
+    pub(super) fn message_span_by_name(&self, name: &str) -> Option<Span> {
         self.messages.get(name).map(|(_, place)| *place)
     }
 
-    /// Where it declares a message, if it does.
-    pub(super) fn place(&self, id: MessageId) -> Option<Span> {
+    /// Returns the source location at which this file declares the message `id`, if it does.
+    pub(super) fn message_span(&self, id: MessageId) -> Option<Span> {
         self.places.get(&id).copied()
     }
 
-    /// Registers an imported type; returns the place of an earlier import.
-    pub(super) fn imported_type(&mut self, name: &ast::Name) -> Option<Span> {
+    /// Records the import of the type `name`. If the file has imported it before, returns the
+    /// location of that import.
+    pub(super) fn record_type_import(&mut self, name: &ast::Name) -> Option<Span> {
         let first = self.imported_types.get(&name.text).copied();
         if first.is_none() {
             self.imported_types.insert(name.text.clone(), name.span);
@@ -97,14 +98,15 @@ impl Unit {
         first
     }
 
-    /// Registers a message declaration.
+    /// Records that this file declares the message `id` as `name`, unless it has declared that name
+    /// or message before.
     pub(super) fn declare_message(&mut self, name: &ast::Name, id: MessageId) {
         self.messages.entry(name.text.clone()).or_insert((id, name.span));
         self.places.entry(id).or_insert(name.span);
     }
 }
 
-/// The saved state of a text while another one is checked.
+/// The state of one file, saved while another file is checked.
 #[derive(Debug, Default)]
 pub(super) struct Aside {
     unit: Unit,
@@ -119,29 +121,30 @@ pub(super) struct Aside {
 }
 
 impl Aside {
-    /// The initial state of a text.
-    pub(super) fn at_the_start(unit: Unit) -> Self {
+    /// Creates the state for the file `unit` before its first declaration, with only the predefined
+    /// names in scope.
+    pub(super) fn with_prelude(unit: Unit) -> Self {
         let mut aside = Self { unit, ..Self::default() };
-        prelude::populate(&mut aside.scope);
+        prelude::bind_predefined_names(&mut aside.scope);
         aside
     }
 
-    /// Its message of that name.
-    pub(super) fn message(&self, name: &str) -> Option<MessageId> {
-        self.unit.message(name)
+    /// Returns the message that the saved file declares under `name`.
+    pub(super) fn find_message(&self, name: &str) -> Option<MessageId> {
+        self.unit.find_message(name)
     }
 
-    /// The arguments of the text's parameters.
-    pub(super) fn given(&self) -> &Given {
+    /// Returns the `include` arguments for the saved file's parameters.
+    pub(super) fn include_arguments(&self) -> &Given {
         &self.unit.given
     }
 
-    /// Its record types, with those of its includes.
+    /// Returns the record types written in the saved file and in its includes.
     pub(super) fn records(&self) -> &[Written] {
         &self.unit.records
     }
 
-    /// The top-level definitions in its scope.
+    /// Returns the top-level definitions in the saved file's scope, with their names.
     pub(super) fn definitions(&self) -> impl Iterator<Item = (&SmolStr, DefId)> {
         self.scope.names().filter_map(|name| match self.scope.get(name) {
             Some(Entry::Global(id)) => Some((name, id)),
@@ -149,32 +152,32 @@ impl Aside {
         })
     }
 
-    /// The messages that it declares.
+    /// Returns the messages that the saved file declares, with their names.
     pub(super) fn messages(&self) -> impl Iterator<Item = (&SmolStr, MessageId)> {
         self.unit.messages.iter().map(|(name, (id, _))| (name, *id))
     }
 
-    /// The types that it declares, with their places.
+    /// Returns the types that the saved file declares, each with its name and source location.
     pub(super) fn types(&self) -> impl Iterator<Item = (&SmolStr, &Alias, Span)> {
         let places = self.type_places.iter();
         places.filter_map(|(name, place)| Some((name, self.aliases.get(name)?, *place)))
     }
 
-    /// The functions of its data types: constructors, tests and selectors.
+    /// Returns the constructors, tests and selectors of the data types in the saved file's scope.
     pub(super) fn data_functions(&self) -> impl Iterator<Item = (&SmolStr, Entry)> {
         let entries = self.scope.names().filter_map(|name| Some((name, self.scope.get(name)?)));
         entries.filter(|(_, entry)| matches!(entry, Entry::Data(..)))
     }
 
-    /// The arguments of the text's parameters.
-    pub(super) fn take_given(self) -> Given {
+    /// Consumes the saved state and returns the `include` arguments for the file's parameters.
+    pub(super) fn into_include_arguments(self) -> Given {
         self.unit.given
     }
 }
 
 impl Infer {
-    /// Restores the saved state of a text, and saves the current one.
-    pub(super) fn exchange(&mut self, other: &mut Aside) {
+    /// Swaps the per-file state of the current file with the saved state `other`.
+    pub(super) fn swap_file_state(&mut self, other: &mut Aside) {
         std::mem::swap(&mut self.unit, &mut other.unit);
         std::mem::swap(&mut self.scope, &mut other.scope);
         std::mem::swap(&mut self.aliases, &mut other.aliases);
@@ -186,18 +189,20 @@ impl Infer {
         std::mem::swap(&mut self.properties, &mut other.properties);
     }
 
-    /// Accesses the state of the including text.
-    pub(super) fn in_includer<R>(&mut self, read: impl FnOnce(&mut Self) -> R) -> R {
+    /// Calls `read` with the state of the including file swapped in, or with the current state if
+    /// there is no including file.
+    pub(super) fn with_including_file<R>(&mut self, read: impl FnOnce(&mut Self) -> R) -> R {
         let Some(mut outer) = self.includers.pop() else { return read(self) };
-        self.exchange(&mut outer);
+        self.swap_file_state(&mut outer);
         let result = read(self);
-        self.exchange(&mut outer);
+        self.swap_file_state(&mut outer);
         self.includers.push(outer);
         result
     }
 
-    /// Registers the names that a text will declare, for uses that precede them.
-    pub(super) fn remember_declared(&mut self, items: &[ast::Item]) {
+    /// Records the value names that `items` declare, so that a use before the declaration can be
+    /// reported as such.
+    pub(super) fn record_declared_names(&mut self, items: &[ast::Item]) {
         for item in items.iter().rev() {
             decl::each_value_name(&item.kind, &mut |name| {
                 self.declared.insert(name.text.clone(), name.span);

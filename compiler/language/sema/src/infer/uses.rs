@@ -1,4 +1,4 @@
-//! Records the meaning of each name in the texts, for editors.
+//! Records what each name in the source refers to, for editors.
 
 use evc_base::Span;
 use evc_syntax::ast;
@@ -9,39 +9,41 @@ use crate::names::Entry;
 use crate::ty::TyId;
 
 impl Infer {
-    /// Records the use of a value, with its type.
-    pub(super) fn note_value(&mut self, span: Span, name: &str, ty: TyId) {
-        if let Some(entry) = self.entry(span, name) {
-            let (referent, place) = self.meaning(name, entry);
-            self.note(span, referent, place, Some(ty));
+    /// Records for editors that `name` at `span` refers to a value of type `ty`.
+    pub(super) fn record_value_use(&mut self, span: Span, name: &str, ty: TyId) {
+        if let Some(entry) = self.lookup_value(span, name) {
+            let (referent, place) = self.referent_of_entry(name, entry);
+            self.record_name_use(span, referent, place, Some(ty));
         } else if let Some(place) = self.declared.get(name).copied() {
-            // Declared further below: an error, but the meaning is clear.
-            self.note(span, Referent::Unread, Some(place), None);
+            // The name is declared further below. That is an error, but it is clear what the name
+            // refers to.
+            self.record_name_use(span, Referent::Unread, Some(place), None);
         }
     }
 
-    /// Records a name in an `import`.
-    pub(super) fn note_import(&mut self, name: &ast::Name) {
-        if let Some(entry) = self.entry(name.span, &name.text) {
-            let (referent, place) = self.meaning(&name.text, entry);
-            self.note(name.span, referent, place, None);
+    /// Records for editors which value `name` in an `import` refers to.
+    pub(super) fn record_import_use(&mut self, name: &ast::Name) {
+        if let Some(entry) = self.lookup_value(name.span, &name.text) {
+            let (referent, place) = self.referent_of_entry(&name.text, entry);
+            self.record_name_use(name.span, referent, place, None);
         }
     }
 
-    /// Records the constructor of a pattern.
-    pub(super) fn note_constructor(&mut self, name: &ast::Name) {
-        self.note_import(name);
+    /// Records for editors which constructor `name` in a pattern refers to.
+    pub(super) fn record_constructor_use(&mut self, name: &ast::Name) {
+        self.record_import_use(name);
     }
 
-    /// Records the use or declaration of a type name.
-    pub(super) fn note_type(&mut self, name: &ast::Name) {
+    /// Records for editors a use or the declaration of the type `name`.
+    pub(super) fn record_type_use(&mut self, name: &ast::Name) {
         let place = self.type_places.get(&name.text).copied();
-        let place = place.or_else(|| self.library_type(name).map(|(_, place)| place));
-        self.note(name.span, Referent::Type, place, None);
+        let place = place.or_else(|| self.implicit_library_type(name).map(|(_, place)| place));
+        self.record_name_use(name.span, Referent::Type, place, None);
     }
 
-    /// Records the meaning of a name. Names inside the library are ignored.
-    pub(super) fn note(
+    /// Records that the name at `span` refers to `referent`, which is declared at `place`. Names
+    /// inside the library are ignored.
+    pub(super) fn record_name_use(
         &mut self,
         span: Span,
         referent: Referent,
@@ -57,19 +59,20 @@ impl Infer {
         }
     }
 
-    /// The meaning of a name, and its declaration.
-    fn meaning(&self, name: &str, entry: Entry) -> (Referent, Option<Span>) {
+    /// Returns what the scope `entry` for `name` refers to, and the source location of its
+    /// declaration.
+    fn referent_of_entry(&self, name: &str, entry: Entry) -> (Referent, Option<Span>) {
         match entry {
             Entry::Local(id) => (Referent::Local(id), Some(self.hir[id].span)),
             Entry::Global(id) => (Referent::Def(id), Some(self.hir[id].span)),
             Entry::Param(id) => (Referent::Param(id), Some(self.hir[id].span)),
             Entry::Constant(id) => (Referent::Constant(id), Some(self.hir[id].span)),
             Entry::Component(id, component) => {
-                let place = self.unit.place(id).unwrap_or(self.hir[id].span);
+                let place = self.unit.message_span(id).unwrap_or(self.hir[id].span);
                 (Referent::Message(id, Some(component)), Some(place))
             }
             Entry::NeverSent(id) => {
-                let place = self.unit.place(id).unwrap_or(self.hir[id].span);
+                let place = self.unit.message_span(id).unwrap_or(self.hir[id].span);
                 (Referent::Message(id, None), Some(place))
             }
             Entry::Data(id, index, function) => {
@@ -85,7 +88,9 @@ impl Infer {
                 let owner = name.split_once('\'').map_or(name, |(owner, _)| owner);
                 (Referent::Operation, self.fixed.get(owner).copied())
             }
-            Entry::Overloaded(index) => (Referent::Overloaded, self.overloaded_place(index)),
+            Entry::Overloaded(index) => {
+                (Referent::Overloaded, self.overload_declaration_span(index))
+            }
             Entry::Unread => (Referent::Unread, self.declared.get(name).copied()),
             Entry::Builtin(_) | Entry::Bool(_) | Entry::Nil | Entry::ClassOperator(_) => {
                 (Referent::Builtin, None)

@@ -1,9 +1,10 @@
-//! Explicit type variables (`types.md` of the manual).
+//! Handles the type variables that are written in the source, such as `'a` (`types.md` of the
+//! manual).
 //!
-//! A variable belongs to the bindings in whose text it occurs, and stands for every type there. As
+//! A variable belongs to the bindings in which it occurs, and is universally quantified there. As
 //! in Standard ML, inner bindings share the variables of outer ones, except that an inner binding
 //! is generalised over a variable if possible. Outside all bindings, as in a message declaration, a
-//! variable is an unknown type that the uses determine.
+//! variable is an unknown type that its uses determine.
 
 use std::collections::BTreeMap;
 
@@ -20,72 +21,79 @@ use crate::ty::{Clash, GenericId, Scheme, TyId, View};
 /// The explicit type variables of a program.
 #[derive(Debug, Default)]
 pub(super) struct Explicit {
-    /// Those of the current bindings, by depth.
+    /// The variables of the bindings being checked, by nesting depth and name.
     bound: BTreeMap<(u32, SmolStr), TyId>,
-    /// Where each is first written.
+    /// The source location at which each variable is first written.
     places: BTreeMap<GenericId, Span>,
-    /// The parameters of the type that is being declared, whose definition may use no others.
+    /// While a type is being declared, its type parameters. Its definition may use no other
+    /// variables.
     declared: Option<BTreeMap<SmolStr, TyId>>,
-    /// Those that represent unknown types.
+    /// The variables written outside all bindings, which represent unknown types.
     unknown: Vec<(TyId, ast::Name)>,
 }
 
 impl Explicit {
-    /// Clears the state of the previous declaration.
-    pub(super) fn begin(&mut self) {
+    /// Forgets the type variables of the previous top-level declaration.
+    pub(super) fn begin_declaration(&mut self) {
         self.bound.clear();
     }
 }
 
 impl Infer {
-    /// Starts a binding, which is generalised over the variables introduced inside it.
-    pub(super) fn enter(&mut self) {
+    /// Raises the level at the start of a binding, so that it can be generalised over the type
+    /// variables introduced inside it.
+    pub(super) fn enter_level(&mut self) {
         self.level += 1;
     }
 
-    /// Enters a binding with a text, whose variables are also known in inner bindings.
+    /// Raises the level for `binding` and declares the type variables written in it, which inner
+    /// bindings then share.
     pub(super) fn enter_binding(&mut self, binding: &ast::Binding) {
-        self.enter_text(Part::Binding(binding));
+        self.enter_level_for(Part::Binding(binding));
     }
 
-    /// Enters any part of a text.
-    pub(super) fn enter_text(&mut self, text: Part<'_>) {
-        self.enter();
-        each_own_variable(text, &mut |name| {
-            self.explicit_variable(name);
+    /// Raises the level and declares the type variables written in `text`, apart from those in its
+    /// inner bindings.
+    pub(super) fn enter_level_for(&mut self, text: Part<'_>) {
+        self.enter_level();
+        for_each_own_type_variable(text, &mut |name| {
+            self.resolve_type_variable(name);
         });
     }
 
-    /// Ends a binding: the next generalisation is over the variables introduced inside it.
-    pub(super) fn leave(&mut self) {
+    /// Lowers the level at the end of a binding. The next generalisation is over the variables
+    /// introduced inside it, except those that pending uses still depend on.
+    pub(super) fn leave_level(&mut self) {
         self.level -= 1;
-        self.hold_waiting();
-        self.hold_overloads();
+        self.pin_postponed_variables();
+        self.try_resolve_overloads();
         let inside = (self.level + 1, SmolStr::default());
         self.explicit.bound.split_off(&inside);
     }
 
-    /// `'a`
-    pub(super) fn explicit_variable(&mut self, name: &ast::Name) -> TyId {
+    /// Resolves the written type variable `name`, such as `'a`, and creates it on its first use in
+    /// the current binding.
+    pub(super) fn resolve_type_variable(&mut self, name: &ast::Name) -> TyId {
         if let Some(declared) = &self.explicit.declared {
             if let Some(ty) = declared.get(&name.text) {
                 return *ty;
             }
             self.report(problems::undeclared_variable(name.span, &name.text));
-            return self.fresh();
+            return self.fresh_type();
         }
         let key = (self.level, name.text.clone());
         if let Some(ty) = self.explicit.bound.get(&key) {
             return *ty;
         }
         let ty = if self.level == 0 {
-            let unknown = self.fresh();
+            let unknown = self.fresh_type();
             self.explicit.unknown.push((unknown, name.clone()));
             unknown
         } else {
             let around = (1..self.level).rev().map(|level| (level, name.text.clone()));
             let outer = around.filter_map(|key| self.explicit.bound.get(&key)).next().copied();
-            let (ty, generic) = self.hir.types.rigid(self.level, name.text.clone(), outer);
+            let (ty, generic) =
+                self.hir.types.new_rigid_variable(self.level, name.text.clone(), outer);
             self.explicit.places.insert(generic, name.span);
             ty
         };
@@ -93,9 +101,9 @@ impl Infer {
         ty
     }
 
-    /// Reads the definition of a declared type, which may use only the variables `vars`, and
-    /// returns the generic variables with the result.
-    pub(super) fn with_variables<R>(
+    /// Calls `read` with `vars` as the only type variables in scope, as in the definition of a
+    /// declared type. Returns the generic variables for `vars` and the result of `read`.
+    pub(super) fn with_type_parameters<R>(
         &mut self,
         vars: &[ast::Name],
         read: impl FnOnce(&mut Self) -> R,
@@ -103,7 +111,7 @@ impl Infer {
         let mut declared: BTreeMap<SmolStr, TyId> = BTreeMap::new();
         let mut generics = Vec::new();
         for var in vars {
-            let (ty, generic) = self.hir.types.generic();
+            let (ty, generic) = self.hir.types.new_generic_variable();
             generics.push(generic);
             if declared.insert(var.text.clone(), ty).is_some() {
                 let first = vars.iter().find(|other| other.text == var.text);
@@ -117,8 +125,9 @@ impl Infer {
         (generics, result)
     }
 
-    /// Instantiates a scheme: the type, and the instances of its generic variables.
-    pub(super) fn instance(&mut self, span: Span, scheme: &Scheme) -> (TyId, Vec<TyId>) {
+    /// Instantiates `scheme` with fresh type variables, and returns the type and those variables.
+    /// Records which of them must have equality.
+    pub(super) fn instantiate_scheme(&mut self, span: Span, scheme: &Scheme) -> (TyId, Vec<TyId>) {
         let (ty, args) = self.hir.types.instantiate(scheme, self.level);
         for (generic, arg) in scheme.generics.iter().zip(&args) {
             if !self.in_library {
@@ -131,8 +140,9 @@ impl Infer {
         (ty, args)
     }
 
-    /// If two types differ because of an explicit variable, reports that.
-    pub(super) fn explicit_clash(
+    /// Reports an error and returns `true` if `wanted` and `given` fail to unify because one of
+    /// them is a type variable written in the source.
+    pub(super) fn report_rigid_variable_clash(
         &mut self,
         span: Span,
         wanted: TyId,
@@ -140,17 +150,19 @@ impl Infer {
         mismatch: &Mismatch,
         reason: &Reason,
     ) -> bool {
-        let Some((name, place)) = self.written(wanted).or_else(|| self.written(given)) else {
+        let Some((name, place)) =
+            self.as_explicit_variable(wanted).or_else(|| self.as_explicit_variable(given))
+        else {
             return false;
         };
-        let other = if self.written(wanted).is_some() { given } else { wanted };
-        let found = match self.written(other) {
+        let other = if self.as_explicit_variable(wanted).is_some() { given } else { wanted };
+        let found = match self.as_explicit_variable(other) {
             Some((second, at)) if at != place => {
                 problems::variables_differ(span, &name, place, &second, at, mismatch)
             }
             _ => {
                 let other = self.hir.types.show(other);
-                let reason = self.in_words(reason);
+                let reason = self.format_reason(reason);
                 problems::variable_not_general(span, &name, place, &other, mismatch, reason)
             }
         };
@@ -158,54 +170,58 @@ impl Infer {
         true
     }
 
-    /// Whether two types differ in their constructors, not in an explicit variable.
-    pub(super) fn is_plain(&self, clash: Clash) -> bool {
+    /// Returns whether `clash` is an ordinary mismatch, in which neither side is a type variable
+    /// written in the source.
+    pub(super) fn is_ordinary_mismatch(&self, clash: Clash) -> bool {
         matches!(clash, Clash::Mismatch(one, other)
-            if self.written(one).is_none() && self.written(other).is_none())
+            if self.as_explicit_variable(one).is_none()
+                && self.as_explicit_variable(other).is_none())
     }
 
-    /// Reports an explicit variable that escapes its binding.
-    pub(super) fn escape(&mut self, span: Span, variable: TyId) {
-        if let Some((name, place)) = self.written(variable) {
+    /// Reports that the written type `variable` escapes its binding.
+    pub(super) fn report_escaping_variable(&mut self, span: Span, variable: TyId) {
+        if let Some((name, place)) = self.as_explicit_variable(variable) {
             self.report(problems::variable_escapes(span, &name, place));
         }
     }
 
-    /// The name and the place of an explicit variable.
-    fn written(&self, ty: TyId) -> Option<(SmolStr, Span)> {
+    /// If `ty` is a type variable written in the source, returns its name and the location where it
+    /// is first written.
+    fn as_explicit_variable(&self, ty: TyId) -> Option<(SmolStr, Span)> {
         let View::Generic(generic) = self.hir.types.view(ty) else { return None };
         let name = self.hir.types.explicit_name(generic)?.clone();
         Some((name, *self.explicit.places.get(&generic)?))
     }
 
-    /// Checks what only the whole program determines: unknown types of declarations, comparisons
-    /// that involve them, and variables that have the name of a constructor.
-    pub(super) fn settle_program(&mut self) {
-        self.settle_waiting();
+    /// Runs the checks that need the whole program: that the unknown types in declarations are
+    /// determined, that the comparisons that involve them are valid, and that no variable shadows a
+    /// constructor.
+    pub(super) fn run_whole_program_checks(&mut self) {
+        self.finish_postponed_uses();
         let is_error = |found: &evc_base::Diagnostic| found.severity == Severity::Error;
         let sound = !self.diagnostics.iter().any(is_error);
         for (ty, name) in std::mem::take(&mut self.explicit.unknown) {
-            let unsolved = self.hir.types.any(ty, &|view| view == View::Var);
+            let unsolved = self.hir.types.any_part(ty, &|view| view == View::Var);
             if sound && unsolved {
                 let partly = self.hir.types.view(ty) != View::Var;
                 let known = partly.then(|| self.hir.types.show(ty));
                 self.report(problems::unsolved_variable(name.span, &name.text, known));
             }
         }
-        self.settle_undecided(!self.diagnostics.iter().any(is_error));
-        self.name_compared_types();
-        self.report_hiding();
+        self.check_postponed_comparisons(!self.diagnostics.iter().any(is_error));
+        self.suggest_compared_types();
+        self.report_shadowed_constructors();
     }
 }
 
-/// Calls `f` for the type variables in a part of a text, without inner bindings.
-fn each_own_variable<'t>(part: Part<'t>, f: &mut dyn FnMut(&'t ast::Name)) {
+/// Calls `f` on each type variable written in `part`, apart from those in its inner bindings.
+fn for_each_own_type_variable<'t>(part: Part<'t>, f: &mut dyn FnMut(&'t ast::Name)) {
     if let Part::Type(ast::Type { kind: ast::TypeKind::Var(name), .. }) = part {
         f(name);
     }
-    part.each_child(&mut |child| {
+    part.for_each_child(&mut |child| {
         if !matches!(child, Part::Binding(_)) {
-            each_own_variable(child, f);
+            for_each_own_type_variable(child, f);
         }
     });
 }

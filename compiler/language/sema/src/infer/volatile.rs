@@ -1,9 +1,10 @@
-//! `volatile`: state that a restart forgets (`restarts.md` of the manual).
+//! Analyses `volatile` declarations, which mark state that is lost in a restart (`restarts.md` of
+//! the manual).
 //!
 //! `volatile X` gives the state of `X` a [`Reset`]. The classes of a process get equal copies of
 //! it, so that they still have one state.
 
-use evc_base::{Span, similar};
+use evc_base::{Span, closest_name};
 use evc_syntax::ast;
 use smol_str::{SmolStr, format_smolstr};
 
@@ -12,30 +13,35 @@ use crate::hir::{Component, DefId, DefKind, Expr, ExprKind, MessageId, Reset};
 use crate::past::{self, PresentKind};
 use crate::problems;
 use crate::ty::{Con, TyId};
-use crate::unfold::unfolded;
+use crate::unfold::unfold_to_head_form;
 
 impl Infer {
-    /// `volatile X, P.f`
-    pub(super) fn volatile(&mut self, states: &[ast::Volatile]) {
+    /// Analyses `volatile X, P.f`: attaches a reset, which runs at a restart, to each of the named
+    /// `states`.
+    pub(super) fn declare_volatile(&mut self, states: &[ast::Volatile]) {
         for state in states {
-            let Some((id, reset)) = self.reset(state) else { continue };
-            for id in self.classes_of(id) {
+            let Some((id, reset)) = self.resolve_volatile_state(state) else { continue };
+            for id in self.sibling_process_classes(id) {
                 let def = self.hir.defs.get_mut(id.0 as usize).expect("it was just read");
                 set_reset(&mut def.body, &reset);
             }
         }
     }
 
-    /// The first definition with the state that a declaration names, and the reset of all parts of
-    /// that state that are volatile so far; `None` after an error.
-    fn reset(&mut self, ast::Volatile { class, field }: &ast::Volatile) -> Option<(DefId, Reset)> {
-        let id = match self.name(class.span, &class.text).kind {
+    /// Resolves one entry of a `volatile` declaration. Returns the first definition that holds the
+    /// named state, and a reset for all parts of that state declared volatile so far. Returns
+    /// `None` after an error.
+    fn resolve_volatile_state(
+        &mut self,
+        ast::Volatile { class, field }: &ast::Volatile,
+    ) -> Option<(DefId, Reset)> {
+        let id = match self.infer_name(class.span, &class.text).kind {
             ExprKind::Global(id, _) if self.unsound.defs.contains(&id) => return None,
-            ExprKind::Global(id, _) => self.classes_of(id).first().copied(),
+            ExprKind::Global(id, _) => self.sibling_process_classes(id).first().copied(),
             ExprKind::Error => return None,
             _ => None,
         };
-        let defined = id.map(|id| (id, self.hir[id].body.under_lambdas().0.clone()));
+        let defined = id.map(|id| (id, self.hir[id].body.strip_lambdas().0.clone()));
         let Some((id, form @ Expr { kind: ExprKind::State(_, initial, transitions, known), .. })) =
             &defined
         else {
@@ -44,9 +50,9 @@ impl Infer {
         };
         let state = self.hir.value_type(form);
         if let Some(field) = field {
-            let known = self.hir.types.record(state).map_or(&[][..], |record| record.fields);
+            let known = self.hir.types.as_record(state).map_or(&[][..], |record| record.fields);
             if !known.contains(&field.text) {
-                let similar = similar(&field.text, known.iter()).cloned();
+                let similar = closest_name(&field.text, known.iter()).cloned();
                 let ty = self.hir.types.show(state);
                 self.report(problems::no_volatile_field(class, field, &ty, similar.as_deref()));
                 return None;
@@ -56,10 +62,10 @@ impl Infer {
         let fields: Option<Vec<_>> = earlier.zip(field.as_ref()).map(|(earlier, field)| {
             earlier.iter().filter(|it| **it != field.text).chain([&field.text]).cloned().collect()
         });
-        let message = self.restart(class.span);
+        let message = self.ensure_restart_message(class.span);
         let reset = Reset {
-            restart: self.component(class.span, message, Component::Base),
-            function: self.reset_function(class.span, initial, state, fields.as_deref()),
+            restart: self.build_component_ref(class.span, message, Component::Base),
+            function: self.build_reset_function(class.span, initial, state, fields.as_deref()),
             fields,
             counts_in_layout: !transitions
                 .iter()
@@ -68,8 +74,9 @@ impl Infer {
         Some((*id, reset))
     }
 
-    /// The three classes of a process, given one of them; otherwise the definition itself.
-    fn classes_of(&self, id: DefId) -> Vec<DefId> {
+    /// If `id` is one of the three classes of a process, returns all three. Otherwise returns only
+    /// `id`.
+    fn sibling_process_classes(&self, id: DefId) -> Vec<DefId> {
         let is_of_process = |kind| matches!(kind, DefKind::Process | DefKind::ProcessState);
         let def = &self.hir[id];
         if !is_of_process(def.kind) {
@@ -80,42 +87,44 @@ impl Infer {
         same.map(|(id, _)| id).collect()
     }
 
-    /// Whether the values of a class at an event depend on whether that is the receipt of a
-    /// message.
+    /// Returns whether the values of `class` at an event depend on whether that event is the
+    /// receipt of `message`.
     fn reads_message(&self, class: &Expr, message: MessageId) -> bool {
         let base = ExprKind::Component(message, Component::Base);
         let name = PresentKind::Message(format_smolstr!("{}'base", self.hir[message].name));
-        unfolded(&self.hir, class).is_some_and(|class| class.kind == base)
-            || past::present(&self.hir, class).iter().any(|part| part.kind == name)
+        unfold_to_head_form(&self.hir, class).is_some_and(|class| class.kind == base)
+            || past::event_dependent_parts(&self.hir, class).iter().any(|part| part.kind == name)
     }
 
-    /// `\slf. \s. initial slf`, or the function that takes only some fields from `initial slf`.
-    fn reset_function(
+    /// Builds the function that resets a state at a restart: `\slf. \s. initial slf`. If `fields`
+    /// is given, it takes only those fields from `initial slf`.
+    fn build_reset_function(
         &mut self,
         span: Span,
         initial: &Expr,
         state: TyId,
         fields: Option<&[SmolStr]>,
     ) -> Expr {
-        let loc = self.atom(Con::Loc);
-        let (own, slf) = self.fresh_argument(span, "slf", loc);
-        let (old, state) = self.fresh_argument(span, "s", state);
-        let first = self.call(span, initial.clone(), [slf]);
+        let loc = self.atomic_type(Con::Loc);
+        let (own, slf) = self.fresh_variable(span, "slf", loc);
+        let (old, state) = self.fresh_variable(span, "s", state);
+        let first = self.build_call(span, initial.clone(), [slf]);
         let body = match fields {
             None => first,
-            Some(fields) => self.with_fields_of(first, state, fields),
+            Some(fields) => self.build_field_copy(first, state, fields),
         };
-        [old, own].into_iter().fold(body, |body, pat| self.wrap_lambda(pat, body))
+        [old, own].into_iter().fold(body, |body, pat| self.build_lambda(pat, body))
     }
 
-    /// `let first = source in {record with f := first.f; …}`
-    fn with_fields_of(&mut self, source: Expr, record: Expr, fields: &[SmolStr]) -> Expr {
+    /// Builds an expression that copies `fields` from `source` into `record`: `let first = source
+    /// in {record with f := first.f; …}`.
+    fn build_field_copy(&mut self, source: Expr, record: Expr, fields: &[SmolStr]) -> Expr {
         let Expr { ty, span, .. } = record;
-        let (pat, first) = self.fresh_argument(span, "first", ty);
-        let types = self.hir.types.record(ty).expect("the state has fields").types;
+        let (pat, first) = self.fresh_variable(span, "first", ty);
+        let types = self.hir.types.as_record(ty).expect("the state has fields").types;
         let assignments = fields.iter().map(|field| {
             let kind = ExprKind::Access(first.clone().into(), field.clone());
-            (field.clone(), Expr { kind, ty: *self.hir.field(ty, field, types), span })
+            (field.clone(), Expr { kind, ty: *self.hir.field_value(ty, field, types), span })
         });
         let update =
             Expr { kind: ExprKind::Update(record.into(), assignments.collect()), ty, span };
@@ -123,7 +132,8 @@ impl Infer {
     }
 }
 
-/// Sets the reset in the definition of a state, or in the memory of a process that sends.
+/// Stores `reset` in the `State` or `Memory` that `class` defines or, for a process that sends, in
+/// the `Memory` that its handlers read.
 fn set_reset(class: &mut Expr, reset: &Reset) {
     match &mut class.kind {
         ExprKind::Lambda(_, inner) | ExprKind::Let(_, inner, _) => set_reset(inner, reset),

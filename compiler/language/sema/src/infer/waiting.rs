@@ -1,4 +1,5 @@
-//! Uses that need the type of their subject: fields, and the collections of generators.
+//! Postpones the checks that need the type of their subject: field accesses, and generators over a
+//! collection.
 //!
 //! Such a use waits until the type is known, at most to the end of its top-level declaration. Until
 //! then no binding is generalised over its variables. If the type of a record is still unknown at
@@ -12,65 +13,71 @@ use crate::hir::LibraryType;
 use crate::problems;
 use crate::ty::{Con, TyId, View};
 
-/// A use whose subject has an unknown type.
+/// A field access or a generator whose check is postponed until the type of its record or
+/// collection is known.
 #[derive(Debug)]
 pub(super) struct Waiting {
     /// The type of the record or collection.
     pub(super) subject: TyId,
-    /// Its place.
+    /// The source location of the record or collection.
     pub(super) span: Span,
     pub(super) need: Need,
     /// The type of the field, or of the values of the generator.
     pub(super) result: TyId,
 }
 
-/// The demand of a use on its subject.
+/// What a postponed use needs from its record or collection.
 #[derive(Debug)]
 pub(super) enum Need {
-    /// A field. The fields of a signed record are those of its content.
+    /// The field `name`. If `may_be_signed` is set, a signed record has the fields of its content.
     Field { name: ast::Name, may_be_signed: bool },
-    /// Its values, for the pattern at a place. A list needs them in an order, which a bag lacks.
+    /// The collection's elements, for the generator pattern at `pattern`. A list comprehension
+    /// needs them in an order, which a bag lacks.
     Values { pattern: Span, needs_order: bool },
 }
 
 impl Infer {
-    /// Resolves a use now or later. Returns whether it has to wait.
-    pub(super) fn wait_for(&mut self, waiting: Waiting) -> bool {
+    /// Resolves the field access or generator `waiting` if the type of its subject is known, and
+    /// postpones it otherwise. Returns whether it was postponed.
+    pub(super) fn resolve_or_postpone(&mut self, waiting: Waiting) -> bool {
         if self.hir.types.view(waiting.subject) == View::Var {
-            self.resolve_waiting();
+            self.retry_postponed_uses();
         }
-        let left = self.try_resolve(waiting);
+        let left = self.try_resolve_use(waiting);
         let waits = left.is_some();
         self.waiting.extend(left);
         waits
     }
 
-    /// Resolves all uses whose subjects are known; one may determine another.
-    fn resolve_waiting(&mut self) {
+    /// Resolves all postponed uses whose subject type is known by now. It iterates, because
+    /// resolving one use may determine the subject of another.
+    fn retry_postponed_uses(&mut self) {
         loop {
             let all = std::mem::take(&mut self.waiting);
             let count = all.len();
-            self.waiting = all.into_iter().filter_map(|use_| self.try_resolve(use_)).collect();
+            self.waiting = all.into_iter().filter_map(|use_| self.try_resolve_use(use_)).collect();
             if self.waiting.len() == count {
                 return;
             }
         }
     }
 
-    /// At the end of a binding, prevents its generalisation over the variables of waiting uses.
-    pub(super) fn hold_waiting(&mut self) {
-        self.resolve_waiting();
+    /// Prevents the binding that has just ended from being generalised over the type variables of
+    /// uses that are still postponed.
+    pub(super) fn pin_postponed_variables(&mut self) {
+        self.retry_postponed_uses();
         for waiting in &self.waiting {
-            self.hir.types.hold(waiting.subject, self.level);
-            self.hir.types.hold(waiting.result, self.level);
+            self.hir.types.prevent_generalisation(waiting.subject, self.level);
+            self.hir.types.prevent_generalisation(waiting.result, self.level);
         }
     }
 
-    /// Resolves all uses at the end of a top-level declaration, or reports them.
-    pub(super) fn settle_waiting(&mut self) {
+    /// Resolves all postponed field accesses and generators at the end of a top-level declaration,
+    /// with default types where possible. Reports the first one that stays unresolved.
+    pub(super) fn finish_postponed_uses(&mut self) {
         loop {
-            self.resolve_waiting();
-            if !(0..self.waiting.len()).any(|at| self.guess(at)) {
+            self.retry_postponed_uses();
+            if !(0..self.waiting.len()).any(|at| self.apply_default_subject_type(at)) {
                 break;
             }
         }
@@ -79,14 +86,17 @@ impl Infer {
         if self.unread && first.is_some() {
             self.unsound.present = true;
         }
-        if let Some(first) = first.filter(|_| self.is_sound()) {
-            self.report_unknown(&first);
+        if self.is_error_free()
+            && let Some(first) = first
+        {
+            self.report_unknown_subject(&first);
         }
     }
 
-    /// Determines the subject of a waiting use if only one record type is possible; treats a map
-    /// that need not be a set as a map. Returns whether it did either.
-    fn guess(&mut self, at: usize) -> bool {
+    /// Picks a default for the postponed use `at`, and returns whether it could. A field's subject
+    /// becomes the only record type that has the required fields; a map that is not known to be a
+    /// set is iterated as key-value pairs.
+    fn apply_default_subject_type(&mut self, at: usize) -> bool {
         let Some(&Waiting { subject, span, result, ref need }) = self.waiting.get(at) else {
             return false;
         };
@@ -99,82 +109,98 @@ impl Infer {
             self.unify(span, result, pair, &None);
             return true;
         };
-        let unknown = self.content(subject);
+        let unknown = self.strip_signed(subject);
         let names = self.waiting.iter().filter_map(|other| match &other.need {
-            Need::Field { name, .. } if self.content(other.subject) == unknown => Some(name),
+            Need::Field { name, .. } if self.strip_signed(other.subject) == unknown => Some(name),
             _ => None,
         });
         let names: Vec<&ast::Name> = names.collect();
-        let having = self.records_with(span, |record| names.iter().all(|name| record.has(name)));
+        let having =
+            self.find_record_types(span, |record| names.iter().all(|name| record.has_field(name)));
         let [only] = &having[..] else { return false };
-        let record = self.record_instance(only);
+        let record = self.instantiate_record_type(only);
         self.hir.types.unify(unknown, record).is_ok()
     }
 
-    /// The type of the content of a signed value; any other type itself.
-    fn content(&self, ty: TyId) -> TyId {
-        self.hir.types.shallow(match self.hir.library_type(ty) {
+    /// Returns `T` if `ty` is `T Signed`, and `ty` itself otherwise.
+    fn strip_signed(&self, ty: TyId) -> TyId {
+        self.hir.types.follow_links(match self.hir.library_type(ty) {
             Some((LibraryType::Signed, &[content])) => content,
             _ => ty,
         })
     }
 
-    fn report_unknown(&mut self, waiting: &Waiting) {
+    /// Reports that the type of the record or collection in the postponed use `waiting` could not
+    /// be determined.
+    fn report_unknown_subject(&mut self, waiting: &Waiting) {
         let Need::Field { name, .. } = &waiting.need else {
-            return self.report(problems::unknown_collection(waiting.span));
+            return self.report(problems::undetermined_collection_type(waiting.span));
         };
-        let having = self.records_with(name.span, |record| record.has(name));
+        let having = self.find_record_types(name.span, |record| record.has_field(name));
         let having: Vec<String> = having.iter().map(|it| self.hir.types.show(it.ty)).collect();
         if !having.is_empty() {
-            self.undeclared.note_use(waiting.span, name);
-            return self.report(problems::unknown_record(waiting.span, &name.text, &having));
+            self.undeclared.add_unknown_field_use(waiting.span, name);
+            return self.report(problems::undetermined_record_type(
+                waiting.span,
+                &name.text,
+                &having,
+            ));
         }
         if self.unread {
             self.unsound.present = true;
             return;
         }
         let fields = self.unit.records.iter().flat_map(|record| record.fields.iter());
-        let found = problems::field_of_no_record(name, evc_base::similar(&name.text, fields));
-        self.undeclared.note_use(name.span, name);
+        let found = problems::field_of_no_record(name, evc_base::closest_name(&name.text, fields));
+        self.undeclared.add_unknown_field_use(name.span, name);
         self.report(found);
     }
 
-    /// Resolves a use or reports it; returns it if it has to wait.
-    fn try_resolve(&mut self, waiting: Waiting) -> Option<Waiting> {
+    /// Resolves the use `waiting` or reports its error. Returns the use if the type of its subject
+    /// is still unknown.
+    fn try_resolve_use(&mut self, waiting: Waiting) -> Option<Waiting> {
         let Waiting { subject, span, result, ref need } = waiting;
         let is_resolved = match *need {
             Need::Field { ref name, may_be_signed } => {
-                let record = if may_be_signed { self.content(subject) } else { subject };
-                self.resolve_field(record, span, name, result)
+                let record = if may_be_signed { self.strip_signed(subject) } else { subject };
+                self.try_resolve_field(record, span, name, result)
             }
             Need::Values { pattern, needs_order } => {
                 if needs_order && matches!(self.hir.types.view(subject), View::Con(Con::Bag, _)) {
                     self.report(problems::list_from_bag(span));
                 }
-                self.resolve_values(subject, span, pattern, result)
+                self.try_resolve_generator(subject, span, pattern, result)
             }
         };
         (!is_resolved).then_some(waiting)
     }
 
-    fn resolve_field(&mut self, record: TyId, span: Span, name: &ast::Name, result: TyId) -> bool {
+    /// Unifies `result` with the type of the field `name` of `record`, or reports that there is no
+    /// such field. Returns `false` if `record` is still unknown.
+    fn try_resolve_field(
+        &mut self,
+        record: TyId,
+        span: Span,
+        name: &ast::Name,
+        result: TyId,
+    ) -> bool {
         if self.hir.types.view(record) == View::Var {
             return false;
         }
-        let found = match self.hir.types.record(record) {
-            Some(fields) if let Some(ty) = fields.ty(&name.text) => {
-                self.note_field(name, record, ty);
+        let found = match self.hir.types.as_record(record) {
+            Some(fields) if let Some(ty) = fields.field_type(&name.text) => {
+                self.record_field_use(name, record, ty);
                 let why = format!("the field `{}` is used with this type", name.text);
                 self.unify(name.span, result, ty, &Some((span.to(name.span), why.into())));
                 return true;
             }
             Some(fields) => {
-                self.undeclared.note_use(name.span, name);
-                let similar = evc_base::similar(&name.text, fields.fields.iter());
+                self.undeclared.add_unknown_field_use(name.span, name);
+                let similar = evc_base::closest_name(&name.text, fields.fields.iter());
                 problems::unknown_field(name, &self.hir.types.show(record), fields.fields, similar)
             }
             None => {
-                let help = self.help_for_fields(record);
+                let help = self.non_record_access_help(record);
                 problems::not_a_record(span, &self.hir.types.show(record), name).help(help)
             }
         };
@@ -184,8 +210,8 @@ impl Infer {
         true
     }
 
-    /// The hint on how to access the parts of a value that is not a record.
-    fn help_for_fields(&self, ty: TyId) -> &'static str {
+    /// Returns the help text for a field access on a value of type `ty`, which is not a record.
+    fn non_record_access_help(&self, ty: TyId) -> &'static str {
         match (self.hir.types.view(ty), self.hir.library_type(ty)) {
             _ if self.hir.types.show(ty) == "Interface" => {
                 "the values of a process are its instructions: for its state, write `P'state`"
@@ -209,8 +235,17 @@ impl Infer {
         }
     }
 
-    fn resolve_values(&mut self, subject: TyId, span: Span, pattern: Span, result: TyId) -> bool {
-        let unit = self.atom(Con::Unit);
+    /// Unifies `result` with the type that a generator takes from the collection type `subject`, or
+    /// reports that it is not a collection. Returns `false` if `subject` is not yet known well
+    /// enough.
+    fn try_resolve_generator(
+        &mut self,
+        subject: TyId,
+        span: Span,
+        pattern: Span,
+        result: TyId,
+    ) -> bool {
+        let unit = self.atomic_type(Con::Unit);
         let types = &self.hir.types;
         let values = match (types.view(subject), self.hir.library_type(subject)) {
             (View::Var, _) => return false,
@@ -222,6 +257,8 @@ impl Infer {
                 let may_be_pair =
                     matches!(types.view(result), View::Var | View::Con(Con::Product, _));
                 match types.view(value) {
+                    // A set yields keys and any other map yields pairs, and it is not yet known
+                    // which this is.
                     View::Var if may_be_pair => return false,
                     View::Var | View::Con(Con::Unit, _) => {
                         self.unify(span, value, unit, &None);

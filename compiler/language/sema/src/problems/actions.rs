@@ -1,11 +1,11 @@
-//! Findings about actions.
+//! Diagnostics about actions.
 
 use evc_base::{Diagnostic, Span, codes};
 
 use crate::hir::Message;
 use crate::past::{Present, PresentKind};
 
-/// An action that nothing declares.
+/// Builds the error for an action that is not declared.
 pub fn unknown_action(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let found = Diagnostic::error(codes::UNKNOWN_NAME, span, format!("unknown action `{name}`"))
         .here("not declared above");
@@ -15,8 +15,8 @@ pub fn unknown_action(span: Span, name: &str, similar: Option<&str>) -> Diagnost
     }
 }
 
-/// An `enable` of a message that others send.
-pub fn enables_no_action(span: Span, message: &Message, declared: Span) -> Diagnostic {
+/// Builds the error for an `enable` that names an ordinary message instead of an action.
+pub fn enable_of_non_action(span: Span, message: &Message, declared: Span) -> Diagnostic {
     let name = &message.name;
     let title = format!("`{name}` is a message, not an action");
     Diagnostic::error(codes::NOT_AN_ACTION, span, title)
@@ -25,7 +25,8 @@ pub fn enables_no_action(span: Span, message: &Message, declared: Span) -> Diagn
         .help(format!("declare `action {name} : …` if the process takes this step by itself"))
 }
 
-/// A sending or authenticating component of an action, or a message with its header.
+/// Builds the error for an attempt to send an action: `used` is one of its sending or
+/// authenticating components, or a `MSG` with its header.
 pub fn action_is_never_sent(span: Span, used: &str, message: &Message) -> Diagnostic {
     let name = &message.name;
     let title = format!("`{used}` does not exist: an action cannot be sent");
@@ -38,8 +39,8 @@ pub fn action_is_never_sent(span: Span, used: &str, message: &Message) -> Diagno
         ))
 }
 
-/// A part of the class after `from` that depends on the event itself; `inside` is its place if it
-/// is in a definition.
+/// Builds the error for a `part` of the class in `enable action from …` that depends on the current
+/// event and not only on earlier events.
 pub fn depends_on_event(part: &Present, action: &str) -> Diagnostic {
     let title = format!("the class that enables `{action}` may depend only on earlier events");
     let found = Diagnostic::error(codes::DEPENDS_ON_EVENT, part.span, title);
@@ -69,7 +70,7 @@ pub fn depends_on_event(part: &Present, action: &str) -> Diagnostic {
     found.help(help)
 }
 
-/// An action that nothing enables.
+/// Builds the warning for an action that no `enable` declaration enables.
 pub fn never_enabled(message: &Message) -> Diagnostic {
     let name = &message.name;
     let title = format!("the action `{name}` never happens");
@@ -78,8 +79,8 @@ pub fn never_enabled(message: &Message) -> Diagnostic {
         .help(format!("say when it may happen: `enable {name} from … ;;`"))
 }
 
-/// An action that changes and produces nothing.
-pub fn without_effect(message: &Message) -> Diagnostic {
+/// Builds the warning for an action that no class observes, so that it has no effect.
+pub fn action_without_effect(message: &Message) -> Diagnostic {
     let name = &message.name;
     let title = format!("the action `{name}` has no effect");
     Diagnostic::warning(codes::NEVER_RECEIVED, message.span, title)
@@ -87,7 +88,8 @@ pub fn without_effect(message: &Message) -> Diagnostic {
         .help(format!("use `{name}'base` in a class, or remove the action"))
 }
 
-/// A second `enable` of an action, if one of the two has `within`.
+/// Builds the error for a second `enable` of an action, if either of the two has a deadline
+/// (`within`).
 pub fn deadline_enabled_twice(span: Span, name: &str, first: Span) -> Diagnostic {
     Diagnostic::error(codes::BAD_DEADLINE, span, format!("the deadline `{name}` has two `enable`s"))
         .here("enabled again")
@@ -95,8 +97,8 @@ pub fn deadline_enabled_twice(span: Span, name: &str, first: Span) -> Diagnostic
         .help("join the two classes with `||` in one `enable`, or declare a second action")
 }
 
-/// A deadline of a refined specification.
-pub fn refined_deadline(span: Span, file: &str, deadline: Span) -> Diagnostic {
+/// Builds the error for a `refines` whose target specification has a deadline (`within`).
+pub fn deadline_in_refined_spec(span: Span, file: &str, deadline: Span) -> Diagnostic {
     Diagnostic::error(codes::BAD_DEADLINE, span, format!("`{file}` has a deadline"))
         .here("a refinement compares no times")
         .label(deadline, "enabled with `within`")

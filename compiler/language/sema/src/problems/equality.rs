@@ -1,26 +1,28 @@
-//! Findings about equality.
+//! Diagnostics about equality.
 
 use evc_base::{Diagnostic, Span, codes};
 use smol_str::SmolStr;
 
-/// Why a type has no equality; the spans are those of its declaration.
+/// Why a type has no equality. Each span is the location of the type's declaration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Lack {
-    /// It is built in, and its values are called this.
+    /// A built-in type. Contains the plural noun for its values, such as "functions".
     Built(&'static str),
-    /// A type parameter or constant (as `word` says) without a decider.
+    /// A type parameter or type constant without a decider. The string is its keyword, `parameter`
+    /// or `constant`.
     NoDecider(Span, &'static str),
-    /// A type parameter whose decider is for other arguments.
+    /// A type parameter whose decider is declared for other type arguments.
     OtherDecider(Span),
-    /// A data type with contents, in a text of EventML.
+    /// A data type whose constructors have payloads, in a file that follows the rules of EventML.
     Data(Span),
     /// An abstract type.
     Abstract(Span),
-    /// The sets or maps of a parameter.
+    /// The set or map type of a `[set]` or `[map]` parameter.
     Collection(Span),
 }
 
-/// `=` for a type `whole` that contains `part`, which has no equality.
+/// Builds the error for comparing values of the type `whole`, whose component `part` has no
+/// equality.
 pub fn no_equality(span: Span, whole: &str, part: &str, lack: &Lack) -> Diagnostic {
     let title = format!("values of type `{whole}` cannot be compared");
     let mut error = Diagnostic::error(codes::NO_EQUALITY, span, title);
@@ -73,17 +75,17 @@ pub fn no_equality(span: Span, whole: &str, part: &str, lack: &Lack) -> Diagnost
     })
 }
 
-/// `=` for an unknown type.
+/// Builds the error for a comparison whose operand type `ty` still contains type variables.
 pub fn equality_not_ground(span: Span, ty: &str) -> Diagnostic {
     let title = "the type that is compared here is not known";
     Diagnostic::error(codes::EQUALITY_NOT_GROUND, span, title)
         .here(format!("compares values of type `{ty}`"))
 }
 
-/// A suggestion for a comparison of an unknown type. `open` contains the surrounding names of
-/// unknown type, each with its type. `used` is the type that the first of these names has in all
-/// uses of the definition.
-pub fn type_to_write(open: &[(SmolStr, String)], used: Option<&str>) -> String {
+/// Returns the help text that suggests a type annotation for a comparison of an unknown type.
+/// `open` contains the surrounding variables of unknown type, each with its type. `used` is the
+/// type that the first of them has in all uses of the definition.
+pub fn type_annotation_help(open: &[(SmolStr, String)], used: Option<&str>) -> String {
     let Some((name, ty)) = open.first() else {
         return "write the type of the operands, as in `(x : Int)` or `((op =) : Int Deq)`"
             .to_owned();
@@ -94,17 +96,18 @@ pub fn type_to_write(open: &[(SmolStr, String)], used: Option<&str>) -> String {
         _ => format!("`{name}`"),
     };
     let meant = if LOCATIONS.contains(&name.as_str()) { "Loc" } else { "Int" };
-    let written = used.map_or_else(|| with_variables(ty, meant), str::to_owned);
+    let written = used.map_or_else(|| replace_type_variables(ty, meant), str::to_owned);
     format!(
         "{names} can be of any type here: write the type that is meant, as in `({name} : {written})`"
     )
 }
 
-/// Names that people give to locations.
+/// Variable names that conventionally denote locations.
 const LOCATIONS: &[&str] = &["slf", "loc", "l", "sender", "src", "dst"];
 
-/// A type as text, with its variables replaced.
-fn with_variables(ty: &str, meant: &str) -> String {
+/// Replaces each type variable in the formatted type `ty` by `meant`. For example, `'a List`
+/// becomes `Int List`.
+fn replace_type_variables(ty: &str, meant: &str) -> String {
     let mut out = String::new();
     let mut rest = ty;
     while let Some(at) = rest.find('\'') {
@@ -119,7 +122,8 @@ fn with_variables(ty: &str, meant: &str) -> String {
     out + rest
 }
 
-/// An equality variable that stands for an explicit variable which may be any type.
+/// Builds the error for requiring equality of the written type variable `name`, which stands for
+/// every type.
 pub fn variable_without_equality(span: Span, name: &str) -> Diagnostic {
     let title = format!("values of type `{name}` cannot be compared");
     Diagnostic::error(codes::NO_EQUALITY, span, title)

@@ -15,6 +15,7 @@ pub struct Arity {
 }
 
 impl Arity {
+    /// Returns the diagnostic title "this function takes N arguments, but it is given M".
     fn title(self) -> String {
         let Self { takes, given } = self;
         let arguments = if takes == 1 { "argument" } else { "arguments" };
@@ -22,7 +23,7 @@ impl Arity {
     }
 }
 
-/// A function of a class form that takes fewer arguments than the form gives.
+/// Builds the error for a function that takes fewer arguments than its class form passes.
 pub fn too_few_parameters(
     span: Span,
     arity: Arity,
@@ -36,7 +37,7 @@ pub fn too_few_parameters(
         .help(order)
 }
 
-/// A function of a class form that takes more arguments than the form gives.
+/// Builds the error for a function that takes more arguments than its class form passes.
 pub fn too_many_parameters(span: Span, arity: Arity, form: Span, gives: &str) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, arity.title())
         .here("takes too many arguments")
@@ -44,8 +45,8 @@ pub fn too_many_parameters(span: Span, arity: Arity, form: Span, gives: &str) ->
         .help("remove a parameter; in a composition, you can add a class instead")
 }
 
-/// A value that is not a function where a class form needs one.
-pub fn not_the_function_of_a_form(
+/// Builds the error for a plain value where a class form needs a function.
+pub fn form_needs_function(
     span: Span,
     wanted: &str,
     found: &str,
@@ -60,7 +61,8 @@ pub fn not_the_function_of_a_form(
         .help(wrap)
 }
 
-/// A function of a class form that takes an argument of another type than it is given.
+/// Builds the error for a function whose parameter `at` has the type `taken`, while its class form
+/// passes the type `given`.
 pub fn wrong_parameter(
     span: Span,
     at: usize,
@@ -88,7 +90,8 @@ pub fn wrong_parameter(
         })
 }
 
-/// `A || f o X`, which composes all of `A || f`; `function` is the place of `f`.
+/// Builds the error for `A || f o X`, which parses as `(A || f) o X`. `function` is the span of
+/// `f`.
 pub fn operator_in_composition(
     span: Span,
     function: Span,
@@ -104,15 +107,15 @@ pub fn operator_in_composition(
         .edit(Edit::Replace(composition.after(), ")".to_owned()))
 }
 
-/// `Prior(self)` in a composition of bags.
-pub fn self_in_bags(span: Span) -> Diagnostic {
+/// Builds the error for `Prior(self)` in a composition of bags (`O`), where it has no meaning.
+pub fn prior_self_in_bag_composition(span: Span) -> Diagnostic {
     let title = "`Prior(self)` has no meaning in a composition of bags";
     Diagnostic::error(codes::BAD_RECURSION, span, title)
         .here("only `o` gives a function its prior values")
         .help("compose with `o`, as in `f o (X, Prior(self))`")
 }
 
-/// A function of a class form that returns something else than the form needs.
+/// Builds the error for a function that returns another type than its class form needs.
 pub fn wrong_result(span: Span, mismatch: &Mismatch, reason: Option<(Span, String)>) -> Diagnostic {
     let Mismatch { expected, found, hint, .. } = mismatch;
     let error = Diagnostic::error(codes::TYPE_MISMATCH, span, "type mismatch")
@@ -130,8 +133,9 @@ pub fn wrong_result(span: Span, mismatch: &Mismatch, reason: Option<(Span, Strin
     }
 }
 
-/// A function of a class form that takes two of its arguments in the wrong order.
-pub fn exchanged_parameters(span: Span, form: Span, gives: &str, order: &str) -> Diagnostic {
+/// Builds the error for a function that takes two of the arguments of its class form in the wrong
+/// order.
+pub fn swapped_parameters(span: Span, form: Span, gives: &str, order: &str) -> Diagnostic {
     let title = "these parameters take their arguments in the wrong order";
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here("each pattern fits the other's argument")
@@ -139,8 +143,9 @@ pub fn exchanged_parameters(span: Span, form: Span, gives: &str, order: &str) ->
         .help(order)
 }
 
-/// A transition after the class that triggers it.
-pub fn transition_behind_class(transition: Span, class: Span) -> Diagnostic {
+/// Builds the error for a transition that is written after the class that triggers it, instead of
+/// before.
+pub fn transition_after_class(transition: Span, class: Span) -> Diagnostic {
     let title = "a transition must come before the class that triggers it";
     Diagnostic::error(codes::TYPE_MISMATCH, transition, title)
         .here("a function where the class is expected")
@@ -150,7 +155,7 @@ pub fn transition_behind_class(transition: Span, class: Span) -> Diagnostic {
         )
 }
 
-/// A class that is applied as if it were a function.
+/// Builds the error for applying an event class to an argument as if it were a function.
 pub fn class_applied(span: Span, found: &str, argument: Span) -> Diagnostic {
     Diagnostic::error(
         codes::TYPE_MISMATCH,
@@ -163,7 +168,7 @@ pub fn class_applied(span: Span, found: &str, argument: Span) -> Diagnostic {
     .help("a class takes no argument: its values reach a function by composition, as in `f o (X)`")
 }
 
-/// `not a = b`, which negates `a` only.
+/// Builds the error for `not a = b`, which negates only `a`.
 pub fn negation_of_operand(span: Span, op: Span) -> Diagnostic {
     let title = "`not` applies only to what directly follows it";
     Diagnostic::error(codes::NOT_A_PROPOSITION, span, title)
@@ -172,7 +177,8 @@ pub fn negation_of_operand(span: Span, op: Span) -> Diagnostic {
         .help("put the comparison in parentheses and negate it with `!`, as in `!(x = y)`")
 }
 
-/// A `case` that does not cover every value, with a missing value and the arm to add for it.
+/// Builds the error for a `case` that does not cover the value `missing`. It suggests adding `arm`,
+/// or parenthesising the `nested` case if there is one.
 pub fn not_exhaustive(
     case: Span,
     value: Span,
@@ -196,7 +202,8 @@ pub fn not_exhaustive(
     }
 }
 
-/// An arm of a `case` that is read as a part of the one before it.
+/// Builds the error for an arm of a `case` that lacks its `of` and so parses as a part of the
+/// previous arm.
 pub fn arm_without_of(pattern: Span) -> Diagnostic {
     Diagnostic::error(codes::SYNTAX, pattern, "each arm of a `case` begins with `of`")
         .here("read as a part of the arm before it")
@@ -204,8 +211,8 @@ pub fn arm_without_of(pattern: Span) -> Diagnostic {
         .edit(Edit::Replace(Span { end: pattern.start, ..pattern }, "of ".to_owned()))
 }
 
-/// A send in a bag of instructions without all its arguments: the type of the function, the missing
-/// arguments, and the complete form.
+/// Builds the error for a send that lacks an argument. `takes` is the send function's type, `lacks`
+/// the type of the first missing argument, and `written` an example of a complete call.
 pub fn send_without_argument(
     span: Span,
     name: &str,
@@ -220,7 +227,8 @@ pub fn send_without_argument(
         .help(format!("write all its arguments, the body last, as in `{written}`"))
 }
 
-/// A broadcast as an element of a bag.
+/// Builds the error for a broadcast, which is already a bag, that is written as an element of a
+/// bag.
 pub fn broadcast_in_bag(span: Span, name: &str) -> Diagnostic {
     let title = format!("`{name}` returns a bag of instructions, but stands in a bag");
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
@@ -229,15 +237,15 @@ pub fn broadcast_in_bag(span: Span, name: &str) -> Diagnostic {
         .help(format!("remove the braces: `{name} ls value` is already a bag"))
 }
 
-/// A `case` whose patterns combine in too many ways.
-pub fn too_many_combinations(value: Span) -> Diagnostic {
+/// Builds the error for a `case` that is too large to check for exhaustiveness.
+pub fn exhaustiveness_undecided(value: Span) -> Diagnostic {
     let title = "this `case` is too large to tell whether every value has an arm";
     Diagnostic::error(codes::NOT_EXHAUSTIVE, value, title)
         .here("the patterns have more combinations than the compiler can check")
         .help("add the arm `of _ => …` at the end")
 }
 
-/// The other meaning of the name of a catch-all variable.
+/// What the name of a catch-all pattern variable denotes outside the `case`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Meant {
     /// A constructor.
@@ -246,8 +254,8 @@ pub enum Meant {
     Value,
 }
 
-/// An arm that one or more earlier arms make unreachable; `meant` describes the catch-all variable
-/// and what else its name refers to.
+/// Builds the error for an arm that earlier arms make unreachable. If the cause is a catch-all
+/// variable that shadows a name, `meant` has that name and what it denotes outside.
 pub fn redundant_arm(arm: Span, earlier: Option<Span>, meant: Option<(&str, Meant)>) -> Diagnostic {
     let mut found = Diagnostic::error(codes::REDUNDANT_ARM, arm, "this arm is never reached")
         .here("matches no remaining value");
@@ -266,15 +274,16 @@ pub fn redundant_arm(arm: Span, earlier: Option<Span>, meant: Option<(&str, Mean
     }
 }
 
-/// Arms whose reachability is unknown.
-pub fn arms_not_followed(value: Span) -> Diagnostic {
+/// Builds the warning for a `case` that is too large to check for unreachable arms.
+pub fn reachability_undecided(value: Span) -> Diagnostic {
     let title = "this `case` is too large to tell whether all its arms are reached";
     Diagnostic::warning(codes::REDUNDANT_ARM, value, title)
         .here("the patterns have more combinations than the compiler can check")
         .help("take the value apart in several steps")
 }
 
-/// A constructor in a pattern that must match every value; `test` is the way to test for it.
+/// Builds the error for a constructor in a pattern that must match every value. `test` is the
+/// suggested way to test for the constructor.
 pub fn constructor_outside_case(span: Span, name: &str, test: &str) -> Diagnostic {
     let title = format!("the constructor `{name}` cannot be matched here");
     Diagnostic::error(codes::ILLEGAL_PATTERN, span, title)
@@ -283,7 +292,7 @@ pub fn constructor_outside_case(span: Span, name: &str, test: &str) -> Diagnosti
         .help(format!("bind a variable `x`, and test it with `{test}`"))
 }
 
-/// A name instead of a constructor.
+/// Builds the error for a name that a pattern uses as a constructor but that is not one.
 pub fn unknown_constructor(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let title = format!("`{name}` is not a constructor");
     let found = Diagnostic::error(codes::UNKNOWN_NAME, span, title)
@@ -294,7 +303,8 @@ pub fn unknown_constructor(span: Span, name: &str, similar: Option<&str>) -> Dia
     }
 }
 
-/// A pattern for values of another type.
+/// Builds the error for a pattern that matches the type `found` where the value has the type
+/// `expected`.
 pub fn wrong_pattern(
     span: Span,
     expected: &str,
@@ -312,14 +322,14 @@ pub fn wrong_pattern(
     }
 }
 
-/// A real number as a pattern.
+/// Builds the error for a real number used as a pattern.
 pub fn real_pattern(span: Span) -> Diagnostic {
     Diagnostic::error(codes::ILLEGAL_PATTERN, span, "a real number cannot be matched")
         .here("real numbers have no equality")
         .help("match with a variable or `_`")
 }
 
-/// A list pattern longer than the compiler follows.
+/// Builds the error for a list pattern with more than `most` elements.
 pub fn list_pattern_too_long(span: Span, most: usize) -> Diagnostic {
     let title = format!("this list pattern has more than {most} elements");
     Diagnostic::error(codes::NESTED_TOO_DEEPLY, span, title)
@@ -327,7 +337,7 @@ pub fn list_pattern_too_long(span: Span, most: usize) -> Diagnostic {
         .help("match the first elements, as in `a . b . rest`")
 }
 
-/// A proposition where a `Bool` is needed.
+/// Builds the error for a proposition where a `Bool` is needed.
 pub fn proposition_as_condition(
     span: Span,
     reason: Option<(Span, String)>,
@@ -343,7 +353,8 @@ pub fn proposition_as_condition(
     }
 }
 
-/// A value that is neither a `Bool` nor a proposition where a proposition is needed.
+/// Builds the error for a value that is neither a `Bool` nor a proposition where a proposition is
+/// needed.
 pub fn not_a_proposition(span: Span, found: &str, help: &str) -> Diagnostic {
     Diagnostic::error(codes::NOT_A_PROPOSITION, span, "this is not a proposition")
         .here(format!("this is `{found}`"))
@@ -354,7 +365,7 @@ pub fn not_a_proposition(span: Span, found: &str, help: &str) -> Diagnostic {
 /// An operator of `Bool`.
 #[derive(Clone, Copy, Debug)]
 pub enum BooleanOperator {
-    /// `!`, with its place.
+    /// `!`, with its source location.
     Not(Span),
     /// `&`
     And,
@@ -362,7 +373,8 @@ pub enum BooleanOperator {
     Or,
 }
 
-/// An operator of `Bool` that is applied to a proposition.
+/// Builds the error for applying `!`, `&` or `or` to a proposition, and suggests the logical
+/// operator.
 pub fn boolean_of_proposition(operator: BooleanOperator, whole: Span, operand: Span) -> Diagnostic {
     let error = |span: Span, wrong: &str, right: &str| {
         let title = format!("`{wrong}` does not apply to propositions");
@@ -382,7 +394,7 @@ pub fn boolean_of_proposition(operator: BooleanOperator, whole: Span, operand: S
     }
 }
 
-/// `not` of a `Bool`.
+/// Builds the error for applying `not`, which negates propositions, to a `Bool`.
 pub fn not_of_bool(span: Span, argument: Span) -> Diagnostic {
     Diagnostic::error(codes::NOT_A_PROPOSITION, argument, "`not` takes a proposition")
         .here("this is `Bool`")
@@ -391,7 +403,7 @@ pub fn not_of_bool(span: Span, argument: Span) -> Diagnostic {
         .help("negate a `Bool` with `!`, or make it a proposition with `assert`")
 }
 
-/// `MSG` with a header that no message has.
+/// Builds the error for a `MSG` whose header belongs to no declared message.
 pub fn unknown_header(span: Span, header: &str, similar: Option<&str>) -> Diagnostic {
     let title = format!("no message has the header ``{header}``");
     Diagnostic::error(codes::UNKNOWN_HEADER, span, title).here("not declared above").help(
@@ -402,7 +414,7 @@ pub fn unknown_header(span: Span, header: &str, similar: Option<&str>) -> Diagno
     )
 }
 
-/// An unknown message name; `names` lists all messages.
+/// Builds the error for an unknown message name. `names` lists all declared messages.
 pub fn unknown_message(
     span: Span,
     name: &str,
@@ -412,22 +424,22 @@ pub fn unknown_message(
     let help = match (similar, names) {
         (Some(similar), _) => format!("did you mean `{similar}`?"),
         (None, []) => "declare one, as in `input m : Int`".to_owned(),
-        (None, names) => evc_base::alternatives(name, "message", "messages", names),
+        (None, names) => evc_base::unknown_name_hint(name, "message", "messages", names),
     };
     Diagnostic::error(codes::UNKNOWN_MESSAGE, span, format!("there is no message `{name}`"))
         .here("not declared")
         .help(help)
 }
 
-/// A key that is already in the map.
-pub fn key_twice(span: Span, first: Span) -> Diagnostic {
+/// Builds the error for a key that occurs twice in a map literal.
+pub fn duplicate_key(span: Span, first: Span) -> Diagnostic {
     Diagnostic::error(codes::DUPLICATE_KEY, span, "this map has the same key twice")
         .here("the second")
         .label(first, "the first")
         .help("remove one of the two, or change a key")
 }
 
-/// `/~` of a bag.
+/// Builds the error for applying `/~`, which converts a list to a bag, to a bag.
 pub fn already_a_bag(span: Span, found: &str) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, "type mismatch")
         .here(format!("this is `{found}`, but `/~` makes a bag of a list"))
@@ -435,8 +447,8 @@ pub fn already_a_bag(span: Span, found: &str) -> Diagnostic {
         .help("remove `/~`: this is already a bag")
 }
 
-/// A tuple of the wrong number of components.
-pub fn tuple_length(
+/// Builds the error for a tuple that does not have the expected number of `components`.
+pub fn wrong_tuple_length(
     span: Span,
     expected: &str,
     found: &str,

@@ -1,9 +1,10 @@
-//! Findings about includes.
+//! Diagnostics about `include` and `refines`.
 
 use evc_base::{Diagnostic, Span, codes};
 use smol_str::SmolStr;
 
-/// An included file that is not there.
+/// Builds the error for a missing file. `word` is `include` or `refines`, and `tried` lists the
+/// paths that were searched.
 pub fn include_not_found(span: Span, word: &str, name: &str, tried: &[String]) -> Diagnostic {
     let title = format!("there is no file for `{word} {name}`");
     let found = Diagnostic::error(codes::INCLUDE_NOT_FOUND, span, title).here("not found");
@@ -22,7 +23,8 @@ pub fn include_not_found(span: Span, word: &str, name: &str, tried: &[String]) -
     })
 }
 
-/// A building block that evc does not have.
+/// Builds the error for including a building block that evc does not have. `blocks` lists those
+/// that exist.
 pub fn no_such_block(span: Span, name: &str, blocks: &[String]) -> Diagnostic {
     let blocks: Vec<_> = blocks.iter().map(|block| format!("`std/{block}`")).collect();
     Diagnostic::error(codes::INCLUDE_NOT_FOUND, span, format!("evc has no block `{name}`"))
@@ -30,7 +32,7 @@ pub fn no_such_block(span: Span, name: &str, blocks: &[String]) -> Diagnostic {
         .help(format!("write one of {}", blocks.join(", ")))
 }
 
-/// An included file that cannot be read.
+/// Builds the error for an included or refined file that cannot be read.
 pub fn include_unreadable(span: Span, word: &str, name: &str, why: &str) -> Diagnostic {
     let title = format!("the file for `{word} {name}` cannot be read");
     Diagnostic::error(codes::INCLUDE_NOT_FOUND, span, title)
@@ -39,7 +41,8 @@ pub fn include_unreadable(span: Span, word: &str, name: &str, why: &str) -> Diag
         .help("make it a readable text file")
 }
 
-/// A cycle of includes: the place of each with its target. The last is an `include` or `refines`.
+/// Builds the error for a file that includes or refines itself. `chain` has the location and target
+/// of each step of the cycle, and `word` is the keyword of the last step.
 pub fn include_cycle(word: &str, chain: &[(Span, SmolStr)]) -> Diagnostic {
     let (last, name) = chain.last().expect("a cycle has an include");
     if word == "refines" {
@@ -56,7 +59,8 @@ pub fn include_cycle(word: &str, chain: &[(Span, SmolStr)]) -> Diagnostic {
         .help("move the shared declarations to a third file that includes neither file")
 }
 
-/// A specification that is included twice.
+/// Builds the error for including a specification under a name that is already used. `is_own` is
+/// set if the including specification has that name.
 pub fn included_twice(span: Span, name: &str, first: Span, is_own: bool) -> Diagnostic {
     let title = format!("the specification `{name}` is included twice");
     let found = Diagnostic::error(codes::INCLUDED_TWICE, span, title).here("included again");
@@ -67,26 +71,34 @@ pub fn included_twice(span: Span, name: &str, first: Span, is_own: bool) -> Diag
     ))
 }
 
-/// Parameters that the main class of an included file needs and is not given.
+/// Builds the error for an `include` that gives no arguments for the parameters `missing`, which
+/// its main class needs.
 pub fn missing_arguments(span: Span, file: &str, missing: &[SmolStr]) -> Diagnostic {
     let names: Vec<_> = missing.iter().map(|name| format!("`{name}`")).collect();
     let what = if missing.len() == 1 { "an argument" } else { "arguments" };
     let title = format!("`include {file}` lacks {what} for {}", names.join(", "));
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
         .here("its main class depends on parameters that are not set")
-        .help(add_argument(missing))
+        .help(missing_argument_help(missing))
 }
 
-/// A definition of an included specification that needs parameters which are not given.
-pub fn depends_on_missing(span: Span, name: &str, file: &str, missing: &[SmolStr]) -> Diagnostic {
+/// Builds the error for using the included definition `name`, which needs the parameters `missing`
+/// that the `include` does not set.
+pub fn needs_unset_parameters(
+    span: Span,
+    name: &str,
+    file: &str,
+    missing: &[SmolStr],
+) -> Diagnostic {
     let names: Vec<_> = missing.iter().map(|name| format!("`{name}`")).collect();
     let title = format!("`{name}` depends on parameters that `include {file}` does not set");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
         .here(format!("depends on {}", names.join(", ")))
-        .help(add_argument(missing))
+        .help(missing_argument_help(missing))
 }
 
-/// Parameters that a refined specification needs and is not given.
+/// Builds the error for a `refines` that gives no arguments for the parameters `missing`, which the
+/// refined specification needs.
 pub fn missing_arguments_of_refinement(span: Span, file: &str, missing: &[SmolStr]) -> Diagnostic {
     let names: Vec<_> = missing.iter().map(|name| format!("`{name}`")).collect();
     let what = if missing.len() == 1 { "an argument" } else { "arguments" };
@@ -97,7 +109,8 @@ pub fn missing_arguments_of_refinement(span: Span, file: &str, missing: &[SmolSt
         .help(format!("write `refines {file} where {first} = …`, with `and` between arguments"))
 }
 
-/// An argument of a refined specification that depends on messages.
+/// Builds the error for an argument of a `refines` that uses messages of the refining
+/// specification.
 pub fn argument_with_messages(span: Span, file: &str) -> Diagnostic {
     let title = format!("an argument of `refines {file}` uses messages of this specification");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
@@ -105,7 +118,8 @@ pub fn argument_with_messages(span: Span, file: &str) -> Diagnostic {
         .help("give arguments that depend on parameters and definitions without messages")
 }
 
-/// An action that a refined specification does not have.
+/// Builds the error for a refinement step that names neither an action nor a received message of
+/// the refined specification.
 pub fn no_such_step(span: Span, name: &str, file: &str, similar: Option<&str>) -> Diagnostic {
     let title = format!("`{file}` has no action or received message `{name}`");
     let found = Diagnostic::error(codes::UNKNOWN_NAME, span, title).here("not declared there");
@@ -115,7 +129,7 @@ pub fn no_such_step(span: Span, name: &str, file: &str, similar: Option<&str>) -
     }
 }
 
-/// An included file that has no main class.
+/// Builds the error for an `include` without `as` of a file that has no main class.
 pub fn included_without_main(span: Span, file: &str) -> Diagnostic {
     let title = format!("`include {file}` includes a file without `main`");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
@@ -123,8 +137,8 @@ pub fn included_without_main(span: Span, file: &str) -> Diagnostic {
         .help(format!("end the included file with `main X`, or write `include {file} as NAME`"))
 }
 
-/// One parameter with two arguments.
-pub fn argument_twice(span: Span, name: &str, first: Span) -> Diagnostic {
+/// Builds the error for two `include` arguments for the same parameter.
+pub fn duplicate_argument(span: Span, name: &str, first: Span) -> Diagnostic {
     let title = format!("`{name}` is given twice");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
         .here("given again here")
@@ -132,8 +146,8 @@ pub fn argument_twice(span: Span, name: &str, first: Span) -> Diagnostic {
         .help("remove one of the two")
 }
 
-/// A type for a value parameter, or a value for a type parameter.
-pub fn misplaced_argument(span: Span, name: &str, is_type: bool, declared: Span) -> Diagnostic {
+/// Builds the error for passing a type for a value parameter, or a value for a type parameter.
+pub fn argument_of_wrong_kind(span: Span, name: &str, is_type: bool, declared: Span) -> Diagnostic {
     let (wanted, found) = if is_type { ("type", "value") } else { ("value", "type") };
     let title = format!("`{name}` is a {wanted} parameter and is given a {found}");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
@@ -146,7 +160,7 @@ pub fn misplaced_argument(span: Span, name: &str, is_type: bool, declared: Span)
         })
 }
 
-/// An `interface` argument.
+/// Builds the error for an `interface` argument of an `include`, which is not supported.
 pub fn interface_argument(span: Span, name: &str) -> Diagnostic {
     let title = "an `interface` argument has no meaning";
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
@@ -156,8 +170,9 @@ pub fn interface_argument(span: Span, name: &str) -> Diagnostic {
         ))
 }
 
-/// A type argument for a parameter that takes types itself.
-pub fn argument_takes_no_types(span: Span, arity: usize) -> Diagnostic {
+/// Builds the error for a type argument that is not the name of a constructor with the `arity` of
+/// its parameter.
+pub fn argument_of_wrong_arity(span: Span, arity: usize) -> Diagnostic {
     let title = "this type does not take the same type arguments as the parameter";
     let types = if arity == 1 { "a type".to_owned() } else { format!("{arity} types") };
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
@@ -165,7 +180,7 @@ pub fn argument_takes_no_types(span: Span, arity: usize) -> Diagnostic {
         .help("write the name alone, as in `type T = List`")
 }
 
-/// An argument that the included file does not ask for.
+/// Builds the warning for an `include` argument that matches no parameter of the included file.
 pub fn unknown_argument(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let title = format!("the included file has no parameter `{name}`");
     let found = Diagnostic::warning(codes::UNKNOWN_ARGUMENT, span, title).here("has no effect");
@@ -175,7 +190,7 @@ pub fn unknown_argument(span: Span, name: &str, similar: Option<&str>) -> Diagno
     }
 }
 
-/// A function as the argument for a decider.
+/// Builds the warning for passing a plain function for a parameter that is an equality decider.
 pub fn function_as_decider(span: Span, ty: &str) -> Diagnostic {
     let title = "this function is used as an equality decider";
     Diagnostic::warning(codes::DECIDER_EXPECTED, span, title)
@@ -185,8 +200,9 @@ pub fn function_as_decider(span: Span, ty: &str) -> Diagnostic {
         )
 }
 
-/// The fix for an `include` that lacks these arguments.
-fn add_argument(missing: &[SmolStr]) -> String {
+/// Returns the help text that shows how to add an argument for the first of the `missing`
+/// parameters to an `include`.
+fn missing_argument_help(missing: &[SmolStr]) -> String {
     let first = missing.first().expect("an argument is missing");
     format!("add `where {first} = …` to the `include`, or `and {first} = …` after other arguments")
 }

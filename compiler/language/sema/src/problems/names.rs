@@ -1,4 +1,4 @@
-//! Findings about names.
+//! Diagnostics about names.
 
 use evc_base::{Diagnostic, Edit, Span, codes};
 
@@ -6,11 +6,11 @@ use evc_syntax::ast::Name;
 
 use crate::hir::{Direction, Message};
 
-/// A value name that nothing declares.
+/// Builds the error for a value name that is not declared.
 pub fn unknown_name(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let found = Diagnostic::error(codes::UNKNOWN_NAME, span, format!("unknown name `{name}`"))
         .here("not declared in this scope");
-    match (foreign_name(name), similar) {
+    match (foreign_name_help(name), similar) {
         (Some(help), _) => found.help(help),
         (None, Some(similar)) => found.did_you_mean(similar),
         (None, None) => {
@@ -19,7 +19,7 @@ pub fn unknown_name(span: Span, name: &str, similar: Option<&str>) -> Diagnostic
     }
 }
 
-/// An unknown component of a declared message, such as `m'send_after`.
+/// Builds the error for an unknown component of a declared message, such as `m'send_after`.
 pub fn unknown_component(span: Span, name: &str, message: &str) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_NAME, span, format!("unknown name `{name}`"))
         .here(format!("not a component of the message `{message}`"))
@@ -29,10 +29,11 @@ pub fn unknown_component(span: Span, name: &str, message: &str) -> Diagnostic {
         ))
 }
 
-/// How to write a remainder.
+/// The help text that shows how to compute a remainder.
 const REMAINDER: &str = "write `mod a b`, after `import mod`";
 
-/// A name before `=>`, as if that began a function.
+/// Builds the error for an unknown `name` before `=>`, which is probably meant as the parameter of
+/// a function.
 pub fn arrow_function(name: &Name) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_NAME, name.span, format!("unknown name `{}`", name.text))
         .here("not declared in this scope")
@@ -40,8 +41,9 @@ pub fn arrow_function(name: &Name) -> Diagnostic {
         .help(format!("write `\\{}. …` for a function", name.text))
 }
 
-/// Suggestions for names of other languages.
-fn foreign_name(name: &str) -> Option<&'static str> {
+/// Returns the help text that shows the evml equivalent if `name` is common in other languages, as
+/// `Some` or `return` is.
+fn foreign_name_help(name: &str) -> Option<&'static str> {
     Some(match name {
         "rem" | "modulo" => REMAINDER,
         "div" | "quot" => "write `a / b`",
@@ -65,7 +67,7 @@ fn foreign_name(name: &str) -> Option<&'static str> {
     })
 }
 
-/// A name of the library that is not imported.
+/// Builds the error for using a library value without importing it.
 pub fn not_imported(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_NAME, span, format!("unknown name `{name}`"))
         .here("the library has it, but it is not imported")
@@ -76,7 +78,7 @@ pub fn not_imported(span: Span, name: &str) -> Diagnostic {
         .edit(Edit::Declare(format!("import {name}")))
 }
 
-/// A type of the library that is not imported.
+/// Builds the error for using a library type without importing it.
 pub fn type_not_imported(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_TYPE, span, format!("unknown type `{name}`"))
         .here("the library has it, but it is not imported")
@@ -84,7 +86,7 @@ pub fn type_not_imported(span: Span, name: &str) -> Diagnostic {
         .edit(Edit::Declare(format!("import type {name}")))
 }
 
-/// A subtraction without spaces, which is read as one name.
+/// Builds the error for a subtraction without spaces, such as `a-b`, which parses as one name.
 pub fn minus_in_name(span: Span, name: &str, left: &str, right: &str) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_NAME, span, format!("unknown name `{name}`"))
         .here("one name: `-` can be part of a name")
@@ -92,7 +94,8 @@ pub fn minus_in_name(span: Span, name: &str, left: &str, right: &str) -> Diagnos
         .instead(format!("{left} - {right}"))
 }
 
-/// An unknown operator, possibly of another language.
+/// Builds the error for an unknown operator, with the evml equivalent if it comes from another
+/// language.
 pub fn unknown_operator(span: Span, name: &str) -> Diagnostic {
     let known = match name {
         "&&" => Some("&"),
@@ -120,7 +123,7 @@ pub fn unknown_operator(span: Span, name: &str) -> Diagnostic {
     }
 }
 
-/// A name that is declared after its use.
+/// Builds the error for a name that is used before its declaration.
 pub fn used_too_early(span: Span, name: &str, declared: Span) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_NAME, span, format!("`{name}` is used before it is declared"))
         .here("not declared yet")
@@ -128,15 +131,15 @@ pub fn used_too_early(span: Span, name: &str, declared: Span) -> Diagnostic {
         .help("move the declaration above its use")
 }
 
-/// A name that is used in its own definition.
-pub fn names_itself(span: Span, name: &str, declared: Span) -> Diagnostic {
+/// Builds the error for a name that is used in its own non-recursive definition.
+pub fn used_in_own_definition(span: Span, name: &str, declared: Span) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_NAME, span, format!("`{name}` is used in its own definition"))
         .here("not declared yet")
         .label(declared, "being defined here")
         .help("define a recursive function with `letrec` and a recursive class with `classrec`")
 }
 
-/// A message where a value is needed.
+/// Builds the error for using the bare name of a message as a value.
 pub fn message_as_value(span: Span, message: &Message) -> Diagnostic {
     let name = &message.name;
     let title = format!("`{name}` is a message, not a value");
@@ -153,7 +156,7 @@ pub fn message_as_value(span: Span, message: &Message) -> Diagnostic {
     }
 }
 
-/// A parameter named in a configuration where it has no value.
+/// Builds the error for a configuration that uses a parameter before giving it a value.
 pub fn parameter_not_given(span: Span, name: &str) -> Diagnostic {
     let title = format!("the parameter `{name}` has no value here");
     Diagnostic::error(codes::UNKNOWN_LOCATION, span, title)
@@ -161,7 +164,7 @@ pub fn parameter_not_given(span: Span, name: &str) -> Diagnostic {
         .help("write the value itself, or move this line below the line that sets the parameter")
 }
 
-/// An imported name that the library does not define.
+/// Builds the error for importing a value that the library does not define.
 pub fn unknown_import(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let title = format!("the library has no `{name}`");
     let found = Diagnostic::error(codes::UNKNOWN_NAME, span, title).here("nothing to import");
@@ -171,7 +174,7 @@ pub fn unknown_import(span: Span, name: &str, similar: Option<&str>) -> Diagnost
     }
 }
 
-/// An imported type that the library does not define.
+/// Builds the error for importing a type that the library does not define.
 pub fn unknown_import_type(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let title = format!("the library has no type `{name}`");
     let found = Diagnostic::error(codes::UNKNOWN_TYPE, span, title).here("nothing to import");
@@ -181,7 +184,7 @@ pub fn unknown_import_type(span: Span, name: &str, similar: Option<&str>) -> Dia
     }
 }
 
-/// A type of the library imported as a value.
+/// Builds the error for importing a library type with `import` instead of `import type`.
 pub fn imported_type_as_value(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_NAME, span, format!("`{name}` is a type of the library"))
         .here("imported as a value")
@@ -190,7 +193,7 @@ pub fn imported_type_as_value(span: Span, name: &str) -> Diagnostic {
         .edit(Edit::Declare(format!("import type {name}")))
 }
 
-/// A value of the library imported as a type.
+/// Builds the error for importing a library value with `import type` instead of `import`.
 pub fn imported_value_as_type(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_TYPE, span, format!("`{name}` is a value of the library"))
         .here("imported as a type")
@@ -199,7 +202,7 @@ pub fn imported_value_as_type(span: Span, name: &str) -> Diagnostic {
         .edit(Edit::Declare(format!("import {name}")))
 }
 
-/// A name in a configuration that is neither a location nor a parameter.
+/// Builds the error for a name in a configuration that is neither a location nor a parameter.
 pub fn unknown_location(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let title = format!("unknown location `{name}`");
     let found = Diagnostic::error(codes::UNKNOWN_LOCATION, span, title)
@@ -212,19 +215,20 @@ pub fn unknown_location(span: Span, name: &str, similar: Option<&str>) -> Diagno
     }
 }
 
-/// A type name that nothing declares.
+/// Builds the error for a type name that is not declared.
 pub fn unknown_type(span: Span, name: &str, similar: Option<&str>) -> Diagnostic {
     let found = Diagnostic::error(codes::UNKNOWN_TYPE, span, format!("unknown type `{name}`"))
         .here("not declared in this scope");
-    match (foreign_type(name), similar) {
+    match (foreign_type_help(name), similar) {
         (Some(help), _) => found.help(help),
         (None, Some(similar)) => found.did_you_mean(similar),
         (None, None) => found.help(format!("declare it above, as in `type {name} = Int`")),
     }
 }
 
-/// Suggestions for types of other languages.
-fn foreign_type(name: &str) -> Option<&'static str> {
+/// Returns the help text that shows the evml equivalent if `name` is a type of other languages, as
+/// `Option` or `i64` is.
+fn foreign_type_help(name: &str) -> Option<&'static str> {
     Some(match name {
         "option" | "Option" | "Maybe" | "Optional" => {
             "an optional value has a type such as `Int + Unit`"
@@ -242,7 +246,7 @@ fn foreign_type(name: &str) -> Option<&'static str> {
     })
 }
 
-/// A name declared twice where that is not allowed.
+/// Builds the error for a second declaration of a name that may be declared only once.
 pub fn already_declared(span: Span, name: &str, first: Span) -> Diagnostic {
     Diagnostic::error(codes::ALREADY_DECLARED, span, format!("`{name}` is already declared"))
         .here("declared again here")
@@ -250,14 +254,14 @@ pub fn already_declared(span: Span, name: &str, first: Span) -> Diagnostic {
         .help("give one of the two another name")
 }
 
-/// A built-in constructor as a variable.
+/// Builds the error for rebinding a reserved name such as `nil` or `inl`.
 pub fn reserved_constructor(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::RESERVED_CONSTRUCTOR, span, format!("`{name}` cannot be rebound"))
         .here("always means the built-in")
         .help(format!("use another name, such as `{name}1`"))
 }
 
-/// Two messages with one header.
+/// Builds the error for two messages with the same header.
 pub fn duplicate_header(span: Span, header: &str, first: Span) -> Diagnostic {
     Diagnostic::error(
         codes::DUPLICATE_HEADER,
@@ -269,15 +273,15 @@ pub fn duplicate_header(span: Span, header: &str, first: Span) -> Diagnostic {
     .help("name a different header after a comma, as in ``output m, ``other`` : T``")
 }
 
-/// One name for two messages.
-pub fn message_twice(span: Span, name: &str, first: Span) -> Diagnostic {
+/// Builds the error for two messages with the same name.
+pub fn duplicate_message_name(span: Span, name: &str, first: Span) -> Diagnostic {
     Diagnostic::error(codes::SEVERAL_NAMES, span, format!("two messages have the name `{name}`"))
         .here("the second")
         .label(first, "the first")
         .help("give one of the two another name; its header can stay")
 }
 
-/// Two specifications that have different bodies for messages with one header.
+/// Builds the error for two specifications that declare the same header with different body types.
 pub fn header_of_another_type(
     span: Span,
     header: &str,
@@ -292,14 +296,14 @@ pub fn header_of_another_type(
         .help("a header identifies a message: give both the same type, or different headers")
 }
 
-/// A message with the header of the boot message.
+/// Builds the error for a message that uses the reserved header of the boot message.
 pub fn reserved_header(span: Span) -> Diagnostic {
     Diagnostic::error(codes::RESERVED_HEADER, span, "the header ``evc boot`` is reserved")
         .here("conflicts with the boot event of a node")
         .help("give the message or the specification another name")
 }
 
-/// A sending component of an input.
+/// Builds the error for using a sending component, such as `m'send`, of an input message.
 pub fn input_is_never_sent(span: Span, used: &str, message: &str, declared: Span) -> Diagnostic {
     let title = format!("`{used}` does not exist: an input is never sent by the system");
     Diagnostic::error(codes::INPUT_IS_NEVER_SENT, span, title)
@@ -308,8 +312,8 @@ pub fn input_is_never_sent(span: Span, used: &str, message: &str, declared: Span
         .help(format!("declare `internal {message} : …` if the processes send it to each other"))
 }
 
-/// A type declared under the name of a built-in one.
-pub fn built_in_type(span: Span, name: &str) -> Diagnostic {
+/// Builds the error for declaring a type with the name of a built-in type.
+pub fn built_in_type_redefined(span: Span, name: &str) -> Diagnostic {
     let title = format!("the built-in type `{name}` cannot be redefined");
     Diagnostic::error(codes::ALREADY_DECLARED, span, title)
         .here("always means the built-in")

@@ -3,8 +3,8 @@
 use evc_base::{Diagnostic, Span, codes};
 use evc_syntax::ast::Name;
 
-/// A name after `on` that is neither a message nor a class.
-pub fn unknown_handled(name: &Name, similar: Option<&str>) -> Diagnostic {
+/// Builds the error for a name after `on` that is neither a message nor a class.
+pub fn unknown_handled_message(name: &Name, similar: Option<&str>) -> Diagnostic {
     let title = format!("unknown message `{}`", name.text);
     let found = Diagnostic::error(codes::UNKNOWN_NAME, name.span, title)
         .here("no message, action or class above has this name");
@@ -14,23 +14,28 @@ pub fn unknown_handled(name: &Name, similar: Option<&str>) -> Diagnostic {
     }
 }
 
-/// A handler with more than three arguments.
-pub fn handler_arguments(span: Span, count: usize) -> Diagnostic {
+/// Builds the error for a handler with more than three arguments.
+pub fn too_many_handler_arguments(span: Span, count: usize) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, "this handler has too many arguments")
         .expected("3: the location, the message and the state", count.to_string())
         .help("take the parts of a message with one pattern, as in `on ask slf (a, b) s = …`")
 }
 
-/// A branch of a handler whose bag may be the next state or the messages.
+/// Builds the error for a branch of a handler that returns a bag which could be either the next
+/// state or the messages to send.
 pub fn ambiguous_branch(span: Span) -> Diagnostic {
-    Diagnostic::error(codes::TYPE_MISMATCH, span, "this bag may be the next state or the messages")
-        .here("the state of the process is a bag, too")
-        .expected("a pair of the next state and the messages", "a bag")
-        .help("write `(s, {})` to keep the state `s`, or `({}, {})` to empty it")
+    Diagnostic::error(
+        codes::TYPE_MISMATCH,
+        span,
+        "this bag is ambiguous: it could be the next state or the messages to send",
+    )
+    .here("the state of the process is a bag, too")
+    .expected("a pair of the next state and the messages", "a bag")
+    .help("write `(s, {})` to keep the state `s`, or `({}, {})` to empty it")
 }
 
-/// A handler that gives neither a state nor a bag nor both.
-pub fn handler_result(span: Span, state: &str, bag: &str, found: &str) -> Diagnostic {
+/// Builds the error for a handler that returns neither a state, nor a bag, nor a pair of both.
+pub fn wrong_handler_result(span: Span, state: &str, bag: &str, found: &str) -> Diagnostic {
     let help = if found == "Interface" || found.ends_with("* Interface") {
         "a handler sends a bag of instructions: write `{m'send l value}`, with braces"
     } else if found.ends_with("Interface List") {
@@ -47,8 +52,8 @@ pub fn handler_result(span: Span, state: &str, bag: &str, found: &str) -> Diagno
         .help(help)
 }
 
-/// A second handler of a message that gives a next state.
-pub fn handler_twice(span: Span, message: &str, first: Span) -> Diagnostic {
+/// Builds the error for two handlers of the same message that both return a next state.
+pub fn duplicate_state_handler(span: Span, message: &str, first: Span) -> Diagnostic {
     let title = format!("two handlers of `{message}` return a next state");
     Diagnostic::error(codes::DUPLICATE_HANDLER, span, title)
         .label(first, "the first one")

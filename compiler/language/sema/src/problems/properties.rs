@@ -1,12 +1,12 @@
-//! Findings about properties, assumptions and guarantees.
+//! Diagnostics about properties, assumptions and guarantees.
 
 use evc_base::{Diagnostic, Span, codes};
 
 use crate::hir::{Direction, Message};
 use crate::past::{Present, PresentKind};
 
-/// Two properties with one name.
-pub fn property_twice(span: Span, name: &str, first: Span) -> Diagnostic {
+/// Builds the error for two properties with the same name.
+pub fn duplicate_property_name(span: Span, name: &str, first: Span) -> Diagnostic {
     let title = format!("two properties have the name `{name}`");
     Diagnostic::error(codes::SEVERAL_NAMES, span, title)
         .here("the second")
@@ -14,16 +14,18 @@ pub fn property_twice(span: Span, name: &str, first: Span) -> Diagnostic {
         .help("give one of the two another name")
 }
 
-/// A class in a property with too many argument patterns.
+/// Builds the error for a property that gives its class more argument patterns than the class
+/// takes.
 pub fn too_many_patterns(span: Span, name: &str, takes: usize, given: usize) -> Diagnostic {
     let title = format!("`{name}` is given too many arguments");
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here("has no argument to match")
-        .expected(count(takes), given.to_string())
+        .expected(format_argument_count(takes), given.to_string())
         .help("remove the surplus patterns: values of the class are matched after `on`")
 }
 
-fn count(arguments: usize) -> String {
+/// Formats a number of arguments: "no arguments", "1 argument", "2 arguments".
+fn format_argument_count(arguments: usize) -> String {
     match arguments {
         0 => "no arguments".to_owned(),
         1 => "1 argument".to_owned(),
@@ -31,22 +33,26 @@ fn count(arguments: usize) -> String {
     }
 }
 
-/// A property of a value that is not a class, or of a function without all its arguments.
+/// Builds the error for a property that observes something other than an event class. `lacking` is
+/// set if it is a function that only needs more arguments.
 pub fn observes_no_class(span: Span, name: &str, found: &str, lacking: bool) -> Diagnostic {
-    let title = match lacking {
-        true => format!("`{name}` needs more arguments to be a class"),
-        false => format!("`{name}` is not an event class"),
+    let title = if lacking {
+        format!("`{name}` needs more arguments to be a class")
+    } else {
+        format!("`{name}` is not an event class")
     };
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here(format!("this is `{found}`"))
         .expected("an event class", format!("`{found}`"))
-        .help(match lacking {
-            true => format!("add a variable for each argument, as in `in {name} x`"),
-            false => "a property observes a class: name one defined with `class`".to_owned(),
+        .help(if lacking {
+            format!("add a variable for each argument, as in `in {name} x`")
+        } else {
+            "a property observes a class: name one defined with `class`".to_owned()
         })
 }
 
-/// A global invariant of a class that shows the effect of an event only at the next event.
+/// Builds the error for a global property whose class reflects an event only at the next event, and
+/// so lags behind the current state.
 pub fn lags_behind(span: Span, name: &str, part: &Present) -> Diagnostic {
     let title = format!("`{name}` does not show the current state");
     let found = Diagnostic::error(codes::NOT_A_STATE, span, title).here("lags one event behind");
@@ -54,12 +60,15 @@ pub fn lags_behind(span: Span, name: &str, part: &Present) -> Diagnostic {
         Some(inside) => found.label(inside, "this is the value before the last event"),
         None => found,
     };
-    found.help("compose it of states after the event: `State (…)`, or `P'state` of a process `P`")
+    found.help(
+        "build it from classes that give the state after the event: `State (…)`, or `P'state` of \
+         a process `P`",
+    )
 }
 
-/// A property about states, of a class that has values only at certain events. `form` is the
-/// property's kind, with its article.
-pub fn has_no_last_value(span: Span, name: &str, form: &str, part: &Present) -> Diagnostic {
+/// Builds the error for a property about states whose class has values only at certain events.
+/// `form` names the kind of property, as in "a convergence".
+pub fn no_value_between_events(span: Span, name: &str, form: &str, part: &Present) -> Diagnostic {
     let title = format!("`{name}` has no value between events");
     let what = match &part.kind {
         PresentKind::Message(class) => format!("`{class}` observes an event"),
@@ -70,11 +79,11 @@ pub fn has_no_last_value(span: Span, name: &str, form: &str, part: &Present) -> 
         Some(inside) => found.label(inside, what),
         None => found,
     };
-    found.help(format!("{form} is about states: remember the value in a `State (…)`"))
+    found.help(format!("{form} can only read states, so store the value in a `State (…)`"))
 }
 
-/// An assumption or guarantee that is not a `Prop`.
-pub fn no_named_proposition(span: Span, name: &str, found: &str, is_bool: bool) -> Diagnostic {
+/// Builds the error for a name after `assume` or `guarantee` whose type is not `Prop`.
+pub fn name_is_not_proposition(span: Span, name: &str, found: &str, is_bool: bool) -> Diagnostic {
     Diagnostic::error(codes::NOT_A_PROPOSITION, span, format!("`{name}` is not a proposition"))
         .here(format!("this is `{found}`"))
         .expected("`Prop`", format!("`{found}`"))
@@ -85,31 +94,43 @@ pub fn no_named_proposition(span: Span, name: &str, found: &str, is_bool: bool) 
         })
 }
 
-/// `m'undelivered` for a message that nodes do not send to nodes.
+/// Builds the error for `m'undelivered` where `m` is not an internal message.
 pub fn undelivered_is_not_internal(span: Span, message: &Message) -> Diagnostic {
     let name = &message.name;
     let (kind, fix) = match message.direction {
-        Direction::Output => ("an output", "state the claim about its events, with `observes`"),
-        Direction::Action => ("an action", "state the claim about the state that enables it"),
-        _ => ("an input", "count in a state what has arrived, or declare the message `internal`"),
+        Direction::Output => {
+            ("an output", "write a claim about the output's events, with `observes`")
+        }
+        Direction::Action => ("an action", "write a claim about the state that enables the action"),
+        _ => (
+            "an input",
+            "count the received messages in a state, or declare the message `internal`",
+        ),
     };
-    Diagnostic::error(codes::NOT_A_STATE, span, format!("`{name}` is never undelivered"))
-        .label(message.span, format!("this is {kind}"))
-        .expected("an `internal` message", kind)
-        .help(format!("`'undelivered` is for messages between nodes: {fix}"))
+    Diagnostic::error(
+        codes::NOT_A_STATE,
+        span,
+        format!("`'undelivered` cannot be used with `{name}`"),
+    )
+    .label(message.span, format!("this is {kind}"))
+    .expected("an `internal` message", kind)
+    .help(format!("`'undelivered` applies only to messages between nodes; instead, {fix}"))
 }
 
-/// `m'undelivered @ nodes`.
+/// Builds the error for `m'undelivered @ nodes`, since undelivered messages cannot be restricted
+/// with `@`.
 pub fn undelivered_at_nodes(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::NOT_A_STATE, span, format!("`{name}` takes no `@`"))
         .help("select the receivers in the body, as in `forall (to, body) in w : to = leader => …`")
 }
 
-/// `m'undelivered` anywhere but in a head with `all`.
+/// Builds the error for `m'undelivered` anywhere except after `on all … in` in the head of a
+/// property.
 pub fn undelivered_outside_head(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::NOT_A_STATE, span, format!("`{name}` is not a class"))
         .here("no node knows these messages")
         .help(format!(
-            "bind it in the head of an invariant, a convergence or a condition: `on all w in {name}`"
+            "use it only in the `on all` clause of an `invariant`, `convergence` or `condition`, \
+             as in `on all w in {name}`"
         ))
 }

@@ -1,12 +1,12 @@
 //! Diagnostics about records and generators.
 
-use evc_base::{Diagnostic, Span, codes, listed};
+use evc_base::{Diagnostic, Span, codes, quoted_list};
 use evc_syntax::ast::Name;
 use smol_str::SmolStr;
 
-use super::either;
+use super::join_with_or;
 
-/// A field that a record type lacks.
+/// Builds the error for a field that the type `record` does not have.
 pub fn unknown_field(
     name: &Name,
     record: &str,
@@ -22,11 +22,11 @@ pub fn unknown_field(
             .help(format!("put blanks around the `-` that follows `{left}`, to subtract"))
             .instead(format!("{left} - {right}")),
         (None, Some(similar)) => found.did_you_mean(similar),
-        (None, None) => found.help(format!("its fields are {}", listed(fields))),
+        (None, None) => found.help(format!("its fields are {}", quoted_list(fields))),
     }
 }
 
-/// A field that no record type has.
+/// Builds the error for a field that no record type has.
 pub fn field_of_no_record(name: &Name, similar: Option<&SmolStr>) -> Diagnostic {
     let title = format!("no record has a field `{}`", name.text);
     let found = Diagnostic::error(codes::UNKNOWN_FIELD, name.span, title).here("unknown field");
@@ -36,12 +36,12 @@ pub fn field_of_no_record(name: &Name, similar: Option<&SmolStr>) -> Diagnostic 
     }
 }
 
-/// The note for a dot that looks like the access to a field.
-pub fn dot_is_a_cons(name: &str) -> String {
+/// Returns the note that explains that the dot before `name` is list cons and not a field access.
+pub fn dot_is_cons_note(name: &str) -> String {
     format!("`.` puts an element before a list, unless a record type has the field `{name}`")
 }
 
-/// A record with fields that no written type has.
+/// Builds the error for a record literal whose fields match no declared record type.
 pub fn no_record_type(span: Span, names: &[&str]) -> Diagnostic {
     let fields: Vec<String> = names.iter().map(|name| format!("{name} : …")).collect();
     Diagnostic::error(codes::UNKNOWN_FIELD, span, "no record type has these fields")
@@ -49,25 +49,27 @@ pub fn no_record_type(span: Span, names: &[&str]) -> Diagnostic {
         .help(format!("declare `type R = {{{}}}`", fields.join("; ")))
 }
 
-/// A record that lacks fields of its type.
+/// Builds the error for a record literal that lacks the `missing` fields of its type.
 pub fn missing_fields(span: Span, record: &str, missing: &[&SmolStr]) -> Diagnostic {
     let noun = if missing.len() == 1 { "field" } else { "fields" };
-    let title = format!("this `{record}` lacks the {noun} {}", listed(missing));
+    let title = format!("this `{record}` lacks the {noun} {}", quoted_list(missing));
     let added: Vec<String> = missing.iter().map(|field| format!("{field} := …")).collect();
     Diagnostic::error(codes::MISSING_FIELD, span, title)
         .here("a record needs every field of its type")
         .help(format!("add `{}`, or update another record: `{{r with …}}`", added.join("; ")))
 }
 
-/// The fields of an earlier record type in another order.
-pub fn field_order(span: Span, first: Span, order: &[SmolStr]) -> Diagnostic {
+/// Builds the error for a record type that lists the fields of an earlier record type in another
+/// order.
+pub fn conflicting_field_order(span: Span, first: Span, order: &[SmolStr]) -> Diagnostic {
     Diagnostic::error(codes::FIELD_ORDER, span, "these fields are written in two orders")
         .label(first, "first written here")
         .note("the order of fields is a part of the type: it is their order in messages")
         .help(format!("write them in the order `{}`", order.join("; ")))
 }
 
-/// A field of a value that is no record. The caller adds the hint.
+/// Builds the error for accessing a field of a value that is not a record. The caller adds the help
+/// text.
 pub fn not_a_record(span: Span, found: &str, field: &Name) -> Diagnostic {
     let title = format!("`{found}` is not a record, so it has no field `{}`", field.text);
     Diagnostic::error(codes::UNKNOWN_FIELD, span, title)
@@ -75,12 +77,13 @@ pub fn not_a_record(span: Span, found: &str, field: &Name) -> Diagnostic {
         .expected(format!("a record with a field `{}`", field.text), format!("`{found}`"))
 }
 
-/// A field of a value whose type is unknown, where these record types have the field.
-pub fn unknown_record(span: Span, field: &str, having: &[String]) -> Diagnostic {
+/// Builds the error for accessing `field` of a value whose record type cannot be inferred. `having`
+/// lists the record types with that field.
+pub fn undetermined_record_type(span: Span, field: &str, having: &[String]) -> Diagnostic {
     let first = having.first().map_or("R", String::as_str);
     let note = match having {
         [_] => format!("`{first}` has the field `{field}`, but lacks another field that is used"),
-        _ => format!("the field `{field}` may belong to {}", either(having)),
+        _ => format!("the field `{field}` may belong to {}", join_with_or(having)),
     };
     Diagnostic::error(codes::UNSOLVED_TYPE, span, "the type of this record is not known")
         .here("nothing in its declaration says which record it is")
@@ -88,14 +91,14 @@ pub fn unknown_record(span: Span, field: &str, having: &[String]) -> Diagnostic 
         .help(format!("write the type where its variable is bound, as in `(r : {first})`"))
 }
 
-/// A generator whose collection has an unknown type.
-pub fn unknown_collection(span: Span) -> Diagnostic {
+/// Builds the error for a generator whose collection has a type that cannot be inferred.
+pub fn undetermined_collection_type(span: Span) -> Diagnostic {
     Diagnostic::error(codes::UNSOLVED_TYPE, span, "the type of this collection is not known")
         .here("it may be a list, a bag, a set, a map or an option")
         .help("write the type where its variable is bound, as in `(xs : Int List)`")
 }
 
-/// A generator without a collection.
+/// Builds the error for a generator over a value that is not a collection.
 pub fn not_a_collection(span: Span, found: &str) -> Diagnostic {
     let help = match found {
         "Int" => "write `from-upto 0 n` for the numbers from 0 to n - 1",
@@ -108,15 +111,17 @@ pub fn not_a_collection(span: Span, found: &str) -> Diagnostic {
         .help(help)
 }
 
-/// A generator of a list that takes its values from a bag.
+/// Builds the error for a list comprehension whose generator iterates over a bag, which has no
+/// order.
 pub fn list_from_bag(span: Span) -> Diagnostic {
     Diagnostic::error(codes::NOT_A_COLLECTION, span, "a list cannot be made from a bag")
         .here("a bag has no order")
         .help("collect a bag, `{e | …}`, or a set, `{| e | … |}`")
 }
 
-/// The first field of a record with another sign than `:=`, or with none.
-pub fn field_without_becomes(name: &Name, sign: Option<&str>) -> Diagnostic {
+/// Builds the error for a record literal whose first field is followed by `sign` (`=` or `:`), or
+/// by nothing, instead of `:=`.
+pub fn field_without_assignment(name: &Name, sign: Option<&str>) -> Diagnostic {
     let field = &name.text;
     let (here, help) = match sign {
         Some(sign) => (
@@ -133,7 +138,7 @@ pub fn field_without_becomes(name: &Name, sign: Option<&str>) -> Diagnostic {
         .help(help)
 }
 
-/// The name of a type before a record.
+/// Builds the error for a record literal preceded by a type name, as in `R {a := 1}`.
 pub fn record_with_name(name: &Name) -> Diagnostic {
     Diagnostic::error(codes::SYNTAX, name.span, "a record is written without the name of its type")
         .here("its fields say which type it has")
@@ -141,8 +146,8 @@ pub fn record_with_name(name: &Name) -> Diagnostic {
         .instead("")
 }
 
-/// A number after a dot, as if it selected a component of a tuple.
-pub fn numbered_part(span: Span) -> Diagnostic {
+/// Builds the error for selecting a tuple component by number, as in `pair.1`.
+pub fn numbered_tuple_access(span: Span) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, "the components of a tuple have no numbers")
         .here("`.` puts an element before a list")
         .help("write `fst p` or `snd p`, or take the tuple apart: `let (a, b) = p in …`")

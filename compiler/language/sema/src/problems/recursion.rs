@@ -1,19 +1,19 @@
-//! Findings about recursive definitions and `typeof`.
+//! Diagnostics about recursive definitions and `typeof`.
 
 use evc_base::{Diagnostic, Span, codes};
 
 /// How the body of a `classrec` deviates from `X || Y >>= F`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NotRecursive {
-    /// It is not made by `||`.
+    /// The outermost operator of the body is not `||`.
     NoParallel,
-    /// The right side of `||` is not made by `>>=`.
+    /// The right operand of `||` is not a `>>=`.
     NoDelegation,
     /// The right side of `>>=` is not the class itself.
     OtherClass,
 }
 
-/// A `classrec` of another form.
+/// Builds the error for a `classrec` whose body does not have the form `X || Y >>= F`.
 pub fn bad_class_recursion(span: Span, name: &str, wrong: NotRecursive) -> Diagnostic {
     let title = format!("`classrec {name}` does not have the shape of a recursive class");
     Diagnostic::error(codes::BAD_RECURSION, span, title)
@@ -27,7 +27,7 @@ pub fn bad_class_recursion(span: Span, name: &str, wrong: NotRecursive) -> Diagn
         .help(format!("write `classrec {name} p = X || Y >>= {name}`"))
 }
 
-/// A recursive class that is named in its `X` or `Y`.
+/// Builds the error for a `classrec F p = X || Y >>= F` that also refers to `F` inside `X` or `Y`.
 pub fn class_recursion_elsewhere(span: Span, name: &str) -> Diagnostic {
     let title = format!("`{name}` refers to itself before the end of its `classrec`");
     Diagnostic::error(codes::BAD_RECURSION, span, title)
@@ -35,8 +35,8 @@ pub fn class_recursion_elsewhere(span: Span, name: &str) -> Diagnostic {
         .help(format!("in `X || Y >>= {name}`, neither `X` nor `Y` may name `{name}`"))
 }
 
-/// The answer to `typeof`.
-pub fn type_of(span: Span, name: &str, ty: &str) -> Diagnostic {
+/// Builds the informational diagnostic that answers `typeof (name)` with the type `ty`.
+pub fn typeof_answer(span: Span, name: &str, ty: &str) -> Diagnostic {
     Diagnostic::answer(codes::TYPE_OF, span, format!("`{name}` is `{ty}`"))
         .here(format!("this is `{ty}`"))
         .help("remove `typeof` when you no longer need it")

@@ -1,11 +1,13 @@
-//! Diagnostics for a text that wants to send an input of an included text, as the stand-in for a
-//! database does. Only a declaration with the header of that input is the same message.
+//! Diagnostics for a specification that tries to send an input of an included file, as the stand-in
+//! for a database does. It must declare a message with that input's header, since only then are the
+//! two the same message.
 
 use evc_base::{Diagnostic, Span, codes};
 
 use crate::hir::{Hir, Message};
 
-/// A sending component of an input of an included text, if that input can be declared again.
+/// Builds the error for sending `input`, an input of an included file, and suggests the declaration
+/// that allows it. Returns `None` if the input cannot be redeclared.
 pub fn included_input_is_never_sent(
     hir: &Hir,
     span: Span,
@@ -13,36 +15,42 @@ pub fn included_input_is_never_sent(
     input: &Message,
 ) -> Option<Diagnostic> {
     let name = &input.name;
-    let declaration = redeclaration(hir, input)?;
+    let declaration = format_redeclaration(hir, input)?;
     let title = format!("`{used}` does not exist: an input is never sent by the system");
     let diagnostic = Diagnostic::error(codes::INPUT_IS_NEVER_SENT, span, title)
         .here("cannot be sent")
         .label(input.span, format!("`{name}` is an input"))
-        .help(format!("use `{name}'send` after this declaration with its header: {declaration}"));
+        .help(format!(
+            "to send it with `{name}'send`, first declare a message with the same header: \
+             {declaration}"
+        ));
     Some(diagnostic)
 }
 
-/// An internal message that nobody receives, because only its name is that of an included input.
+/// Builds the warning for an internal `message` that is never received because it has the name, but
+/// not the header, of the included `input`. Returns `None` if the input cannot be redeclared.
 pub fn namesake_is_never_received(
     hir: &Hir,
     message: &Message,
     input: &Message,
 ) -> Option<Diagnostic> {
-    let declaration = redeclaration(hir, input)?;
+    let declaration = format_redeclaration(hir, input)?;
     let title = format!("the internal message `{}` is never received", message.name);
     let diagnostic = Diagnostic::warning(codes::NEVER_RECEIVED, message.span, title)
         .here("no class in `main` handles it")
         .label(input.span, "this input has the same name, but another header")
-        .help(format!("to send that input, give the declaration its header: {declaration}"));
+        .help(format!(
+            "to send that input, declare this message with the input's header: {declaration}"
+        ));
     Some(diagnostic)
 }
 
 /// Returns a declaration such as ``` internal loaded, ``loaded`` : r_Move ```, for the input
 /// `loaded` of the include `r`. There is none if the header is computed.
-fn redeclaration(hir: &Hir, input: &Message) -> Option<String> {
+fn format_redeclaration(hir: &Hir, input: &Message) -> Option<String> {
     let include = &hir[input.include?];
     let header = input.header.literal()?.join(" ");
-    // The including text knows the types of an included one only with its name in front.
+    // The including file can refer to the types of an included file only by their prefixed names.
     let declaring_include = |name: &str| {
         let is_beside_input =
             |declared: &str, span: Span| declared == name && span.file == input.span.file;

@@ -1,10 +1,11 @@
-//! Findings about explicit type variables and declared types.
+//! Diagnostics about explicit type variables, declared types and overloaded constants.
 
 use evc_base::{Diagnostic, Span, codes};
 
 use crate::mismatch::Mismatch;
 
-/// An explicit variable, by name and place, where another type is needed or found.
+/// Builds the error for the type variable `name`, written at `place`, which stands for every type
+/// but would have to be `other`.
 pub fn variable_not_general(
     span: Span,
     name: &str,
@@ -26,7 +27,7 @@ pub fn variable_not_general(
     error.help(format!("write the type that is meant instead of `{name}`, or no annotation"))
 }
 
-/// Two explicit variables, by name and place, that would be the same type.
+/// Builds the error for two distinct written type variables that would have to be the same type.
 pub fn variables_differ(
     span: Span,
     first: &str,
@@ -46,7 +47,8 @@ pub fn variables_differ(
         .help(format!("write `{first}` in both places"))
 }
 
-/// An explicit variable that would leave its definition.
+/// Builds the error for a written type variable that would escape the definition that it belongs
+/// to.
 pub fn variable_escapes(span: Span, name: &str, place: Span) -> Diagnostic {
     let title =
         format!("`{name}` stands for every type, but the surrounding definition fixes its type");
@@ -56,7 +58,8 @@ pub fn variable_escapes(span: Span, name: &str, place: Span) -> Diagnostic {
         .help(format!("leave `{name}` out here, or annotate that outer variable with `{name}`"))
 }
 
-/// An explicit variable in a declared type that does not take it.
+/// Builds the error for a type variable in a type's definition that is not one of the type's
+/// parameters.
 pub fn undeclared_variable(span: Span, name: &str) -> Diagnostic {
     let title = format!("unknown type variable `{name}`");
     Diagnostic::error(codes::UNKNOWN_TYPE, span, title)
@@ -66,7 +69,8 @@ pub fn undeclared_variable(span: Span, name: &str) -> Diagnostic {
         ))
 }
 
-/// An undetermined variable of a message or parameter; `known` is the known part of its type.
+/// Builds the error for a type variable of a message or parameter that the program does not
+/// determine. `known` is the part of its type that is determined.
 pub fn unsolved_variable(span: Span, name: &str, known: Option<String>) -> Diagnostic {
     let title = format!("nothing determines the type `{name}`");
     Diagnostic::error(codes::UNSOLVED_TYPE, span, title)
@@ -77,23 +81,23 @@ pub fn unsolved_variable(span: Span, name: &str, known: Option<String>) -> Diagn
         .help("write the type that is meant")
 }
 
-/// A type parameter or type constant whose declared type is not `Type`.
-pub fn type_of_types(span: Span, name: &str) -> Diagnostic {
+/// Builds the error for a type parameter or type constant whose declared type is not `Type`.
+pub fn not_declared_as_type(span: Span, name: &str) -> Diagnostic {
     let title = format!("`{name}` is declared as a type, but not of type `Type`");
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here("this is not `Type`")
         .help(format!("a declared type with variables is written `'a {name} : Type`"))
 }
 
-/// A type that is declared with a decider, but not as `Type * T Deq`.
-pub fn decider_type(span: Span, name: &str) -> Diagnostic {
+/// Builds the error for a type with a decider that is not declared as `Type * T Deq`.
+pub fn wrong_decider_type(span: Span, name: &str) -> Diagnostic {
     let title = "this does not declare a type with its decider";
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here("expected `Type` and the type of the decider")
         .help(format!("write `Type * {name} Deq`"))
 }
 
-/// A constraint on a type parameter.
+/// Builds the error for a constraint on a type parameter, since only value parameters can have one.
 pub fn constraint_of_type(span: Span, name: &str) -> Diagnostic {
     let title = format!("`{name}` is a type, and a type cannot be constrained");
     Diagnostic::error(codes::NOT_A_PROPOSITION, span, title)
@@ -101,8 +105,9 @@ pub fn constraint_of_type(span: Span, name: &str) -> Diagnostic {
         .help("remove the constraint, or write it on a parameter of this type")
 }
 
-/// A choice of an overloaded constant with the wrong number of types.
-pub fn choice_size(span: Span, expected: usize, found: usize) -> Diagnostic {
+/// Builds the error for an alternative of an overloaded constant that has the wrong number of
+/// types.
+pub fn wrong_choice_size(span: Span, expected: usize, found: usize) -> Diagnostic {
     let title = "an alternative must have one type for each variable";
     Diagnostic::error(codes::BAD_OVERLOADING, span, title)
         .here(format!("{found} given"))
@@ -112,7 +117,7 @@ pub fn choice_size(span: Span, expected: usize, found: usize) -> Diagnostic {
         )
 }
 
-/// A choice of an overloaded constant that is any type.
+/// Builds the error for an alternative of an overloaded constant that is a bare type variable.
 pub fn choice_is_variable(span: Span) -> Diagnostic {
     let title = "an alternative for any type cannot be distinguished from the others";
     Diagnostic::error(codes::BAD_OVERLOADING, span, title)
@@ -120,8 +125,9 @@ pub fn choice_is_variable(span: Span) -> Diagnostic {
         .help("write a type constructor, as in `'a List`")
 }
 
-/// Two choices of an overloaded constant with the same outermost constructors.
-pub fn choices_alike(span: Span, first: Span) -> Diagnostic {
+/// Builds the error for two alternatives of an overloaded constant with the same outermost type
+/// constructors.
+pub fn indistinguishable_choices(span: Span, first: Span) -> Diagnostic {
     let title = "two alternatives cannot be distinguished";
     Diagnostic::error(codes::BAD_OVERLOADING, span, title)
         .here("has the same outermost type constructors as the first")
@@ -131,7 +137,8 @@ pub fn choices_alike(span: Span, first: Span) -> Diagnostic {
         )
 }
 
-/// A variable of an overloaded constant that its type does not have.
+/// Builds the error for a constant that is overloaded in a variable `var` that does not occur in
+/// its type.
 pub fn overloading_unused(span: Span, var: &str) -> Diagnostic {
     let title =
         format!("the type of this constant lacks `{var}`, so no use can choose an alternative");
@@ -140,16 +147,16 @@ pub fn overloading_unused(span: Span, var: &str) -> Diagnostic {
         .help(format!("write `{var}` in the constant's type, or leave it out after `with`"))
 }
 
-/// A use of an overloaded constant for which several choices are possible.
+/// Builds the error for a use of an overloaded constant that several alternatives fit.
 pub fn unresolved_overloading(span: Span, name: &str, choices: &[String]) -> Diagnostic {
     let title = format!("this use of the overloaded `{name}` is ambiguous");
     Diagnostic::error(codes::UNRESOLVED_OVERLOADING, span, title)
-        .here(format!("could be the one for {}", either(choices)))
+        .here(format!("could be the one for {}", join_with_or(choices)))
         .help("annotate it or an operand with its type, as in `(x : Int)`")
 }
 
-/// A use of an overloaded constant for which no choice is possible.
-pub fn no_choice(
+/// Builds the error for a use of an overloaded constant that no alternative fits.
+pub fn no_matching_overload(
     span: Span,
     name: &str,
     declared: Span,
@@ -160,12 +167,12 @@ pub fn no_choice(
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here(format!("used with `{found}`"))
         .label(declared, "declared here")
-        .expected(either(choices), format!("`{found}`"))
+        .expected(join_with_or(choices), format!("`{found}`"))
         .help("use it with one of the types it is declared for")
 }
 
-/// A list of types for a text.
-pub fn either(choices: &[String]) -> String {
+/// Formats `choices` as alternatives for a message, each in backticks: "`A`, `B` or `C`".
+pub fn join_with_or(choices: &[String]) -> String {
     let quoted: Vec<_> = choices.iter().map(|choice| format!("`{choice}`")).collect();
     match quoted.split_last() {
         Some((last, [])) => last.clone(),

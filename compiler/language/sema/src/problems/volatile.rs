@@ -3,22 +3,26 @@
 use evc_base::{Diagnostic, Span, codes};
 use evc_syntax::ast::Name;
 
-/// A message with the header of a restart that is no input without a body.
-pub fn restart_is_input(span: Span, name: &str) -> Diagnostic {
+/// Builds the error for a message that has the reserved header of a restart but is not an input
+/// with a `Unit` body.
+pub fn bad_restart_declaration(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::RESERVED_HEADER, span, "the header ``evc restarted`` is reserved")
         .here("a node receives this message when it restarts")
         .help(format!("declare it as `input {name}, ``evc restarted`` : Unit`"))
 }
 
-/// A name after `volatile` that is not defined as a state.
+/// Builds the error for a name after `volatile` that is not a process, a `State` or a `Memory`.
 pub fn volatile_without_state(name: &Name) -> Diagnostic {
     let title = format!("`{}` has no state of its own", name.text);
     Diagnostic::error(codes::BAD_VOLATILE, name.span, title)
         .expected("a process, or a class defined as `State (…)` or `Memory (…)`", "another value")
-        .help("name the state that it uses; to end a sub-process at a restart, use `until`")
+        .help(
+            "after `volatile`, name the state that this value uses; to end a sub-process at a \
+             restart, use `until`",
+        )
 }
 
-/// A field after `volatile` that the state does not have.
+/// Builds the error for a field after `volatile` that the state does not have.
 pub fn no_volatile_field(
     class: &Name,
     field: &Name,

@@ -171,7 +171,7 @@ fn warnings_about_actions() {
           3:16 `silent` no class observes it
           help: use `silent'base` in a class, or remove the action
     "#]]
-    .assert_eq(&render(text, &crate::wf::check(&program, &hir)));
+    .assert_eq(&render(text, &crate::wf::collect_warnings(&program, &hir)));
 }
 
 #[test]
@@ -213,7 +213,7 @@ fn the_axiom_of_an_action() {
             never'base observes v @ e
             => false
     "#]]
-    .assert_eq(&evc_hir::semantics::statements(&program, &hir));
+    .assert_eq(&evc_hir::semantics::format_statements(&program, &hir));
 }
 
 #[test]
@@ -224,10 +224,10 @@ fn without_messages_processes_only_act() {
     let (program, _) = evc_syntax::parse(FILE, text);
     let (hir, found) = analysed(text);
     assert_eq!(render(text, &found), "");
-    assert_eq!(render(text, &crate::wf::check(&program, &hir)), "");
+    assert_eq!(render(text, &crate::wf::collect_warnings(&program, &hir)), "");
     // `Null` would have halted, and then there would be no process.
     let mut classes = 0;
-    hir.main.expect("there is one").each(&mut |part| match part.kind {
+    hir.main.expect("there is one").for_each_subexpr(&mut |part| match part.kind {
         ExprKind::Null => panic!("it has halted"),
         ExprKind::ComposeBags(..) => classes += 1,
         _ => {}

@@ -27,10 +27,10 @@ pub(super) fn analysed(files: &[(&str, &str)]) -> (Hir, String) {
                 let place = files.iter().position(|(name, _)| *name == file.text);
                 let missing = || NotIncluded::Missing(vec![format!("{}.evml", file.text)]);
                 let found = place.map(|at| FileId(at as u32)).ok_or_else(missing);
-                includes.name(*by, SmolStr::clone(&file.text), found);
+                includes.record_resolution(*by, SmolStr::clone(&file.text), found);
             }
         }
-        includes.add(*by, program.clone());
+        includes.add_program(*by, program.clone());
     }
     let (_, root) = programs.first().expect("there is a specification");
     let library = Library { files: &[library], ..Library::default() };
@@ -446,7 +446,7 @@ fn classes_as_arguments_are_single_valued() {
     ]);
     assert_eq!(found, "");
     let single = |property: &crate::hir::Property| {
-        let (_, single) = evc_hir::semantics::suppositions(&hir, property);
+        let (_, single) = evc_hir::semantics::implicit_assumptions(&hir, property);
         format!("{}: {}", property.name, single.len())
     };
     assert_eq!(hir.properties.iter().map(single).collect::<Vec<_>>(), ["small: 1", "own: 0"]);

@@ -90,7 +90,7 @@ fn tuples_of_twelve_components() {
 fn names_compared_with_unknown_ones() {
     let known = ["alpha", "beta", "gamma"].map(SmolStr::new_static);
     let mut spelling = Spelling::new(5);
-    let mut similar = |name| spelling.similar(name, known.iter());
+    let mut similar = |name| spelling.suggest_similar(name, known.iter());
     assert_eq!(similar("gama").as_deref(), Some("gamma"));
     // Two comparisons are left, and `gamma` is the third name.
     assert_eq!(similar("gama"), None);

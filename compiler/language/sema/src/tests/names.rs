@@ -4,13 +4,13 @@ use expect_test::expect;
 use smol_str::SmolStr;
 
 use super::errors_after_syntax;
-use crate::similar;
+use crate::closest_name;
 
 #[test]
 fn similar_names() {
     let names: Vec<SmolStr> =
         ["!", "+", "n1", "N", "vote_once", "epoch", "Int"].map(SmolStr::new_static).into();
-    let found = |name: &str| similar(name, names.iter()).map(SmolStr::as_str);
+    let found = |name: &str| closest_name(name, names.iter()).map(SmolStr::as_str);
     assert_eq!(found("x"), None, "a letter resembles no operator and no other letter");
     assert_eq!(found("n"), Some("N"), "nor a longer name");
     assert_eq!(found("n2"), Some("n1"));

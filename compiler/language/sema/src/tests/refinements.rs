@@ -89,16 +89,20 @@ fn the_refined_specification_has_a_tree_of_its_own() {
     );
     // All ids are those of the new tree.
     let visit = |root: &crate::hir::Expr| {
-        root.each(&mut |expr| match &expr.kind {
+        root.for_each_subexpr(&mut |expr| match &expr.kind {
             ExprKind::Global(id, _) => assert!(!spec[*id].name.is_empty()),
             ExprKind::Component(id, _) => assert!(!spec[*id].name.is_empty()),
             ExprKind::Local(id, _) => assert!(!spec[*id].name.is_empty()),
             _ => assert!(!spec.types.show(expr.ty).is_empty()),
         });
     };
-    spec.defs.iter().for_each(|def| visit(&def.body));
+    for def in &spec.defs {
+        visit(&def.body);
+    }
     spec.main.iter().for_each(visit);
-    spec.enables.iter().for_each(|enable| visit(&enable.class));
+    for enable in &spec.enables {
+        visit(&enable.class);
+    }
     // Nothing of it is left here.
     let names = |name: &str| hir.defs.iter().filter(|def| def.name == name).count();
     assert_eq!((names("Ballot"), names("set"), names("first")), (0, 0, 1));
@@ -120,9 +124,9 @@ fn what_only_a_refinement_uses_is_used() {
     let (hir, found) = analysed(&[("paxos", &text), ("voting", VOTING)]);
     assert_eq!(found, "");
     let (program, _) = evc_syntax::parse(super::FILE, &text);
-    let found = wf::check(&program, &hir);
+    let found = wf::collect_warnings(&program, &hir);
     assert_eq!(super::render(&text, &found), "");
-    let statements = evc_hir::semantics::statements(&program, &hir);
+    let statements = evc_hir::semantics::format_statements(&program, &hir);
     let (claim, _) = statements.split_once("\n\n").expect("there are several");
     expect![[r#"
         refinement paxos_voting

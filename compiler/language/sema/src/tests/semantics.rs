@@ -1,14 +1,14 @@
 //! The statements that properties and messages stand for.
 
 use super::{FILE, analysed, render};
-use evc_hir::semantics::statements;
+use evc_hir::semantics::format_statements;
 
 #[track_caller]
 pub(super) fn stated(text: &str) -> String {
     let (hir, found) = analysed(text);
     assert_eq!(render(text, &found), "", "{text}");
     let (program, _) = evc_syntax::parse(FILE, text);
-    let statements = statements(&program, &hir);
+    let statements = format_statements(&program, &hir);
     assert!(statements.is_ascii(), "{statements}");
     statements
 }

@@ -10,7 +10,7 @@ pub(super) fn warnings(text: &str) -> String {
     let (hir, found) = analysed(text);
     assert_eq!(render(text, &found), "", "{text}");
     let (program, _) = evc_syntax::parse(FILE, text);
-    let found = wf::check(&program, &hir);
+    let found = wf::collect_warnings(&program, &hir);
     check_wording(&found);
     render(text, &found)
 }

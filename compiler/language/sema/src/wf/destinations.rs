@@ -1,4 +1,4 @@
-//! Outputs that are certainly sent to nodes.
+//! Warns about output messages that are certainly sent to a node of the system instead of a client.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,32 +8,34 @@ use super::own_exprs;
 use crate::hir::{ClassForm, Component, Direction, Expr, ExprKind, Hir, LocalId, ParamId, PatKind};
 use crate::problems;
 
-/// Reports outputs sent to the location of the sender, or to parameters where `main` is placed.
-pub(super) fn check(hir: &Hir) -> Vec<Diagnostic> {
-    let inside = Inside::of(hir);
+/// Returns a warning for each output that is sent to the sender's own location, or to a parameter
+/// at which processes are placed.
+pub(super) fn collect_warnings(hir: &Hir) -> Vec<Diagnostic> {
+    let inside = Inside::collect(hir);
     let mut found = Vec::new();
     for root in own_exprs(hir) {
-        root.each(&mut |expr| found.extend(inside.sending(hir, expr)));
+        root.for_each_subexpr(&mut |expr| found.extend(inside.diagnose_output_send(hir, expr)));
     }
     found
 }
 
-/// The expressions that are known to be locations of nodes.
+/// The variables and parameters that are known to hold the locations of nodes.
 #[derive(Default)]
 struct Inside<'h> {
-    /// The variables that contain the location of the process.
+    /// The variables that hold the process's own location.
     own: BTreeSet<LocalId>,
-    /// The parameters, and bags of them, where processes are placed.
+    /// The parameters, each a location or a bag of locations, at which `@` places processes.
     placed: BTreeSet<ParamId>,
     /// The values of local definitions.
     locals: BTreeMap<LocalId, &'h Expr>,
 }
 
 impl<'h> Inside<'h> {
-    fn of(hir: &'h Hir) -> Self {
+    /// Collects the variables and parameters of `hir` that hold the locations of nodes.
+    fn collect(hir: &'h Hir) -> Self {
         let mut inside = Self::default();
         for root in own_exprs(hir) {
-            root.each(&mut |expr| {
+            root.for_each_subexpr(&mut |expr| {
                 if let ExprKind::Let(pat, value, _) = &expr.kind
                     && let PatKind::Var(id) = pat.kind
                 {
@@ -42,24 +44,26 @@ impl<'h> Inside<'h> {
             });
         }
         for root in own_exprs(hir) {
-            root.each(&mut |expr| inside.class(hir, expr));
+            root.for_each_subexpr(&mut |expr| inside.record_class_locations(hir, expr));
         }
         inside
     }
 
-    /// Registers the functions to which a class form passes its location, and the parameters at
-    /// which `@` places a class.
-    fn class(&mut self, hir: &'h Hir, expr: &'h Expr) {
+    /// Records the node locations that the class form `expr` reveals: the location parameter of its
+    /// functions, and the parameters at which `@` places a class.
+    fn record_class_locations(&mut self, hir: &'h Hir, expr: &'h Expr) {
         match &expr.kind {
             ExprKind::Compose(function, ..)
             | ExprKind::ComposeBags(function, _)
             | ExprKind::Default(_, function)
             | ExprKind::Form(ClassForm::Output | ClassForm::OnLoc, function) => {
-                self.given_location(hir, function);
+                self.record_location_parameter(hir, function);
             }
             ExprKind::State(_, init, transitions, _) => {
-                self.given_location(hir, init);
-                transitions.iter().for_each(|(each, _)| self.given_location(hir, each));
+                self.record_location_parameter(hir, init);
+                for (each, _) in transitions {
+                    self.record_location_parameter(hir, each);
+                }
             }
             ExprKind::At(_, places) => match &places.kind {
                 ExprKind::Param(id) => {
@@ -77,9 +81,10 @@ impl<'h> Inside<'h> {
         }
     }
 
-    /// Registers the variable for the next argument of a function, the location.
-    fn given_location(&mut self, hir: &'h Hir, function: &'h Expr) {
-        let (head, args) = function.spine();
+    /// Records the next parameter of `function`, to which a class form passes the location, as
+    /// holding the process's own location.
+    fn record_location_parameter(&mut self, hir: &'h Hir, function: &'h Expr) {
+        let (head, args) = function.head_and_args();
         let mut value = match &head.kind {
             ExprKind::Global(id, _) => &hir[*id].body,
             ExprKind::Local(id, _) => match self.locals.get(id) {
@@ -99,10 +104,10 @@ impl<'h> Inside<'h> {
         }
     }
 
-    /// The warning for an expression that sends an output.
-    fn sending(&self, hir: &Hir, expr: &Expr) -> Option<Diagnostic> {
+    /// Returns a warning if `expr` sends an output message to a known node location.
+    fn diagnose_output_send(&self, hir: &Hir, expr: &Expr) -> Option<Diagnostic> {
         let ExprKind::Apply(function, to) = &expr.kind else { return None };
-        let (head, before) = function.spine();
+        let (head, before) = function.head_and_args();
         let ExprKind::Component(id, component) = head.kind else { return None };
         let delays = match component {
             Component::Send | Component::Broadcast | Component::Sign | Component::SignAll => 0,

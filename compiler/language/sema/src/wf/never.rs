@@ -1,4 +1,4 @@
-//! Classes that can never produce.
+//! Warns about classes that can never produce a value.
 
 use evc_base::Diagnostic;
 
@@ -7,21 +7,27 @@ use super::own_exprs;
 use crate::hir::{ClassForm, Expr, ExprKind, Hir};
 use crate::problems;
 
-/// Reports each class that can never produce although its parts can: the innermost cause.
-pub(super) fn check<'h>(hir: &'h Hir, firings: &mut Firings<'h>) -> Vec<Diagnostic> {
+/// Returns a warning for each class that can never produce although its parts can, so that only the
+/// innermost cause is reported.
+pub(super) fn collect_warnings<'h>(hir: &'h Hir, firings: &mut Firings<'h>) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     for root in own_exprs(hir) {
-        root.each(&mut |expr| found.extend(cause(hir, firings, expr)));
+        root.for_each_subexpr(&mut |expr| found.extend(diagnose_silent_class(hir, firings, expr)));
     }
     found
 }
 
-/// The warning for a class that never produces by itself.
-fn cause<'h>(hir: &'h Hir, firings: &mut Firings<'h>, expr: &'h Expr) -> Option<Diagnostic> {
+/// Returns a warning if the class `expr` never produces although the classes that it is built from
+/// do.
+fn diagnose_silent_class<'h>(
+    hir: &'h Hir,
+    firings: &mut Firings<'h>,
+    expr: &'h Expr,
+) -> Option<Diagnostic> {
     match &expr.kind {
         ExprKind::Compose(_, inputs, prior) => {
-            let parts: Vec<_> = inputs.iter().map(|input| firings.class(input).may).collect();
-            if parts.iter().any(Events::is_none) || !firings.class(expr).may.is_none() {
+            let parts: Vec<_> = inputs.iter().map(|input| firings.firing_of(input).may).collect();
+            if parts.iter().any(Events::is_empty) || !firings.firing_of(expr).may.is_empty() {
                 return None;
             }
             if let Some(prior) = prior.as_ref().filter(|prior| prior.default.is_none()) {
@@ -29,32 +35,32 @@ fn cause<'h>(hir: &'h Hir, firings: &mut Firings<'h>, expr: &'h Expr) -> Option<
             }
             let together = parts.iter().try_fold(None, |all: Option<Events>, part| match all {
                 None => Some(Some(part.clone())),
-                Some(all) if all.is_none() => None,
-                Some(all) => Some(Some(all.and(part))),
+                Some(all) if all.is_empty() => None,
+                Some(all) => Some(Some(all.intersection(part))),
             });
-            if together.flatten().is_some_and(|together| !together.is_none()) {
-                return Some(problems::gives_nothing(expr.span));
+            if together.flatten().is_some_and(|together| !together.is_empty()) {
+                return Some(problems::always_empty_bag(expr.span));
             }
             let parts = inputs.iter().zip(parts).filter(|(_, part)| !part.any);
-            let places = parts.map(|(input, part)| (input.span, describe(hir, &part)));
-            Some(problems::never_together(expr.span, places.collect()))
+            let places = parts.map(|(input, part)| (input.span, describe_events(hir, &part)));
+            Some(problems::inputs_never_coincide(expr.span, places.collect()))
         }
         ExprKind::At(class, places) => {
             let nowhere = matches!(&places.kind, ExprKind::Bag(places) if places.is_empty());
-            (nowhere && !firings.class(class).may.is_none())
+            (nowhere && !firings.firing_of(class).may.is_empty())
                 .then(|| problems::placed_nowhere(expr.span, places.span))
         }
         ExprKind::Form(ClassForm::Skip, inner) => {
-            let skipped = firings.class(expr).may.is_none();
-            (skipped && !firings.class(inner).may.is_none())
-                .then(|| problems::skipped_whole(expr.span, inner.span))
+            let skipped = firings.firing_of(expr).may.is_empty();
+            (skipped && !firings.firing_of(inner).may.is_empty())
+                .then(|| problems::skips_only_event(expr.span, inner.span))
         }
         _ => None,
     }
 }
 
-/// The events of a class, as text.
-fn describe(hir: &Hir, events: &Events) -> String {
+/// Formats `events` as a label such as "produces at `ping` or the first event only".
+fn describe_events(hir: &Hir, events: &Events) -> String {
     let mut parts: Vec<_> =
         events.headers.iter().map(|id| format!("`{}`", hir[*id].name)).collect();
     if events.first {

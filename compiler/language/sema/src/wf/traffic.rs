@@ -1,5 +1,5 @@
-//! Messages that are sent and never received, or received and never sent, signatures that no class
-//! checks, and actions that never happen.
+//! Warns about messages that are sent but never received, or received but never sent, about
+//! signatures that no class checks, and about actions that never happen.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,20 +11,24 @@ use crate::hir::{Component, DefId, Direction, Expr, ExprKind, Hir, Message, Mess
 use crate::problems;
 use crate::ty::{Con, View};
 
-/// Compares the messages that the main class sends and receives with the declarations. Unused
-/// definitions count too, because they are reported themselves. A message that a claim observes has
-/// a purpose even if no class handles it.
-pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
+/// Returns warnings for the declared messages that the main class does not both send and receive as
+/// their direction requires. Uses in unused definitions count too, because those definitions get
+/// their own warning. A message that a claim observes counts as received.
+pub(super) fn collect_warnings(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
     let Some(main) = &hir.main else { return Vec::new() };
     let mut traffic = Traffic::default();
-    traffic.expr(hir, main);
-    hir.enables.iter().for_each(|enable| traffic.expr(hir, &enable.class));
+    traffic.visit_expr(hir, main);
+    for enable in &hir.enables {
+        traffic.visit_expr(hir, &enable.class);
+    }
     let unused = own_defs(hir).filter(|(id, _)| !mentions.defs.contains(id));
-    unused.for_each(|(_, def)| traffic.expr(hir, &def.body));
-    let observed = observed(hir);
+    for (_, def) in unused {
+        traffic.visit_expr(hir, &def.body);
+    }
+    let observed = messages_observed_by_claims(hir);
     let messages = hir.messages.iter().enumerate();
     let ignored = messages.clone().filter_map(|(at, message)| {
-        let base = traffic.unsigned_reading(MessageId(at as u32))?;
+        let base = traffic.find_ignored_signature(MessageId(at as u32))?;
         message.include.is_none().then(|| problems::signature_ignored(message, base))
     });
     let ignored: Vec<_> = ignored.collect();
@@ -35,9 +39,9 @@ pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
             let sent = traffic.sent.contains(&id);
             let received = traffic.received.contains(&id) || observed.contains(&id);
             if message.direction == Direction::Action {
-                return action(hir, mentions, id);
+                return diagnose_action(hir, mentions, id);
             }
-            if !mentions.message(id) {
+            if !mentions.uses_message(id) {
                 return None;
             }
             match message.direction {
@@ -52,7 +56,8 @@ pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
         .collect()
 }
 
-/// The warning for an internal message that no class handles. It may be meant as an included input.
+/// Builds the warning for an internal `message` that no class handles. If an included file has an
+/// input of the same name, the warning suggests that this input is meant.
 fn internal_never_received(hir: &Hir, message: &Message) -> Diagnostic {
     let is_namesake =
         |other: &&Message| other.direction == Direction::Input && other.name == message.name;
@@ -62,8 +67,8 @@ fn internal_never_received(hir: &Hir, message: &Message) -> Diagnostic {
         .unwrap_or_else(|| problems::never_received(message))
 }
 
-/// The messages whose receipt a claim observes.
-fn observed(hir: &Hir) -> BTreeSet<MessageId> {
+/// Returns the messages whose receipt a property, guarantee or refinement observes.
+fn messages_observed_by_claims(hir: &Hir) -> BTreeSet<MessageId> {
     let properties = hir.properties.iter().flat_map(|property| {
         let with = property.with.iter().map(|with| &with.class);
         let classes = property.state_binders().map(|binder| binder.class);
@@ -73,15 +78,16 @@ fn observed(hir: &Hir) -> BTreeSet<MessageId> {
     let mut traffic = Traffic::default();
     let guarantees = hir.guarantees.iter().map(|guarantee| &guarantee.proposition);
     for claim in properties.chain(guarantees).chain(steps.map(|step| &step.class)) {
-        traffic.expr(hir, claim);
+        traffic.visit_expr(hir, claim);
     }
     traffic.received
 }
 
-/// Reports an action that happens without effect, or never.
-fn action(hir: &Hir, mentions: &Mentions, id: MessageId) -> Option<Diagnostic> {
-    match (hir.is_enabled(id), mentions.message(id)) {
-        (true, false) => Some(problems::without_effect(&hir[id])),
+/// Returns a warning if the action `id` is enabled but never observed, or observed but never
+/// enabled.
+fn diagnose_action(hir: &Hir, mentions: &Mentions, id: MessageId) -> Option<Diagnostic> {
+    match (hir.has_enable(id), mentions.uses_message(id)) {
+        (true, false) => Some(problems::action_without_effect(&hir[id])),
         (false, true) => Some(problems::never_enabled(&hir[id])),
         _ => None,
     }
@@ -95,23 +101,25 @@ struct Traffic {
     /// The messages that are sent signed, and those that are sent without a signature.
     signed: BTreeSet<MessageId>,
     unsigned: BTreeSet<MessageId>,
-    /// The messages whose signatures matter to a class.
+    /// The messages whose signature some class checks with `'verify`.
     verified: BTreeSet<MessageId>,
-    /// Where messages are first recognised with and without a signature.
+    /// For each message, the first place where a class receives it with `'base`, which ignores
+    /// signatures.
     read: BTreeMap<MessageId, Span>,
     seen: BTreeSet<DefId>,
 }
 
 impl Traffic {
-    /// Where a class recognises a message with or without a signature, although processes always
-    /// sign it and no class checks the signature.
-    fn unsigned_reading(&self, id: MessageId) -> Option<Span> {
+    /// Returns where a class receives the message `id` without checking its signature, if processes
+    /// always sign it and no class checks the signature.
+    fn find_ignored_signature(&self, id: MessageId) -> Option<Span> {
         let always = self.signed.contains(&id) && !self.unsigned.contains(&id);
-        self.read.get(&id).copied().filter(|_| always && !self.verified.contains(&id))
+        if always && !self.verified.contains(&id) { self.read.get(&id).copied() } else { None }
     }
 
-    fn expr(&mut self, hir: &Hir, root: &Expr) {
-        root.each(&mut |expr| match &expr.kind {
+    /// Records the messages that `root` sends and receives, directly or through definitions.
+    fn visit_expr(&mut self, hir: &Hir, root: &Expr) {
+        root.for_each_subexpr(&mut |expr| match &expr.kind {
             ExprKind::Component(id, component @ (Component::Base | Component::Verify)) => {
                 self.received.insert(*id);
                 if *component == Component::Verify {
@@ -125,7 +133,8 @@ impl Traffic {
                 let signs = matches!(component, Component::Sign | Component::SignAll);
                 (if signs { &mut self.signed } else { &mut self.unsigned }).insert(*id);
             }
-            // The header of `Local` is any expression, so it may be that of any such message.
+            // The header of `Local` can be any expression, so every message that encloses another
+            // message counts as received.
             ExprKind::Simulated(..) => {
                 let all = (0..hir.messages.len() as u32).map(MessageId);
                 self.received.extend(all.filter(|id| encloses_message(hir, *id)));
@@ -134,7 +143,9 @@ impl Traffic {
                 self.sent.insert(*id);
                 self.unsigned.insert(*id);
             }
-            ExprKind::Global(id, _) if self.seen.insert(*id) => self.expr(hir, &hir[*id].body),
+            ExprKind::Global(id, _) if self.seen.insert(*id) => {
+                self.visit_expr(hir, &hir[*id].body)
+            }
             _ => {}
         });
     }
@@ -142,7 +153,7 @@ impl Traffic {
 
 /// Whether the body of a message has the type `Loc * Msg`.
 fn encloses_message(hir: &Hir, id: MessageId) -> bool {
-    let components = hir.types.components(hir[id].ty);
+    let components = hir.types.product_components(hir[id].ty);
     let views: Vec<_> = components.iter().map(|ty| hir.types.view(*ty)).collect();
     matches!(views[..], [View::Con(Con::Loc, _), View::Con(Con::Msg, _)])
 }

@@ -1,4 +1,4 @@
-//! Declarations that nothing uses.
+//! Warns about declarations that nothing uses.
 //!
 //! A file without a main class and without properties is a library, or unfinished: its definitions
 //! are not reported. Otherwise every removable name is reported once. A name that only an unused
@@ -17,38 +17,43 @@ use crate::hir::{
 use crate::problems;
 use crate::ty::{Con, TyId, View};
 
-/// Reports every unused declaration of the specification's own text.
-pub(super) fn check(program: &ast::Program, hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
-    let mut found = locals(hir, used);
+/// Returns a warning for every unused declaration in the specification's own file.
+pub(super) fn collect_warnings(
+    program: &ast::Program,
+    hir: &Hir,
+    used: &Mentions,
+) -> Vec<Diagnostic> {
+    let mut found = find_unused_locals(hir, used);
     if hir.main.is_none() && hir.properties.is_empty() {
         return found;
     }
-    found.extend(params(hir, used));
-    found.extend(type_params(program, hir, used));
-    found.extend(messages(hir, used));
-    found.extend(definitions(hir, used));
-    found.extend(constructors(program, hir, used));
-    found.extend(variables(program, hir));
+    found.extend(find_unused_params(hir, used));
+    found.extend(find_unused_type_params(program, hir, used));
+    found.extend(find_unused_messages(hir, used));
+    found.extend(find_unused_definitions(hir, used));
+    found.extend(find_unused_constructors(program, hir, used));
+    found.extend(find_unused_variable_decls(program, hir));
     for item in &program.items {
         match &item.kind {
-            ItemKind::Import(names) => found.extend(imports(hir, used, names)),
-            ItemKind::ImportType(names) => found.extend(type_imports(hir, used, names)),
+            ItemKind::Import(names) => found.extend(find_unused_imports(hir, used, names)),
+            ItemKind::ImportType(names) => found.extend(find_unused_type_imports(hir, used, names)),
             _ => {}
         }
     }
     found
 }
 
-fn unused(what: &str, name: &str, span: Span, help: &str) -> Diagnostic {
-    problems::unused(span, what, name, help)
+fn unused_warning(what: &str, name: &str, span: Span, help: &str) -> Diagnostic {
+    problems::unused_declaration(span, what, name, help)
 }
 
-/// An unused name whose whole declaration can be removed.
-fn removable(what: &str, name: &str, span: Span, help: &str) -> Diagnostic {
-    unused(what, name, span, help).edit(Edit::Remove(span))
+/// Builds the warning for an unused name, with an automatic fix that removes its declaration.
+fn unused_with_removal_fix(what: &str, name: &str, span: Span, help: &str) -> Diagnostic {
+    unused_warning(what, name, span, help).edit(Edit::Remove(span))
 }
 
-fn params(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
+/// Returns a warning for each unused value parameter, except the deciders of type parameters.
+fn find_unused_params(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
     let deciders: BTreeSet<_> = hir
         .type_defs
         .iter()
@@ -64,26 +69,28 @@ fn params(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
         .filter(|(_, param)| !deciders.contains(&param.span))
         .map(|(_, param)| {
             let help = "remove it: every configuration has to give it a value";
-            removable("parameter", &param.name, param.span, help)
+            unused_with_removal_fix("parameter", &param.name, param.span, help)
         })
         .collect()
 }
 
-fn type_params(program: &ast::Program, hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
+fn find_unused_type_params(program: &ast::Program, hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
     let file = program.items.first().map(|item| item.span.file);
     let defs = hir.type_defs.iter().enumerate();
     defs.filter(|(_, def)| matches!(def.kind, TypeDefKind::Parameter { .. }))
         .filter(|(_, def)| Some(def.span.file) == file)
         .filter(|(at, _)| !used.types.contains(&TypeDefId(*at as u32)))
-        .map(|(_, def)| removable("type parameter", &def.name, def.span, "remove it"))
+        .map(|(_, def)| unused_with_removal_fix("type parameter", &def.name, def.span, "remove it"))
         .collect()
 }
 
-fn messages(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
+/// Returns a warning for each message or action of the specification's own file that is neither
+/// used nor enabled.
+fn find_unused_messages(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
     let declared = hir.messages.iter().enumerate().filter(|(_, message)| message.include.is_none());
     declared
         .map(|(at, message)| (MessageId(at as u32), message))
-        .filter(|(id, _)| !used.message(*id) && !hir.is_enabled(*id))
+        .filter(|(id, _)| !used.uses_message(*id) && !hir.has_enable(*id))
         .map(|(_, message)| {
             let name = &message.name;
             let help = match message.direction {
@@ -95,12 +102,13 @@ fn messages(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
                 }
             };
             let what = if message.direction == Direction::Action { "action" } else { "message" };
-            removable(what, name, message.span, &help)
+            unused_with_removal_fix(what, name, message.span, &help)
         })
         .collect()
 }
 
-fn definitions(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
+/// Returns a warning for each unused top-level definition, class or process.
+fn find_unused_definitions(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
     let mut later: BTreeMap<&str, Span> = BTreeMap::new();
     let mut found = Vec::new();
     let defs: Vec<_> = own_defs(hir).collect();
@@ -112,18 +120,19 @@ fn definitions(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
             DefKind::ProcessState => continue,
             DefKind::Whole | DefKind::Argument | DefKind::Main => continue,
         };
-        // The classes of a process have its place.
+        // The three classes of a process share its source location, and a use of any of them
+        // counts.
         let is_used = used.defs.contains(&id)
             || def.kind == DefKind::Process && used.defs.iter().any(|id| hir[*id].span == def.span);
         let hidden = later.get(def.name.as_str());
-        // A proposition can be checked by name, unless it cannot be named.
+        // An unused proposition can still be checked by name, unless a later definition shadows it.
         let is_claim = matches!(hir.types.view(def.scheme.ty), View::Con(Con::Prop, _));
         if !is_used && (hidden.is_some() || !is_claim) {
             found.push(match hidden {
-                Some(by) => problems::unused_and_hidden(def.span, what, &def.name, *by),
+                Some(by) => problems::shadowed_before_use(def.span, what, &def.name, *by),
                 None => {
                     let help = "remove it, or use it in `main`: processes run only the main class";
-                    removable(what, &def.name, def.span, help)
+                    unused_with_removal_fix(what, &def.name, def.span, help)
                 }
             });
         }
@@ -132,12 +141,17 @@ fn definitions(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
     found
 }
 
-/// The unused constructors, of types whose values come only from constructors.
-fn constructors(program: &ast::Program, hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
+/// Returns a warning for each constructor that never builds a value. Skips the data types whose
+/// values can also come from inputs or parameters.
+fn find_unused_constructors(program: &ast::Program, hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
     let mut received = BTreeSet::new();
     let inputs = hir.messages.iter().filter(|each| each.direction == Direction::Input);
-    inputs.for_each(|message| named(hir, message.ty, &mut received));
-    hir.params.iter().for_each(|param| named(hir, param.ty, &mut received));
+    for message in inputs {
+        collect_named_types(hir, message.ty, &mut received);
+    }
+    for param in &hir.params {
+        collect_named_types(hir, param.ty, &mut received);
+    }
     let file = program.items.first().map(|item| item.span.file);
     let mut found = Vec::new();
     for (at, def) in hir.type_defs.iter().enumerate() {
@@ -149,26 +163,36 @@ fn constructors(program: &ast::Program, hir: &Hir, used: &Mentions) -> Vec<Diagn
         for (index, constructor) in constructors.iter().enumerate() {
             if !used.built.contains(&(id, index as u32)) {
                 let help = "remove it with the arms that match it, or build a value with it";
-                found.push(unused("constructor", &constructor.name, constructor.span, help));
+                found.push(unused_warning(
+                    "constructor",
+                    &constructor.name,
+                    constructor.span,
+                    help,
+                ));
             }
         }
     }
     found
 }
 
-/// The declared types that a type is made of.
-fn named(hir: &Hir, ty: TyId, found: &mut BTreeSet<TypeDefId>) {
+/// Adds the declared types that occur in `ty` to `found`, looking inside data types.
+fn collect_named_types(hir: &Hir, ty: TyId, found: &mut BTreeSet<TypeDefId>) {
     let View::Con(con, args) = hir.types.view(ty) else { return };
     if let Con::Named(id, _) = con
         && found.insert(*id)
         && let TypeDefKind::Data(constructors) = &hir[*id].kind
     {
-        constructors.iter().for_each(|constructor| named(hir, constructor.ty, found));
+        for constructor in constructors {
+            collect_named_types(hir, constructor.ty, found);
+        }
     }
-    args.iter().for_each(|arg| named(hir, *arg, found));
+    for arg in args {
+        collect_named_types(hir, *arg, found);
+    }
 }
 
-fn locals(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
+/// Returns a warning for each local `let` or `letrec` whose variable is never used.
+fn find_unused_locals(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     let mut check = |expr: &Expr| {
         let id = match &expr.kind {
@@ -182,14 +206,16 @@ fn locals(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
         if !used.locals.contains(&id) {
             let local = &hir[id];
             let help = "remove it: nothing happens when it is evaluated";
-            found.push(unused("local definition", &local.name, local.span, help));
+            found.push(unused_warning("local definition", &local.name, local.span, help));
         }
     };
-    own_exprs(hir).for_each(|expr| expr.each(&mut check));
+    for expr in own_exprs(hir) {
+        expr.for_each_subexpr(&mut check);
+    }
     found
 }
 
-fn imports(hir: &Hir, used: &Mentions, names: &[ast::Name]) -> Vec<Diagnostic> {
+fn find_unused_imports(hir: &Hir, used: &Mentions, names: &[ast::Name]) -> Vec<Diagnostic> {
     let library = hir.defs.iter().take(hir.library).map(|def| &def.name);
     let constants = hir.constants.iter().filter(|constant| constant.library);
     let known: BTreeSet<_> = library.chain(constants.map(|constant| &constant.name)).collect();
@@ -197,23 +223,28 @@ fn imports(hir: &Hir, used: &Mentions, names: &[ast::Name]) -> Vec<Diagnostic> {
         .iter()
         .filter(|name| known.contains(&name.text))
         .filter(|name| !used.library.contains(&name.text) && !used.listed.contains(&name.text))
-        .map(|name| removable("import", &name.text, name.span, "remove it from the list"))
+        .map(|name| {
+            unused_with_removal_fix("import", &name.text, name.span, "remove it from the list")
+        })
         .collect()
 }
 
-fn type_imports(hir: &Hir, used: &Mentions, names: &[ast::Name]) -> Vec<Diagnostic> {
+fn find_unused_type_imports(hir: &Hir, used: &Mentions, names: &[ast::Name]) -> Vec<Diagnostic> {
     let library = hir.type_defs.iter().enumerate();
     let library: BTreeMap<_, _> =
         library.map(|(at, def)| (&def.name, TypeDefId(at as u32))).collect();
     names
         .iter()
         .filter(|name| library.get(&name.text).is_some_and(|id| !used.types.contains(id)))
-        .map(|name| removable("import", &name.text, name.span, "remove it from the list"))
+        .map(|name| {
+            unused_with_removal_fix("import", &name.text, name.span, "remove it from the list")
+        })
         .collect()
 }
 
-/// The names of `variable` declarations without a later binding.
-fn variables(program: &ast::Program, hir: &Hir) -> Vec<Diagnostic> {
+/// Returns a warning for each name in a `variable` declaration that nothing binds after that
+/// declaration.
+fn find_unused_variable_decls(program: &ast::Program, hir: &Hir) -> Vec<Diagnostic> {
     let mut last: BTreeMap<&str, Span> = BTreeMap::new();
     let bound = hir.locals.iter().map(|local| (&local.name, local.span));
     for (name, span) in bound.chain(own_defs(hir).map(|(_, def)| (&def.name, def.span))) {
@@ -227,7 +258,12 @@ fn variables(program: &ast::Program, hir: &Hir) -> Vec<Diagnostic> {
             let binds = last.get(name.text.as_str());
             if !binds.is_some_and(|place| place.file != name.span.file || *place > name.span) {
                 let help = "remove it: no variable of this name is bound below";
-                found.push(removable("variable declaration of", &name.text, name.span, help));
+                found.push(unused_with_removal_fix(
+                    "variable declaration of",
+                    &name.text,
+                    name.span,
+                    help,
+                ));
             }
         }
     }

@@ -1,11 +1,13 @@
-//! Describes all that a simulation or a search reads of a configuration.
+//! Computes the fingerprint of a configuration: everything that a simulation or a search reads from
+//! it.
 
 use super::write::failures_as_toml;
 use super::{Client, Configuration, Forgotten, Initial};
 
 impl Configuration {
-    /// Returns lines that are equal for two configurations only if their searches are. The lines
-    /// leave out the name of the file, its comments and its layout.
+    /// Returns lines that describe the configuration. Two configurations have equal lines only if
+    /// they lead to the same search. The lines leave out the name of the file, its comments and its
+    /// layout.
     pub fn fingerprint(&self) -> Vec<String> {
         // The pattern names each field, so that a new field cannot be forgotten.
         let Self {
@@ -29,7 +31,7 @@ impl Configuration {
             keys: _,
             verify: _,
             only: _,
-            // The parameters have the values of the overrides.
+            // `parameters` already contains the values of the overrides.
             overrides: _,
             file: _,
         } = self;
@@ -58,7 +60,7 @@ impl Configuration {
             lines.push(format!(
                 "expect {} {}",
                 expectation.claim.text,
-                expectation.verdict.words()
+                expectation.verdict.as_str()
             ));
         }
         for goal in suite.goals.iter().filter(|goal| goal.scenario.is_none()) {
@@ -67,6 +69,7 @@ impl Configuration {
         lines
     }
 
+    /// Returns the line of the fingerprint for an initial message or a client's request.
     fn describe_message(&self, initial: &Initial) -> String {
         let Initial { to, message, signed, at, span: _ } = initial;
         let message = message.as_ref().map(|(id, body)| (id.0, body.text.as_str()));

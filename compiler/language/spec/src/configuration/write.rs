@@ -8,29 +8,29 @@ use toml_writer::{ToTomlKey, ToTomlValue, TomlKeyBuilder, TomlStringBuilder};
 
 use super::{Configuration, Initial};
 
-/// The header that stands in TOML for a message that no class recognises.
+/// The header that is written in TOML for a message that no class recognises.
 pub const UNRECOGNISED: [&str; 2] = ["evc", "boot"];
 
-/// A string as a TOML literal, with its quotes.
-pub fn string(text: &str) -> String {
+/// Formats `text` as a TOML string literal, with its quotes.
+pub fn toml_string(text: &str) -> String {
     TomlStringBuilder::new(text).as_default().to_toml_value()
 }
 
-/// A name as a TOML key, quoted if necessary.
-pub fn key(name: &str) -> String {
+/// Formats `name` as a TOML key, quoted if necessary.
+pub fn toml_key(name: &str) -> String {
     TomlKeyBuilder::new(name).as_default().to_toml_key()
 }
 
 impl Configuration {
-    /// The configuration as TOML for nodes, without what nodes do not need: type parameters
-    /// without a `Nat`, connections, and the environment of simulations.
+    /// Returns the configuration as TOML for nodes. It leaves out what nodes do not need: type
+    /// parameters without a `Nat`, connections, and the environment of simulations.
     pub fn to_toml(&self) -> String {
         let mut text = String::new();
-        self.write(&mut text).expect("a string takes all that is written to it");
+        self.write_toml(&mut text).expect("a string takes all that is written to it");
         text
     }
 
-    fn write(&self, out: &mut String) -> Result<(), Error> {
+    fn write_toml(&self, out: &mut String) -> Result<(), Error> {
         writeln!(out, "boot = {}", self.boot)?;
         if !self.restart {
             writeln!(out, "restart = false")?;
@@ -39,42 +39,49 @@ impl Configuration {
             writeln!(out, "only-inputs = {only_inputs}")?;
         }
         if !self.drop.is_empty() {
-            let names: Vec<_> = self.drop.iter().map(|name| string(name)).collect();
+            let names: Vec<_> = self.drop.iter().map(|name| toml_string(name)).collect();
             writeln!(out, "drop = [{}]", names.join(", "))?;
         }
         if !self.retired.is_empty() {
-            let names: Vec<_> = self.retired.iter().map(|name| string(name)).collect();
+            let names: Vec<_> = self.retired.iter().map(|name| toml_string(name)).collect();
             writeln!(out, "retired = [{}]", names.join(", "))?;
         }
         if let Some(keys) = &self.keys {
-            writeln!(out, "keys = {}", string(keys))?;
+            writeln!(out, "keys = {}", toml_string(keys))?;
         }
         writeln!(out, "\n[locations]")?;
         for location in &self.places.locations {
-            writeln!(out, "{} = {}", key(&location.name), string(&location.address))?;
+            writeln!(out, "{} = {}", toml_key(&location.name), toml_string(&location.address))?;
         }
         let external = self.places.locations.iter().filter(|location| location.external);
-        let external: Vec<_> = external.map(|location| string(&location.name)).collect();
+        let external: Vec<_> = external.map(|location| toml_string(&location.name)).collect();
         writeln!(out, "\n[groups]\nexternal = [{}]", external.join(", "))?;
         if !self.guests.is_empty() {
-            let patterns: Vec<_> = self.guests.iter().map(|pattern| string(pattern)).collect();
+            let patterns: Vec<_> = self.guests.iter().map(|pattern| toml_string(pattern)).collect();
             writeln!(out, "guests = [{}]", patterns.join(", "))?;
         }
         writeln!(out, "\n[parameters]")?;
         let is_natural = |view: View<'_>| matches!(view, View::Con(Con::Nat, _));
-        for (id, ty) in self.types.iter().filter(|(_, ty)| self.hir.types.any(*ty, &is_natural)) {
-            writeln!(out, "{} = {}", key(&self.hir[*id].name), string(&self.hir.types.show(*ty)))?;
+        for (id, ty) in
+            self.types.iter().filter(|(_, ty)| self.hir.types.any_part(*ty, &is_natural))
+        {
+            writeln!(
+                out,
+                "{} = {}",
+                toml_key(&self.hir[*id].name),
+                toml_string(&self.hir.types.show(*ty))
+            )?;
         }
         for (id, value) in &self.parameters {
             let name = &self.hir[*id].name;
-            writeln!(out, "{} = {}", key(name), string(value.text.as_str()))?;
+            writeln!(out, "{} = {}", toml_key(name), toml_string(value.text.as_str()))?;
         }
         for message in &self.messages {
             let Some(to) = &message.to else { continue };
             let header = self.header_of(message).join(" ");
-            let body = body(message);
-            writeln!(out, "\n[[messages]]\nto = {}", string(to))?;
-            writeln!(out, "header = {}\nvalue = {}", string(&header), string(body))?;
+            let body = body_text(message);
+            writeln!(out, "\n[[messages]]\nto = {}", toml_string(to))?;
+            writeln!(out, "header = {}\nvalue = {}", toml_string(&header), toml_string(body))?;
             if message.signed {
                 writeln!(out, "signed = true")?;
             }
@@ -82,14 +89,19 @@ impl Configuration {
         if !self.places.signers.is_empty() {
             writeln!(out, "\n[signers]")?;
             for signer in &self.places.signers {
-                writeln!(out, "{} = {}", key(&signer.name), string(&hexadecimal(&signer.key)))?;
+                writeln!(
+                    out,
+                    "{} = {}",
+                    toml_key(&signer.name),
+                    toml_string(&hexadecimal(&signer.key))
+                )?;
             }
         }
         self.write_verify(out)?;
         if let Some(mut tls) = self.tls.clone() {
             writeln!(out, "\n[tls]")?;
             for (key, path) in tls.paths() {
-                writeln!(out, "{key} = {}", string(path))?;
+                writeln!(out, "{key} = {}", toml_string(path))?;
             }
         }
         Ok(())
@@ -111,7 +123,11 @@ impl Configuration {
                 Some(Byzantine::Any(count)) => writeln!(out, "byzantine = {count}")?,
                 Some(Byzantine::These(liars)) => {
                     let liars: Vec<_> = liars.iter().map(|(name, _)| name.as_str()).collect();
-                    writeln!(out, "byzantine = {}", string(&format!("{{{}}}", liars.join("; "))))?;
+                    writeln!(
+                        out,
+                        "byzantine = {}",
+                        toml_string(&format!("{{{}}}", liars.join("; ")))
+                    )?;
                 }
             }
         }
@@ -119,17 +135,18 @@ impl Configuration {
             writeln!(out, "\n[verify.only]")?;
         }
         for (id, holds) in &self.only {
-            let header = self.tokens_of(&self.hir[*id]).unwrap_or_default().join(" ");
-            writeln!(out, "{} = {}", string(&header), string(holds.text.as_str()))?;
+            let header = self.header_tokens(&self.hir[*id]).unwrap_or_default().join(" ");
+            writeln!(out, "{} = {}", toml_string(&header), toml_string(holds.text.as_str()))?;
         }
         Ok(())
     }
 
-    /// The header of an initial message; ``` ``evc boot`` ``` if no class recognises it.
+    /// Returns the header of the initial `message`, or ``` ``evc boot`` ``` if no class recognises
+    /// it.
     pub fn header_of(&self, message: &Initial) -> Vec<String> {
         match &message.message {
             Some((id, _)) => {
-                let tokens = self.tokens_of(&self.hir[*id]).unwrap_or_default();
+                let tokens = self.header_tokens(&self.hir[*id]).unwrap_or_default();
                 tokens.iter().map(ToString::to_string).collect()
             }
             None => UNRECOGNISED.map(str::to_owned).into(),
@@ -137,25 +154,25 @@ impl Configuration {
     }
 }
 
-/// Returns the keys that are set, one per line.
+/// Formats the settings of `failures` that are set as TOML, one `key = value` per line.
 pub(super) fn failures_as_toml(failures: &Failures) -> String {
     let Failures { links, drop, dup, stops, crashes, recovery, cuts, drift } = failures;
     let order = |order| if order == Order::Fifo { "fifo" } else { "unordered" };
     let values = [
-        links.map(|links| string(order(links))),
+        links.map(|links| toml_string(order(links))),
         drop.map(|count| count.to_string()),
         dup.map(|count| count.to_string()),
-        stops.as_ref().map(|nodes| string(&nodes.to_string())),
-        crashes.as_ref().map(|nodes| string(&nodes.to_string())),
-        recovery.as_ref().map(|nodes| string(&nodes.to_string())),
-        cuts.as_ref().map(|nodes| string(&nodes.to_string())),
+        stops.as_ref().map(|nodes| toml_string(&nodes.to_string())),
+        crashes.as_ref().map(|nodes| toml_string(&nodes.to_string())),
+        recovery.as_ref().map(|nodes| toml_string(&nodes.to_string())),
+        cuts.as_ref().map(|nodes| toml_string(&nodes.to_string())),
         drift.map(|percent| percent.to_string()),
     ];
     let entries = Failures::KEYS.iter().zip(values);
     entries.filter_map(|(key, value)| Some(format!("{key} = {}\n", value?))).collect()
 }
 
-/// The body of an initial message as nodes read it.
-fn body(message: &Initial) -> &str {
+/// Returns the body of the initial `message` in the syntax that nodes read, or `()` if it has none.
+fn body_text(message: &Initial) -> &str {
     message.message.as_ref().map_or("()", |(_, value)| value.text.as_str())
 }

@@ -9,13 +9,14 @@ use crate::ast::{
 use crate::parts::Part;
 
 impl Builder {
-    /// `p in xs`
+    /// Builds the generator `p in xs`, and checks that the pattern is irrefutable.
     pub(crate) fn generator(&mut self, pattern: Pattern, source: Box<Expr>) -> Box<Clause> {
         self.irrefutable(&pattern);
         Box::new(Clause::Generator(pattern, *source))
     }
 
-    /// The pattern that was read as an expression, before its operators were grouped.
+    /// Converts `expr` to a pattern, for a generator whose pattern was parsed as an ungrouped
+    /// expression. Reports an error if it is not a pattern.
     pub(crate) fn as_pattern(&mut self, expr: Expr) -> Pattern {
         let span = expr.span;
         let kind = match expr.kind {
@@ -37,8 +38,8 @@ impl Builder {
                 let field = |Field { name, value }| Field { name, value: self.as_pattern(value) };
                 PatternKind::Record(fields.into_iter().map(field).collect())
             }
-            ExprKind::Bag(parts) if let Some(fields) = short_fields(&parts) => {
-                PatternKind::Record(self.distinct_fields(fields))
+            ExprKind::Bag(parts) if let Some(fields) = bag_as_record_fields(&parts) => {
+                PatternKind::Record(self.reject_duplicate_fields(fields))
             }
             _ => {
                 let message = "only a pattern can come before `in`";
@@ -52,7 +53,7 @@ impl Builder {
         Pattern { kind, span }
     }
 
-    /// `[e | c, …]`, or the same for another collection.
+    /// Builds `[e | c, …]`, or the comprehension for another collection.
     pub(crate) fn comprehension(
         &mut self,
         l: u32,
@@ -60,11 +61,11 @@ impl Builder {
         clauses: Vec<Clause>,
         r: u32,
     ) -> Box<Expr> {
-        self.bound_once(&clauses);
+        self.check_distinct_generators(&clauses);
         self.expr(l, ExprKind::Comprehension(collected.into(), clauses), r)
     }
 
-    /// `{e | c, …}` or `{k -> e | c, …}`
+    /// Builds the bag comprehension `{e | c, …}` or the map comprehension `{k -> e | c, …}`.
     pub(crate) fn braced_comprehension(
         &mut self,
         l: u32,
@@ -79,7 +80,8 @@ impl Builder {
         self.comprehension(l, collected, clauses, r)
     }
 
-    /// `{| e | c, … |}`. The grammar accepts several elements, as in `{| a; b |}`.
+    /// Builds the set comprehension `{| e | c, … |}`. The grammar accepts several elements, as in
+    /// `{| a; b |}`, so this reports any extra element.
     pub(crate) fn set_comprehension(
         &mut self,
         l: u32,
@@ -94,7 +96,7 @@ impl Builder {
         self.comprehension(l, Collected::Set(elements.remove(0)), clauses, r)
     }
 
-    /// `forall p in xs, c, … : e`
+    /// Builds a bounded quantifier such as `forall p in xs, c : e`.
     pub(crate) fn bounded(
         &mut self,
         l: u32,
@@ -105,18 +107,18 @@ impl Builder {
         r: u32,
     ) -> Box<Expr> {
         clauses.insert(0, *first);
-        self.bound_once(&clauses);
+        self.check_distinct_generators(&clauses);
         self.expr(l, ExprKind::Bounded(quantifier, clauses, body), r)
     }
 
-    /// Reports a variable that two generators bind: the second generator looks like a test of
-    /// membership.
-    fn bound_once(&mut self, clauses: &[Clause]) {
+    /// Reports each variable that two generators bind, because the second generator looks like a
+    /// membership test but is not one.
+    fn check_distinct_generators(&mut self, clauses: &[Clause]) {
         let mut bound: Vec<&Name> = Vec::new();
         for clause in clauses {
             let Clause::Generator(pattern, _) = clause else { continue };
             let mut names = Vec::new();
-            variables(Part::Pattern(pattern), &mut names);
+            collect_pattern_variables(Part::Pattern(pattern), &mut names);
             for name in &names {
                 let Some(first) = bound.iter().find(|first| first.text == name.text) else {
                     continue;
@@ -133,8 +135,9 @@ impl Builder {
     }
 }
 
-/// The fields of the pattern `{f; g}`, which looks like a bag of names.
-fn short_fields(parts: &[Expr]) -> Option<Vec<Field<Pattern>>> {
+/// Returns the fields of the record pattern `{f; g}`, which was parsed as a bag. Returns `None`
+/// unless `parts` are one or more plain names.
+fn bag_as_record_fields(parts: &[Expr]) -> Option<Vec<Field<Pattern>>> {
     let field = |part: &Expr| {
         let ExprKind::Run(operands) = &part.kind else { return None };
         let [Expr { kind: ExprKind::Name(name), .. }] = &operands[..] else { return None };
@@ -144,11 +147,13 @@ fn short_fields(parts: &[Expr]) -> Option<Vec<Field<Pattern>>> {
     if parts.is_empty() { None } else { parts.iter().map(field).collect() }
 }
 
-/// Adds the variables of a pattern.
-fn variables<'t>(part: Part<'t>, found: &mut Vec<&'t Name>) {
+/// Appends the variables of the pattern `part` to `found`.
+fn collect_pattern_variables<'t>(part: Part<'t>, found: &mut Vec<&'t Name>) {
     match part {
         Part::Pattern(Pattern { kind: PatternKind::Var(name), .. }) => found.push(name),
-        Part::Pattern(_) => part.each_child(&mut |child| variables(child, found)),
+        Part::Pattern(_) => {
+            part.for_each_child(&mut |child| collect_pattern_variables(child, found))
+        }
         _ => {}
     }
 }

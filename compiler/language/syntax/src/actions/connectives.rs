@@ -2,20 +2,23 @@
 
 use crate::ast::{Connective, Expr, ExprKind};
 
-/// The tree of a run: `operands`, each with the connective after it, and then the operand `last`.
+/// Groups a run of connectives into a tree by precedence. The run consists of `operands`, each with
+/// the connective after it, and the final operand `last`.
 pub(crate) fn connected(operands: Vec<(Expr, Connective)>, last: Box<Expr>) -> Box<Expr> {
-    // Left operands that wait for their right one. No connective binds tighter than the next.
+    // The stack of left operands that wait for their right operand. Its precedences never decrease
+    // towards the top.
     let mut waiting = Vec::new();
     for (mut operand, next) in operands {
         let binds_tighter =
             |(_, earlier): &mut (Expr, Connective)| precedence(*earlier) > precedence(next);
         while let Some((left, connective)) = waiting.pop_if(binds_tighter) {
-            operand = node(left, connective, operand);
+            operand = connective_node(left, connective, operand);
         }
         waiting.push((operand, next));
     }
-    let tree =
-        waiting.into_iter().rfold(*last, |right, (left, connective)| node(left, connective, right));
+    let tree = waiting
+        .into_iter()
+        .rfold(*last, |right, (left, connective)| connective_node(left, connective, right));
     Box::new(tree)
 }
 
@@ -30,7 +33,7 @@ fn precedence(connective: Connective) -> u8 {
     }
 }
 
-fn node(left: Expr, connective: Connective, right: Expr) -> Expr {
+fn connective_node(left: Expr, connective: Connective, right: Expr) -> Expr {
     let span = left.span.to(right.span);
     Expr { kind: ExprKind::Connective(connective, left.into(), right.into()), span }
 }

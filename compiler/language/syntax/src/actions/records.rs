@@ -8,24 +8,25 @@ use super::{Builder, Element};
 use crate::ast::{Expr, ExprKind, Field, Pattern, PatternKind, Type, TypeKind};
 
 impl Builder {
-    /// `{f : A; g : B}`
+    /// Builds the record type `{f : A; g : B}`.
     pub(crate) fn record_type(&mut self, l: u32, fields: Vec<Field<Type>>, r: u32) -> Box<Type> {
-        let fields = self.distinct_fields(fields);
+        let fields = self.reject_duplicate_fields(fields);
         self.ty(l, TypeKind::Record(fields), r)
     }
 
-    /// `{f := p; g}`
+    /// Builds the record pattern `{f := p; g}`.
     pub(crate) fn record_pattern(
         &mut self,
         l: u32,
         fields: Vec<Field<Pattern>>,
         r: u32,
     ) -> Box<Pattern> {
-        let fields = self.distinct_fields(fields);
+        let fields = self.reject_duplicate_fields(fields);
         self.pattern(l, PatternKind::Record(fields), r)
     }
 
-    /// `{e; f := a; g}`. The `short` fields before the first `:=` were read as elements of a bag.
+    /// Builds the record `{e; f := a; g}`. The `short` fields before the first `:=` were parsed as
+    /// elements of a bag.
     pub(crate) fn record(
         &mut self,
         l: u32,
@@ -34,17 +35,19 @@ impl Builder {
         rest: Vec<Field<Expr>>,
         r: u32,
     ) -> Box<Expr> {
-        let short: Vec<_> = short.into_iter().map(|element| self.short_field(element)).collect();
+        let short: Vec<_> =
+            short.into_iter().map(|element| self.element_as_field(element)).collect();
         let Some(short) = short.into_iter().collect::<Option<Vec<_>>>() else {
             return self.expr(l, ExprKind::Error, r);
         };
         let fields = short.into_iter().chain([assigned]).chain(rest).collect();
-        let fields = self.distinct_fields(fields);
+        let fields = self.reject_duplicate_fields(fields);
         self.expr(l, ExprKind::Record(fields), r)
     }
 
-    /// The field that an element stands for; reports an element that is not just a name.
-    fn short_field(&mut self, (element, value): Element) -> Option<Field<Expr>> {
+    /// Converts the bag element `g` to the field `g := g`. Reports an error if the element is not
+    /// just a name.
+    fn element_as_field(&mut self, (element, value): Element) -> Option<Field<Expr>> {
         if let (ExprKind::Run(run), None) = (&element.kind, value)
             && let [variable @ Expr { kind: ExprKind::Name(name), .. }] = &run[..]
             && variable.span == element.span
@@ -56,7 +59,7 @@ impl Builder {
         None
     }
 
-    /// `{r with f := a; g}`
+    /// Builds the record update `{r with f := a; g}`.
     pub(crate) fn update(
         &mut self,
         l: u32,
@@ -64,12 +67,15 @@ impl Builder {
         fields: Vec<Field<Expr>>,
         r: u32,
     ) -> Box<Expr> {
-        let fields = self.distinct_fields(fields);
+        let fields = self.reject_duplicate_fields(fields);
         self.expr(l, ExprKind::Update(record, fields), r)
     }
 
     /// Reports each field that repeats a name, and returns the other fields.
-    pub(super) fn distinct_fields<T>(&mut self, mut fields: Vec<Field<T>>) -> Vec<Field<T>> {
+    pub(super) fn reject_duplicate_fields<T>(
+        &mut self,
+        mut fields: Vec<Field<T>>,
+    ) -> Vec<Field<T>> {
         let mut places = BTreeMap::new();
         fields.retain(|Field { name, .. }| {
             let first = *places.entry(name.text.clone()).or_insert(name.span);

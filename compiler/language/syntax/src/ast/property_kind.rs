@@ -9,9 +9,10 @@ pub enum PropertyKind {
     PairInvariant,
     /// At every moment, the maps from the nodes to their values satisfy the body.
     MapInvariant,
-    /// From some time on, these maps satisfy the body.
+    /// From some time on, the maps from the nodes to their values satisfy the body.
     MapConvergence,
-    /// It claims nothing: a run reaches it if these maps satisfy the body at some moment.
+    /// Claims nothing. A run reaches the condition if the maps from the nodes to their values
+    /// satisfy the body at some moment.
     Condition,
     /// Any two values in local order satisfy the body.
     Ordering,
@@ -19,7 +20,8 @@ pub enum PropertyKind {
     Consistency,
     /// From some time on, the values at all locations satisfy the body.
     Convergence,
-    /// A strict change when an event of another class lies in between.
+    /// Two values in local order satisfy the body whenever an event of another class lies between
+    /// them.
     Progress,
     /// An input observed at one event is remembered at every later one.
     Memory,
@@ -39,8 +41,9 @@ impl PropertyKind {
         }
     }
 
-    /// Whether it is a global invariant: one about the values of several nodes at one moment. A
-    /// condition is checked as the global invariant that no run reaches it.
+    /// Returns whether this is a global invariant, which is about the values of several nodes at
+    /// one moment. A condition counts, because it is checked as the invariant that no run reaches
+    /// it.
     pub fn is_global_invariant(self) -> bool {
         matches!(self, Self::PairInvariant | Self::MapInvariant | Self::Condition)
     }

@@ -1,17 +1,17 @@
-//! Parses what a user enters after a specification: expressions and declarations.
+//! Parses the expressions and declarations that a user enters at the prompt, after a specification.
 //!
 //! Both may begin with the same words. If an entry is neither, it is treated as the kind for which
 //! the parser accepts the longer prefix.
 
 use std::ops::Range;
 
-use super::{Kind, Session, assemble, sort};
+use super::{Kind, Session, assemble_program, sort_diagnostics};
 use crate::ast::{Expr, ExprKind, Item, PatternKind, Program};
 use crate::contextual;
 use crate::fixity;
 use crate::lexer;
 use crate::parts::Part;
-use crate::reading::{Fields, Names, Reading, settle};
+use crate::reading::{Fields, Names, Reading, parse_with_right_reading};
 use crate::token::Token;
 use evc_base::{Diagnostic, FileId, Span, codes};
 
@@ -24,9 +24,9 @@ pub enum Entry {
     Program(Program),
 }
 
-/// Parses all entries of a text that follows the declarations `before`. The operators of these
-/// declarations are in scope, and their includes declare the fields `included`. `;;` ends each
-/// entry, and is optional after the last. Returns each entry with its diagnostics.
+/// Parses all entries in `text`, and returns each with its diagnostics. The operators of the
+/// earlier declarations `before` are in scope, as are the fields `included` from their includes.
+/// `;;` ends each entry, and is optional after the last.
 pub fn parse_entries(
     before: &[Item],
     included: &Fields,
@@ -34,14 +34,18 @@ pub fn parse_entries(
     text: &str,
 ) -> Vec<(Entry, Vec<Diagnostic>)> {
     let add = |entry: &Entry, names: &mut Names| match entry {
-        Entry::Expr(expr) => names.add(Part::Expr(expr)),
-        Entry::Program(program) => program.parts().for_each(|part| names.add(part)),
+        Entry::Expr(expr) => names.add_names_in(Part::Expr(expr)),
+        Entry::Program(program) => {
+            for part in program.parts() {
+                names.add_names_in(part);
+            }
+        }
     };
-    let mut names = Names::before(before, included);
+    let mut names = Names::from_items(before, included);
     let mut entries = Vec::new();
-    for piece in pieces(file, text) {
-        let parse = |reading: Reading<'_>| read(before, reading, file, text, &piece);
-        let (entry, found) = settle(text, &names, parse, add);
+    for piece in split_entries(file, text) {
+        let parse = |reading: Reading<'_>| parse_entry(before, reading, file, text, &piece);
+        let (entry, found) = parse_with_right_reading(text, &names, parse, add);
         add(&entry, &mut names);
         entries.push((entry, found));
     }
@@ -56,9 +60,10 @@ pub fn is_unfinished(before: &[Item], text: &str) -> bool {
     if found.iter().any(|finding| finding.code == codes::UNCLOSED_COMMENT) {
         return true;
     }
-    let last = pieces(file, text).pop().filter(|piece| !piece.terminated);
+    let last = split_entries(file, text).pop().filter(|piece| !piece.terminated);
     let Some(text) = last.and_then(|piece| text.get(piece.bytes)) else { return false };
-    let attempt = Attempt::all(kind_after(before), Reading::ASSUMED, file, text, 0);
+    let attempt =
+        Attempt::parse_both_ways(parse_kind_after(before), Reading::ASSUMED, file, text, 0);
     let Ok(Attempt { expr, program, count }) = attempt else { return false };
     match (expr, program) {
         (Some(expr), Some(program)) => expr.max(program) >= count,
@@ -66,24 +71,25 @@ pub fn is_unfinished(before: &[Item], text: &str) -> bool {
     }
 }
 
-/// Whether the last word is an operator: the grammar accepts it without a second operand.
+/// Returns whether the last token of `text` is an infix operator. The grammar accepts such text,
+/// although an operand is missing.
 fn ends_with_operator(before: &[Item], text: &str) -> bool {
     let (tokens, _) = lexer::lex(FileId(0), text, 0);
     let last = tokens.iter().rfind(|(_, token, _)| *token != Token::Comment);
     let last = last.and_then(|(start, _, end)| text.get(*start as usize..*end as usize));
-    last.is_some_and(|name| fixity::Scope::behind(before).strength(name).is_some())
+    last.is_some_and(|name| fixity::Scope::after_items(before).strength(name).is_some())
 }
 
-/// How to parse the declarations that follow `before`: a word that `before` declares as a name
-/// remains a name.
-fn kind_after(before: &[Item]) -> Kind {
+/// Returns how to parse the declarations that follow `before`. If `before` declares a contextual
+/// keyword as a name, those keywords are treated as names.
+fn parse_kind_after(before: &[Item]) -> Kind {
     let mut is_named = false;
     for item in before {
-        Part::Item(item).each_child(&mut |part| {
+        Part::Item(item).for_each_child(&mut |part| {
             is_named |= match part {
-                Part::Name(name) => contextual::is_word(&name.text),
+                Part::Name(name) => contextual::is_contextual_keyword(&name.text),
                 Part::Binding(binding) => match &binding.target.kind {
-                    PatternKind::Var(name) => contextual::is_word(&name.text),
+                    PatternKind::Var(name) => contextual::is_contextual_keyword(&name.text),
                     _ => false,
                 },
                 _ => false,
@@ -93,7 +99,7 @@ fn kind_after(before: &[Item]) -> Kind {
     if is_named { Kind::Names } else { Kind::Program }
 }
 
-/// The place of an entry in a text.
+/// The position of one entry in the input.
 struct Piece {
     /// Its byte range, without the `;;`.
     bytes: Range<usize>,
@@ -101,8 +107,8 @@ struct Piece {
     terminated: bool,
 }
 
-/// Splits a text into entries.
-fn pieces(file: FileId, text: &str) -> Vec<Piece> {
+/// Splits `text` into entries at each `;;`.
+fn split_entries(file: FileId, text: &str) -> Vec<Piece> {
     let (tokens, _) = lexer::lex(file, text, 0);
     let mut found = Vec::new();
     let mut first = None;
@@ -125,7 +131,8 @@ fn pieces(file: FileId, text: &str) -> Vec<Piece> {
     found
 }
 
-/// For each kind of entry, the index of the first invalid token; `None` if all are valid.
+/// The results of parsing an entry both as an expression and as declarations. Each is the index of
+/// the first invalid token, or `None` on success.
 struct Attempt {
     expr: Option<usize>,
     program: Option<usize>,
@@ -134,7 +141,9 @@ struct Attempt {
 }
 
 impl Attempt {
-    fn all(
+    /// Parses `text` both as an expression and as declarations, and records where each attempt
+    /// fails.
+    fn parse_both_ways(
         kind: Kind,
         reading: Reading<'_>,
         file: FileId,
@@ -143,9 +152,9 @@ impl Attempt {
     ) -> Result<Self, Box<Diagnostic>> {
         let mut session = Session::open(Kind::Entry, reading, file, text, offset)?;
         let all = 0..session.tokens.len();
-        let expr = session.read(Token::StartExpr, all.clone(), false).err();
+        let expr = session.parse_range(Token::StartExpr, all.clone(), false).err();
         let mut session = Session::open(kind, reading, file, text, offset)?;
-        let program = session.read(Token::StartProgram, all.clone(), true).err();
+        let program = session.parse_range(Token::StartProgram, all.clone(), true).err();
         let at = |failure: Option<super::Failure>| failure.map(|failure| failure.at);
         Ok(Self { expr: at(expr), program: at(program), count: all.end })
     }
@@ -161,7 +170,9 @@ impl Attempt {
     }
 }
 
-fn read(
+/// Parses the entry `piece` of the input `all` as an expression or as declarations, whichever fits
+/// better.
+fn parse_entry(
     before: &[Item],
     reading: Reading<'_>,
     file: FileId,
@@ -171,8 +182,8 @@ fn read(
     let offset = piece.bytes.start as u32;
     let text = all.get(piece.bytes.clone()).unwrap_or_default();
     let nothing = || Expr { kind: ExprKind::Error, span: Span::new(file, offset, offset) };
-    let kind = kind_after(before);
-    let attempt = Attempt::all(kind, reading, file, text, offset);
+    let kind = parse_kind_after(before);
+    let attempt = Attempt::parse_both_ways(kind, reading, file, text, offset);
     // The parser needs a terminator, even if the user omitted it.
     let terminated = format!("{text};;");
     let sessions = attempt.and_then(|attempt| {
@@ -186,15 +197,15 @@ fn read(
     };
     let first = program.tokens.first().is_some_and(|(_, token, _)| token.begins_item());
     let (entry, mut found) = if attempt.is_expr(first) {
-        expr.fragment(Token::StartExpr);
+        expr.parse_fragment(Token::StartExpr);
         let mut found = expr.builder.diagnostics;
         let mut expr = expr.builder.expr.unwrap_or_else(nothing);
         fixity::group_expr(before, &mut expr, &mut found);
         (Entry::Expr(expr), found)
     } else {
-        program.program();
+        program.parse_program();
         let mut found = program.builder.diagnostics;
-        let mut program = assemble(program.builder.parts, &mut found);
+        let mut program = assemble_program(program.builder.parts, &mut found);
         fixity::group_program(before, &mut program, &mut found);
         (Entry::Program(program), found)
     };
@@ -206,6 +217,6 @@ fn read(
     {
         label.span = Span::new(file, label.span.start.min(end), label.span.end.min(end));
     }
-    sort(&mut found);
+    sort_diagnostics(&mut found);
     (entry, found)
 }

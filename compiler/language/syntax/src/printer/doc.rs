@@ -23,7 +23,7 @@ pub(super) struct Comment {
 pub(super) enum Role {
     /// The source has the same token in the same order.
     Fixed,
-    /// A parenthesis or `;;`, which the source may have more or fewer times.
+    /// A parenthesis or `;;`, of which the source may have more or fewer.
     Loose,
     /// A token that may be missing in the source.
     Extra,
@@ -41,7 +41,7 @@ pub(super) struct Leaf {
     pub(super) first: bool,
     /// Whether a line break after it is preserved, as after the `=` before a body.
     pub(super) opens: bool,
-    /// Whether it is a name, even if it is spelled like a reserved word.
+    /// Whether it is a name, even if it is written like a reserved word.
     pub(super) is_name: bool,
     /// Whether it must touch the token before it, as the dot and the name of a field do.
     pub(super) is_glued: bool,
@@ -60,11 +60,11 @@ pub(super) struct Leaf {
 pub(super) enum Doc {
     /// A token.
     Leaf(Box<Leaf>),
-    /// A blank.
+    /// A space.
     Space,
-    /// A blank, or a line break if its group is broken.
+    /// A space, or a line break if its group is broken.
     Line,
-    /// A blank, or a line break if its group is broken and what follows does not fit.
+    /// A space, or a line break if its group is broken and what follows does not fit.
     Fill,
     /// A line break.
     Hard,
@@ -93,19 +93,20 @@ fn leaf(text: SmolStr, role: Role) -> Doc {
     }))
 }
 
-/// A token. Parentheses and `;;` are recognised by their text.
+/// Returns the document for one token. Parentheses and `;;` get the role `Loose`.
 pub(super) fn token(text: &str) -> Doc {
     let role = if matches!(text, "(" | ")" | ";;") { Role::Loose } else { Role::Fixed };
     leaf(text.into(), role)
 }
 
-/// A token that may be missing in the source.
-pub(super) fn extra(text: &str) -> Doc {
+/// Returns the document for a token that may be missing in the source.
+pub(super) fn optional_token(text: &str) -> Doc {
     leaf(text.into(), Role::Extra)
 }
 
-/// A token before a body. A line break that the author put after it is preserved.
-pub(super) fn opening(text: &str) -> Doc {
+/// Returns the document for a token that precedes a body. A line break that the author put after it
+/// is preserved.
+pub(super) fn body_opening_token(text: &str) -> Doc {
     match token(text) {
         Doc::Leaf(mut leaf) => {
             leaf.opens = true;
@@ -115,8 +116,8 @@ pub(super) fn opening(text: &str) -> Doc {
     }
 }
 
-/// A token that must touch the one before it.
-pub(super) fn glued(text: &str) -> Doc {
+/// Returns the document for a token that must follow the previous token without a space.
+pub(super) fn glued_token(text: &str) -> Doc {
     let mut doc = token(text);
     if let Doc::Leaf(leaf) = &mut doc {
         leaf.is_glued = true;
@@ -124,7 +125,7 @@ pub(super) fn glued(text: &str) -> Doc {
     doc
 }
 
-/// A token that is a name.
+/// Returns the document for a token that is a name.
 pub(super) fn identifier(text: &str) -> Doc {
     let mut doc = token(text);
     if let Doc::Leaf(leaf) = &mut doc {
@@ -133,57 +134,66 @@ pub(super) fn identifier(text: &str) -> Doc {
     doc
 }
 
-/// The end of the text, to which the last comments are attached.
-pub(super) fn end() -> Doc {
+/// Returns the empty token that ends the file. The last comments are attached to it.
+pub(super) fn end_of_file_token() -> Doc {
     token("")
 }
 
-/// A sequence of documents.
+/// Concatenates `docs`.
 pub(super) fn concat(docs: impl IntoIterator<Item = Doc>) -> Doc {
     Doc::Concat(docs.into_iter().collect())
 }
 
-/// A document printed on one line if it fits.
+/// Groups `docs`, so that they are printed on one line if they fit.
 pub(super) fn group(docs: impl IntoIterator<Item = Doc>) -> Doc {
     Doc::Group(Box::new(concat(docs)))
 }
 
-/// A document indented by this many additional columns.
+/// Indents `docs` by `columns` additional columns.
 pub(super) fn nest(columns: usize, docs: impl IntoIterator<Item = Doc>) -> Doc {
     Doc::Nest(columns, Box::new(concat(docs)))
 }
 
-/// A document indented to the column where it begins.
+/// Indents `docs` to the column where they begin.
 pub(super) fn align(docs: impl IntoIterator<Item = Doc>) -> Doc {
     Doc::Align(Box::new(concat(docs)))
 }
 
 impl Doc {
     /// Collects all tokens in `found`, in order.
-    pub(super) fn leaves<'a>(&'a mut self, found: &mut Vec<&'a mut Leaf>) {
+    pub(super) fn collect_leaves<'a>(&'a mut self, found: &mut Vec<&'a mut Leaf>) {
         match self {
             Self::Leaf(leaf) => found.push(leaf),
             Self::Space | Self::Line | Self::Fill | Self::Hard => {}
-            Self::Nest(_, inner) | Self::Align(inner) | Self::Group(inner) => inner.leaves(found),
-            Self::Concat(docs) => docs.iter_mut().for_each(|doc| doc.leaves(found)),
+            Self::Nest(_, inner) | Self::Align(inner) | Self::Group(inner) => {
+                inner.collect_leaves(found)
+            }
+            Self::Concat(docs) => {
+                for doc in docs.iter_mut() {
+                    doc.collect_leaves(found);
+                }
+            }
         }
     }
 
     /// Marks the first token as the first of a declaration.
-    pub(super) fn begin(mut self) -> Self {
-        self.mark();
+    pub(super) fn starting_declaration(mut self) -> Self {
+        self.mark_first_token();
         self
     }
 
-    fn mark(&mut self) -> bool {
+    /// Marks the first token as the first of a declaration, and returns whether there is a token.
+    fn mark_first_token(&mut self) -> bool {
         match self {
             Self::Leaf(leaf) => {
                 leaf.first = true;
                 true
             }
             Self::Space | Self::Line | Self::Fill | Self::Hard => false,
-            Self::Nest(_, inner) | Self::Align(inner) | Self::Group(inner) => inner.mark(),
-            Self::Concat(docs) => docs.iter_mut().any(Self::mark),
+            Self::Nest(_, inner) | Self::Align(inner) | Self::Group(inner) => {
+                inner.mark_first_token()
+            }
+            Self::Concat(docs) => docs.iter_mut().any(Self::mark_first_token),
         }
     }
 }

@@ -4,8 +4,11 @@
 use crate::ast::*;
 
 use super::Printer;
-use super::doc::{Doc, align, concat, group, nest, opening, token};
-use super::terms::{Tightness, brackets, is_sort, literal, name, parens, quantifier_word, spaced};
+use super::doc::{Doc, align, body_opening_token, concat, group, nest, token};
+use super::terms::{
+    Tightness, bracketed_list, is_set_or_map, literal_doc, name_doc, pad_brackets_if,
+    parenthesise_if, quantifier_word,
+};
 
 /// How tightly the context of an expression binds: from 0, which accepts everything, through the
 /// levels of layers 2 and 1, to [`ATOM`]. Expressions that bind less tightly get parentheses.
@@ -50,8 +53,8 @@ impl Place {
         Self { level, follow }
     }
 
-    /// Whether an expression needs parentheses in this context.
-    fn encloses(self, e: &ExprKind, level: Level) -> bool {
+    /// Returns whether `e`, whose own precedence is `level`, needs parentheses in this context.
+    fn needs_parentheses(self, e: &ExprKind, level: Level) -> bool {
         let Self { level: least, follow } = self;
         match e {
             ExprKind::If(..) => least > IFF || follow == Follow::Strong,
@@ -65,7 +68,7 @@ impl Place {
     }
 }
 
-fn connective(c: Connective) -> (Level, &'static str) {
+fn connective_level_and_symbol(c: Connective) -> (Level, &'static str) {
     match c {
         Connective::Implies => (WHOLE, "=>"),
         Connective::Or => (OR, "or"),
@@ -76,7 +79,7 @@ fn connective(c: Connective) -> (Level, &'static str) {
     }
 }
 
-fn class_form(form: ClassForm) -> &'static str {
+fn class_form_name(form: ClassForm) -> &'static str {
     match form {
         ClassForm::Prior => "Prior",
         ClassForm::Once => "Once",
@@ -86,7 +89,8 @@ fn class_form(form: ClassForm) -> &'static str {
     }
 }
 
-/// Whether an element is short enough to share a line with others.
+/// Returns whether `e` is a name, a literal or another single word, so that it can share a line
+/// with other elements.
 pub(super) fn is_small(e: &Expr) -> bool {
     matches!(
         e.kind,
@@ -94,153 +98,175 @@ pub(super) fn is_small(e: &Expr) -> bool {
     )
 }
 
-/// A line break if `needed`, otherwise a possible one.
-fn line(needed: bool) -> Doc {
+/// Returns a forced line break if `needed`, and otherwise an optional one.
+fn line_break(needed: bool) -> Doc {
     if needed { Doc::Hard } else { Doc::Line }
 }
 
-/// Whether an expression begins with a local definition.
-pub(super) fn is_local(e: &Expr) -> bool {
+/// Returns whether `e` begins with a local definition, such as `let … in`.
+pub(super) fn starts_with_local_definition(e: &Expr) -> bool {
     matches!(&e.kind, ExprKind::Let(kind, ..) if *kind != LetKind::Where)
 }
 
 impl Printer {
-    /// An expression without operators around it: in brackets, between words, or as a body.
-    pub(super) fn whole(&mut self, e: &Expr) -> Doc {
-        self.expr(e, Place::new(WHOLE, Follow::End))
+    /// Formats `e` where no operator surrounds it: in brackets, between keywords, or as a body.
+    pub(super) fn whole_expr_doc(&mut self, e: &Expr) -> Doc {
+        self.expr_doc(e, Place::new(WHOLE, Follow::End))
     }
 
-    /// An expression in a place that accepts only names and bracketed expressions.
-    pub(super) fn atom(&mut self, e: &Expr) -> Doc {
-        self.expr(e, Place::new(ATOM, Follow::Strong))
+    /// Formats `e` where only names and bracketed expressions are allowed, adding parentheses if
+    /// necessary.
+    pub(super) fn atom_doc(&mut self, e: &Expr) -> Doc {
+        self.expr_doc(e, Place::new(ATOM, Follow::Strong))
     }
 
-    /// An expression in a place that accepts only operands and operators of layer 1.
-    pub(super) fn run(&mut self, e: &Expr) -> Doc {
-        self.expr(e, Place::new(RUN, Follow::Strong))
+    /// Formats `e` where only operands and infix operators of layer 1 are allowed, adding
+    /// parentheses if necessary.
+    pub(super) fn operand_run_doc(&mut self, e: &Expr) -> Doc {
+        self.expr_doc(e, Place::new(RUN, Follow::Strong))
     }
 
-    /// The body of a declaration or handler, after its `=`. Local definitions get their own lines.
-    pub(super) fn body(&mut self, e: &Expr) -> Doc {
-        let doc = if is_local(e) { self.locals(e, true, Follow::End) } else { self.whole(e) };
-        concat([line(is_local(e)), doc])
+    /// Formats the body `e` of a declaration or handler, after its `=`. Local definitions are put
+    /// on their own lines.
+    pub(super) fn body_doc(&mut self, e: &Expr) -> Doc {
+        let doc = if starts_with_local_definition(e) {
+            self.local_definitions_doc(e, true, Follow::End)
+        } else {
+            self.whole_expr_doc(e)
+        };
+        concat([line_break(starts_with_local_definition(e)), doc])
     }
 
-    fn level(&self, e: &ExprKind) -> Level {
+    /// Returns how tightly the outermost construct of `e` binds.
+    fn precedence_level(&self, e: &ExprKind) -> Level {
         match e {
-            ExprKind::Connective(c, ..) => connective(*c).0,
+            ExprKind::Connective(c, ..) => connective_level_and_symbol(*c).0,
             ExprKind::Delegate(..) => DELEGATE,
             ExprKind::Observes(..) | ExprKind::Ascribe(..) | ExprKind::Compose { .. } => CLOSED,
             ExprKind::ToBag(_) | ExprKind::ToInt(_) => RUN,
-            ExprKind::Infix(_, operator, _) => self.strength(&operator.text).0,
+            ExprKind::Infix(_, operator, _) => self.operator_strength(&operator.text).0,
             ExprKind::Row(_, rest) => {
-                rest.first().map_or(RUN, |(operator, _)| self.strength(&operator.text).0)
+                rest.first().map_or(RUN, |(operator, _)| self.operator_strength(&operator.text).0)
             }
             ExprKind::Apply(..) | ExprKind::Run(_) => APPLY,
             _ => ATOM,
         }
     }
 
-    /// The level of an operator of layer 1, and whether it is right-associative.
-    fn strength(&self, operator: &str) -> (Level, bool) {
+    /// Returns the precedence level of the infix `operator`, and whether it is right-associative.
+    fn operator_strength(&self, operator: &str) -> (Level, bool) {
         let strength = self.scope.strength(operator);
         strength.map_or((RUN, true), |strength| (RUN + strength.level, strength.right))
     }
 
-    fn expr(&mut self, e: &Expr, at: Place) -> Doc {
-        let enclosed = at.encloses(&e.kind, self.level(&e.kind));
+    /// Formats `e`, in parentheses if the context `at` requires them.
+    fn expr_doc(&mut self, e: &Expr, at: Place) -> Doc {
+        let enclosed = at.needs_parentheses(&e.kind, self.precedence_level(&e.kind));
         let follow = if enclosed { Follow::End } else { at.follow };
-        parens(enclosed, self.bare(e, follow))
+        parenthesise_if(enclosed, self.unparenthesised_doc(e, follow))
     }
 
-    fn bare(&mut self, e: &Expr, follow: Follow) -> Doc {
+    /// Formats `e` without parentheses around it. `follow` is the kind of token that comes after
+    /// it.
+    fn unparenthesised_doc(&mut self, e: &Expr, follow: Follow) -> Doc {
         match &e.kind {
-            ExprKind::Infix(..) => self.infix(e),
+            ExprKind::Infix(..) => self.infix_chain_doc(e),
             ExprKind::Row(first, rest) => {
                 let operands = std::iter::once(&**first).chain(rest.iter().map(|(_, e)| e));
                 let operators = rest.iter().map(|(operator, _)| operator);
-                self.row(self.level(&e.kind), operands.collect(), operators.collect())
+                self.operator_row_doc(
+                    self.precedence_level(&e.kind),
+                    operands.collect(),
+                    operators.collect(),
+                )
             }
-            ExprKind::Apply(..) => self.apply(e),
-            ExprKind::Connective(c, ..) => self.connectives(*c, e, follow),
-            ExprKind::Quantified { .. } => self.quantified(e, follow),
+            ExprKind::Apply(..) => self.application_doc(e),
+            ExprKind::Connective(c, ..) => self.connective_chain_doc(*c, e, follow),
+            ExprKind::Quantified { .. } => self.quantified_doc(e, follow),
             ExprKind::Bounded(quantifier, clauses, body) => {
-                let head = self.bounds(*quantifier, clauses);
-                let body = self.expr(body, Place::new(WHOLE, follow));
+                let head = self.bounded_head_doc(*quantifier, clauses);
+                let body = self.expr_doc(body, Place::new(WHOLE, follow));
                 group([align([head, nest(2, [Doc::Line, body])])])
             }
             ExprKind::Observes(c, v, e) => {
-                let parts = [self.atom(c), self.atom(v), self.atom(e)];
+                let parts = [self.atom_doc(c), self.atom_doc(v), self.atom_doc(e)];
                 let [c, v, e] = parts;
                 let at = [token("@"), Doc::Space, e];
                 let observed = [token("observes"), Doc::Space, v, Doc::Fill];
                 group([c, Doc::Fill].into_iter().chain(observed).chain(at))
             }
             ExprKind::Ascribe(inner, ty) => {
-                let inner = self.expr(inner, Place::new(CLOSED, Follow::Strong));
-                self.ascription(inner, ty)
+                let inner = self.expr_doc(inner, Place::new(CLOSED, Follow::Strong));
+                self.ascription_doc(inner, ty)
             }
-            ExprKind::Lambda(..) => self.lambda(e, follow),
-            ExprKind::If(..) => self.conditional(e, follow),
+            ExprKind::Lambda(..) => self.lambda_doc(e, follow),
+            ExprKind::If(..) => self.conditional_doc(e, follow),
             ExprKind::Let(LetKind::Where, binding, body) => {
                 let outside = self.scope.enter();
-                binding.fixity.iter().for_each(|fixity| self.scope.declare(fixity));
-                let body = self.atom(body);
-                let binding = self.binding("where", binding, false, follow);
+                if let Some(fixity) = &binding.fixity {
+                    self.scope.declare(fixity);
+                }
+                let body = self.atom_doc(body);
+                let binding = self.binding_doc("where", binding, false, follow);
                 self.scope.leave(outside);
                 group([body, Doc::Line, binding])
             }
-            ExprKind::Let(..) => group([self.locals(e, false, follow)]),
-            ExprKind::Case(scrutinee, arms) => self.case(scrutinee, arms, follow),
+            ExprKind::Let(..) => group([self.local_definitions_doc(e, false, follow)]),
+            ExprKind::Case(scrutinee, arms) => self.case_doc(scrutinee, arms, follow),
             ExprKind::Compose { function, composition, inputs, prior } => {
-                self.compose(function, *composition, inputs, prior.as_ref())
+                self.compose_doc(function, *composition, inputs, prior.as_ref())
             }
-            ExprKind::Delegate(..) => self.delegations(e, follow),
-            _ => self.atomic(e),
+            ExprKind::Delegate(..) => self.delegation_chain_doc(e, follow),
+            _ => self.atomic_form_doc(e),
         }
     }
 
-    /// Forms that need no parentheses, and others that are printed in the same way.
-    fn atomic(&mut self, e: &Expr) -> Doc {
+    /// Formats an expression that never needs parentheses, such as a name, a literal or a bracketed
+    /// collection, or one that is printed in the same way.
+    fn atomic_form_doc(&mut self, e: &Expr) -> Doc {
         match &e.kind {
-            ExprKind::Name(n) => name(n),
+            ExprKind::Name(n) => name_doc(n),
             // Without parentheses, it would look like an operand and an operator.
-            ExprKind::Op(n) => parens(true, concat([token("op"), Doc::Space, name(n)])),
-            ExprKind::Lit(l) => literal(l),
-            ExprKind::TypeArg(t) => concat([token("::"), self.ty(t, Tightness::Atom)]),
+            ExprKind::Op(n) => {
+                parenthesise_if(true, concat([token("op"), Doc::Space, name_doc(n)]))
+            }
+            ExprKind::Lit(l) => literal_doc(l),
+            ExprKind::TypeArg(t) => concat([token("::"), self.type_doc(t, Tightness::Atom)]),
             ExprKind::Unit => concat([token("("), token(")")]),
             ExprKind::Null => token("Null"),
-            ExprKind::Tuple(parts) => self.elements("(", parts.iter(), ",", ")"),
-            ExprKind::Bag(parts) => self.elements("{", parts.iter(), ";", "}"),
-            ExprKind::Set(parts) => self.set(parts),
-            ExprKind::Map(entries) => self.entries(entries),
-            ExprKind::Record(fields) => self.record(fields),
-            ExprKind::Update(record, fields) => self.update(record, fields),
-            ExprKind::Access(record, field) => self.access(record, field),
-            ExprKind::Comprehension(collected, clauses) => self.comprehension(collected, clauses),
+            ExprKind::Tuple(parts) => self.bracketed_exprs_doc("(", parts.iter(), ",", ")"),
+            ExprKind::Bag(parts) => self.bracketed_exprs_doc("{", parts.iter(), ";", "}"),
+            ExprKind::Set(parts) => self.set_doc(parts),
+            ExprKind::Map(entries) => self.map_doc(entries),
+            ExprKind::Record(fields) => self.record_doc(fields),
+            ExprKind::Update(record, fields) => self.record_update_doc(record, fields),
+            ExprKind::Access(record, field) => self.field_access_doc(record, field),
+            ExprKind::Comprehension(collected, clauses) => {
+                self.comprehension_doc(collected, clauses)
+            }
             ExprKind::List(parts) => {
                 let word = match parts.as_slice() {
-                    [Expr { kind: ExprKind::Name(n), .. }] => is_sort(n),
+                    [Expr { kind: ExprKind::Name(n), .. }] => is_set_or_map(n),
                     _ => false,
                 };
-                spaced(word, self.elements("[", parts.iter(), ";", "]"))
+                pad_brackets_if(word, self.bracketed_exprs_doc("[", parts.iter(), ";", "]"))
             }
             ExprKind::Run(parts) => {
-                let parts: Vec<_> = parts.iter().map(|part| self.atom(part)).collect();
+                let parts: Vec<_> = parts.iter().map(|part| self.atom_doc(part)).collect();
                 concat(parts.into_iter().flat_map(|part| [part, Doc::Space]))
             }
             ExprKind::Negate(inner) => {
                 let named = matches!(inner.kind, ExprKind::Name(_) | ExprKind::Access(..));
-                concat([token("~"), parens(named, self.atom(inner))])
+                concat([token("~"), parenthesise_if(named, self.atom_doc(inner))])
             }
-            ExprKind::ToBag(inner) => concat([self.atom(inner), token("/~")]),
-            ExprKind::ToInt(inner) => concat([self.atom(inner), token("#")]),
-            ExprKind::State { kind, init, transitions } => self.state(*kind, init, transitions),
-            ExprKind::Form(form, x) => self.call(class_form(*form), &[x]),
-            ExprKind::Local(x, l, h) => self.call("Local", &[x, l, h]),
-            ExprKind::Any(e) => self.call("any", &[e]),
-            ExprKind::Msg(header, e) => self.call("MSG", &[header, e]),
-            ExprKind::Wait(time, e) => self.call("wait", &[time, e]),
+            ExprKind::ToBag(inner) => concat([self.atom_doc(inner), token("/~")]),
+            ExprKind::ToInt(inner) => concat([self.atom_doc(inner), token("#")]),
+            ExprKind::State { kind, init, transitions } => self.state_doc(*kind, init, transitions),
+            ExprKind::Form(form, x) => self.keyword_call_doc(class_form_name(*form), &[x]),
+            ExprKind::Local(x, l, h) => self.keyword_call_doc("Local", &[x, l, h]),
+            ExprKind::Any(e) => self.keyword_call_doc("any", &[e]),
+            ExprKind::Msg(header, e) => self.keyword_call_doc("MSG", &[header, e]),
+            ExprKind::Wait(time, e) => self.keyword_call_doc("wait", &[time, e]),
             ExprKind::Error => token("error"),
             ExprKind::Infix(..)
             | ExprKind::Row(..)
@@ -255,11 +281,12 @@ impl Printer {
             | ExprKind::Let(..)
             | ExprKind::Case(..)
             | ExprKind::Compose { .. }
-            | ExprKind::Delegate(..) => self.bare(e, Follow::End),
+            | ExprKind::Delegate(..) => self.unparenthesised_doc(e, Follow::End),
         }
     }
 
-    fn elements<'e>(
+    /// Formats `parts` between the brackets `open` and `close`, with `separator` between them.
+    fn bracketed_exprs_doc<'e>(
         &mut self,
         open: &str,
         parts: impl Iterator<Item = &'e Expr> + Clone,
@@ -267,19 +294,19 @@ impl Printer {
         close: &str,
     ) -> Doc {
         let small = parts.clone().all(is_small);
-        let docs = parts.map(|part| self.whole(part)).collect();
-        brackets(open, docs, separator, close, small)
+        let docs = parts.map(|part| self.whole_expr_doc(part)).collect();
+        bracketed_list(open, docs, separator, close, small)
     }
 
-    /// `{| a; b |}`, with blanks that separate the delimiters from operators.
-    fn set(&mut self, parts: &[Expr]) -> Doc {
+    /// Formats the set `{| a; b |}`, with spaces that separate the delimiters from operators.
+    fn set_doc(&mut self, parts: &[Expr]) -> Doc {
         let small = parts.iter().all(is_small);
         let mut inside = Vec::new();
         for (at, part) in parts.iter().enumerate() {
             if at > 0 {
                 inside.extend([token(";"), if small { Doc::Fill } else { Doc::Line }]);
             }
-            inside.push(self.whole(part));
+            inside.push(self.whole_expr_doc(part));
         }
         if !parts.is_empty() {
             inside.push(Doc::Space);
@@ -287,46 +314,54 @@ impl Printer {
         group([token("{"), token("|"), Doc::Space, align(inside), token("|"), token("}")])
     }
 
-    /// `{a -> x; b -> y}`
-    fn entries(&mut self, entries: &[(Expr, Expr)]) -> Doc {
+    /// Formats the map `{a -> x; b -> y}`.
+    fn map_doc(&mut self, entries: &[(Expr, Expr)]) -> Doc {
         if entries.is_empty() {
             return concat([token("{"), token("->"), token("}")]);
         }
         let small = entries.iter().all(|(key, value)| is_small(key) && is_small(value));
         let mut docs = Vec::new();
         for (key, value) in entries {
-            let key = self.run(key);
-            docs.push(group([key, Doc::Space, token("->"), Doc::Space, self.whole(value)]));
+            let key = self.operand_run_doc(key);
+            docs.push(group([
+                key,
+                Doc::Space,
+                token("->"),
+                Doc::Space,
+                self.whole_expr_doc(value),
+            ]));
         }
-        brackets("{", docs, ";", "}", small)
+        bracketed_list("{", docs, ";", "}", small)
     }
 
-    fn call(&mut self, word: &str, args: &[&Expr]) -> Doc {
-        concat([token(word), self.elements("(", args.iter().copied(), ",", ")")])
+    /// Formats `word(args…)`, as in `Once(X)`.
+    fn keyword_call_doc(&mut self, word: &str, args: &[&Expr]) -> Doc {
+        concat([token(word), self.bracketed_exprs_doc("(", args.iter().copied(), ",", ")")])
     }
 
-    /// `State` and `Memory`: the initial value, then one line for each transition with its class.
-    fn state(&mut self, kind: StateKind, init: &Expr, transitions: &[(Expr, Expr)]) -> Doc {
+    /// Formats `State (…)` or `Memory (…)`: the initial value, then one line for each transition
+    /// with its class.
+    fn state_doc(&mut self, kind: StateKind, init: &Expr, transitions: &[(Expr, Expr)]) -> Doc {
         let word = match kind {
             StateKind::State => "State",
             StateKind::Memory => "Memory",
         };
-        let mut inside = vec![self.whole(init)];
+        let mut inside = vec![self.whole_expr_doc(init)];
         for (transition, class) in transitions {
-            let transition = self.whole(transition);
-            let class = self.whole(class);
+            let transition = self.whole_expr_doc(transition);
+            let class = self.whole_expr_doc(class);
             let pair = group([transition, token(","), Doc::Line, class]);
             inside.extend([token(","), Doc::Line, pair]);
         }
         group([token(word), Doc::Space, token("("), align(inside), token(")")])
     }
 
-    /// A chain of operators of one level. Each operand of `||` gets its own line, `@` stays on the
-    /// line of its left operand, and others fill the lines.
-    fn infix(&mut self, e: &Expr) -> Doc {
-        let ExprKind::Infix(_, operator, _) = &e.kind else { return self.atom(e) };
-        let (level, right) = self.strength(&operator.text);
-        let same = |this: &Self, e: &Expr| this.level(&e.kind) == level;
+    /// Formats a chain of infix operators of one level. Each operand of `||` is put on its own
+    /// line, `@` stays on the line of its left operand, and other operators fill the lines.
+    fn infix_chain_doc(&mut self, e: &Expr) -> Doc {
+        let ExprKind::Infix(_, operator, _) = &e.kind else { return self.atom_doc(e) };
+        let (level, right) = self.operator_strength(&operator.text);
+        let same = |this: &Self, e: &Expr| this.precedence_level(&e.kind) == level;
         let mut operands = Vec::new();
         let mut operators = Vec::new();
         let mut spine = e;
@@ -344,15 +379,20 @@ impl Printer {
             operands.reverse();
             operators.reverse();
         }
-        self.row(level, operands, operators)
+        self.operator_row_doc(level, operands, operators)
     }
 
-    /// Operands separated by operators of one level.
-    fn row(&mut self, level: Level, operands: Vec<&Expr>, operators: Vec<&Name>) -> Doc {
+    /// Formats `operands` separated by `operators`, which all have the precedence `level`.
+    fn operator_row_doc(
+        &mut self,
+        level: Level,
+        operands: Vec<&Expr>,
+        operators: Vec<&Name>,
+    ) -> Doc {
         let mut docs = Vec::new();
         let mut operators = operators.into_iter();
         for operand in operands {
-            let operand = self.expr(operand, Place::new(level + 1, Follow::Strong));
+            let operand = self.expr_doc(operand, Place::new(level + 1, Follow::Strong));
             if docs.is_empty() {
                 docs.push(operand);
             } else if let Some(operator) = operators.next() {
@@ -361,14 +401,14 @@ impl Printer {
                     "@" => Doc::Space,
                     _ => Doc::Fill,
                 });
-                docs.extend([name(operator), Doc::Space, align([operand])]);
+                docs.extend([name_doc(operator), Doc::Space, align([operand])]);
             }
         }
         group([align(docs)])
     }
 
-    /// `f x y`
-    fn apply(&mut self, e: &Expr) -> Doc {
+    /// Formats the application `f x y`.
+    fn application_doc(&mut self, e: &Expr) -> Doc {
         let mut function = e;
         let mut args = Vec::new();
         while let ExprKind::Apply(f, x) = &function.kind {
@@ -376,10 +416,10 @@ impl Printer {
             function = f;
         }
         let prefix = matches!(&function.kind, ExprKind::Name(n) if n.text == "!");
-        let function = self.atom(function);
+        let function = self.atom_doc(function);
         let mut docs = Vec::new();
         for (at, arg) in args.into_iter().rev().enumerate() {
-            let arg = self.atom(arg);
+            let arg = self.atom_doc(arg);
             if !(prefix && at == 0) {
                 docs.push(Doc::Fill);
             }
@@ -388,8 +428,10 @@ impl Printer {
         group([function, nest(2, docs)])
     }
 
-    fn connectives(&mut self, c: Connective, e: &Expr, follow: Follow) -> Doc {
-        let (level, word) = connective(c);
+    /// Formats a chain of the connective `c`, such as `a & b & c`. If it is too wide, each
+    /// connective starts a line.
+    fn connective_chain_doc(&mut self, c: Connective, e: &Expr, follow: Follow) -> Doc {
+        let (level, word) = connective_level_and_symbol(c);
         let before = if c == Connective::Implies { Follow::Weak } else { Follow::Strong };
         let mut docs = Vec::new();
         let mut spine = e;
@@ -397,30 +439,32 @@ impl Printer {
             if *next != c {
                 break;
             }
-            docs.push(align([self.expr(a, Place::new(level + 1, before))]));
+            docs.push(align([self.expr_doc(a, Place::new(level + 1, before))]));
             docs.extend([Doc::Line, token(word), Doc::Space]);
             spine = b;
         }
-        docs.push(align([self.expr(spine, Place::new(level, follow))]));
+        docs.push(align([self.expr_doc(spine, Place::new(level, follow))]));
         group([align(docs)])
     }
 
-    fn delegations(&mut self, e: &Expr, follow: Follow) -> Doc {
+    /// Formats a chain of delegations, `X >> p >> Y`.
+    fn delegation_chain_doc(&mut self, e: &Expr, follow: Follow) -> Doc {
         let mut docs = Vec::new();
         let mut spine = e;
         while let ExprKind::Delegate(x, p, y) = &spine.kind {
-            docs.push(self.expr(x, Place::new(OR, Follow::Weak)));
+            docs.push(self.expr_doc(x, Place::new(OR, Follow::Weak)));
             docs.extend([Doc::Line, token(">>"), Doc::Space]);
-            docs.push(self.pattern(p, Tightness::Whole));
+            docs.push(self.pattern_doc(p, Tightness::Whole));
             docs.extend([Doc::Space, token(">>"), Doc::Space]);
             spine = y;
         }
-        docs.push(align([self.expr(spine, Place::new(DELEGATE, follow))]));
+        docs.push(align([self.expr_doc(spine, Place::new(DELEGATE, follow))]));
         group([align(docs)])
     }
 
-    /// `forall x : T. exists y : U. e`: nested quantifiers stay on one line.
-    fn quantified(&mut self, e: &Expr, follow: Follow) -> Doc {
+    /// Formats `forall x : T. exists y : U. e`, keeping nested quantifiers on one line where they
+    /// fit.
+    fn quantified_doc(&mut self, e: &Expr, follow: Follow) -> Doc {
         let mut docs = Vec::new();
         let mut rest = e;
         while let ExprKind::Quantified { quantifier, names, ty, body } = &rest.kind {
@@ -428,52 +472,52 @@ impl Printer {
                 docs.push(Doc::Fill);
             }
             docs.push(quantifier_word(*quantifier));
-            docs.extend(names.iter().flat_map(|n| [Doc::Space, name(n)]));
-            docs.extend([Doc::Space, token(":"), Doc::Space, self.ty(ty, Tightness::Whole)]);
+            docs.extend(names.iter().flat_map(|n| [Doc::Space, name_doc(n)]));
+            docs.extend([Doc::Space, token(":"), Doc::Space, self.type_doc(ty, Tightness::Whole)]);
             docs.push(token("."));
             rest = body;
         }
-        let body = self.expr(rest, Place::new(WHOLE, follow));
+        let body = self.expr_doc(rest, Place::new(WHOLE, follow));
         docs.push(nest(2, [Doc::Line, body]));
         group([align(docs)])
     }
 
-    /// `\x. \y. e`: nested parameters stay on one line.
-    fn lambda(&mut self, e: &Expr, follow: Follow) -> Doc {
+    /// Formats `\x. \y. e`, keeping nested parameters on one line.
+    fn lambda_doc(&mut self, e: &Expr, follow: Follow) -> Doc {
         let mut docs = Vec::new();
         let mut body = e;
         while let ExprKind::Lambda(pattern, inner) = &body.kind {
             if !docs.is_empty() {
                 docs.push(Doc::Space);
             }
-            docs.extend([token("\\"), self.lambda_pattern(pattern), token(".")]);
+            docs.extend([token("\\"), self.lambda_pattern_doc(pattern), token(".")]);
             body = inner;
         }
-        let body = self.expr(body, Place::new(WHOLE, follow));
+        let body = self.expr_doc(body, Place::new(WHOLE, follow));
         docs.push(nest(2, [Doc::Line, body]));
         group([align(docs)])
     }
 
-    /// `if a then b else if c then d else e`, with aligned `else` branches.
-    fn conditional(&mut self, e: &Expr, follow: Follow) -> Doc {
+    /// Formats `if a then b else if c then d else e`, with aligned `else` branches.
+    fn conditional_doc(&mut self, e: &Expr, follow: Follow) -> Doc {
         let mut docs = Vec::new();
         let mut rest = e;
         while let ExprKind::If(condition, yes, no) = &rest.kind {
-            let condition = self.whole(condition);
-            let yes = self.whole(yes);
+            let condition = self.whole_expr_doc(condition);
+            let yes = self.whole_expr_doc(yes);
             let test = [token("if"), Doc::Space, align([condition]), Doc::Line];
             let branch = [token("then"), Doc::Space, align([yes])];
             docs.push(group(test.into_iter().chain(branch)));
             docs.extend([Doc::Line, token("else"), Doc::Space]);
             rest = no;
         }
-        docs.push(align([self.expr(rest, Place::new(OR, follow))]));
+        docs.push(align([self.expr_doc(rest, Place::new(OR, follow))]));
         group([align(docs)])
     }
 
-    /// Nested local definitions and their body. Each starts a new line if `own_lines` holds,
-    /// otherwise only if necessary.
-    fn locals(&mut self, e: &Expr, own_lines: bool, follow: Follow) -> Doc {
+    /// Formats nested local definitions and their body. Each starts a new line if `own_lines` is
+    /// set, and otherwise only if necessary.
+    fn local_definitions_doc(&mut self, e: &Expr, own_lines: bool, follow: Follow) -> Doc {
         let outside = self.scope.enter();
         let mut docs = Vec::new();
         let mut rest = e;
@@ -484,22 +528,23 @@ impl Printer {
                 LetKind::Class => "class",
                 LetKind::Where => break,
             };
-            docs.push(self.binding(word, binding, false, Follow::End));
-            docs.extend([line(own_lines), token("in"), Doc::Space]);
+            docs.push(self.binding_doc(word, binding, false, Follow::End));
+            docs.extend([line_break(own_lines), token("in"), Doc::Space]);
             rest = body;
         }
-        docs.push(align([self.expr(rest, Place::new(WHOLE, follow))]));
+        docs.push(align([self.expr_doc(rest, Place::new(WHOLE, follow))]));
         self.scope.leave(outside);
         align(docs)
     }
 
-    fn case(&mut self, scrutinee: &Expr, arms: &[(Pattern, Expr)], follow: Follow) -> Doc {
-        let scrutinee = self.expr(scrutinee, Place::new(WHOLE, Follow::Arm));
+    /// Formats `case scrutinee of p => e …`. If there are several arms, each starts a line.
+    fn case_doc(&mut self, scrutinee: &Expr, arms: &[(Pattern, Expr)], follow: Follow) -> Doc {
+        let scrutinee = self.expr_doc(scrutinee, Place::new(WHOLE, Follow::Arm));
         let mut docs = Vec::new();
         for (at, (pattern, body)) in arms.iter().enumerate() {
             let follow = if at + 1 == arms.len() { follow } else { Follow::Arm };
-            let pattern = self.pattern(pattern, Tightness::Whole);
-            let body = self.expr(body, Place::new(WHOLE, follow));
+            let pattern = self.pattern_doc(pattern, Tightness::Whole);
+            let body = self.expr_doc(body, Place::new(WHOLE, follow));
             let head = [token("of"), Doc::Space, pattern, Doc::Space, token("=>")];
             let body = nest(2, [Doc::Line, body]);
             docs.push(if arms.len() > 1 { Doc::Hard } else { Doc::Line });
@@ -509,7 +554,8 @@ impl Printer {
         group([align(head.into_iter().chain([nest(2, docs)]))])
     }
 
-    fn compose(
+    /// Formats a composition such as `f o X` or `f o (X, Y)`.
+    fn compose_doc(
         &mut self,
         function: &Expr,
         composition: Composition,
@@ -520,51 +566,54 @@ impl Printer {
             Composition::Simple => "o",
             Composition::General => "O",
         };
-        let function = self.expr(function, Place::new(CLOSED, Follow::Strong));
+        let function = self.expr_doc(function, Place::new(CLOSED, Follow::Strong));
         let operand = match (inputs, prior) {
-            ([Expr { kind: ExprKind::Name(n), .. }], None) => name(n),
+            ([Expr { kind: ExprKind::Name(n), .. }], None) => name_doc(n),
             _ => {
                 let small = prior.is_none() && inputs.iter().all(is_small);
-                let mut parts: Vec<_> = inputs.iter().map(|input| self.whole(input)).collect();
-                parts.extend(prior.map(|prior| self.prior(prior)));
-                brackets("(", parts, ",", ")", small)
+                let mut parts: Vec<_> =
+                    inputs.iter().map(|input| self.whole_expr_doc(input)).collect();
+                parts.extend(prior.map(|prior| self.prior_self_doc(prior)));
+                bracketed_list("(", parts, ",", ")", small)
             }
         };
         group([function, nest(2, [Doc::Fill, token(word), Doc::Space, operand])])
     }
 
-    fn prior(&mut self, prior: &PriorSelf) -> Doc {
+    /// Formats `Prior(self)`, followed by `? default` if it has a default.
+    fn prior_self_doc(&mut self, prior: &PriorSelf) -> Doc {
         let mut docs = vec![token("Prior"), token("("), token("self"), token(")")];
         if let Some(default) = &prior.default {
-            docs.extend([Doc::Space, token("?"), Doc::Space, self.whole(default)]);
+            docs.extend([Doc::Space, token("?"), Doc::Space, self.whole_expr_doc(default)]);
         }
         concat(docs)
     }
 
-    /// A declaration. Local definitions in its body get their own lines. If it declares an
-    /// operator, that stays in scope.
-    pub(super) fn definition(&mut self, word: &str, binding: &Binding) -> Doc {
-        self.binding(word, binding, is_local(&binding.body), Follow::End)
+    /// Formats a top-level binding that starts with the keyword `word`. Local definitions in its
+    /// body are put on their own lines. An operator that it declares stays in scope.
+    pub(super) fn definition_doc(&mut self, word: &str, binding: &Binding) -> Doc {
+        self.binding_doc(word, binding, starts_with_local_definition(&binding.body), Follow::End)
     }
 
-    /// `let f x y : T = e`
-    fn binding(&mut self, word: &str, b: &Binding, own_lines: bool, follow: Follow) -> Doc {
+    /// Formats a binding such as `let f x y : T = e`, where `word` is the keyword.
+    fn binding_doc(&mut self, word: &str, b: &Binding, own_lines: bool, follow: Follow) -> Doc {
         let target = if let Some(fixity) = &b.fixity {
             self.scope.declare(fixity);
-            self.fixity(fixity)
+            self.fixity_doc(fixity)
         } else {
-            self.argument(&b.target)
+            self.argument_doc(&b.target)
         };
-        let args: Vec<_> = b.args.iter().flat_map(|arg| [Doc::Fill, self.argument(arg)]).collect();
+        let args: Vec<_> =
+            b.args.iter().flat_map(|arg| [Doc::Fill, self.argument_doc(arg)]).collect();
         let mut head = concat([token(word), Doc::Space, target, nest(4, args)]);
         if let Some(ty) = &b.ty {
-            head = self.ascription(head, ty);
+            head = self.ascription_doc(head, ty);
         }
         let body = if own_lines {
-            self.locals(&b.body, true, follow)
+            self.local_definitions_doc(&b.body, true, follow)
         } else {
-            self.expr(&b.body, Place::new(WHOLE, follow))
+            self.expr_doc(&b.body, Place::new(WHOLE, follow))
         };
-        group([head, Doc::Space, opening("="), nest(2, [line(own_lines), body])])
+        group([head, Doc::Space, body_opening_token("="), nest(2, [line_break(own_lines), body])])
     }
 }

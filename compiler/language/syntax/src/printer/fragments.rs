@@ -1,4 +1,4 @@
-//! Parts of a text, printed on their own.
+//! Prints single expressions and patterns of a specification.
 
 use super::doc::Doc;
 use super::terms::Tightness;
@@ -11,8 +11,8 @@ use crate::ast::{Expr, ItemKind, Name, Pattern};
 pub struct Fragments(Printer);
 
 impl Fragments {
-    /// Adds the operator that a declaration introduces, if any.
-    pub fn declare(&mut self, item: &ItemKind) {
+    /// Brings the operator that `item` declares into scope, if it declares one.
+    pub fn declare_operator(&mut self, item: &ItemKind) {
         let fixity = match item {
             ItemKind::Fixity(fixity) => Some(fixity),
             ItemKind::Let(binding) => binding.fixity.as_ref(),
@@ -23,30 +23,30 @@ impl Fragments {
         }
     }
 
-    /// An expression, on as many lines as necessary.
-    pub fn expr(&mut self, expr: &Expr) -> String {
-        let doc = self.0.whole(expr);
-        text(&doc)
+    /// Formats `expr`, on as many lines as necessary.
+    pub fn format_expr(&mut self, expr: &Expr) -> String {
+        let doc = self.0.whole_expr_doc(expr);
+        render_trimmed(&doc)
     }
 
-    /// A pattern.
-    pub fn pattern(&mut self, pattern: &Pattern) -> String {
-        let doc = self.0.pattern(pattern, Tightness::Whole);
-        text(&doc)
+    /// Formats `pattern` without outer parentheses, unless it is a tuple.
+    pub fn format_pattern(&mut self, pattern: &Pattern) -> String {
+        let doc = self.0.pattern_doc(pattern, Tightness::Whole);
+        render_trimmed(&doc)
     }
 
-    /// A name applied to patterns, as in `C slf (a, b)`.
-    pub fn application(&mut self, name: &Name, args: &[Pattern]) -> String {
+    /// Formats `name` applied to the patterns `args`, as in `C slf (a, b)`.
+    pub fn format_application(&mut self, name: &Name, args: &[Pattern]) -> String {
         let mut out = name.text.to_string();
         for arg in args {
-            let doc = self.0.argument(arg);
+            let doc = self.0.argument_doc(arg);
             out.push(' ');
-            out.push_str(&text(&doc));
+            out.push_str(&render_trimmed(&doc));
         }
         out
     }
 }
 
-fn text(doc: &Doc) -> String {
+fn render_trimmed(doc: &Doc) -> String {
     layout::render(doc).trim_end().to_owned()
 }

@@ -2,10 +2,10 @@
 //!
 //! A group is printed on one line if everything up to the next possible line break fits. Otherwise
 //! the line breaks of the group are taken, and the groups inside it are tried in turn. White space
-//! is written only when a token follows, so no line ends in blanks. A comment that ends its line,
-//! or has its own, breaks every group that has tokens on both sides of it.
+//! is written only when a token follows, so no line ends in spaces. A comment that ends its line,
+//! or is on its own line, breaks every group that has tokens on both sides of it.
 //!
-//! Blanks are added between tokens that would otherwise be read as one.
+//! Spaces are added between tokens that would otherwise be read as one.
 
 use super::doc::{Comment, Doc, Leaf};
 
@@ -20,20 +20,20 @@ struct Frame<'d> {
     doc: &'d Doc,
 }
 
-/// The text of a document. It ends in a line break unless it is empty.
+/// Lays out `doc` as text. The result ends in a line break unless it is empty.
 pub(super) fn render(doc: &Doc) -> String {
     let mut writer = Writer { out: String::new(), column: 0, pending: Pending::Nothing };
     let mut stack = vec![Frame { indent: 0, flat: false, doc }];
     while let Some(Frame { indent, flat, doc }) = stack.pop() {
         match doc {
-            Doc::Leaf(leaf) => writer.leaf(leaf, indent),
-            Doc::Space => writer.space(),
-            Doc::Line if flat => writer.space(),
-            Doc::Line | Doc::Hard => writer.newline(indent, false),
+            Doc::Leaf(leaf) => writer.write_leaf(leaf, indent),
+            Doc::Space => writer.request_space(),
+            Doc::Line if flat => writer.request_space(),
+            Doc::Line | Doc::Hard => writer.request_newline(indent, false),
             Doc::Fill => {
-                writer.space();
-                if !flat && !fits(None, &stack, writer.next_column(), indent) {
-                    writer.newline(indent, false);
+                writer.request_space();
+                if !flat && !fits_on_line(None, &stack, writer.next_column(), indent) {
+                    writer.request_newline(indent, false);
                 }
             }
             Doc::Nest(columns, inner) => {
@@ -43,7 +43,7 @@ pub(super) fn render(doc: &Doc) -> String {
                 stack.push(Frame { indent: writer.next_column(), flat, doc: inner });
             }
             Doc::Group(inner) => {
-                let flat = flat || fits(Some(inner), &stack, writer.next_column(), indent);
+                let flat = flat || fits_on_line(Some(inner), &stack, writer.next_column(), indent);
                 stack.push(Frame { indent, flat, doc: inner });
             }
             Doc::Concat(docs) => {
@@ -66,14 +66,15 @@ struct Measured<'d> {
     own: bool,
 }
 
-/// Whether the text from `column` up to the next possible line break fits. The text begins with
-/// `group` on one line, if there is a group, and continues with `rest`.
-fn fits(group: Option<&Doc>, rest: &[Frame<'_>], column: usize, indent: usize) -> bool {
+/// Returns whether the text from `column` up to the next possible line break fits on the line. The
+/// text begins with `group` on one line, if there is a group, and continues with `rest`.
+fn fits_on_line(group: Option<&Doc>, rest: &[Frame<'_>], column: usize, indent: usize) -> bool {
     let mut rest = rest.iter().rev();
     let mut stack: Vec<Measured<'_>> =
         group.iter().map(|doc| Measured { doc, flat: true, own: true }).collect();
     let mut used = column;
-    // Whether a token of the group was passed, and whether the last one must end its line.
+    // `inside` says whether a token of the group was measured, and `ended` whether the last token
+    // must end its line.
     let mut inside = false;
     let mut ended = false;
     loop {
@@ -140,14 +141,17 @@ struct Writer {
 }
 
 impl Writer {
-    fn space(&mut self) {
+    /// Requests a space before the next token, unless white space is already pending or nothing has
+    /// been written.
+    fn request_space(&mut self) {
         if matches!(self.pending, Pending::Nothing) && !self.out.is_empty() {
             self.pending = Pending::Space;
         }
     }
 
-    /// Begins a line, after an empty one if `blank` holds. The last requested indentation applies.
-    fn newline(&mut self, indent: usize, blank: bool) {
+    /// Requests a line break before the next token, with an empty line if `blank` is set. The last
+    /// requested indentation applies.
+    fn request_newline(&mut self, indent: usize, blank: bool) {
         let blank = blank || matches!(self.pending, Pending::Newline { blank: true, .. });
         self.pending = Pending::Newline { indent, blank, forced: false };
     }
@@ -161,37 +165,38 @@ impl Writer {
         }
     }
 
-    fn leaf(&mut self, leaf: &Leaf, indent: usize) {
+    /// Writes the token `leaf` with the comments before and after it.
+    fn write_leaf(&mut self, leaf: &Leaf, indent: usize) {
         if leaf.is_glued {
             self.pending = Pending::Nothing;
         }
         if let Pending::Newline { forced: true, .. } = self.pending {
-            self.newline(indent, false);
+            self.request_newline(indent, false);
         }
         for comment in &leaf.before {
             if comment.own_line {
-                self.newline(indent, comment.blank);
-                self.comment(comment);
-                self.newline(indent, false);
+                self.request_newline(indent, comment.blank);
+                self.write_comment(comment);
+                self.request_newline(indent, false);
             } else {
                 if leaf.first && comment.blank {
-                    self.newline(indent, true);
+                    self.request_newline(indent, true);
                 }
-                self.comment(comment);
+                self.write_comment(comment);
                 if !matches!(leaf.text.as_str(), ")" | "]" | "}") {
-                    self.space();
+                    self.request_space();
                 }
             }
         }
         if leaf.first && leaf.blank {
-            self.newline(indent, true);
+            self.request_newline(indent, true);
         }
         if !leaf.text.is_empty() {
-            self.write(&leaf.text);
+            self.write_text(&leaf.text);
         }
         for comment in &leaf.after {
-            self.space();
-            self.comment(comment);
+            self.request_space();
+            self.write_comment(comment);
         }
         if !leaf.after.is_empty() {
             self.pending = Pending::Newline { indent, blank: false, forced: true };
@@ -200,12 +205,12 @@ impl Writer {
 
     /// Writes a comment. Its lines keep their indentation relative to its beginning, as far as the
     /// left margin allows.
-    fn comment(&mut self, comment: &Comment) {
+    fn write_comment(&mut self, comment: &Comment) {
         let blanks = |line: &str| line.len() - line.trim_start_matches([' ', '\t']).len();
         let lines = || comment.text.lines().skip(1).map(str::trim_end);
         let least = lines().filter(|line| !line.is_empty()).map(blanks).min().unwrap_or(0);
         let column = self.next_column();
-        self.write(comment.text.lines().next().unwrap_or("").trim_end());
+        self.write_text(comment.text.lines().next().unwrap_or("").trim_end());
         for line in lines() {
             self.out.push('\n');
             self.column = 0;
@@ -221,18 +226,19 @@ impl Writer {
         }
     }
 
-    fn write(&mut self, text: &str) {
+    /// Writes the pending white space and then `text`, and updates the column.
+    fn write_text(&mut self, text: &str) {
         let last = self.out.chars().next_back();
         let first = text.chars().next();
         match self.pending {
             _ if self.out.is_empty() => {}
-            // At the beginning of a line, it would look like a comment of another language.
+            // At the beginning of a line, `##` would look like a comment of another language.
             Pending::Newline { blank: false, forced: false, .. } if text.starts_with("##") => {
                 self.out.push(' ');
                 self.column += 1;
             }
             Pending::Nothing => {
-                if last.zip(first).is_some_and(|(last, first)| joins(last, first)) {
+                if last.zip(first).is_some_and(|(last, first)| tokens_would_merge(last, first)) {
                     self.out.push(' ');
                     self.column += 1;
                 }
@@ -256,9 +262,9 @@ impl Writer {
     }
 }
 
-/// Whether two tokens would be read differently without a blank between them, given the last
-/// character of the first and the first character of the second.
-fn joins(last: char, first: char) -> bool {
+/// Returns whether two tokens would be read differently without a space between them. `last` ends
+/// the first token, and `first` begins the second.
+fn tokens_would_merge(last: char, first: char) -> bool {
     let symbol = |c: char| ":+@!%&$#/<=?\\~^|>-*".contains(c);
     let word = |c: char| c.is_ascii_alphanumeric() || "_'-".contains(c);
     (symbol(last) && symbol(first))

@@ -1,4 +1,5 @@
-//! Extracts what the syntax tree of a text lacks: tokens as written, comments and empty lines.
+//! Extracts from the source text what the syntax tree lacks: tokens as written, comments and empty
+//! lines.
 //!
 //! The lexer drops only comments and white space, so nothing else lies between two tokens.
 
@@ -8,7 +9,7 @@ use crate::{lexer, relaxed};
 /// The kind of a source token, as far as the printer needs it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sort {
-    /// A parenthesis or `;;`, which the printed text may have more or fewer times.
+    /// A parenthesis or `;;`, of which the printed text may have more or fewer.
     Loose,
     /// An integer.
     Integer,
@@ -29,7 +30,7 @@ pub(super) enum Sort {
 pub(super) struct Piece<'s> {
     /// Its characters.
     pub(super) text: &'s str,
-    /// Its sort.
+    /// Its kind.
     pub(super) sort: Sort,
     /// Whether an empty line comes before it.
     pub(super) blank: bool,
@@ -57,7 +58,7 @@ pub(super) struct Remark<'s> {
     pub(super) text: &'s str,
     /// The column of its first character, from 0.
     pub(super) column: usize,
-    /// Where it stands.
+    /// Its position relative to the tokens and lines around it.
     pub(super) position: Position,
     /// Whether an empty line comes before it.
     pub(super) blank: bool,
@@ -65,15 +66,16 @@ pub(super) struct Remark<'s> {
     pub(super) next: usize,
 }
 
-/// The tokens of a text without errors, followed by [`Sort::End`], and its comments, in order.
-pub(super) fn read(text: &str) -> (Vec<Piece<'_>>, Vec<Remark<'_>>) {
+/// Returns the tokens of the error-free `text`, followed by [`Sort::End`], and its comments in
+/// order.
+pub(super) fn read_tokens_and_comments(text: &str) -> (Vec<Piece<'_>>, Vec<Remark<'_>>) {
     let (mut tokens, _) = lexer::lex(evc_base::FileId(0), text, 0);
-    relaxed::join_signs(text, &mut tokens);
+    relaxed::merge_negative_numbers(text, &mut tokens);
     let mut tokens = tokens.into_iter().peekable();
     let mut reader = Reader { text, at: 0, pieces: Vec::new(), remarks: Vec::new() };
     let mut gap = Gap::default();
     while let Some((start, token, mut end)) = tokens.next() {
-        reader.gap(&mut gap, start as usize);
+        reader.scan_comments(&mut gap, start as usize);
         let sort = match token {
             Token::Doc(_) => {
                 gap.found.push(Found { start: start as usize, end: end as usize, doc: true });
@@ -85,7 +87,7 @@ pub(super) fn read(text: &str) -> (Vec<Piece<'_>>, Vec<Remark<'_>>) {
                 Some(second) => {
                     // Comments between the two tokens are moved after them.
                     reader.at = end as usize;
-                    reader.gap(&mut gap, second.0 as usize);
+                    reader.scan_comments(&mut gap, second.0 as usize);
                     end = second.2;
                     Sort::Loose
                 }
@@ -97,10 +99,10 @@ pub(super) fn read(text: &str) -> (Vec<Piece<'_>>, Vec<Remark<'_>>) {
             Token::CloseBracket => Sort::CloseBracket,
             _ => Sort::Other,
         };
-        reader.piece(&mut gap, start as usize, end as usize, sort);
+        reader.push_token(&mut gap, start as usize, end as usize, sort);
     }
-    reader.gap(&mut gap, text.len());
-    reader.piece(&mut gap, text.len(), text.len(), Sort::End);
+    reader.scan_comments(&mut gap, text.len());
+    reader.push_token(&mut gap, text.len(), text.len(), Sort::End);
     (reader.pieces, reader.remarks)
 }
 
@@ -132,12 +134,13 @@ impl<'s> Reader<'s> {
         self.text.get(start..end).unwrap_or("")
     }
 
-    fn breaks(&self, start: usize, end: usize) -> usize {
+    /// Returns the number of line breaks between the offsets `start` and `end`.
+    fn count_line_breaks(&self, start: usize, end: usize) -> usize {
         self.slice(start, end).bytes().filter(|byte| *byte == b'\n').count()
     }
 
-    /// Adds the comments up to `end`.
-    fn gap(&mut self, gap: &mut Gap, end: usize) {
+    /// Adds to `gap` the comments between the current offset and `end`.
+    fn scan_comments(&mut self, gap: &mut Gap, end: usize) {
         while let Some(open) = self.slice(self.at, end).find("(*") {
             let start = self.at + open;
             let inside = comment_length(self.slice(start + 2, end));
@@ -148,19 +151,23 @@ impl<'s> Reader<'s> {
         self.at = end;
     }
 
-    /// Ends a gap at the token that follows it.
-    fn piece(&mut self, gap: &mut Gap, start: usize, end: usize, sort: Sort) {
+    /// Records the comments of `gap`, and then the token from `start` to `end` that follows them.
+    fn push_token(&mut self, gap: &mut Gap, start: usize, end: usize, sort: Sort) {
         let found = std::mem::take(&mut gap.found);
         let next = self.pieces.len();
         let first = found.first().map_or(start, |comment| comment.start);
-        let broken = self.breaks(gap.start, first) > 0;
+        let broken = self.count_line_breaks(gap.start, first) > 0;
         let mut before = gap.start;
         for (at, comment) in found.iter().enumerate() {
             let remark = Remark {
                 text: self.slice(comment.start, comment.end),
-                column: self.column(comment.start),
-                position: self.position(gap.start, found.get(at..).unwrap_or_default(), start),
-                blank: before > 0 && self.breaks(before, comment.start) > 1,
+                column: self.column_at(comment.start),
+                position: self.comment_position(
+                    gap.start,
+                    found.get(at..).unwrap_or_default(),
+                    start,
+                ),
+                blank: before > 0 && self.count_line_breaks(before, comment.start) > 1,
                 next,
             };
             // A comment at a line's end belongs to the preceding token only if all earlier comments
@@ -174,7 +181,7 @@ impl<'s> Reader<'s> {
             self.remarks.push(Remark { position, ..remark });
             before = comment.end;
         }
-        let blank = before > 0 && self.breaks(before, start) > 1;
+        let blank = before > 0 && self.count_line_breaks(before, start) > 1;
         if let Some(last) = self.pieces.last_mut() {
             last.broken = broken;
         }
@@ -183,23 +190,24 @@ impl<'s> Reader<'s> {
         (gap.start, self.at) = (end, end);
     }
 
-    fn column(&self, at: usize) -> usize {
+    /// Returns the zero-based column of the offset `at`.
+    fn column_at(&self, at: usize) -> usize {
         let before = self.slice(0, at);
         let line = before.rfind('\n').map_or(0, |newline| newline + 1);
         self.slice(line, at).chars().count()
     }
 
-    /// The position of the first of `comments`, which lie between the offsets `token` (the end of a
-    /// token, or 0) and `next` (the start of the next token). Comments on one line have the
-    /// position of the last of them.
-    fn position(&self, token: usize, comments: &[Found], next: usize) -> Position {
+    /// Classifies the position of the first of `comments`, which lie between the offsets `token`
+    /// (the end of a token, or 0) and `next` (the start of the next token). Comments on one line
+    /// have the position of the last of them.
+    fn comment_position(&self, token: usize, comments: &[Found], next: usize) -> Position {
         let Some(first) = comments.first() else { return Position::Inline };
         if first.doc {
             return Position::Documentation;
         }
         let mut end = first.end;
         for comment in comments.iter().skip(1) {
-            if self.breaks(end, comment.start) > 0 {
+            if self.count_line_breaks(end, comment.start) > 0 {
                 break;
             }
             end = comment.end;
@@ -208,7 +216,7 @@ impl<'s> Reader<'s> {
         let last = comments.iter().find(|comment| comment.start >= end);
         let stop = last.map_or(after.len(), |comment| comment.start - end);
         let ends = after.get(..stop).unwrap_or("").contains('\n') || next == self.text.len();
-        let begins = token == 0 || self.breaks(token, first.start) > 0;
+        let begins = token == 0 || self.count_line_breaks(token, first.start) > 0;
         match (begins, ends) {
             (_, false) => Position::Inline,
             (true, true) => Position::OwnLine,

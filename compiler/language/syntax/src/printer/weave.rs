@@ -1,5 +1,5 @@
-//! Inserts the comments of a source between the printed tokens, and restores the author's spelling
-//! of literals.
+//! Inserts the comments of the source between the printed tokens, and restores literals to the way
+//! that the author wrote them.
 //!
 //! The printed tokens are those of the source in the same order, except for parentheses and `;;`.
 //! Between two tokens that occur in both, a comment keeps its place if the parentheses and `;;`
@@ -12,18 +12,20 @@ use super::doc::{Comment, Doc, Leaf, Role};
 use super::source::{self, Piece, Position, Remark, Sort};
 use crate::{lexer, relaxed};
 
-/// Adds to a document what only the source contains.
-pub(super) fn weave(doc: &mut Doc, text: &str) {
-    let (pieces, remarks) = source::read(text);
+/// Adds to `doc` the comments, empty lines and original literals of the source `text`.
+pub(super) fn weave_in_source(doc: &mut Doc, text: &str) {
+    let (pieces, remarks) = source::read_tokens_and_comments(text);
     let mut leaves = Vec::new();
-    doc.leaves(&mut leaves);
-    let places = align(&mut leaves, &pieces);
+    doc.collect_leaves(&mut leaves);
+    let places = align_tokens(&mut leaves, &pieces);
     enclose_negative_arguments(&mut leaves);
-    put(&mut leaves, remarks, &places);
+    attach_comments(&mut leaves, remarks, &places);
     // No token follows the last comments on their line, even if a `;;` did in the source.
     let begins_line = |leaf: &Leaf| leaf.first && leaf.blank || leaf.text.is_empty();
     for leaf in leaves.iter_mut().filter(|leaf| begins_line(leaf)) {
-        leaf.before.iter_mut().for_each(|comment| comment.own_line = true);
+        for comment in &mut leaf.before {
+            comment.own_line = true;
+        }
     }
 }
 
@@ -45,10 +47,10 @@ fn enclose_negative_arguments(leaves: &mut [&mut Leaf]) {
 }
 
 /// Attaches every comment to a printed token.
-fn put(leaves: &mut [&mut Leaf], remarks: Vec<Remark<'_>>, places: &[Place]) {
+fn attach_comments(leaves: &mut [&mut Leaf], remarks: Vec<Remark<'_>>, places: &[Place]) {
     let mut earlier = 0;
     for remark in remarks {
-        let (mut at, behind) = place(&remark, places, earlier);
+        let (mut at, behind) = comment_anchor(&remark, places, earlier);
         while leaves.get(at + usize::from(behind)).is_some_and(|leaf| leaf.is_glued) {
             at += 1;
         }
@@ -66,7 +68,9 @@ fn put(leaves: &mut [&mut Leaf], remarks: Vec<Remark<'_>>, places: &[Place]) {
                 leaf.after.push(comment);
             } else {
                 // If a comment has its own line, so do those before it.
-                leaf.before.iter_mut().for_each(|before| before.own_line |= own_line);
+                for before in &mut leaf.before {
+                    before.own_line |= own_line;
+                }
                 leaf.before.push(comment);
             }
         }
@@ -84,10 +88,10 @@ struct Place {
     next: usize,
 }
 
-/// The printed token to which a comment is attached, and whether it comes after that token. The
-/// result is never before `earlier`, the position of the previous comment. Positions count the
-/// places before and after each token.
-fn place(remark: &Remark<'_>, places: &[Place], earlier: usize) -> (usize, bool) {
+/// Returns the printed token to which the comment `remark` is attached, and whether the comment
+/// comes after that token. The result is never before `earlier`, the position of the previous
+/// comment. Each token has two positions, before and after it.
+fn comment_anchor(remark: &Remark<'_>, places: &[Place], earlier: usize) -> (usize, bool) {
     let Some(place) = places.get(remark.next) else {
         return (earlier.div_ceil(2), false);
     };
@@ -98,8 +102,9 @@ fn place(remark: &Remark<'_>, places: &[Place], earlier: usize) -> (usize, bool)
     }
 }
 
-/// Finds the printed token of each source token.
-fn align(leaves: &mut [&mut Leaf], pieces: &[Piece<'_>]) -> Vec<Place> {
+/// Matches each source token in `pieces` with its printed token in `leaves`, and copies line breaks
+/// and the text of literals to the printed tokens.
+fn align_tokens(leaves: &mut [&mut Leaf], pieces: &[Piece<'_>]) -> Vec<Place> {
     let mut places = Vec::with_capacity(pieces.len());
     let mut leaf = 0;
     let mut piece = 0;
@@ -119,7 +124,7 @@ fn align(leaves: &mut [&mut Leaf], pieces: &[Piece<'_>]) -> Vec<Place> {
         {
             leaf += 1;
         }
-        let slots = slots(
+        let slots = match_loose_tokens(
             pieces.get(piece..piece + written).unwrap_or_default(),
             leaves.get(start..leaves.len().min(start + printed)).unwrap_or_default(),
         );
@@ -131,7 +136,7 @@ fn align(leaves: &mut [&mut Leaf], pieces: &[Piece<'_>]) -> Vec<Place> {
         if let (Some(leaf), Some(fixed)) = (leaves.get_mut(leaf), fixed) {
             leaf.blank = fixed.blank;
             leaf.broken = fixed.broken;
-            let length = spell(leaf, pieces.get(piece..).unwrap_or_default());
+            let length = restore_literal_text(leaf, pieces.get(piece..).unwrap_or_default());
             for _ in 1..length {
                 places.extend(places.last().copied());
             }
@@ -144,10 +149,10 @@ fn align(leaves: &mut [&mut Leaf], pieces: &[Piece<'_>]) -> Vec<Place> {
     places
 }
 
-/// The corresponding printed token for each loose token of the source, and for the token after
-/// them. Equal tokens at the start and at the end correspond. Anything between them is placed
+/// Returns the index in `printed` for each parenthesis or `;;` in `written`, and for the token
+/// after them. Equal tokens at the start and at the end correspond. Anything between them is placed
 /// before the equal tokens at the end.
-fn slots(written: &[Piece<'_>], printed: &[&mut Leaf]) -> Vec<usize> {
+fn match_loose_tokens(written: &[Piece<'_>], printed: &[&mut Leaf]) -> Vec<usize> {
     let same = |(piece, leaf): &(&Piece<'_>, &&mut Leaf)| {
         piece.text.chars().next() == leaf.text.chars().next()
     };
@@ -161,9 +166,10 @@ fn slots(written: &[Piece<'_>], printed: &[&mut Leaf]) -> Vec<usize> {
     (0..=written.len()).map(slot).collect()
 }
 
-/// Restores the author's spelling of a literal. Returns its number of source tokens: a header may
-/// be written as a token list or as a list of tokens.
-fn spell(leaf: &mut Leaf, pieces: &[Piece<'_>]) -> usize {
+/// Restores the literal `leaf` to the way that it is written at the start of `pieces`. Returns its
+/// number of source tokens, because a header may be written as one token list or as a list of
+/// tokens.
+fn restore_literal_text(leaf: &mut Leaf, pieces: &[Piece<'_>]) -> usize {
     let Some(first) = pieces.first() else { return 1 };
     match first.sort {
         Sort::Integer | Sort::Literal => {

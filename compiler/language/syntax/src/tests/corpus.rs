@@ -31,7 +31,9 @@ fn each_line(texts: &str, output: fn(&str) -> String) -> String {
     let mut out = String::new();
     for text in texts.lines() {
         writeln!(out, "{text}").unwrap();
-        output(text).lines().for_each(|line| writeln!(out, "    {line}").unwrap());
+        for line in output(text).lines() {
+            writeln!(out, "    {line}").unwrap();
+        }
     }
     out
 }

@@ -1,6 +1,6 @@
-//! Mistakes at the beginning of a declaration, or in its first words.
+//! Recognises common errors at the beginning of a declaration, or in its first words.
 
-use evc_base::similar;
+use evc_base::closest_name;
 
 use super::expressions::begins_expression;
 use super::{Allowed, Scene, Trap};
@@ -75,49 +75,54 @@ const FOREIGN: &[(&[&str], &str)] = &[
 /// How to declare a record type.
 const RECORD: &str = "write `type R = {client : Loc; amount : Int}`";
 
-/// The message for a proposition after `guarantee`.
+/// The message for a proposition that is written directly after `guarantee`.
 const GUARANTEE: &str = "`guarantee` takes the names of propositions";
 
 /// How to declare a state.
 const STATE: &str = "keep state in a process: `process P = \\slf. first`, then `on m slf x s = …`";
 
-/// Mistakes at the beginning of a declaration, or directly after its first word.
-pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
-    if allowed.has("parameter") || allowed.has("invariant") && !allowed.ends_expression() {
-        return first_word(scene, allowed);
+/// Recognises a common error at the beginning of a declaration, or directly after its first word.
+pub(super) fn find_declaration_trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+    if allowed.contains("parameter") || allowed.contains("invariant") && !allowed.ends_expression()
+    {
+        return first_word_trap(scene, allowed);
     }
     let (_, first, _) = scene.before.iter().find(|token| token.1 != Token::Comment)?;
     let found = scene.found.as_ref().map(|token| token.1);
     match (first, found) {
-        (Token::Data, Some(Token::Ident(_) | Token::TyVar(_))) if allowed.only("=") => Trap::new(
-            "a `data` type cannot have parameters",
-            "write a concrete type for the argument of each constructor",
-        ),
+        (Token::Data, Some(Token::Ident(_) | Token::TyVar(_))) if allowed.contains_only("=") => {
+            Trap::new(
+                "a `data` type cannot have parameters",
+                "write a concrete type for the argument of each constructor",
+            )
+        }
         (Token::Progress | Token::MemoryProperty, Some(found))
             if begins_expression(&found) && names_class_after_with(scene) =>
         {
-            let class = scene.previous(0).map_or("C", |token| scene.slice(token));
+            let class = scene.previous(0).map_or("C", |token| scene.token_text(token));
             Trap::new(
                 "only the name of a class can follow `in` here",
                 format!("define it as a class of its own, `class X = {class} … ;;`, and write `X`"),
             )
         }
-        (Token::Parameter | Token::Constant, Some(Token::Equal)) if allowed.has(":") => Trap::new(
-            "a parameter has a type, not a value",
-            "write `parameter x : T`; the value is given by the configuration",
-        ),
-        (_, Some(Token::DoubleColon)) if allowed.has("=>") && !allowed.ends_expression() => {
-            Trap::sign("`::` does not add an element to a list", ".", "::")
+        (Token::Parameter | Token::Constant, Some(Token::Equal)) if allowed.contains(":") => {
+            Trap::new(
+                "a parameter has a type, not a value",
+                "write `parameter x : T`; the value is given by the configuration",
+            )
         }
-        (_, Some(Token::DoubleColon)) if allowed.has(":") => {
+        (_, Some(Token::DoubleColon)) if allowed.contains("=>") && !allowed.ends_expression() => {
+            Trap::wrong_symbol("`::` does not add an element to a list", ".", "::")
+        }
+        (_, Some(Token::DoubleColon)) if allowed.contains(":") => {
             Trap::new("a type annotation has a single `:`", "write `:`")
-                .map(|trap| trap.instead(":"))
+                .map(|trap| trap.with_replacement(":"))
         }
         (Token::Guarantee, Some(Token::Forall | Token::Exists)) => {
             Trap::new(GUARANTEE, "write `let p : Prop = … ;;` above, and then `guarantee p`")
         }
         (Token::Invariant, Some(Token::DoubleEqual | Token::Equal | Token::Colon))
-            if allowed.has("on") =>
+            if allowed.contains("on") =>
         {
             Trap::new(
                 "an invariant is about the values of a class",
@@ -143,14 +148,14 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
         }
         (Token::ConditionProperty, Some(Token::DoubleEqual)) if scene.before.len() <= 2 => {
             Trap::new(
-                "a condition has a name, and is about the states of all nodes",
+                "a `condition` needs a name and an `on all` clause",
                 "write `condition name on all m in X'state == … ;;`",
             )
         }
         (Token::Main, Some(Token::Equal)) if scene.before.len() == 1 => {
             Trap::new("`main` is written without `=`", "remove `=`")
         }
-        (_, Some(Token::OpenBracket)) if allowed.has("TYVAR") && !allowed.has("Null") => {
+        (_, Some(Token::OpenBracket)) if allowed.contains("TYVAR") && !allowed.contains("Null") => {
             Trap::new("brackets do not enclose types", "write `T List` for lists of `T`")
         }
         _ if !allowed.ends_expression() && ends_in_types_with_commas(scene) => Trap::new(
@@ -163,7 +168,7 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
 
 /// Whether the class of a property has ended, so that `==` and the body may follow.
 fn ends_class_of_property(allowed: &Allowed<'_>) -> bool {
-    allowed.has("==") && !allowed.ends_expression()
+    allowed.contains("==") && !allowed.ends_expression()
 }
 
 /// Whether the text ends in `: (A, B)`, which is how other languages write a product type.
@@ -198,10 +203,12 @@ fn names_class_after_with(scene: &Scene<'_, '_>) -> bool {
         && scene.previous(1).is_some_and(|token| matches!(token.1, Token::In | Token::With))
 }
 
-fn first_word(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+/// Recognises why the invalid token cannot begin a declaration, such as a misspelt keyword or one
+/// from another language.
+fn first_word_trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let found = scene.found.as_ref()?;
-    let word = scene.slice(found);
-    let place = if allowed.has("parameter") { "a declaration" } else { "a property" };
+    let word = scene.token_text(found);
+    let place = if allowed.contains("parameter") { "a declaration" } else { "a property" };
     let message = format!("`{word}` does not begin {place}");
     match found.1 {
         Token::Colon | Token::Equal | Token::DoubleEqual
@@ -222,9 +229,9 @@ fn first_word(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             "write `data D = A of T | B of U`",
         ),
         Token::Ident(name) if name.starts_with(|c: char| c.is_ascii_alphabetic()) => {
-            let trap = Trap::new(message, instead_of(name, scene.next));
-            match misspelt(name) {
-                Some(word) => trap.map(|trap| trap.instead(word)),
+            let trap = Trap::new(message, leading_name_help(name, scene.next));
+            match intended_keyword(name) {
+                Some(word) => trap.map(|trap| trap.with_replacement(word)),
                 None => trap,
             }
         }
@@ -245,33 +252,34 @@ fn first_word(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     }
 }
 
-/// The declaration keyword of which a name is probably a misspelling.
-pub(super) fn misspelt(name: &str) -> Option<&'static str> {
-    // Some of the words are reserved only in their place.
-    if foreign(name).is_some() || WORDS.contains(&name) {
+/// Returns the declaration keyword that `name` is probably a misspelling of.
+pub(super) fn intended_keyword(name: &str) -> Option<&'static str> {
+    // Some of these keywords are contextual, so they can occur as names.
+    if foreign_keyword_help(name).is_some() || WORDS.contains(&name) {
         return None;
     }
     let lower = name.to_ascii_lowercase();
     let known = WORDS.iter().copied().find(|word| *word == lower);
-    known.or_else(|| similar(name, WORDS.iter().copied()))
+    known.or_else(|| closest_name(name, WORDS.iter().copied()))
 }
 
-/// The replacement for a declaration keyword of another language.
-fn foreign(name: &str) -> Option<&'static str> {
+/// Returns the hint on what to write if `name` is a declaration keyword of another language.
+fn foreign_keyword_help(name: &str) -> Option<&'static str> {
     FOREIGN.iter().find(|(words, _)| words.contains(&name)).map(|(_, help)| *help)
 }
 
-/// The replacement for a name at the beginning of a declaration.
-fn instead_of(name: &str, next: Option<Token<'_>>) -> String {
-    if let Some(help) = foreign(name) {
+/// Returns the hint on what to write instead of `name` at the beginning of a declaration. `next` is
+/// the token after it.
+fn leading_name_help(name: &str, next: Option<Token<'_>>) -> String {
+    if let Some(help) = foreign_keyword_help(name) {
         return help.to_owned();
     }
-    if let Some(word) = misspelt(name) {
+    if let Some(word) = intended_keyword(name) {
         return format!("did you mean `{word}`?");
     }
     match next {
         Some(Token::DoubleColon) => {
-            format!("types stand in the definition: `let {name} (x : T) : U = …`")
+            format!("write the types in the definition: `let {name} (x : T) : U = …`")
         }
         Some(Token::Colon) => format!("write `parameter {name} : T`, or `variable {name} : T`"),
         _ => format!("write `let {name} = … ;;` to declare `{name}`"),

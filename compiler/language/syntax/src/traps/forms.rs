@@ -1,6 +1,7 @@
-//! Records, comprehensions, quantifiers and processes, as other languages write them.
+//! Recognises records, comprehensions, quantifiers and processes that are written as in other
+//! languages.
 
-use super::{Allowed, Scene, Trap, is_word};
+use super::{Allowed, Scene, Trap, describes_keyword};
 use crate::lexer::Spanned;
 use crate::token::Token;
 
@@ -13,25 +14,28 @@ const HANDLER: &str = "write `process P = \\slf. first`, then `on message slf m 
 pub(super) const MEMBERSHIP: &str = "write `exists y in xs : y = x` for a test, and \
                                      `{x | x in xs, condition}` to select";
 
-/// The mistake in one of these forms, if any.
-pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
-    [records, generators, quantifiers, processes].iter().find_map(|trap| trap(scene, allowed))
+/// Recognises a common error in a record, a comprehension, a quantifier or a process.
+pub(super) fn find_form_trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+    [record_trap, generator_trap, quantifier_trap, process_trap]
+        .iter()
+        .find_map(|trap| trap(scene, allowed))
 }
 
-/// The innermost open bracket, followed by the tokens inside it.
-fn enclosed<'s>(scene: &Scene<'_, 's>) -> Vec<Token<'s>> {
+/// Returns the innermost open bracket before the invalid token, followed by the tokens inside it.
+fn tokens_in_open_bracket<'s>(scene: &Scene<'_, 's>) -> Vec<Token<'s>> {
     let Some(&&(start, ..)) = scene.open_brackets().last() else { return Vec::new() };
     let inside = scene.before.iter().filter(|token| token.0 >= start && token.1 != Token::Comment);
     inside.map(|token| token.1).collect()
 }
 
-/// `{a: 1}`, `{a := 1, b := 2}`, `{r with a = 1}`, `{a := 1; ..r}`, `[a |-> 1]`
-fn records(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+/// Recognises records as other languages write them, such as `{a: 1}`, `{a := 1, b := 2}`,
+/// `{r with a = 1}`, `{a := 1; ..r}` and `[a |-> 1]`.
+fn record_trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let found = scene.found.as_ref()?;
-    let inside = enclosed(scene);
+    let inside = tokens_in_open_bracket(scene);
     let becomes = "a field of a record gets its value with `:=`";
     let has_fields = inside.iter().any(|token| matches!(token, Token::Becomes | Token::With));
-    let is_pattern = allowed.has(":=") && !allowed.ends_expression();
+    let is_pattern = allowed.contains(":=") && !allowed.ends_expression();
     let first = scene.before.iter().find(|token| token.1 != Token::Comment)?;
     let may_be_value = !matches!(
         first.1,
@@ -44,16 +48,22 @@ fn records(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
         {
             Trap::new(becomes, format!("write `{{{name} := …; …}}`"))
         }
-        ([Token::OpenBrace, Token::Ident(name), Token::Colon, ..], _) if allowed.has("with") => {
-            let is_field = found.1 != Token::Comma || begins_field(scene, found);
-            Trap::new(becomes, format!("write `{{{name} := …; …}}`")).filter(|_| is_field)
+        ([Token::OpenBrace, Token::Ident(name), Token::Colon, ..], _)
+            if allowed.contains("with") =>
+        {
+            let is_field = found.1 != Token::Comma || is_followed_by_field(scene, found);
+            if is_field {
+                Trap::new(becomes, format!("write `{{{name} := …; …}}`"))
+            } else {
+                None
+            }
         }
         (
             [Token::OpenBrace, .., Token::With | Token::Semicolon, _],
             Token::Equal | Token::Colon,
-        ) if allowed.has(":=") => Trap::sign(becomes, ":=", scene.slice(found)),
+        ) if allowed.contains(":=") => Trap::wrong_symbol(becomes, ":=", scene.token_text(found)),
         ([Token::OpenBrace, ..], Token::DoubleDot) => {
-            if has_fields || allowed.has("Null") {
+            if has_fields || allowed.contains("Null") {
                 Trap::new("`..` does not copy the fields of a record", UPDATE)
             } else {
                 Trap::new("a pattern names only the fields that it needs", "remove `; ..`")
@@ -62,44 +72,54 @@ fn records(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
         (
             [Token::OpenBrace, .., Token::With | Token::Semicolon, Token::Ident(field)],
             Token::Dot,
-        ) if allowed.has(":=") && inside.contains(&Token::With) => Trap::new(
+        ) if allowed.contains(":=") && inside.contains(&Token::With) => Trap::new(
             "an update names a field, not a path",
             format!("nest the updates: `{{r with {field} := {{r.{field} with … := …}}}}`"),
         ),
         ([Token::OpenBrace, ..], Token::Comma)
             if matches!(scene.next, Some(Token::Dot | Token::DoubleDot)) && !has_fields =>
         {
-            Trap::new("a pattern names only the fields that it needs", "remove `, ..`")
-                .filter(|_| is_pattern)
+            if is_pattern {
+                Trap::new("a pattern names only the fields that it needs", "remove `, ..`")
+            } else {
+                None
+            }
         }
-        ([Token::OpenBrace, .., Token::Semicolon], Token::CloseBrace) if !allowed.has("Null") => {
+        ([Token::OpenBrace, .., Token::Semicolon], Token::CloseBrace)
+            if !allowed.contains("Null") =>
+        {
             Trap::new("`;` stands between fields, not after the last", "remove the last `;`")
         }
-        ([Token::OpenBrace, ..], Token::Comma) if allowed.has(";") => {
+        ([Token::OpenBrace, ..], Token::Comma) if allowed.contains(";") => {
             let is_record = has_fields
                 || is_pattern
                 || matches!(inside[..], [_, Token::Ident(_), Token::Colon, ..])
-                    && begins_field(scene, found);
-            Trap::sign("`;` separates the fields of a record", ";", ",").filter(|_| is_record)
+                    && is_followed_by_field(scene, found);
+            if is_record {
+                Trap::wrong_symbol("`;` separates the fields of a record", ";", ",")
+            } else {
+                None
+            }
         }
         _ => None,
     }
 }
 
-/// Whether a name and a colon follow a token.
-fn begins_field(scene: &Scene<'_, '_>, token: &Spanned<'_>) -> bool {
+/// Returns whether a name and a colon follow `token`.
+fn is_followed_by_field(scene: &Scene<'_, '_>, token: &Spanned<'_>) -> bool {
     let Some(Token::Ident(name)) = scene.next else { return false };
     let behind = scene.text.get(token.2 as usize..).unwrap_or("").trim_start();
     behind.strip_prefix(name).is_some_and(|rest| rest.trim_start().starts_with(':'))
 }
 
-/// `[e for x in xs]`, `{x in xs | c}`, `[e | x <- xs]`, `0..n`, `if x in xs then`
-fn generators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
-    let inside = enclosed(scene);
+/// Recognises comprehensions, ranges and membership tests as other languages write them, such as
+/// `[e for x in xs]`, `{x in xs | c}`, `[e | x <- xs]`, `0..n` and `if x in xs then`.
+fn generator_trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+    let inside = tokens_in_open_bracket(scene);
     let is_collection = matches!(inside.first(), Some(Token::OpenBrace | Token::OpenBracket));
     match scene.found?.1 {
         Token::BackArrow if is_collection && inside.contains(&Token::Bar) => {
-            Trap::sign("a generator takes its values with `in`", "in", "<-")
+            Trap::wrong_symbol("a generator takes its values with `in`", "in", "<-")
         }
         Token::In if scene.previous(1).is_some_and(|token| token.1 == Token::Ident("for")) => {
             Trap::new("the language has no `for`", COMPREHENSION)
@@ -108,17 +128,18 @@ fn generators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             "a comprehension must begin with the expression for its elements",
             COMPREHENSION,
         ),
-        Token::DoubleDot if !allowed.has("from") => Trap::new(
+        Token::DoubleDot if !allowed.contains("from") => Trap::new(
             "`..` does not make a list",
             "write `from-upto 0 n` for the numbers below `n`",
         ),
-        Token::In if allowed.has("then") => Trap::new("`in` is not an operator", MEMBERSHIP),
+        Token::In if allowed.contains("then") => Trap::new("`in` is not an operator", MEMBERSHIP),
         _ => None,
     }
 }
 
-/// `\A x \in xs : e`, `forall x in xs. e`
-fn quantifiers(scene: &Scene<'_, '_>, _: &Allowed<'_>) -> Option<Trap> {
+/// Recognises bounded quantifiers as other languages write them, such as `\A x \in xs : e` and
+/// `forall x in xs. e`.
+fn quantifier_trap(scene: &Scene<'_, '_>, _: &Allowed<'_>) -> Option<Trap> {
     let last = (scene.previous(1)?.1, scene.previous(0)?);
     if let (Token::Backslash, (_, Token::Ident(letter @ ("A" | "E")), _)) = last {
         return Trap::new(format!("`\\{letter}` is not a quantifier"), QUANTIFIER);
@@ -128,14 +149,18 @@ fn quantifiers(scene: &Scene<'_, '_>, _: &Allowed<'_>) -> Option<Trap> {
     let clauses = scene.before.get(head..)?;
     let has = |wanted: Token<'_>| clauses.iter().any(|token| token.1 == wanted);
     let is_ended = matches!(scene.found?.1, Token::Semicolon | Token::FatArrow | Token::Arrow);
-    Trap::new("the clauses of a quantifier end with `:`", QUANTIFIER)
-        .filter(|_| is_ended && has(Token::In) && !has(Token::Colon))
+    if is_ended && has(Token::In) && !has(Token::Colon) {
+        Trap::new("the clauses of a quantifier end with `:`", QUANTIFIER)
+    } else {
+        None
+    }
 }
 
-/// `process P { … }`, `on m(x) => e`, and a handler after the end of its process.
-fn processes(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+/// Recognises a malformed process, such as `process P { … }`, `on m(x) => e`, or a handler after
+/// the end of its process.
+fn process_trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let found = scene.found?.1;
-    if found == Token::On && allowed.has("parameter") {
+    if found == Token::On && allowed.contains("parameter") {
         return Trap::new(
             "a handler is a part of its process",
             "remove the `;;` before `on`: it follows only the last handler",
@@ -148,7 +173,11 @@ fn processes(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     // These words begin a body, or the next handler, after a missing `=`.
     let follows_head =
         matches!(found, Token::If | Token::Let | Token::LetRec | Token::Case | Token::On);
-    if is_word(&scene.found_name()) && allowed.has("NAME") && !follows_head && !scene.begins_line {
+    if describes_keyword(&scene.describe_found_token())
+        && allowed.contains("NAME")
+        && !follows_head
+        && !scene.begins_line
+    {
         return None;
     }
     let is_head =
@@ -162,7 +191,7 @@ fn processes(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             "a handler is a function of the location, the message and the state",
             "write `on message slf m s = …`",
         ),
-        _ if found == Token::Semicolon && allowed.has("on") && !allowed.has(";") => {
+        _ if found == Token::Semicolon && allowed.contains("on") && !allowed.contains(";") => {
             Trap::new("a process needs at least one handler", HANDLER)
         }
         _ => None,

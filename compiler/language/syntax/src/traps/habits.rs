@@ -1,7 +1,9 @@
-//! Syntax of other languages that evml reads as names: `// comment`, `-- comment`, `let rec`.
+//! Finds syntax of other languages that evml would read as names, such as `// comment`,
+//! `-- comment` and `let rec`.
 //!
-//! Each of these is valid if such a name is declared, so only texts without such a declaration are
-//! searched. The constructs are reported and removed, so that they hide no later errors.
+//! Each of these is valid if such a name is declared, so only source files without such a
+//! declaration are searched. The constructs are reported and removed, so that they hide no later
+//! errors.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -10,12 +12,12 @@ use evc_base::{Diagnostic, Edit, FileId, Span, codes};
 
 use logos::Logos;
 
-use super::declarations::misspelt;
+use super::declarations::intended_keyword;
 use crate::lexer::Spanned;
 use crate::token::Token;
 
-/// Reports and removes syntax of other languages.
-pub(crate) fn break_off<'s>(
+/// Reports syntax of other languages in `tokens`, and removes or corrects those tokens.
+pub(crate) fn repair_foreign_syntax<'s>(
     file: FileId,
     offset: u32,
     text: &'s str,
@@ -26,7 +28,7 @@ pub(crate) fn break_off<'s>(
         let span = Span::new(file, start + offset, end + offset);
         Diagnostic::error(codes::SYNTAX, span, message).help(help)
     };
-    let comments = comments(text, tokens);
+    let comments = find_foreign_comments(text, tokens);
     // The lexer's errors inside these comments are dropped.
     diagnostics.retain(|found| {
         let at = found.primary.span.start - offset;
@@ -39,7 +41,7 @@ pub(crate) fn break_off<'s>(
         let found = finding(start, sign, message, "write `(* … *)` around a comment");
         let whole = text.get(start as usize..end as usize).unwrap_or("").trim_end();
         let place = Span::new(file, start + offset, start + offset + whole.len() as u32);
-        let right = enclosed(whole).map(|right| Edit::Replace(place, right));
+        let right = to_evml_comment(whole).map(|right| Edit::Replace(place, right));
         diagnostics.push(right.into_iter().fold(found, Diagnostic::edit));
         let first = tokens.partition_point(|token| token.0 < start);
         let last = tokens.partition_point(|token| token.0 < end);
@@ -47,7 +49,7 @@ pub(crate) fn break_off<'s>(
             *token = Token::Comment;
         }
     }
-    for (at, first) in numbered_names(tokens) {
+    for (at, first) in find_names_with_leading_digit(tokens) {
         if let Some([(start, number, stop), (from, name, end)]) = tokens.get_mut(at..at + 2) {
             let written = text.get(*start as usize..*end as usize).unwrap_or("");
             if first {
@@ -63,15 +65,17 @@ pub(crate) fn break_off<'s>(
             (*stop, *from) = (*start, *start);
         }
     }
-    for group in digit_groups(tokens) {
+    for group in find_digit_groups(tokens) {
         let Some(tokens) = tokens.get_mut(group) else { continue };
         let Some(&(start, _, end)) = tokens.first() else { continue };
         let message = "the digits of a number cannot be separated".into();
         diagnostics.push(finding(start, end, message, "write the number without `_`"));
-        tokens.iter_mut().for_each(|(_, token, _)| *token = Token::Comment);
+        for (_, token, _) in tokens.iter_mut() {
+            *token = Token::Comment;
+        }
     }
-    correct_words(file, offset, text, tokens, diagnostics);
-    for at in recursions(tokens) {
+    correct_misspelt_keywords(file, offset, text, tokens, diagnostics);
+    for at in find_let_rec(tokens) {
         if let Some([(start, word, _), (_, rec, end)]) = tokens.get_mut(at..at + 2) {
             let help = "write `letrec` for a function that calls itself";
             let found = finding(*start, *end, "the language has no `let rec`".into(), help);
@@ -82,14 +86,14 @@ pub(crate) fn break_off<'s>(
 }
 
 /// Reports and corrects misspelt keywords of declarations.
-fn correct_words(
+fn correct_misspelt_keywords(
     file: FileId,
     offset: u32,
     text: &str,
     tokens: &mut [Spanned<'_>],
     diagnostics: &mut Vec<Diagnostic>,
 ) {
-    for (at, word) in misspelt_words(text, tokens) {
+    for (at, word) in find_misspelt_keywords(text, tokens) {
         let Some(&(start, Token::Ident(name), end)) = tokens.get(at) else { continue };
         let message = format!("`{name}` does not begin a declaration");
         let span = Span::new(file, start + offset, end + offset);
@@ -102,8 +106,8 @@ fn correct_words(
     }
 }
 
-/// The tokens that follow the first digits in a number such as `1_000_000`.
-fn digit_groups(tokens: &[Spanned<'_>]) -> Vec<Range<usize>> {
+/// Returns the token ranges that follow the first digits in numbers such as `1_000_000`.
+fn find_digit_groups(tokens: &[Spanned<'_>]) -> Vec<Range<usize>> {
     let mut found: Vec<Range<usize>> = Vec::new();
     for (at, row) in tokens.windows(3).enumerate() {
         if let [(_, Token::Int(_), end), (from, Token::Underscore, to), (start, Token::Int(_), _)] =
@@ -120,8 +124,9 @@ fn digit_groups(tokens: &[Spanned<'_>]) -> Vec<Range<usize>> {
     found
 }
 
-/// Comments in the syntax of other languages: start, end of the delimiter, end.
-fn comments(text: &str, tokens: &[Spanned<'_>]) -> Vec<(u32, u32, u32)> {
+/// Finds comments in the syntax of other languages, such as `// …`. Returns the offsets of the
+/// start, the end of the opening delimiter, and the end of each.
+fn find_foreign_comments(text: &str, tokens: &[Spanned<'_>]) -> Vec<(u32, u32, u32)> {
     let mut found: Vec<(u32, u32, u32)> = Vec::new();
     let mut declared = BTreeMap::new();
     let mut previous = None;
@@ -130,7 +135,7 @@ fn comments(text: &str, tokens: &[Spanned<'_>]) -> Vec<(u32, u32, u32)> {
             continue;
         }
         let next = tokens.get(at + 1).map(|token| token.1);
-        let begins_line = previous.is_none_or(|end| contains(text, end, start, '\n'));
+        let begins_line = previous.is_none_or(|end| range_contains_char(text, end, start, '\n'));
         let comment = match token {
             Token::Ident(name)
                 if is_comment_sign(name) || begins_line && name.starts_with("##") =>
@@ -149,17 +154,20 @@ fn comments(text: &str, tokens: &[Spanned<'_>]) -> Vec<(u32, u32, u32)> {
     found
 }
 
-fn contains(text: &str, start: u32, end: u32, c: char) -> bool {
+fn range_contains_char(text: &str, start: u32, end: u32, c: char) -> bool {
     text.get(start as usize..end as usize).is_some_and(|gap| gap.contains(c))
 }
 
+/// Returns whether the symbolic `name` starts a comment in another language, as `//`, `/*` and `--`
+/// do.
 fn is_comment_sign(name: &str) -> bool {
     name.starts_with("//")
         || name.starts_with("/*")
         || name.len() > 1 && name.trim_matches('-').is_empty()
 }
 
-/// The end of the line, or of a comment that spans several lines.
+/// Returns the end offset of the foreign comment at `start`: after the `*/` of a block comment, and
+/// otherwise the end of the line.
 fn comment_end(text: &str, start: usize) -> usize {
     let rest = text.get(start..).unwrap_or("");
     let close = rest.starts_with("/*").then(|| rest.find("*/")).flatten();
@@ -167,18 +175,19 @@ fn comment_end(text: &str, start: usize) -> usize {
 }
 
 /// Converts a comment of another language to evml; `None` if its text contains comment delimiters.
-fn enclosed(comment: &str) -> Option<String> {
+fn to_evml_comment(comment: &str) -> Option<String> {
     let open = comment.strip_prefix("/*").map(|rest| rest.strip_suffix("*/").unwrap_or(rest));
     let content = open.unwrap_or(comment).trim_start_matches(['/', '*', '#', '-']).trim();
     let is_plain = !content.contains("(*") && !content.contains("*)");
     is_plain.then(|| format!("(* {content} *)"))
 }
 
-/// Whether a symbolic name is declared somewhere in a text, at least in one of the usual ways.
+/// Returns whether the symbolic `name` is declared anywhere in `tokens`. Only the usual forms of
+/// declaration are recognised.
 fn is_declared(tokens: &[Spanned<'_>], name: &str) -> bool {
     let here = |token: &Spanned<'_>| token.1 == Token::Ident(name);
     tokens.windows(2).any(|pair| match pair {
-        [before, token] => here(token) && declares(&before.1),
+        [before, token] => here(token) && introduces_name(&before.1),
         _ => false,
     }) || tokens.windows(3).any(|row| match row {
         [infix, (_, Token::Int(_), _), token] => {
@@ -188,8 +197,8 @@ fn is_declared(tokens: &[Spanned<'_>], name: &str) -> bool {
     })
 }
 
-/// Whether a name that follows the token is declared there.
-fn declares(token: &Token<'_>) -> bool {
+/// Returns whether a name that follows `token` is being declared, as after `let`.
+fn introduces_name(token: &Token<'_>) -> bool {
     matches!(
         token,
         Token::Let
@@ -210,9 +219,10 @@ fn declares(token: &Token<'_>) -> bool {
     )
 }
 
-/// The places of names that begin with a digit, such as `2nd`, and whether each is the first
-/// occurrence. A number before an operator, as in `1until`, does not count.
-fn numbered_names(tokens: &[Spanned<'_>]) -> Vec<(usize, bool)> {
+/// Finds names that begin with a digit, such as `2nd`. Returns the token index of each, and whether
+/// it is the first occurrence of that name. A number before an operator, as in `1until`, does not
+/// count.
+fn find_names_with_leading_digit(tokens: &[Spanned<'_>]) -> Vec<(usize, bool)> {
     let mut found = Vec::new();
     let mut seen = BTreeSet::new();
     for (at, pair) in tokens.windows(2).enumerate() {
@@ -243,9 +253,10 @@ fn is_declared_infix(tokens: &[Spanned<'_>], name: &str) -> bool {
 /// Finds misspelt keywords of declarations that follow a declaration ending in a type, as in
 /// `inputt b : Int` below `input a : Int`, and returns the keywords that were meant. The grammar
 /// would read the names as part of the type, and report the colon.
-fn misspelt_words(text: &str, tokens: &[Spanned<'_>]) -> Vec<(usize, &'static str)> {
+fn find_misspelt_keywords(text: &str, tokens: &[Spanned<'_>]) -> Vec<(usize, &'static str)> {
     let mut found = Vec::new();
-    // Whether a type follows the colon, and whether names would continue the previous type.
+    // `is_typed` says whether a type follows the colon, and `goes_on` whether names would continue
+    // the previous type.
     let mut is_typed = false;
     let mut goes_on = false;
     let mut previous = 0;
@@ -259,10 +270,11 @@ fn misspelt_words(text: &str, tokens: &[Spanned<'_>]) -> Vec<(usize, &'static st
             | Token::Variable => (is_typed, goes_on) = (true, false),
             Token::Import => (is_typed, goes_on) = (false, true),
             Token::Colon => goes_on = is_typed,
-            Token::Ident(name) if goes_on && contains(text, previous, start, '\n') => {
-                let word = misspelt(name).filter(|_| names_something(tokens, at + 1));
+            Token::Ident(name) if goes_on && range_contains_char(text, previous, start, '\n') => {
+                let word = intended_keyword(name).filter(|_| is_declared_name(tokens, at + 1));
                 found.extend(word.map(|word| (at, word)));
-                is_typed &= word.is_none() || sign_after(tokens, at + 1) == Some(Token::Colon);
+                is_typed &=
+                    word.is_none() || first_token_after_names(tokens, at + 1) == Some(Token::Colon);
                 goes_on &= word.is_none();
             }
             Token::Ident(_) | Token::TyVar(_) | Token::Star | Token::Arrow | Token::Comma => {}
@@ -274,21 +286,25 @@ fn misspelt_words(text: &str, tokens: &[Spanned<'_>]) -> Vec<(usize, &'static st
     found
 }
 
-/// Whether a token is a declared name: its type or value follows.
-fn names_something(tokens: &[Spanned<'_>], at: usize) -> bool {
+/// Returns whether the token at `at` is a name that is being declared, because its type or value
+/// follows.
+fn is_declared_name(tokens: &[Spanned<'_>], at: usize) -> bool {
     let is_name = |token: &Spanned<'_>| matches!(token.1, Token::Ident(_));
     tokens.get(at).is_some_and(is_name)
-        && matches!(sign_after(tokens, at), Some(Token::Colon | Token::Equal | Token::OpenParen))
+        && matches!(
+            first_token_after_names(tokens, at),
+            Some(Token::Colon | Token::Equal | Token::OpenParen)
+        )
 }
 
-/// The first token that is not a name.
-fn sign_after<'s>(tokens: &[Spanned<'s>], at: usize) -> Option<Token<'s>> {
+/// Returns the first token from `at` on that is not a name or a comment.
+fn first_token_after_names<'s>(tokens: &[Spanned<'s>], at: usize) -> Option<Token<'s>> {
     let mut rest = tokens.iter().skip(at).map(|token| token.1);
     rest.find(|token| !matches!(token, Token::Ident(_) | Token::Comment))
 }
 
-/// The places of `let rec f` in a text that does not use the name `rec` otherwise.
-fn recursions(tokens: &[Spanned<'_>]) -> Vec<usize> {
+/// Returns the token index of each `let rec f`, unless `rec` is also used in another way.
+fn find_let_rec(tokens: &[Spanned<'_>]) -> Vec<usize> {
     let rec = Token::Ident("rec");
     let uses = tokens.iter().filter(|token| token.1 == rec).count();
     let found = tokens.windows(3).enumerate().filter_map(|(at, row)| match row {

@@ -9,7 +9,8 @@ use crate::resp::Reply;
 const USAGE: &str = "ERR expected MEMBER LIST, MEMBER ADD name address, MEMBER REMOVE name or \
                      MEMBER LEAD name";
 
-fn refused(error: ChangeError) -> Reply<'static> {
+/// Converts the error of a membership change to an error reply.
+fn change_error_reply(error: ChangeError) -> Reply<'static> {
     Reply::Error(match error {
         ChangeError::Call(error) => Failure::from(error).to_string(),
         ChangeError::Unknown => format!("UNKNOWN {error}"),
@@ -17,8 +18,9 @@ fn refused(error: ChangeError) -> Reply<'static> {
     })
 }
 
-/// A line for each member: its name, address and role, and its lag if this server leads.
-fn list(status: &Status) -> Reply<'static> {
+/// Returns the reply to `MEMBER LIST`: one line per member with its name, address and role, and its
+/// lag if this server leads. For example, `s2 127.0.0.1:7002 voter lag=0`.
+fn member_list_reply(status: &Status) -> Reply<'static> {
     let line = |member: &evc_log::Member| {
         let role = match member.votes {
             _ if status.leader.as_ref() == Some(&member.name) => "leader",
@@ -33,28 +35,28 @@ fn list(status: &Status) -> Reply<'static> {
 }
 
 impl Member {
-    /// The reply to `MEMBER`.
+    /// Executes `MEMBER LIST`, `ADD`, `REMOVE` or `LEAD` with `arguments`, and returns the reply.
     pub async fn administer(&self, arguments: &[&[u8]]) -> Reply<'static> {
         let words: Vec<_> = arguments.iter().map(|word| String::from_utf8_lossy(word)).collect();
         let Some((verb, words)) = words.split_first() else {
             return Reply::Error(USAGE.to_owned());
         };
         let done = match (&*verb.to_lowercase(), words) {
-            ("list", []) => return list(&self.log.status()),
+            ("list", []) => return member_list_reply(&self.log.status()),
             ("add", [name, address]) => {
                 return match self.log.add(name, address).await {
                     Ok(name) | Err(ChangeError::CatchingUp(name)) => Reply::Text(name),
-                    Err(error) => refused(error),
+                    Err(error) => change_error_reply(error),
                 };
             }
             ("remove", [name]) => self.log.remove(name).await,
             ("lead", [name]) => self.log.transfer(name).await,
             _ => return Reply::Error(USAGE.to_owned()),
         };
-        done.map_or_else(refused, |()| Reply::Done("OK"))
+        done.map_or_else(change_error_reply, |()| Reply::Done("OK"))
     }
 
-    /// The section of `INFO` about the log.
+    /// Returns the `# Raft` section of the reply to `INFO`.
     pub fn info(&self) -> String {
         let Status { name, term, leader, applied, command_version, .. } = self.log.status();
         let leader = leader.unwrap_or_default();
@@ -64,8 +66,8 @@ impl Member {
         )
     }
 
-    /// The reply to `SAVE`, which writes a backup with all acknowledged writes. With `LOCAL`, it
-    /// has what this server has, and needs no quorum.
+    /// Executes `SAVE`, which writes a backup with all acknowledged writes, and returns the reply.
+    /// `SAVE LOCAL` writes only what this server has applied, and needs no quorum.
     pub async fn save(&self, arguments: &[&[u8]]) -> Reply<'static> {
         let confirmed = match arguments {
             [] => self.log.read(|_| ()).await,

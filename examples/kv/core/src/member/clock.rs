@@ -1,8 +1,8 @@
-//! The clock of a member, which counts on from the [time](super::time) of its table.
+//! The clock of a member, which counts forward from the [time](super::time) of its table.
 //!
-//! The count advances with the monotonic clock of the machine. It is never behind the time that
-//! the member has applied, and waits when it is [`LEAD`] ahead. It is not stored: after a restart
-//! it begins at the time of the table.
+//! The count advances with the machine's monotonic clock. It is never behind the time that the
+//! member has applied, and pauses when it is [`LEAD`] ahead of that time. It is not stored: after a
+//! restart it begins at the time of the table.
 
 #[cfg(test)]
 mod tests;
@@ -25,22 +25,24 @@ pub struct Clock {
 
 #[derive(Default)]
 struct State {
-    /// The count. It keeps the fractions of milliseconds, so that rounding errors do not add up.
+    /// The clock's current value. It keeps fractions of milliseconds, so that rounding errors do
+    /// not add up.
     count: Duration,
-    /// The reading of the monotonic clock up to which the member has counted.
+    /// The reading of the monotonic clock when `count` was last updated.
     reading: Duration,
-    /// The count at which the member waits; none before the table's first report.
+    /// The count at which the clock pauses, or `None` before the table's first report.
     limit: Option<Duration>,
     has_expiries: bool,
 }
 
-/// A count in whole milliseconds, rounded down.
-fn milliseconds(count: Duration) -> u64 {
+/// Converts `count` to whole milliseconds, rounding down.
+fn whole_milliseconds(count: Duration) -> u64 {
     u64::try_from(count.as_millis()).unwrap_or(u64::MAX)
 }
 
 impl Clock {
-    /// A clock that counts with a monotonic clock. Only timestamps need the wall clock.
+    /// Creates a clock that advances with `monotonic`. The `wall` clock is used only for
+    /// timestamps.
     pub fn new(
         monotonic: impl Fn() -> Duration + Send + Sync + 'static,
         wall: impl Fn() -> Duration + Send + Sync + 'static,
@@ -53,7 +55,7 @@ impl Clock {
         }
     }
 
-    /// A clock that counts with the monotonic clock of this machine.
+    /// Creates a clock that advances with the system's monotonic clock.
     #[expect(clippy::disallowed_methods, reason = "old members count from their wall clocks")]
     pub fn of_machine() -> Self {
         let start = Instant::now();
@@ -61,8 +63,8 @@ impl Clock {
         Self::new(move || start.elapsed(), wall)
     }
 
-    /// The state, counted up to this moment.
-    fn current(&self) -> MutexGuard<'_, State> {
+    /// Advances the count to the present, and returns the locked state.
+    fn advance_and_lock(&self) -> MutexGuard<'_, State> {
         let mut state = self.state.lock().expect("no holder of the lock panics");
         let reading = (self.monotonic)();
         let count = state.count + reading.saturating_sub(state.reading);
@@ -71,33 +73,37 @@ impl Clock {
         state
     }
 
-    /// The count for a report; none before the member has applied the table's first report.
+    /// Returns the count in milliseconds to put in a report, or `None` until the member has applied
+    /// the table's first report.
     pub fn count(&self) -> Option<u64> {
-        let state = self.current();
-        state.limit.map(|_| milliseconds(state.count))
+        let state = self.advance_and_lock();
+        state.limit.map(|_| whole_milliseconds(state.count))
     }
 
-    /// The count for a [timestamp](super::timestamps), which needs no limit.
+    /// Returns the count in milliseconds for a [timestamp](super::timestamps). Unlike `count`, this
+    /// also works before the table's first report.
     pub fn timestamp(&self) -> u64 {
-        milliseconds(self.current().count)
+        whole_milliseconds(self.advance_and_lock().count)
     }
 
     /// The reading of the wall clock, in milliseconds since 1970.
     pub fn wall(&self) -> u64 {
-        milliseconds((self.wall)())
+        whole_milliseconds((self.wall)())
     }
 
-    /// Whether a key had a lifetime after the last script that the member has applied.
+    /// Returns whether any key had a TTL after the last script that the member applied.
     pub fn has_expiries(&self) -> bool {
-        self.current().has_expiries
+        self.advance_and_lock().has_expiries
     }
 
-    /// Follows the table after a script or a snapshot.
+    /// Synchronises the clock with the time of `table`, after a script is applied or a snapshot is
+    /// restored.
     pub fn follow(&self, table: &Table) {
-        let mut state = self.current();
+        let mut state = self.advance_and_lock();
         let time = Duration::from_millis(table.time.now);
         let limit = table.time.is_counted().then(|| time + Duration::from_millis(LEAD));
-        // Lifetimes from before the first report have no margin, so the count begins with no lead.
+        // TTLs from before the first report have no safety margin, so the count starts exactly at
+        // the table's time.
         let begins = limit.is_some() && state.limit.is_none();
         state.count = if begins { time } else { state.count.max(time) };
         state.limit = limit;

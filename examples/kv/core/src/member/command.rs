@@ -1,5 +1,5 @@
-//! The commands on the data that a server on Raft has: those of the [store], and
-//! conditions, expiry and scans.
+//! The data commands of a Raft server: the commands of the [store], plus conditional writes, expiry
+//! and scans.
 
 use super::pattern;
 use super::table::Table;
@@ -14,18 +14,18 @@ const NAMES: [&[u8]; 10] = [
 const SYNTAX: &str = "ERR syntax error";
 const NO_INTEGER: &str = "ERR value is not an integer or out of range";
 
-/// How many keys one `SCAN` looks at, at most, and the greatest length of its pattern.
+/// The maximum number of keys that one `SCAN` examines, and the maximum length of its pattern.
 const SCAN_KEYS_MAX: usize = 10_000;
 const PATTERN_BYTES_MAX: usize = 256;
 
 /// The expiry that `SET` gives a key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expiry {
-    /// None.
+    /// The key does not expire.
     Never,
-    /// The one that it has.
+    /// The key keeps its current TTL (`KEEPTTL`).
     Keep,
-    /// One after so many milliseconds.
+    /// The key expires after this many milliseconds.
     After(u64),
 }
 
@@ -39,48 +39,51 @@ pub struct Put<'a> {
     expiry: Expiry,
 }
 
-/// A command on the data.
+/// A command that reads or writes keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Command<'a> {
-    /// One that all protocols have.
+    /// A command that all back ends support.
     Plain(store::Command<'a>),
     /// `SET` with options.
     Set(Put<'a>),
     /// `SETNX`, which replies with a number.
     SetNew(Put<'a>),
-    /// Lets a key expire after so many milliseconds; at once with 0.
+    /// Makes a key expire after this many milliseconds, or at once if the number is 0.
     Expire(&'a [u8], u64),
-    /// Lets a key stay.
+    /// Removes the TTL of a key.
     Persist(&'a [u8]),
-    /// The time until a key expires, in units of so many milliseconds.
+    /// Returns the time until a key expires. The number is the unit of the reply, in milliseconds.
     Ttl(&'a [u8], u64),
-    /// The next keys that match a pattern.
+    /// Returns the next keys that match a pattern.
     Scan {
         /// 0, or the cursor of the last reply.
         cursor: u64,
         /// The pattern.
         pattern: &'a [u8],
-        /// How many keys it looks at.
+        /// How many keys to examine.
         count: usize,
     },
     /// The number of keys.
     Size,
 }
 
-/// A time in units of so many milliseconds, as milliseconds; 0 if it is negative.
-fn milliseconds(time: &[u8], unit: i64) -> Result<u64, String> {
+/// Parses `time`, which counts units of `unit` milliseconds, and returns it in milliseconds. A
+/// negative time becomes 0.
+fn parse_milliseconds(time: &[u8], unit: i64) -> Result<u64, String> {
     let time = integer(time).and_then(|time| time.checked_mul(unit)).ok_or(NO_INTEGER)?;
     Ok(time.max(0).unsigned_abs())
 }
 
-fn lifetime(time: &[u8], unit: i64) -> Result<Expiry, String> {
-    match milliseconds(time, unit)? {
+/// Parses the TTL of a `SET`, which counts units of `unit` milliseconds and must be positive.
+fn parse_ttl(time: &[u8], unit: i64) -> Result<Expiry, String> {
+    match parse_milliseconds(time, unit)? {
         0 => Err("ERR invalid expire time in 'set' command".to_owned()),
         time => Ok(Expiry::After(time)),
     }
 }
 
-fn put<'a>(key: &'a [u8], value: &'a [u8], mut options: &[&[u8]]) -> Result<Put<'a>, String> {
+/// Parses the `options` of `SET key value`: `NX` or `XX`, and `EX`, `PX` or `KEEPTTL`.
+fn parse_set<'a>(key: &'a [u8], value: &'a [u8], mut options: &[&[u8]]) -> Result<Put<'a>, String> {
     let mut put = Put { key, value, exists: None, expiry: Expiry::Never };
     while let [option, rest @ ..] = options {
         options = rest;
@@ -90,7 +93,7 @@ fn put<'a>(key: &'a [u8], value: &'a [u8], mut options: &[&[u8]]) -> Result<Put<
             (b"xx", _) if put.exists != Some(false) => put.exists = Some(true),
             (b"keepttl", _) if !is_timed => put.expiry = Expiry::Keep,
             (unit @ (b"ex" | b"px"), [time, rest @ ..]) if !is_timed => {
-                put.expiry = lifetime(time, if unit == b"ex" { 1000 } else { 1 })?;
+                put.expiry = parse_ttl(time, if unit == b"ex" { 1000 } else { 1 })?;
                 options = rest;
             }
             _ => return Err(format!("{SYNTAX}; SET takes NX or XX, and EX, PX or KEEPTTL")),
@@ -99,7 +102,8 @@ fn put<'a>(key: &'a [u8], value: &'a [u8], mut options: &[&[u8]]) -> Result<Put<
     Ok(put)
 }
 
-fn scan<'a>(cursor: &[u8], options: &[&'a [u8]]) -> Result<Command<'a>, String> {
+/// Parses the arguments of `SCAN`: the `cursor`, and the options `MATCH` and `COUNT`.
+fn parse_scan<'a>(cursor: &[u8], options: &[&'a [u8]]) -> Result<Command<'a>, String> {
     let cursor =
         integer(cursor).and_then(|it| u64::try_from(it).ok()).ok_or("ERR invalid cursor")?;
     let mut pattern: &[u8] = b"*";
@@ -121,23 +125,23 @@ fn scan<'a>(cursor: &[u8], options: &[&'a [u8]]) -> Result<Command<'a>, String> 
 }
 
 impl<'a> Command<'a> {
-    /// The command that a request asks for; nothing if it asks for none on the data.
+    /// Parses `request` as a data command. Returns `None` if it is a different kind of command.
     ///
     /// # Errors
-    /// The mistake in its arguments.
+    /// The error message for the client, if the arguments are wrong.
     pub fn read(request: &'a [&'a [u8]]) -> Result<Option<Self>, String> {
         let Some((name, arguments)) = request.split_first() else { return Ok(None) };
         let command = match (name.to_ascii_lowercase().as_slice(), arguments) {
-            (b"set", [key, value, options @ ..]) => Self::Set(put(key, value, options)?),
-            (b"setnx", [key, value]) => Self::SetNew(put(key, value, &[b"nx"])?),
-            (b"setex", [key, time, value]) => Self::Set(put(key, value, &[b"ex", time])?),
-            (b"psetex", [key, time, value]) => Self::Set(put(key, value, &[b"px", time])?),
-            (b"expire", [key, time]) => Self::Expire(key, milliseconds(time, 1000)?),
-            (b"pexpire", [key, time]) => Self::Expire(key, milliseconds(time, 1)?),
+            (b"set", [key, value, options @ ..]) => Self::Set(parse_set(key, value, options)?),
+            (b"setnx", [key, value]) => Self::SetNew(parse_set(key, value, &[b"nx"])?),
+            (b"setex", [key, time, value]) => Self::Set(parse_set(key, value, &[b"ex", time])?),
+            (b"psetex", [key, time, value]) => Self::Set(parse_set(key, value, &[b"px", time])?),
+            (b"expire", [key, time]) => Self::Expire(key, parse_milliseconds(time, 1000)?),
+            (b"pexpire", [key, time]) => Self::Expire(key, parse_milliseconds(time, 1)?),
             (b"persist", [key]) => Self::Persist(key),
             (b"ttl", [key]) => Self::Ttl(key, 1000),
             (b"pttl", [key]) => Self::Ttl(key, 1),
-            (b"scan", [cursor, options @ ..]) => scan(cursor, options)?,
+            (b"scan", [cursor, options @ ..]) => parse_scan(cursor, options)?,
             (b"dbsize", []) => Self::Size,
             (name, _) if NAMES.contains(&name) => return Err(wrong_number(name)),
             _ => return Ok(store::Command::read(request)?.map(Self::Plain)),
@@ -145,7 +149,7 @@ impl<'a> Command<'a> {
         Ok(Some(command))
     }
 
-    /// Whether it leaves the data as they are.
+    /// Returns whether the command leaves the data unchanged.
     pub fn only_reads(&self) -> bool {
         match self {
             Self::Plain(command) => command.only_reads(),
@@ -154,7 +158,7 @@ impl<'a> Command<'a> {
         }
     }
 
-    /// Whether it can make the data larger.
+    /// Returns whether the command can make the data larger.
     pub fn adds(&self) -> bool {
         let frees = matches!(
             self,
@@ -163,18 +167,18 @@ impl<'a> Command<'a> {
         !frees && !self.only_reads()
     }
 
-    /// Whether it may give a key a lifetime.
+    /// Returns whether the command may give a key a TTL.
     pub fn has_lifetime(&self) -> bool {
         matches!(self, Self::Set(Put { expiry: Expiry::After(_), .. }) | Self::Expire(_, 1..))
     }
 
-    /// Performs the command.
+    /// Executes the command on `table`, and returns its reply.
     pub fn perform(self, table: &mut Table) -> Reply<'_> {
         match self {
             Self::Plain(command) => command.perform(table),
-            Self::Set(put) if put.perform(table) => Reply::Done("OK"),
+            Self::Set(put) if put.set_if_allowed(table) => Reply::Done("OK"),
             Self::Set(_) => Reply::String(None),
-            Self::SetNew(put) => Reply::Integer(put.perform(table).into()),
+            Self::SetNew(put) => Reply::Integer(put.set_if_allowed(table).into()),
             Self::Expire(key, 0) => Reply::Integer(table.forget(key).into()),
             Self::Expire(key, time) => {
                 Reply::Integer(table.expire(key, Some(table.time.lifetime(time))).into())
@@ -202,8 +206,8 @@ impl<'a> Command<'a> {
 }
 
 impl Put<'_> {
-    /// Sets the key if the condition holds, and returns whether it does.
-    fn perform(self, table: &mut Table) -> bool {
+    /// Sets the key if the `NX` or `XX` condition holds, and returns whether the key was set.
+    fn set_if_allowed(self, table: &mut Table) -> bool {
         let Self { key, value, exists, expiry } = self;
         if exists.is_some_and(|exists| exists != table.value(key).is_some()) {
             return false;

@@ -8,19 +8,19 @@ use crate::order::Replies;
 /// A replicated log of scripts. A server has a `Log<Machine>`. The simulation has a log whose state
 /// machine contains a [`Machine`].
 pub trait ScriptLog {
-    /// Does the same as [`Log::propose`].
+    /// Replicates `script` and returns its replies, like [`Log::propose`].
     fn propose(
         &self,
         script: Script,
     ) -> impl Future<Output = Result<Option<Replies>, CallError>> + Send;
 
-    /// Does the same as [`Log::read`].
+    /// Runs `read` on the state machine as a linearizable read, like [`Log::read`].
     fn read<T: Send + 'static>(
         &self,
         read: impl FnOnce(&Machine) -> T + Send + 'static,
     ) -> impl Future<Output = Result<T, CallError>> + Send;
 
-    /// Does the same as [`Log::status`].
+    /// Returns the member's view of its cluster, like [`Log::status`].
     fn status(&self) -> Status;
 }
 

@@ -1,4 +1,4 @@
-//! The state machine that the log replicates: it performs scripts on a table.
+//! The state machine that the log replicates: it executes scripts on a table.
 
 #[cfg(test)]
 mod tests;
@@ -18,20 +18,21 @@ use crate::order::{REPLIES_BYTES_MAX, Replies};
 use crate::resp::{self, Reply, Version};
 use crate::store::write_if_it_fits;
 
-/// How many expired keys a script removes besides its work, and how many an empty one removes.
+/// How many expired keys are removed with each script that has requests, and with each script that
+/// has none.
 const SWEPT_KEYS: usize = 16;
 const SWEPT_KEYS_ALONE: usize = 4096;
 
 const OVER_QUOTA: &str = "OOM the data have reached the quota; delete keys, or raise `--quota-mib`";
 
-/// Requests that are performed together. A script has everything that its effect depends on.
+/// Requests that are executed atomically. A script contains everything that its effect depends on.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct Script {
     /// A [timestamp](super::timestamps) in milliseconds, or 0.
     pub time: u64,
-    /// The size of the data at which they stop growing.
+    /// The data size, in bytes, from which writes that add data are rejected.
     pub quota: u64,
-    /// Whether the replies are for version 3 of the protocol.
+    /// Whether the replies use RESP version 3.
     pub is_resp3: bool,
     /// The keys that must not have changed.
     pub watches: Vec<Watch>,
@@ -41,7 +42,7 @@ pub struct Script {
     /// A message that only version 0.1.1 writes and reads.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub inquiry: Option<Inquiry>,
-    /// The count of the proposer's clock.
+    /// The proposer's report of its clock, which advances the table's time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub report: Option<Report>,
 }
@@ -52,12 +53,12 @@ pub struct Watch {
     /// The key.
     #[serde(with = "serde_bytes")]
     pub key: Vec<u8>,
-    /// The index.
+    /// The index of the last script that was applied when the watch began.
     pub since: u64,
 }
 
 impl Script {
-    /// Whether it leaves the data as they are.
+    /// Returns whether the script only reads and watches no key, so that it need not be replicated.
     pub fn only_reads(&self) -> bool {
         let reads =
             |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.only_reads());
@@ -65,7 +66,7 @@ impl Script {
             && resp::requests(&self.requests).all(|(request, _)| reads(&request))
     }
 
-    /// Whether it may give a key a lifetime.
+    /// Returns whether any request of the script may give a key a TTL.
     pub fn has_lifetime(&self) -> bool {
         let has =
             |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.has_lifetime());
@@ -73,7 +74,8 @@ impl Script {
     }
 }
 
-/// A table, the memory for replies, and the clock that follows the table.
+/// The replicated table, with the memory budget for replies and the clock that follows the table's
+/// time.
 pub struct Machine {
     table: Table,
     budget: Budget,
@@ -91,26 +93,32 @@ impl Machine {
         self.table.index
     }
 
-    /// Whether a timestamp has advanced the time, and no report has followed.
+    /// Returns whether the table's time has been advanced by timestamps, and no clock report has
+    /// been applied yet.
     pub fn has_timestamps(&self) -> bool {
         self.table.time.now > 0 && !self.table.time.is_counted()
     }
 
-    /// Answers a script that only reads.
+    /// Executes the read-only `script`, and returns its replies.
     pub fn read(&self, script: &Script) -> Option<Replies> {
-        let replies = perform(&mut self.table.clone(), script, &self.budget);
+        let replies = execute_script(&mut self.table.clone(), script, &self.budget);
         replies.expect("`only_reads` has read all commands")
     }
 }
 
-/// Performs a script; no replies if a watched key has changed.
-fn perform(table: &mut Table, script: &Script, budget: &Budget) -> io::Result<Option<Replies>> {
+/// Executes the requests of `script` on `table`, and returns their replies. Returns `None`, and
+/// executes nothing, if a watched key has changed.
+fn execute_script(
+    table: &mut Table,
+    script: &Script,
+    budget: &Budget,
+) -> io::Result<Option<Replies>> {
     if script.watches.iter().any(|watch| table.has_changed(&watch.key, watch.since)) {
         return Ok(None);
     }
     let version = if script.is_resp3 { Version::Three } else { Version::Two };
     let adds = |request: &[&[u8]]| matches!(Command::read(request), Ok(Some(it)) if it.adds());
-    // All writes of a script are refused, or none, so a transaction has no partial effect.
+    // Reject either all writes of a script or none, so that a transaction has no partial effect.
     let is_refused = table.bytes >= script.quota
         && resp::requests(&script.requests).any(|(request, _)| adds(&request));
     let mut share = budget.share();
@@ -119,14 +127,17 @@ fn perform(table: &mut Table, script: &Script, budget: &Budget) -> io::Result<Op
         let Ok(Some(command)) = Command::read(&request) else {
             return Err(io::Error::other("a script has a command of a newer version of kv"));
         };
-        let reply = match is_refused && !command.only_reads() {
-            true => Reply::Error(OVER_QUOTA.to_owned()),
-            false => command.perform(table),
+        let reply = if is_refused && !command.only_reads() {
+            Reply::Error(OVER_QUOTA.to_owned())
+        } else {
+            command.perform(table)
         };
         let fits = |bytes| bytes <= REPLIES_BYTES_MAX && share.resize(bytes);
         write_if_it_fits(&reply, version, fits, &mut out);
     }
-    Ok(Some(Replies::new(out, share)))
+    let mut replies = Replies::new(out, share);
+    replies.is_over_quota = is_refused;
+    Ok(Some(replies))
 }
 
 impl StateMachine for Machine {
@@ -149,7 +160,7 @@ impl StateMachine for Machine {
             self.table.time.apply_report(report);
         }
         self.table.sweep(if script.requests.is_empty() { SWEPT_KEYS_ALONE } else { SWEPT_KEYS });
-        let replies = perform(&mut self.table, &script, &self.budget);
+        let replies = execute_script(&mut self.table, &script, &self.budget);
         self.clock.follow(&self.table);
         replies
     }
@@ -159,7 +170,7 @@ impl StateMachine for Machine {
     }
 
     fn restore(&mut self, index: u64, from: &mut dyn Read) -> io::Result<()> {
-        // The old data go first, so that memory never has both.
+        // Drop the old table first, so that both tables are never in memory together.
         self.table = Table::default();
         self.table = Table::read(index, from)?;
         self.clock.follow(&self.table);

@@ -1,7 +1,8 @@
-//! The patterns of `SCAN`: `*`, `?`, `[a-z]`, `[^a]`, and `\` before a byte that stands for itself.
+//! The glob patterns of `SCAN`: `*`, `?`, `[a-z]`, `[^a]`, and `\` to escape the next byte.
 
-/// The length of the first element of a pattern, which is not `*`, if it matches a byte.
-fn step(pattern: &[u8], byte: u8) -> Option<usize> {
+/// If the first element of `pattern`, which must not be `*`, matches `byte`, returns the length of
+/// that element. For example, `[a-c]x` and the byte `b` give 5.
+fn match_first_element(pattern: &[u8], byte: u8) -> Option<usize> {
     let mut rest = match pattern {
         [] => return None,
         [b'?', ..] => return Some(1),
@@ -31,8 +32,8 @@ fn step(pattern: &[u8], byte: u8) -> Option<usize> {
     (is_listed != is_negated).then_some(pattern.len() - rest.len())
 }
 
-/// Whether a pattern matches a whole key. Only the last `*` is tried again, so the time is at most
-/// the product of the lengths.
+/// Returns whether `pattern` matches the whole `key`. Only the last `*` is backtracked, so the time
+/// is at most the product of the lengths.
 pub fn matches(mut pattern: &[u8], mut key: &[u8]) -> bool {
     let mut retry = None;
     loop {
@@ -42,7 +43,8 @@ pub fn matches(mut pattern: &[u8], mut key: &[u8]) -> bool {
             continue;
         }
         let Some((byte, behind)) = key.split_first() else { return pattern.is_empty() };
-        match (step(pattern, *byte).and_then(|length| pattern.get(length..)), retry) {
+        match (match_first_element(pattern, *byte).and_then(|length| pattern.get(length..)), retry)
+        {
             (Some(rest), _) => {
                 pattern = rest;
                 key = behind;

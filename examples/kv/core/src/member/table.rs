@@ -6,9 +6,10 @@
 //! A snapshot has numbers of 8 bytes, big-endian: the format, the time, the removals and the number
 //! of keys; then for each key its version, its expiry or 0, the two lengths, the key and the value.
 //!
-//! Format 2 also has the length of each lifetime, after the value. It ends with the number of
-//! counts, and for each the count, the length of the member's name, and the name. A table has
-//! format 1 until its first report, because members of earlier versions may fetch its snapshots.
+//! Format 2 also has the length of each TTL, after the value. It ends with the number of clock
+//! counts, and for each of them the count, the length of the member's name, and the name. A table
+//! uses format 1 until its first report, because members of earlier versions may fetch its
+//! snapshots.
 
 use std::io::{self, Read, Write};
 use std::num::NonZero;
@@ -25,26 +26,27 @@ use crate::store::Keys;
 const FORMAT_1: u64 = u64::from_be_bytes(*b"kv\0\0\0\0\0\x01");
 const FORMAT_2: u64 = u64::from_be_bytes(*b"kv\0\0\0\0\0\x02");
 
-/// The number of classes of keys for which the table remembers the last removal.
+/// The number of hash buckets (*classes*) of keys. The table remembers the last removal in each
+/// class.
 const CLASSES: usize = 4096;
 
 /// The memory of an entry besides its key and its value, roughly.
 const ENTRY_BYTES: u64 = 108;
 
-/// The length from which a value is large.
+/// The length from which a value is stored as `Value::Large`.
 const LARGE_BYTES: usize = 1 << 10;
 
 /// The data of a member.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Table {
     entries: OrdMap<Stored, Entry>,
-    /// The keys that expire, by their times.
+    /// The keys that have a TTL, ordered by expiry time.
     expiries: OrdSet<(u64, Stored)>,
-    /// For each class of keys, the index of the last script that has removed one.
+    /// For each class of keys, the index of the last script that removed a key of that class.
     removals: Vector<u64>,
     /// The index of the current script.
     pub index: u64,
-    /// The time in which lifetimes are measured.
+    /// The logical time in which TTLs are measured.
     pub time: Time,
     /// The size of the data, for the quota.
     pub bytes: u64,
@@ -53,15 +55,16 @@ pub struct Table {
 #[derive(Clone, PartialEq, Eq)]
 struct Entry {
     value: Value,
-    /// The index of the script that has changed it last.
+    /// The index of the script that last changed the entry.
     version: u64,
-    /// The lifetime, behind a pointer because most keys have none. With 8 more bytes in an entry,
-    /// the allocator would round each leaf of the tree up by a quarter.
+    /// The TTL, stored through a pointer because most keys have none. With 8 more bytes in an
+    /// entry, the allocator would round each leaf of the tree up by a quarter.
     lifetime: Option<Arc<Lifetime>>,
 }
 
-/// A value that clones of the table share. The length of a large one is often a power of two. With
-/// the counts of an `Arc` in front, the allocator would round it up by a quarter.
+/// A value that clones of the table share. A large value gets its own allocation because its length
+/// is often a power of two: with the reference counts of an `Arc` in front, the allocator would
+/// round it up by a quarter.
 #[derive(Clone, PartialEq, Eq)]
 enum Value {
     Small(Arc<[u8]>),
@@ -88,7 +91,7 @@ impl Deref for Value {
     }
 }
 
-/// A key as it is stored. Nearly all comparisons end at the hashes, without following a pointer.
+/// A key with its hash. The hashes decide nearly all comparisons, without following a pointer.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Stored {
     hash: u64,
@@ -96,19 +99,20 @@ struct Stored {
 }
 
 impl Stored {
-    /// A key with its hash: FNV-1a, with 63 bits, since clients read cursors as signed numbers.
+    /// Pairs `key` with its FNV-1a hash, cut to 63 bits because clients read cursors as signed
+    /// numbers.
     fn new(key: &[u8]) -> Self {
         let step = |hash: u64, byte: &u8| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
         let hash = key.iter().fold(0xcbf2_9ce4_8422_2325, step) & (u64::MAX >> 1);
         Self { hash, key: key.into() }
     }
 
-    /// A lower bound of the keys with a hash.
-    fn least(hash: u64) -> Self {
+    /// Returns a lower bound for all keys whose hash is `hash`.
+    fn lower_bound(hash: u64) -> Self {
         Self { hash, key: Arc::default() }
     }
 
-    fn class(&self) -> usize {
+    fn removal_class(&self) -> usize {
         (self.hash % CLASSES as u64) as usize
     }
 }
@@ -122,11 +126,13 @@ impl Entry {
         self.lifetime.as_deref().copied()
     }
 
+    /// Returns whether the entry has not expired at `time`.
     fn is_live(&self, time: u64) -> bool {
         self.lifetime().is_none_or(|lifetime| lifetime.expiry.get() > time)
     }
 
-    fn bytes(&self, stored: &Stored) -> u64 {
+    /// Returns the size of the entry with the key `stored`, as counted against the quota.
+    fn size_in_bytes(&self, stored: &Stored) -> u64 {
         ENTRY_BYTES + (stored.key.len() + self.value.len()) as u64
     }
 }
@@ -147,7 +153,8 @@ impl Default for Table {
 }
 
 impl Table {
-    fn live(&self, key: &[u8]) -> Option<&Entry> {
+    /// Returns the entry of `key`, unless it is missing or has expired.
+    fn live_entry(&self, key: &[u8]) -> Option<&Entry> {
         self.entries.get(&Stored::new(key)).filter(|entry| entry.is_live(self.time.now))
     }
 
@@ -157,19 +164,19 @@ impl Table {
     }
 
     fn insert(&mut self, stored: Stored, entry: Entry) {
-        self.bytes += entry.bytes(&stored);
+        self.bytes += entry.size_in_bytes(&stored);
         let lifetime = entry.lifetime();
         if let Some(old) = self.entries.insert(stored.clone(), entry) {
-            self.release(&stored, &old);
+            self.account_for_removal(&stored, &old);
         }
         if let Some(Lifetime { expiry, .. }) = lifetime {
             self.expiries.insert((expiry.get(), stored));
         }
     }
 
-    /// Forgets the size and the expiry of an entry that is gone.
-    fn release(&mut self, stored: &Stored, old: &Entry) {
-        self.bytes -= old.bytes(stored);
+    /// Subtracts the size of the removed entry `old`, and deletes its expiry.
+    fn account_for_removal(&mut self, stored: &Stored, old: &Entry) {
+        self.bytes -= old.size_in_bytes(stored);
         if let Some(Lifetime { expiry, .. }) = old.lifetime() {
             self.expiries.remove(&(expiry.get(), stored.clone()));
         }
@@ -177,36 +184,36 @@ impl Table {
 
     fn remove(&mut self, stored: &Stored) -> Option<Entry> {
         let (stored, old) = self.entries.remove_with_key(stored)?;
-        self.release(&stored, &old);
-        self.removals.set(stored.class(), self.index);
+        self.account_for_removal(&stored, &old);
+        self.removals.set(stored.removal_class(), self.index);
         Some(old)
     }
 
-    /// Gives a key a value and a lifetime.
+    /// Sets `key` to `value`, with the TTL `lifetime`.
     pub fn put(&mut self, key: &[u8], value: &[u8], lifetime: Option<Lifetime>) {
         self.insert(Stored::new(key), Entry::new(value.into(), self.index, lifetime));
     }
 
-    /// The lifetime of a key, if the key exists and has one.
+    /// Returns the TTL of `key`, if the key exists and has one.
     pub fn lifetime(&self, key: &[u8]) -> Option<Lifetime> {
-        self.live(key)?.lifetime()
+        self.live_entry(key)?.lifetime()
     }
 
-    /// Changes the lifetime of a key; `false` if there is no such key.
+    /// Sets or removes the TTL of `key`. Returns `false` if there is no such key.
     pub fn expire(&mut self, key: &[u8], lifetime: Option<Lifetime>) -> bool {
-        let Some(value) = self.live(key).map(|entry| entry.value.clone()) else {
+        let Some(value) = self.live_entry(key).map(|entry| entry.value.clone()) else {
             return false;
         };
         self.insert(Stored::new(key), Entry::new(value, self.index, lifetime));
         true
     }
 
-    /// Whether a key that is stored has an expiry.
+    /// Returns whether any stored key has a TTL.
     pub fn has_expiries(&self) -> bool {
         !self.expiries.is_empty()
     }
 
-    /// Removes up to so many keys that have expired.
+    /// Removes up to `count` expired keys.
     pub fn sweep(&mut self, count: usize) {
         for _ in 0..count {
             let due = self.expiries.get_min().filter(|(expiry, _)| *expiry <= self.time.now);
@@ -215,22 +222,25 @@ impl Table {
         }
     }
 
-    /// Whether a key may have changed after the script with an index. For a key that does not
-    /// exist, the removal of any key of its class counts.
+    /// Returns whether `key` may have changed after the script with the index `since`. For a key
+    /// that does not exist, the removal of any key in the same hash class counts as a change.
     pub fn has_changed(&mut self, key: &[u8], since: u64) -> bool {
         let stored = Stored::new(key);
         match self.entries.get(&stored) {
             Some(entry) if entry.is_live(self.time.now) => entry.version > since,
             Some(_) => self.remove(&stored).is_some(),
-            None => *self.removals.get(stored.class()).expect("each class has an entry") > since,
+            None => {
+                *self.removals.get(stored.removal_class()).expect("each class has an entry") > since
+            }
         }
     }
 
-    /// About `count` keys from a cursor on, and the next cursor; 0 after the last key.
+    /// Returns about `count` keys starting at `cursor`, and the next cursor, which is 0 after the
+    /// last key.
     pub fn scan(&self, cursor: u64, count: usize) -> (Vec<&[u8]>, u64) {
         let mut keys = Vec::new();
         let mut last = None;
-        let later = self.entries.range(Stored::least(cursor)..);
+        let later = self.entries.range(Stored::lower_bound(cursor)..);
         for (seen, (Stored { hash, key }, entry)) in later.enumerate() {
             // Keys with the same hash belong to one reply.
             if last.replace(hash) != Some(hash) && seen >= count {
@@ -241,51 +251,56 @@ impl Table {
         (keys, 0)
     }
 
-    /// Reads a snapshot that was written after the script with an index.
+    /// Reads a table from a snapshot that was written after the script `index`.
     ///
     /// # Errors
-    /// If it is not one of this program.
+    /// If `input` is not a snapshot that this program can read.
     pub fn read(index: u64, input: &mut dyn Read) -> io::Result<Self> {
-        let [format @ (FORMAT_1 | FORMAT_2), now] = numbers(input)? else {
-            return Err(invalid("it is not a snapshot of this version of kv"));
+        let [format @ (FORMAT_1 | FORMAT_2), now] = read_u64s(input)? else {
+            return Err(invalid_data_error("it is not a snapshot of this version of kv"));
         };
-        let removals = numbers::<CLASSES>(input)?.into_iter().collect();
+        let removals = read_u64s::<CLASSES>(input)?.into_iter().collect();
         let mut table = Self { removals, index, ..Self::default() };
         table.time.now = now;
-        let [keys] = numbers(input)?;
+        let [keys] = read_u64s(input)?;
         for _ in 0..keys {
-            let [version, expiry, key_bytes, value_bytes] = numbers(input)?;
-            let stored = Stored::new(&string(key_bytes, input)?);
-            let value = string(value_bytes, input)?.as_slice().into();
+            let [version, expiry, key_bytes, value_bytes] = read_u64s(input)?;
+            let stored = Stored::new(&read_bytes(key_bytes, input)?);
+            let value = read_bytes(value_bytes, input)?.as_slice().into();
             let has_length = format == FORMAT_2 && expiry != 0;
-            let [length] = if has_length { numbers(input)? } else { [UNKNOWN_LENGTH] };
+            let [length] = if has_length { read_u64s(input)? } else { [UNKNOWN_LENGTH] };
             let lifetime = NonZero::new(expiry).map(|expiry| Lifetime { expiry, length });
             table.insert(stored, Entry::new(value, version, lifetime));
         }
-        let [members] = if format == FORMAT_2 { numbers(input)? } else { [0] };
+        let [members] = if format == FORMAT_2 { read_u64s(input)? } else { [0] };
         for _ in 0..members {
-            let [count, name_bytes] = numbers(input)?;
-            let name = String::from_utf8(string(name_bytes, input)?);
-            table.time.counts.insert(name.map_err(|_| invalid("a name in it is no text"))?, count);
+            let [count, name_bytes] = read_u64s(input)?;
+            let name = String::from_utf8(read_bytes(name_bytes, input)?);
+            table
+                .time
+                .counts
+                .insert(name.map_err(|_| invalid_data_error("a name in it is no text"))?, count);
         }
         Ok(table)
     }
 }
 
-fn invalid(why: &str) -> io::Error {
+fn invalid_data_error(why: &str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, why)
 }
 
-fn string(length: u64, input: &mut dyn Read) -> io::Result<Vec<u8>> {
+/// Reads `length` bytes from `input`. Fails if that is more than a request can contain.
+fn read_bytes(length: u64, input: &mut dyn Read) -> io::Result<Vec<u8>> {
     if length > REQUEST_BYTES_MAX as u64 {
-        return Err(invalid("a key, a value or a name in it is too long"));
+        return Err(invalid_data_error("a key, a value or a name in it is too long"));
     }
     let mut bytes = vec![0; length as usize];
     input.read_exact(&mut bytes)?;
     Ok(bytes)
 }
 
-fn numbers<const N: usize>(input: &mut dyn Read) -> io::Result<[u64; N]> {
+/// Reads `N` big-endian numbers from `input`.
+fn read_u64s<const N: usize>(input: &mut dyn Read) -> io::Result<[u64; N]> {
     let mut bytes = [[0; 8]; N];
     input.read_exact(bytes.as_flattened_mut())?;
     Ok(bytes.map(u64::from_be_bytes))
@@ -324,7 +339,7 @@ impl WriteTo for Table {
 
 impl Keys for Table {
     fn value(&self, key: &[u8]) -> Option<&[u8]> {
-        self.live(key).map(|entry| &*entry.value)
+        self.live_entry(key).map(|entry| &*entry.value)
     }
 
     fn set(&mut self, key: &[u8], value: &[u8]) {

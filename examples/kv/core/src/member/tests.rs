@@ -46,7 +46,7 @@ impl Site {
             }
             self.elapsed.fetch_add((milliseconds - passed).min(250), Ordering::Relaxed);
             for member in &self.members {
-                member.tick().await.unwrap();
+                member.advance_time().await.unwrap();
             }
         }
     }

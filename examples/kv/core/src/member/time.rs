@@ -1,9 +1,9 @@
-//! The logical time of a table, in which lifetimes are measured. It is replicated state.
+//! The logical time of a table, in which TTLs are measured. It is replicated state.
 //!
 //! Each member counts milliseconds on its [clock](super::clock), and reports its count through the
-//! log. The time is the greatest count that a majority has reached. No count is more than [`LEAD`]
+//! log. The time is the highest count that a majority has reached. No count is more than [`LEAD`]
 //! ahead of the time, so in any interval the time gains at most that much on real time, unless a
-//! majority of the clocks is fast. A lifetime is longer by the same amount, so it never ends early.
+//! majority of the clocks is fast. Each TTL is extended by the same amount, so it never ends early.
 //!
 //! `lifetimes.evml` specifies this protocol, and `lifetimes.proof` proves the claim.
 
@@ -12,60 +12,63 @@ use std::num::NonZero;
 use imbl::OrdMap;
 use serde::{Deserialize, Serialize};
 
-/// The milliseconds by which a count may be ahead of the time. All members must have the same
-/// value, so a change needs a new version of commands.
+/// The milliseconds by which a member's clock may be ahead of the table's time. All members must
+/// use the same value, so a change needs a new command version.
 pub const LEAD: u64 = 500;
 
-/// The version of commands that has reports.
+/// The command version that introduces clock reports.
 pub const REPORTS_VERSION: u32 = 1;
 
-/// The length of a lifetime from before the first report, which snapshots of that time do not
-/// store. Without a lead, no more than the length is ever left, so no reply depends on it.
+/// The placeholder length of a TTL from before the first report, because snapshots of that time do
+/// not store lengths. Such a TTL is not extended by `LEAD`, so the time left never exceeds its
+/// length, and no reply depends on this value.
 pub const UNKNOWN_LENGTH: u64 = u64::MAX;
 
-/// A message with the count of a member.
+/// A member's report of its clock, sent through the log.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Report {
     /// The name of the member.
     pub member: String,
-    /// Its count.
+    /// The count of the member's clock, in milliseconds.
     pub count: u64,
     /// The names of the voters, which a state machine cannot get from the log.
     pub voters: Vec<String>,
 }
 
-/// The lifetime of a key.
+/// The TTL of a key.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct Lifetime {
-    /// The time at which it ends.
+    /// The logical time at which the key expires.
     pub expiry: NonZero<u64>,
     /// The milliseconds that the client has asked for, or [`UNKNOWN_LENGTH`].
     pub length: u64,
 }
 
-/// The time, and the counts from which it follows.
+/// The logical time of a table, and the members' clock counts from which it is computed.
 #[derive(Clone, Default, PartialEq, Eq)]
 pub struct Time {
     /// The time in milliseconds. It never goes back.
     pub now: u64,
-    /// The greatest count that each member has reported.
+    /// The highest count that each member has reported.
     pub counts: OrdMap<String, u64>,
 }
 
 impl Time {
-    /// Whether reports advance the time. Before the first one, [timestamps](super::timestamps) do.
+    /// Returns whether clock reports advance the time. Before the first report,
+    /// [timestamps](super::timestamps) do.
     pub fn is_counted(&self) -> bool {
         !self.counts.is_empty()
     }
 
-    /// Applies the timestamp of a script.
+    /// Advances the time to a script's `timestamp`, unless reports already drive the time.
     pub fn apply_timestamp(&mut self, timestamp: u64) {
         if !self.is_counted() {
             self.now = self.now.max(timestamp);
         }
     }
 
-    /// Applies a report, and forgets the counts of other members that do not vote.
+    /// Records `report`, and advances the time to the highest count that a majority of the voters
+    /// has reached. Forgets the counts of other members that are not voters.
     pub fn apply_report(&mut self, report: Report) {
         let Report { member, count, voters } = report;
         let stays = |(name, _): &(String, u64)| *name == member || voters.contains(name);
@@ -78,7 +81,7 @@ impl Time {
         }
     }
 
-    /// A lifetime of so many milliseconds that begins now.
+    /// Returns a TTL of `length` milliseconds that begins now.
     pub fn lifetime(&self, length: u64) -> Lifetime {
         let lead = if self.is_counted() { LEAD } else { 0 };
         let expiry = self.now.saturating_add(lead).saturating_add(length);
@@ -86,7 +89,8 @@ impl Time {
         Lifetime { expiry: NonZero::new(expiry).expect("commands have no empty lifetime"), length }
     }
 
-    /// The milliseconds that are left of a lifetime that has not ended; at most its length.
+    /// Returns the milliseconds left of the unexpired TTL `lifetime`, capped at its original
+    /// length.
     pub fn left_of(&self, lifetime: Lifetime) -> u64 {
         lifetime.length.min(lifetime.expiry.get() - self.now)
     }

@@ -1,33 +1,34 @@
 //! Timestamps, by which versions 0.1.0 and 0.1.1 advance the time of a table.
 //!
-//! These versions know no reports. So a member uses timestamps, too, until all members are
-//! upgraded. From its first report on, a table ignores them.
+//! These versions do not support clock reports. So a member also uses timestamps until all members
+//! are upgraded. After its first report, a table ignores timestamps.
 
 use serde::{Deserialize, Serialize};
 
 use super::clock::Clock;
 
-/// A message between the clocks of version 0.1.1, which stored scripts still have. It has no effect
-/// on the table, and a member that asks does without an answer.
+/// A message between the clocks of version 0.1.1, which stored scripts may still contain. It has no
+/// effect on the table, and a member that sends a question carries on without an answer.
 #[derive(Clone, Serialize, Deserialize)]
 pub enum Inquiry {
-    /// A member asks all for their clocks.
+    /// A member asks all members for their clocks.
     Question,
     /// A member answers.
     Answer {
-        /// The question that it answers.
+        /// The ID of the question that is answered.
         question: u64,
-        /// Its name.
+        /// The name of the answering member.
         member: String,
-        /// The reading of its wall clock.
+        /// The reading of that member's wall clock.
         wall: u64,
-        /// Whether it has agreed with the others on the time.
+        /// Whether that member has agreed with the others on the time.
         is_agreed: bool,
     },
 }
 
-/// The timestamp of a script that begins a lifetime. An old member may advance the time to its wall
-/// clock at any moment, so a lifetime must not begin before that.
+/// Returns the timestamp for a script that sets a TTL: the later of the count and the wall clock.
+/// An old member may advance the time to its wall clock at any moment, so a TTL must not begin
+/// before that.
 pub fn for_lifetime(clock: &Clock) -> u64 {
     clock.timestamp().max(clock.wall())
 }

@@ -1,19 +1,20 @@
-//! Requests that people type: a line of words, some of them in quotes.
+//! Inline requests, which people type: a line of words, some of them in quotes.
 //!
-//! Quotes mean what they mean to Redis. Between `"` and `"`, `\n`, `\r`, `\t`, `\b` and `\a` are
-//! control characters, `\x41` is the byte of that number, and `\` makes any other character stand
-//! for itself. Between `'` and `'`, only `\'` is special. A quote may begin within a word, but the
-//! word ends where the quote ends.
+//! Quotes work as in Redis. Within double quotes, `\n`, `\r`, `\t`, `\b` and `\a` are control
+//! characters, `\x41` is the byte with that hexadecimal value, and `\` escapes any other character.
+//! Within single quotes, only `\'` is special. A quote may begin within a word, but the word ends
+//! where the quote ends.
 
 use super::{ARGUMENTS_MAX, LINE_BYTES_MAX, Malformed};
 
 /// The words of a line, and how many bytes the line has.
 pub type Line = (Vec<Vec<u8>>, usize);
 
-/// Reads the line at the beginning of `bytes`; nothing if its end is still to come.
+/// Parses the line at the beginning of `bytes` into words. Returns `None` if the line is
+/// incomplete.
 ///
 /// # Errors
-/// If it is too long or has too many words, or a quote does not end where a word may.
+/// If the line is too long or has too many words, or a quote is not closed at the end of a word.
 pub fn read_line(bytes: &[u8]) -> Result<Option<Line>, Malformed> {
     let head = bytes.get(..LINE_BYTES_MAX).unwrap_or(bytes);
     let Some(end) = head.iter().position(|byte| *byte == b'\n') else {
@@ -32,7 +33,8 @@ pub fn read_line(bytes: &[u8]) -> Result<Option<Line>, Malformed> {
     Ok(Some((words, end + 1)))
 }
 
-/// The first word, without its quotes, and what is behind it.
+/// Parses the first word of `rest`, and returns it without quotes, together with the bytes after
+/// it.
 fn read_word(mut rest: &[u8]) -> Result<(Vec<u8>, &[u8]), Malformed> {
     let mut word = Vec::new();
     while let Some((byte, behind)) = rest.split_first() {
@@ -52,7 +54,8 @@ fn read_word(mut rest: &[u8]) -> Result<(Vec<u8>, &[u8]), Malformed> {
     Ok((word, rest))
 }
 
-/// Appends what is between two quotes to `word`, and gives what is behind the second.
+/// Unescapes `rest` up to the closing `quote`, appends the result to `word`, and returns the bytes
+/// after that quote.
 fn read_quoted<'a>(
     quote: u8,
     mut rest: &'a [u8],
@@ -63,10 +66,12 @@ fn read_quoted<'a>(
             [] => return Err(Malformed::Quotes),
             [first, behind @ ..] if *first == quote => return Ok(behind),
             [b'\\', b'\'', behind @ ..] if quote == b'\'' => (b'\'', behind),
-            [b'\\', b'x', high, low, behind @ ..] if quote == b'"' && is_hex(*high, *low) => {
-                (16 * digit(*high) + digit(*low), behind)
+            [b'\\', b'x', high, low, behind @ ..]
+                if quote == b'"' && are_hex_digits(*high, *low) =>
+            {
+                (16 * hex_digit_value(*high) + hex_digit_value(*low), behind)
             }
-            [b'\\', escaped, behind @ ..] if quote == b'"' => (control(*escaped), behind),
+            [b'\\', escaped, behind @ ..] if quote == b'"' => (unescape_byte(*escaped), behind),
             [byte, behind @ ..] => (*byte, behind),
         };
         word.push(byte);
@@ -74,20 +79,20 @@ fn read_quoted<'a>(
     }
 }
 
-fn is_hex(high: u8, low: u8) -> bool {
+fn are_hex_digits(high: u8, low: u8) -> bool {
     high.is_ascii_hexdigit() && low.is_ascii_hexdigit()
 }
 
 /// The value of a hexadecimal digit.
-fn digit(byte: u8) -> u8 {
+fn hex_digit_value(byte: u8) -> u8 {
     match byte {
         b'0'..=b'9' => byte - b'0',
         _ => byte.to_ascii_lowercase() - b'a' + 10,
     }
 }
 
-/// The meaning of a character after `\`.
-fn control(escaped: u8) -> u8 {
+/// Returns the byte that `\` followed by `escaped` denotes. For example, `n` gives a line feed.
+fn unescape_byte(escaped: u8) -> u8 {
     match escaped {
         b'n' => b'\n',
         b'r' => b'\r',

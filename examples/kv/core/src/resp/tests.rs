@@ -67,7 +67,7 @@ fn what_is_no_request_is_named() {
         (b"*1\r\n:1\r\n", Malformed::NoString),
         (b"*1\r\n$-1\r\n", Malformed::Length),
         (b"*1\r\n$+1\r\n", Malformed::Length),
-        (b"*1\r\n$999999999\r\n", Malformed::Length),
+        (b"*1\r\n$999999999\r\n", Malformed::TooLong),
         (b"*1\r\n$1\r\nabc", Malformed::NoEnd),
     ];
     for (bytes, problem) in cases {
@@ -108,7 +108,9 @@ fn replies_are_those_of_the_protocol() {
     ];
     let written = |version| {
         let mut out = Vec::new();
-        replies.iter().for_each(|reply| reply.write(version, &mut out));
+        for reply in &replies {
+            reply.write(version, &mut out);
+        }
         String::from_utf8(out).unwrap()
     };
     let two = "*3\r\n$3\r\na\r\n\r\n$-1\r\n:-3\r\n+OK\r\n-ERR a  b\r\n*2\r\n$4\r\nsave\r\n$-1\r\n";

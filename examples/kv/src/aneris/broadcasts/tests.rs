@@ -22,8 +22,8 @@ fn order(requests: &[u8]) -> (Order, Receiver) {
 /// Broadcasts `INCR a`; the number and the script of that broadcast.
 fn increment(broadcasts: &mut Broadcasts) -> (i64, Script) {
     let (order, _receiver) = order(INCR);
-    broadcasts.take(&mut VecDeque::from([order]));
-    broadcasts.due().pop().unwrap()
+    broadcasts.take_orders(&mut VecDeque::from([order]));
+    broadcasts.take_due().pop().unwrap()
 }
 
 #[test]
@@ -32,9 +32,9 @@ fn the_same_command_of_an_earlier_run_answers_no_client() {
     let mut restored = Broadcasts::new(2, Delivered::default());
     let (same_number, new) = increment(&mut restored);
     assert_eq!((number, same_number), (1, 1));
-    assert!(restored.deliver(1, &old).is_empty());
-    assert_eq!(restored.due(), [(2, new.clone())]);
-    let [waiter] = &restored.deliver(2, &new)[..] else { panic!("one client waits") };
+    assert!(restored.mark_delivered(1, &old).is_empty());
+    assert_eq!(restored.take_due(), [(2, new.clone())]);
+    let [waiter] = &restored.mark_delivered(2, &new)[..] else { panic!("one client waits") };
     assert_eq!(new.bytes().get(waiter.requests.clone()), Some(INCR));
     assert_eq!(restored.next_due(), None);
 }
@@ -43,7 +43,7 @@ fn the_same_command_of_an_earlier_run_answers_no_client() {
 fn numbers_that_an_earlier_run_has_used_are_skipped() {
     let mut restored = Broadcasts::new(2, Delivered::default());
     for number in [1, 2, 4] {
-        assert!(restored.deliver(number, &Script::new(INCR)).is_empty());
+        assert!(restored.mark_delivered(number, &Script::new(INCR)).is_empty());
     }
     assert_eq!([(); 2].map(|()| increment(&mut restored).0), [3, 5]);
 }
@@ -51,8 +51,8 @@ fn numbers_that_an_earlier_run_has_used_are_skipped() {
 #[test]
 fn a_restart_fills_the_numbers_that_may_be_on_their_way() {
     let mut broadcasts = Broadcasts::new(1, Delivered { before: 7, behind: [9].into() });
-    broadcasts.resume();
-    let numbers: Vec<i64> = broadcasts.due().into_iter().map(|(number, _)| number).collect();
+    broadcasts.fill_earlier_numbers();
+    let numbers: Vec<i64> = broadcasts.take_due().into_iter().map(|(number, _)| number).collect();
     assert_eq!(numbers, [8].into_iter().chain(10..=8 + FLIGHTS_MAX as i64).collect::<Vec<_>>());
 }
 
@@ -70,10 +70,10 @@ fn an_order_waits_for_room_only_while_its_connection_does() {
     let (long, _first) = order(&[0; REQUEST_BYTES_MAX]);
     let (short, second) = order(INCR);
     let mut queue = VecDeque::from([long, short]);
-    broadcasts.take(&mut queue);
-    broadcasts.take(&mut queue);
-    assert_eq!((broadcasts.due().len(), queue.len()), (1, 1));
+    broadcasts.take_orders(&mut queue);
+    broadcasts.take_orders(&mut queue);
+    assert_eq!((broadcasts.take_due().len(), queue.len()), (1, 1));
     drop(second);
-    broadcasts.take(&mut queue);
+    broadcasts.take_orders(&mut queue);
     assert_eq!((broadcasts.flights.len(), queue.len()), (1, 0));
 }

@@ -45,7 +45,9 @@ fn watches_locks_and_scans_work_across_servers() {
 
     let mut connection = connect(trio.port(2)).unwrap();
     let mut steps = pipe();
-    (0..25).for_each(|number| _ = steps.set(format!("user:{number}"), number));
+    for number in 0..25 {
+        _ = steps.set(format!("user:{number}"), number);
+    }
     steps.exec(&mut connection).unwrap();
     let keys = cmd("SCAN").cursor_arg(0).arg("MATCH").arg("user:*").clone();
     assert_eq!(keys.iter::<String>(&mut connection).unwrap().count(), 25);
@@ -60,7 +62,9 @@ fn a_server_without_a_quorum_says_so_and_its_write_has_no_effect() {
         page.contains("evc_log_voters") && page.matches("evc_log_lag_entries{").count() == 3
     });
     let others = [1, 2].map(|step| (leader + step) % 3);
-    others.into_iter().for_each(|machine| trio.kill(machine));
+    for machine in others {
+        trio.kill(machine);
+    }
     until("the leader has resigned", || trio.page(leader, "/ready").contains("no leader"));
     for line in ["SET a 1", "GET a"] {
         assert_eq!(trio.ask::<()>(leader, line).unwrap_err().code(), Some("UNAVAILABLE"));
@@ -75,7 +79,9 @@ fn a_transaction_aborts_if_its_watch_has_failed() {
     let options = ["--timeout=500", "--heartbeat=20", "--election-timeout=200"];
     let mut trio = Trio::found(&options, false);
     let mut connection = connect(trio.port(0)).unwrap();
-    (1..3).for_each(|machine| trio.kill(machine));
+    for machine in 1..3 {
+        trio.kill(machine);
+    }
     assert!(cmd("WATCH").arg("a").exec(&mut connection).is_err());
     trio.start(1, &[]);
     trio.insist::<()>(0, "SET a other");
@@ -108,7 +114,9 @@ fn clients_need_tls_and_the_current_password() {
     let gate =
         ["--password-file", "password", "--tls-certificate", "s1.pem", "--tls-key", "s1.key"];
     trio.start(0, &gate);
-    (1..3).for_each(|machine| trio.start(machine, &[]));
+    for machine in 1..3 {
+        trio.start(machine, &[]);
+    }
     trio.insist::<()>(1, "SET a 1");
     let lines = "SET a 2\nMEMBER LIST\nHELLO 3\nAUTH wrong\nAUTH default first\nGET a\nQUIT\n";
     let refused = "-NOAUTH Authentication required.|".repeat(3);

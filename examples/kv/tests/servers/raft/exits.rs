@@ -71,6 +71,10 @@ fn a_second_signal_ends_a_server_that_hangs() {
 #[ignore = "long"]
 fn one_signal_ends_a_server_that_hangs() {
     let mut servers = hung_servers();
-    servers.iter_mut().for_each(|(trio, _)| trio.server(0).terminate().unwrap());
-    servers.iter_mut().for_each(|(trio, _)| assert_ends(trio, 2, "takes too long"));
+    for (trio, _) in servers.iter_mut() {
+        trio.server(0).terminate().unwrap();
+    }
+    for (trio, _) in servers.iter_mut() {
+        assert_ends(trio, 2, "takes too long");
+    }
 }

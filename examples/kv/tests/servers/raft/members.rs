@@ -29,7 +29,9 @@ fn a_lost_disk_comes_back_only_under_a_new_name_and_resumes_its_snapshot() {
     trio.options.push("--timeout=1000".to_owned());
     trio.start(2, &["--join"]);
     // The connections to both possible leaders end in the third piece.
-    trio.proxies[..2].iter().for_each(|proxy| proxy.cut_after(5 << 19));
+    for proxy in trio.proxies[..2].iter() {
+        proxy.cut_after(5 << 19);
+    }
     let addition = trio.addition(2);
     until("the transfer is cut", || {
         let mut connection = connect(trio.port(0)).unwrap();
@@ -93,7 +95,9 @@ fn a_new_cluster_begins_from_a_backup_and_gives_it_to_later_members() {
     fs::write(trio.path("damaged"), damaged).unwrap();
     trio.start(0, &["--restore", "damaged"]);
     assert!(trio.await_end(0).contains("cannot use `damaged`: it is damaged"));
-    (0..2).for_each(|machine| trio.start(machine, &["--restore", &backup]));
+    for machine in 0..2 {
+        trio.start(machine, &["--restore", &backup]);
+    }
     trio.start(2, &["--found"]);
     until("the founder without the backup is refused", || {
         trio.server(2).log().unwrap().contains("from another backup")
@@ -124,6 +128,8 @@ fn the_data_of_aneris_move_to_raft() {
 
     let backup = machines.folder.join("out").display().to_string();
     let mut trio = Trio::new(&["--restore", &backup], false);
-    (0..3).for_each(|machine| trio.start(machine, &[]));
+    for machine in 0..3 {
+        trio.start(machine, &[]);
+    }
     assert_eq!(trio.insist::<Value>(2, "GET a"), Value::BulkString(b"old".to_vec()));
 }

@@ -85,7 +85,11 @@ impl Round<'_> {
             if self.rng.below(3) > 0 {
                 self.interrupt(others[0], &change, &[0, 1, 2]);
             }
-            self.trio.insist::<redis::Value>(others[1], &change);
+            until("the members have changed", || match self.trio.ask::<()>(others[1], &change) {
+                Ok(()) => true,
+                // The interrupted removal of a founder has taken effect, after its successor came.
+                Err(error) => error.to_string().contains("was removed earlier"),
+            });
         }
         self.trio.await_voters(machine);
         self.await_answers();
@@ -106,7 +110,9 @@ impl Round<'_> {
                 });
             }
             Fault::Partition => {
-                [victim, next].into_iter().for_each(|machine| self.trio.proxies[machine].cut());
+                for machine in [victim, next] {
+                    self.trio.proxies[machine].cut();
+                }
                 self.wait(1500);
             }
             Fault::Pause => {
@@ -122,8 +128,12 @@ impl Round<'_> {
                 self.trio.start(victim, &[]);
             }
             Fault::KillAll => {
-                (0..3).for_each(|machine| self.trio.kill(machine));
-                (0..3).for_each(|machine| self.trio.start(machine, &[]));
+                for machine in 0..3 {
+                    self.trio.kill(machine);
+                }
+                for machine in 0..3 {
+                    self.trio.start(machine, &[]);
+                }
             }
             Fault::Handover => {
                 let line = format!("MEMBER LEAD {}", NAMES[(leader + 1) % 3]);

@@ -1,6 +1,7 @@
 //! The command lines of the files for systemd and Kubernetes, with local paths and addresses.
 
 use std::fs;
+use std::path::Path;
 use std::process::Command;
 
 use evc_cluster::{Addresses, Server};
@@ -10,11 +11,46 @@ use crate::machines::{page, until};
 use crate::store::connect;
 
 /// The ports of the files: for peers, for clients, and for metrics.
-const PORTS: [&str; 3] = ["7000", "7381", "9101"];
+pub const PORTS: [&str; 3] = ["7000", "7381", "9101"];
+
+/// A file that runs `kv` as a service.
+#[derive(Clone, Copy)]
+pub struct ServiceFile {
+    text: &'static str,
+    /// The text that stands for the name of a host.
+    variable: &'static str,
+}
+
+pub const UNIT: ServiceFile =
+    ServiceFile { text: include_str!("../../../service/kv@.service"), variable: "%i" };
+
+pub const PODS: ServiceFile =
+    ServiceFile { text: include_str!("../../../service/kv.yaml"), variable: "$(NAME)" };
+
+impl ServiceFile {
+    /// Returns the file's command line for `host`, with `mode` in place of `--found`. Its paths are
+    /// below `machine`, and `address` gives the local address for each port of the file.
+    pub fn command(
+        self,
+        host: &str,
+        mode: &str,
+        machine: &Path,
+        address: impl Fn(&str) -> String,
+    ) -> Command {
+        let localise = |option: &str| match option.split_once('=').zip(option.rsplit_once(':')) {
+            Some(((key, _), (_, port))) => format!("{key}={}", address(port)),
+            None => option.replace("=/", "=").replace(self.variable, host).replace("--found", mode),
+        };
+        let is_option = |word: &&str| word.starts_with("--") && *word != "---";
+        let mut command = Command::new(env!("CARGO_BIN_EXE_kv"));
+        command.args(self.text.split_whitespace().filter(is_option).map(localise));
+        command.current_dir(machine);
+        command
+    }
+}
 
 /// Founds a cluster with the options in a file, and restarts it with `--join`, as the file advises.
-/// `variable` stands for a member's name.
-fn run(file: &str, variable: &str, config: &str, names: [&str; 3]) {
+fn run(file: ServiceFile, config: &str, names: [&str; 3]) {
     let folder = tempfile::tempdir().unwrap();
     let places = names.map(|name| PORTS.map(|port| format!("{name} {port} = \"127.0.0.1:1\"\n")));
     let addresses = Addresses::fresh(&places.concat().concat()).unwrap();
@@ -24,19 +60,13 @@ fn run(file: &str, variable: &str, config: &str, names: [&str; 3]) {
         let mut config = Addresses::new(config);
         for peer in names {
             // The name of a new pod may still lead to its old address, which it cannot bind.
-            let is_stale = peer == name && file.contains("StatefulSet");
+            let is_stale = peer == name && file.text.contains("StatefulSet");
             config = config.with(peer, address(peer, if is_stale { "9101" } else { "7000" }));
         }
         fs::create_dir_all(machine.join("etc/kv")).unwrap();
         fs::write(machine.join("etc/kv/raft.toml"), config.text()).unwrap();
         fs::write(machine.join("etc/kv/password"), "secret").unwrap();
-        let localise = |option: &str| match option.split_once('=').zip(option.rsplit_once(':')) {
-            Some(((key, _), (_, port))) => format!("{key}={}", address(name, port)),
-            None => option.replace("=/", "=").replace(variable, name).replace("--found", mode),
-        };
-        let options = file.split_whitespace().filter(|it| it.starts_with("--") && *it != "---");
-        let mut command = Command::new(env!("CARGO_BIN_EXE_kv"));
-        command.args(options.map(localise)).current_dir(&machine);
+        let command = file.command(name, mode, &machine, |port| address(name, port).to_owned());
         Server::start(name, &command, &machine).unwrap()
     };
     for mode in ["--found", "--join"] {
@@ -59,13 +89,11 @@ fn run(file: &str, variable: &str, config: &str, names: [&str; 3]) {
 
 #[test]
 fn the_unit_of_systemd_runs_a_cluster() {
-    let unit = include_str!("../../../service/kv@.service");
-    run(unit, "%i", include_str!("../../../raft.toml"), ["s1", "s2", "s3"]);
+    run(UNIT, include_str!("../../../raft.toml"), ["s1", "s2", "s3"]);
 }
 
 #[test]
 fn the_pods_of_kubernetes_run_a_cluster() {
-    let objects = include_str!("../../../service/kv.yaml");
-    let (config, _) = objects.split_once("raft.toml: |\n").unwrap().1.split_once("---").unwrap();
-    run(objects, "$(NAME)", config, ["kv-0", "kv-1", "kv-2"]);
+    let (config, _) = PODS.text.split_once("raft.toml: |\n").unwrap().1.split_once("---").unwrap();
+    run(PODS, config, ["kv-0", "kv-1", "kv-2"]);
 }

@@ -37,7 +37,9 @@ fn write(trio: &Trio, keys: &[usize]) {
             connection.set_read_timeout(None).unwrap();
             let value = &value;
             scope.spawn(move || {
-                share.iter().for_each(|key| pipe().set(key, value).exec(&mut connection).unwrap());
+                for key in share.iter() {
+                    pipe().set(key, value).exec(&mut connection).unwrap();
+                }
             });
         }
     });
@@ -56,11 +58,15 @@ fn a_member_catches_up_from_two_gibibytes() {
     patient.set_read_timeout(None).unwrap();
     cmd("SAVE").arg("LOCAL").exec(&mut patient).unwrap();
     let backup = trio.path("data/s1.backup");
-    (0..2).for_each(|machine| trio.lose_disk(machine));
+    for machine in 0..2 {
+        trio.lose_disk(machine);
+    }
 
     // A cluster from a backup has all its data in the snapshot.
     let mut trio = Trio::new(&["--timeout", "60000"], false);
-    (0..3).for_each(|machine| trio.start(machine, &["--restore", backup.to_str().unwrap()]));
+    for machine in 0..3 {
+        trio.start(machine, &["--restore", backup.to_str().unwrap()]);
+    }
     trio.await_all();
     trio.lose_disk(2);
     trio.start(2, &["--join"]);

@@ -60,7 +60,9 @@ impl Trio {
     /// A new cluster that answers at all its servers.
     pub fn found(options: &[&str], has_tls: bool) -> Self {
         let mut trio = Self::new(options, has_tls);
-        (0..3).for_each(|machine| trio.start(machine, &["--found"]));
+        for machine in 0..3 {
+            trio.start(machine, &["--found"]);
+        }
         trio.await_all();
         trio
     }
@@ -138,7 +140,9 @@ impl Trio {
 
     /// Waits until all servers answer reads.
     pub fn await_all(&self) {
-        (0..3).for_each(|machine| _ = self.insist::<i64>(machine, "DBSIZE"));
+        for machine in 0..3 {
+            _ = self.insist::<i64>(machine, "DBSIZE");
+        }
     }
 
     /// A field of a server's `INFO`.

@@ -127,7 +127,9 @@ impl Load {
     }
 
     fn end(&self) {
-        self.works.iter().for_each(|work| work.ended.store(true, Ordering::Relaxed));
+        for work in self.works.iter() {
+            work.ended.store(true, Ordering::Relaxed);
+        }
     }
 
     /// Ends the clients, reads all keys at those ports, and checks all answers. Returns how many
@@ -140,7 +142,9 @@ impl Load {
             all.acknowledged.extend(ledger.acknowledged);
             all.refused.extend(ledger.refused);
         }
-        ports.iter().for_each(|port| all.check(*port));
+        for port in ports.iter() {
+            all.check(*port);
+        }
         history.run(ports.iter().map(|port| Reader::new(*port, 0, KEYS)));
         judge(history.entries());
         let answered = history.entries().iter().filter(|entry| entry.end.is_some());

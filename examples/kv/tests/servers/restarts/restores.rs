@@ -115,7 +115,9 @@ impl Round {
             down.push(name);
         }
         self.wait(500);
-        down.into_iter().for_each(|name| self.machines.start(name));
+        for name in down {
+            self.machines.start(name);
+        }
         self.wait(300);
     }
 
@@ -205,12 +207,15 @@ impl Round {
         self.await_witnesses();
         self.wait(1000);
         self.machines.kill(self.restored);
-        self.peers.iter().for_each(|name| self.machines.kill(name));
+        for name in self.peers.iter() {
+            self.machines.kill(name);
+        }
         self.restore();
         self.machines.start(absent);
-        match self.is_rollback {
-            true => load.await_write(),
-            false => self.wait(2500),
+        if self.is_rollback {
+            load.await_write()
+        } else {
+            self.wait(2500)
         }
         self.bring_back_peers();
     }

@@ -124,7 +124,9 @@ fn the_history_is_bounded_by_bytes() {
         let options = [&PATIENT[..], &["--history-mib", "1"]].concat();
         let mut machines = Machines::new("history", &addresses(), &options);
         machines.configure(|text| text.replace("`paxos`", protocol));
-        ["s1", "s2", "s4"].into_iter().for_each(|name| machines.start(name));
+        for name in ["s1", "s2", "s4"] {
+            machines.start(name);
+        }
         machines.await_start("s1");
         rewrite(&mut client(&machines, "s1"), 40);
         machines.await_ticks("s1", 3);

@@ -20,7 +20,9 @@ fn killed_servers_go_on(writer: &str, expected: &[&str]) {
             let log = cluster.log(number);
             assert!(expected.iter().all(|part| log.contains(part)), "{log}");
         }
-        (0..servers).for_each(|number| cluster.restart(number, program));
+        for number in 0..servers {
+            cluster.restart(number, program);
+        }
         has_the_stored_data(&cluster, 21 + servers as i64);
     }
 }
@@ -35,6 +37,11 @@ fn killed_servers_of_version_0_1_1_go_on() {
     killed_servers_go_on("a762c6d4", &[" events"]);
 }
 
+#[test]
+fn killed_servers_of_version_0_1_2_go_on() {
+    killed_servers_go_on("c90a03d7", &[" events"]);
+}
+
 fn has_the_stored_lifetimes(cluster: &Stored) {
     has_the_stored_data(cluster, 21);
     for port in &cluster.ports {
@@ -47,9 +54,11 @@ fn has_the_stored_lifetimes(cluster: &Stored) {
 }
 
 #[test]
-fn lifetimes_of_version_0_1_1_go_on_in_its_folders_and_its_backup() {
-    let mut cluster = Stored::start_from("a762c6d4", "lifetimes", RAFT, Path::new(PROGRAM));
-    has_the_stored_lifetimes(&cluster);
-    cluster.restore(Path::new(PROGRAM));
-    has_the_stored_lifetimes(&cluster);
+fn lifetimes_of_earlier_versions_go_on_in_their_folders_and_their_backups() {
+    for writer in ["a762c6d4", "c90a03d7"] {
+        let mut cluster = Stored::start_from(writer, "lifetimes", RAFT, Path::new(PROGRAM));
+        has_the_stored_lifetimes(&cluster);
+        cluster.restore(Path::new(PROGRAM));
+        has_the_stored_lifetimes(&cluster);
+    }
 }

@@ -6,7 +6,8 @@
 //!
 //! In those of a762c6d4, the first two servers were stopped and started in turn, so the states of
 //! PBFT have the signatures of a change of view. In the end all were killed. On Raft, `early` and
-//! `late` have lifetimes of 4,000,000,000 s, and `lock` has one of 1 s, also in the backup.
+//! `late` have lifetimes of 4,000,000,000 s, and `lock` has one of 1 s, also in the backup. The
+//! same holds for those of c90a03d7.
 //!
 //! The archives lack the files `reserve`, which only hold space on the disk.
 

@@ -3,8 +3,12 @@ use super::Slots;
 #[test]
 fn gaps_are_closed_when_most_places_are_gaps() {
     let mut slots = Slots::new();
-    (0..40).for_each(|number| slots.push(number));
-    (1..=20).for_each(|place| slots.delete(place));
+    for number in 0..40 {
+        slots.push(number);
+    }
+    for place in 1..=20 {
+        slots.delete(place);
+    }
     assert!(!slots.close(), "half of them are there");
     slots.delete(21);
     slots.delete(21);
@@ -19,8 +23,12 @@ fn gaps_are_closed_when_most_places_are_gaps() {
 #[test]
 fn the_oldest_items_leave_no_gaps() {
     let mut slots = Slots::new();
-    (0..40).for_each(|number| slots.push(number));
-    (0..30).rev().for_each(|place| slots.delete(place));
+    for number in 0..40 {
+        slots.push(number);
+    }
+    for place in (0..30).rev() {
+        slots.delete(place);
+    }
     assert!(!slots.close());
     assert_eq!((slots.get_mut(29).copied(), slots.get_mut(30).copied()), (None, Some(30)));
     assert_eq!(slots.range_mut(0).map(|(place, item)| (place, *item)).next(), Some((30, 30)));

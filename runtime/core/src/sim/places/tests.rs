@@ -8,7 +8,7 @@ fn every_location_is_found_however_many_there_are() {
             0 => Place::External,
             _ => Place::Node(NodeId::new(index)),
         };
-        let mut places = Places::with_room(count);
+        let mut places = Places::with_capacity(count);
         for (index, loc) in locs.iter().enumerate() {
             assert!(places.add(*loc, place(index)));
             assert!(!places.add(*loc, Place::External), "the first of equal ones counts");

@@ -1,8 +1,8 @@
 //! Joins the trace files of several programs into the trace of one run.
 //!
-//! The events of a node stay in order, and an event follows the one that sent its message;
-//! otherwise the clocks of the programs decide. The joined trace has the numbers that a simulated
-//! world would assign, so that the simulator can replay it and check every node against the
+//! The events of a node stay in order, and an event follows the event that sent its message;
+//! otherwise the clocks of the programs decide. The joined trace has the numbers that a simulation
+//! would assign, so that the simulator can replay it and check every node against the
 //! specification.
 
 #[cfg(test)]
@@ -16,8 +16,8 @@ use super::{HONEST_VERSION, Origin, Sent, VERSION};
 use crate::header::Header;
 use crate::json::{self, Json};
 use crate::loc::Loc;
-use crate::trace::read::{header, is_signed};
-use crate::trace::write::{write_cause, write_head, write_member, write_moment};
+use crate::trace::read::{is_signed, parse_header};
+use crate::trace::write::{write_cause, write_head, write_number_field, write_step_and_time};
 use crate::trace::{
     Cause, Happening, Incident, Posted, Recovery, Summary, write_incident, write_summary,
 };
@@ -29,7 +29,7 @@ pub struct Deployment {
     pub nodes: Vec<Loc>,
     /// Whether nodes begin with a boot message.
     pub boot: bool,
-    /// Where the initial messages go, in their order.
+    /// The destination of each initial message, in order.
     pub initial: Vec<Loc>,
 }
 
@@ -40,13 +40,14 @@ pub enum JoinError {
     NotLive(String),
     /// A file has an unknown version.
     Version(String, u64),
-    /// A line of a file is invalid; the text says what is missing.
+    /// A line of a file is invalid. Contains the file name, the line number and a description of
+    /// what is missing.
     Line(String, usize, &'static str),
-    /// A node has received messages from another one whose file is missing.
+    /// A node has received messages from another node whose file is missing.
     Absent {
-        /// The node that received them.
+        /// The receiving node.
         at: Loc,
-        /// The one that sent them.
+        /// The sending node, whose file is missing.
         from: Loc,
     },
     /// A message was received before it was sent, so a file has been changed.
@@ -83,14 +84,15 @@ impl fmt::Display for JoinError {
 
 impl std::error::Error for JoinError {}
 
-/// The time from the start of a node to its end.
+/// One incarnation of a node: everything that it did between a start and the next crash or stop.
 struct Life<'t> {
     at: Loc,
     run: u64,
     begin_ms: u64,
-    /// Whether the process faulted when it computed the actions of its first state.
+    /// Whether the process failed when it computed the actions of its first state.
     is_faulty: bool,
-    /// Whether the node is a liar. A trace contains the messages of a liar, but not its events.
+    /// Whether the node is Byzantine. A joined trace contains the messages of such a node, but not
+    /// its events.
     lies: bool,
     events: Vec<Event<'t>>,
     /// The sends to each node, in the order in which they were transmitted.
@@ -102,11 +104,11 @@ struct Event<'t> {
     origin: Origin,
     /// The message, if no other file contains it.
     message: Option<Posted>,
-    /// The members at the end of its line in a trace, as text.
+    /// The JSON fields that end the event's line in a trace, each with its unparsed value.
     outcome: Vec<(&'static str, Cow<'t, str>)>,
     sends: Vec<Send>,
-    /// How many faults it led to: in the event, and when the process computed the actions that it
-    /// offers.
+    /// The number of run-time errors in the event and in the subsequent computation of the offered
+    /// actions.
     faults: u64,
 }
 
@@ -116,36 +118,38 @@ struct Send {
     to: Option<Loc>,
     external: bool,
     lost: bool,
-    /// The body of a lie.
+    /// The body of a Byzantine message, as an evml expression.
     text: Option<String>,
 }
 
 /// Where the message of an event comes from.
 #[derive(Clone, Copy)]
 enum Source {
-    /// It is the boot message of the node.
+    /// The boot message of the node.
     Boot,
-    /// It was in flight from the start and has this number.
+    /// A message that was in flight from the start, with its ID.
     Posted(u64),
-    /// It has no sender: it is an action.
+    /// An action, with its index among the offered actions.
     Action(usize),
-    /// An event of that life sent it.
+    /// A send of the incarnation with this index.
     Sent(usize, Sent),
     /// The sender's file ends before the send.
     Unrecorded,
 }
 
-/// The joined run of several programs.
+/// The result of joining the trace files of several programs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Joined {
-    /// Its trace.
+    /// The joined trace, as JSON Lines.
     pub trace: String,
-    /// How many events are omitted because their message is missing in the sender's file: that file
-    /// was read while the sender ran, or could not be written completely.
+    /// The number of events that are omitted because their message is missing from the sender's
+    /// file. That happens if the file was read while the sender was running, or could not be
+    /// written completely.
     pub left_out: u64,
 }
 
-/// Joins the given files: their names and texts.
+/// Merges the trace `files` of real nodes, given as pairs of a name and a content, into one trace
+/// that the simulator can replay.
 ///
 /// # Errors
 /// If a file is invalid or missing.
@@ -153,37 +157,41 @@ pub fn join(files: &[(&str, &str)], deployment: &Deployment) -> Result<Joined, J
     let mut lives = Vec::new();
     let mut runs = BTreeSet::new();
     for (file, text) in files {
-        File { name: file, deployment }.read(text, &mut runs, &mut lives)?;
+        File { name: file, deployment }.read_incarnations(text, &mut runs, &mut lives)?;
     }
     // Sorting is stable, so equal entries stay in the order of the files.
     lives.sort_by_key(|life| (life.at, life.begin_ms));
-    let liars: Vec<Loc> = deployment.nodes.iter().copied().filter(|at| lies(&lives, *at)).collect();
-    lives.iter_mut().for_each(|life| life.tell_from(&liars));
-    let deployment = &deployment.without(&liars);
-    let (sources, posted) = sources(&lives, &runs, deployment)?;
-    note_losses(&mut lives, &sources);
+    let liars: Vec<Loc> =
+        deployment.nodes.iter().copied().filter(|at| is_byzantine(&lives, *at)).collect();
+    for life in &mut lives {
+        life.apply_byzantine_nodes(&liars);
+    }
+    let deployment = &deployment.without_nodes(&liars);
+    let (sources, posted) = find_message_sources(&lives, &runs, deployment)?;
+    mark_lost_messages(&mut lives, &sources);
     let mut joiner = Joiner::new(deployment, &lives, &sources, &liars, &posted);
-    while joiner.step()? {}
+    while joiner.join_next_step()? {}
     let honest = lives.iter().filter(|life| !life.lies);
     let events: usize = honest.map(|life| life.events.len()).sum();
     let left_out = events as u64 - joiner.summary.events;
-    Ok(Joined { trace: joiner.end(), left_out })
+    Ok(Joined { trace: joiner.finish(), left_out })
 }
 
-/// Whether a node lies in one of its lives.
-fn lies(lives: &[Life<'_>], at: Loc) -> bool {
+/// Returns whether the node `at` is Byzantine in any of its incarnations.
+fn is_byzantine(lives: &[Life<'_>], at: Loc) -> bool {
     lives.iter().any(|life| life.at == at && life.lies)
 }
 
 impl Deployment {
-    /// The same deployment with these nodes as external locations.
-    fn without(&self, liars: &[Loc]) -> Self {
+    /// Returns the deployment without the Byzantine nodes `liars`, which are then treated as
+    /// external locations.
+    fn without_nodes(&self, liars: &[Loc]) -> Self {
         let others = |all: &[Loc]| all.iter().copied().filter(|at| !liars.contains(at)).collect();
         Self { nodes: others(&self.nodes), boot: self.boot, initial: others(&self.initial) }
     }
 }
 
-/// Whether this is the first line of a program.
+/// Returns whether `line` is the line with which a program begins its trace file.
 pub fn is_start(line: &str) -> bool {
     Json::parse(line).is_ok_and(|json| json.get("live").is_some())
 }
@@ -195,12 +203,14 @@ struct File<'f> {
 }
 
 impl File<'_> {
-    fn line(&self, number: usize, wanted: &'static str) -> JoinError {
+    /// Creates the error for the line `number` of this file, which lacks `wanted`.
+    fn line_error(&self, number: usize, wanted: &'static str) -> JoinError {
         JoinError::Line(self.name.to_owned(), number, wanted)
     }
 
-    /// Reads the lives of the nodes in a file, and the runs of their programs.
-    fn read<'t>(
+    /// Parses the file's `text`. Adds the incarnations of its nodes to `lives`, and the run numbers
+    /// of its programs to `runs`.
+    fn read_incarnations<'t>(
         &self,
         text: &'t str,
         runs: &mut BTreeSet<u64>,
@@ -208,7 +218,8 @@ impl File<'_> {
     ) -> Result<(), JoinError> {
         let numbered = text.lines().enumerate().map(|(index, line)| (index + 1, line));
         let mut lines = numbered.filter(|(_, line)| !line.trim().is_empty()).peekable();
-        // The current program: its run, its start time, and where its lives are.
+        // These hold the run number and start time of the current program, and the indices of its
+        // nodes in `lives`.
         let mut program = None;
         let mut indices = BTreeMap::new();
         while let Some((number, text)) = lines.next() {
@@ -217,7 +228,7 @@ impl File<'_> {
                 match lines.peek() {
                     None if program.is_some() => continue,
                     Some((_, next)) if is_start(next) => continue,
-                    _ => return Err(self.line(number, "the form of JSON")),
+                    _ => return Err(self.line_error(number, "the form of JSON")),
                 }
             };
             if let Some(head) = json.get("live") {
@@ -225,7 +236,7 @@ impl File<'_> {
                 match member("version") {
                     Some(HONEST_VERSION..=VERSION) => {}
                     Some(version) => return Err(JoinError::Version(self.name.into(), version)),
-                    None => return Err(self.line(number, "a `version`")),
+                    None => return Err(self.line_error(number, "a `version`")),
                 }
                 program = member("run").zip(member("time"));
                 runs.extend(program.map(|(run, _)| run));
@@ -235,7 +246,7 @@ impl File<'_> {
             let (run, begin_ms) = program.ok_or(JoinError::NotLive(self.name.to_owned()))?;
             let at = json.get("loc").and_then(Json::as_str).and_then(Loc::lookup);
             let at = at.filter(|at| self.deployment.nodes.contains(at));
-            let at = at.ok_or(self.line(number, "the name of a node"))?;
+            let at = at.ok_or(self.line_error(number, "the name of a node"))?;
             let index = *indices.entry(at).or_insert_with(|| {
                 let events = Vec::new();
                 let links = BTreeMap::new();
@@ -245,13 +256,14 @@ impl File<'_> {
                 lives.len() - 1
             });
             let life = lives.get_mut(index).expect("it was there a moment ago");
-            self.add(life, number, text, &json)?;
+            self.add_line(life, number, text, &json)?;
         }
         program.map(|_| ()).ok_or(JoinError::NotLive(self.name.to_owned()))
     }
 
-    /// Adds the content of a line to the life of its node.
-    fn add<'t>(
+    /// Adds one line of the file, which is an event, a departure, a loss or an error, to the
+    /// incarnation `life` of its node.
+    fn add_line<'t>(
         &self,
         life: &mut Life<'t>,
         number: usize,
@@ -272,7 +284,7 @@ impl File<'_> {
         if let Some(sent) = sent("lost") {
             let Some(send) = life.send_mut(sent) else { return Ok(()) };
             send.lost = true;
-            // It was not transmitted, so the numbers of later messages on its link are one lower.
+            // The message was not transmitted, so it takes no sequence number on its link.
             if let Some(left) = send.to.and_then(|to| life.links.get_mut(&to))
                 && let Some(index) = left.iter().rposition(|other| *other == sent)
             {
@@ -284,15 +296,16 @@ impl File<'_> {
             life.is_faulty = true;
             return Ok(());
         }
-        let time_ms = member("time").ok_or(self.line(number, "the `time`"))?;
-        let origin = origin(json).ok_or(self.line(number, "the origin of the message"))?;
-        let outcome = outcome(text).ok_or(self.line(number, "a `header`"))?;
+        let time_ms = member("time").ok_or(self.line_error(number, "the `time`"))?;
+        let origin =
+            parse_origin(json).ok_or(self.line_error(number, "the origin of the message"))?;
+        let outcome = parse_outcome_fields(text).ok_or(self.line_error(number, "a `header`"))?;
         let Some(Json::Array(sends)) = json.get("sends") else {
-            return Err(self.line(number, "the `sends`"));
+            return Err(self.line_error(number, "the `sends`"));
         };
         let texts = match json.get("lies") {
             Some(Json::Array(texts)) => texts.iter().map(Json::as_str).collect(),
-            Some(_) => return Err(self.line(number, "the bodies of its `lies`")),
+            Some(_) => return Err(self.line_error(number, "the bodies of its `lies`")),
             None => Vec::new(),
         };
         life.lies |= json.get("lies").is_some();
@@ -301,7 +314,9 @@ impl File<'_> {
         for (send, json) in sends.iter().enumerate() {
             let name = json.get("to").and_then(Json::as_str);
             let to = name.and_then(Loc::lookup).filter(|to| self.deployment.nodes.contains(to));
-            if let Some(to) = to.filter(|_| json.get("delay").and_then(Json::as_u64) == Some(0)) {
+            if let Some(to) = to
+                && json.get("delay").and_then(Json::as_u64) == Some(0)
+            {
                 life.links.entry(to).or_default().push(Sent { event, send });
             }
             let text = texts.get(send).copied().flatten().map(str::to_owned);
@@ -314,7 +329,7 @@ impl File<'_> {
         life.events.push(Event {
             time_ms: life.begin_ms + time_ms,
             origin,
-            message: header(json).zip(text).map(posted),
+            message: parse_header(json).zip(text).map(posted),
             outcome,
             sends: sent,
             faults: ["fault", "offering"].iter().filter(|name| json.get(name).is_some()).count()
@@ -324,8 +339,9 @@ impl File<'_> {
     }
 }
 
-/// The text of an event after its cause. The members may have been reordered by another program.
-fn outcome(text: &str) -> Option<Vec<(&'static str, Cow<'_, str>)>> {
+/// Extracts from the event line `text` the JSON fields that follow the cause, in their standard
+/// order. Another program may have reordered the fields.
+fn parse_outcome_fields(text: &str) -> Option<Vec<(&'static str, Cow<'_, str>)>> {
     let members = json::members(text).ok()?;
     let member = |wanted| {
         let found = members.iter().find(|(name, _)| name == wanted);
@@ -336,7 +352,8 @@ fn outcome(text: &str) -> Option<Vec<(&'static str, Cow<'_, str>)>> {
     Some(parts.into_iter().filter_map(member).collect())
 }
 
-fn origin(json: &Json) -> Option<Origin> {
+/// Reads the origin of the received message from the line of an event.
+fn parse_origin(json: &Json) -> Option<Origin> {
     if let Some(place) = json.get("action") {
         return Some(Origin::Action(usize::try_from(place.as_u64()?).ok()?));
     }
@@ -356,8 +373,9 @@ impl Life<'_> {
         self.events.get_mut(usize::try_from(sent.event).ok()?)?.sends.get_mut(sent.send)
     }
 
-    /// Treats these nodes as liars: what others send them is an output.
-    fn tell_from(&mut self, liars: &[Loc]) {
+    /// Marks this incarnation as Byzantine if its node is in `liars`. Otherwise marks its sends to
+    /// Byzantine nodes as external outputs.
+    fn apply_byzantine_nodes(&mut self, liars: &[Loc]) {
         self.lies = liars.contains(&self.at);
         if self.lies || liars.is_empty() {
             return;
@@ -371,9 +389,11 @@ impl Life<'_> {
             for (_, text) in parts {
                 let written = json::elements(text).expect("the line was read as JSON");
                 let marked = written.into_iter().zip(&event.sends).map(|(written, send)| {
-                    match written.strip_suffix('}').filter(|_| is_to_liar(send)) {
-                        Some(members) => format!("{members},\"external\":true}}"),
-                        None => written.to_owned(),
+                    match written.strip_suffix('}') {
+                        Some(members) if is_to_liar(send) => {
+                            format!("{members},\"external\":true}}")
+                        }
+                        _ => written.to_owned(),
                     }
                 });
                 *text = Cow::Owned(format!("[{}]", marked.collect::<Vec<_>>().join(",")));
@@ -384,16 +404,16 @@ impl Life<'_> {
         }
     }
 
-    /// The body of a lie that the node has sent.
-    fn lie(&self, sent: Sent) -> Option<&str> {
+    /// Returns the recorded body of the Byzantine message `sent`.
+    fn byzantine_body(&self, sent: Sent) -> Option<&str> {
         let event = self.events.get(usize::try_from(sent.event).ok()?)?;
         event.sends.get(sent.send)?.text.as_deref()
     }
 }
 
-/// Finds the source of the message of every event, life by life, and the messages that have to be
-/// posted besides the initial ones.
-fn sources(
+/// Finds the source of the message of every event, for each incarnation. Also returns the messages
+/// that must be posted besides the initial messages.
+fn find_message_sources(
     lives: &[Life<'_>],
     runs: &BTreeSet<u64>,
     deployment: &Deployment,
@@ -416,8 +436,9 @@ fn sources(
                 let source = index.get(&(from, run)).and_then(|index| {
                     let sender = lives.get(*index)?;
                     let sent = *sender.links.get(&life.at)?.get(usize::try_from(number).ok()?)?;
-                    // A node may have lied only after a restart.
-                    let is_known = !sender.lies || sender.lie(sent).is_some();
+                    // A node may have become Byzantine only after a restart, so its earlier sends
+                    // have no recorded bodies.
+                    let is_known = !sender.lies || sender.byzantine_body(sent).is_some();
                     is_known.then_some(Source::Sent(*index, sent))
                 });
                 sources.push(source.unwrap_or(Source::Unrecorded));
@@ -431,8 +452,11 @@ fn sources(
                 sources.push(Source::Boot);
                 continue;
             }
-            let known = initial.iter().position(|(_, to)| *to == life.at);
-            let known = known.filter(|_| is_first && event.origin == Origin::Start);
+            let known = if is_first && event.origin == Origin::Start {
+                initial.iter().position(|(_, to)| *to == life.at)
+            } else {
+                None
+            };
             sources.push(Source::Posted(match known {
                 Some(known) => initial.remove(known).0,
                 None => {
@@ -452,7 +476,7 @@ fn sources(
 }
 
 /// Records a message as lost if it was not received but a later message on the same link was.
-fn note_losses(lives: &mut [Life<'_>], sources: &[Vec<Source>]) {
+fn mark_lost_messages(lives: &mut [Life<'_>], sources: &[Vec<Source>]) {
     let mut received: BTreeMap<(usize, Loc), BTreeSet<Sent>> = BTreeMap::new();
     for (life, sources) in lives.iter().zip(sources) {
         for source in sources {
@@ -471,51 +495,53 @@ fn note_losses(lives: &mut [Life<'_>], sources: &[Vec<Source>]) {
     }
 }
 
-/// The message of an event.
+/// The message that an event receives, as the joined trace identifies it.
 #[derive(Clone, Copy)]
 struct Receipt<'j> {
-    /// Its number.
+    /// The ID of the message.
     message: u64,
-    /// The send of the message.
+    /// The send that produced the message.
     cause: Option<Cause>,
-    /// For an action: its place among those that the process offered.
+    /// If the message is an action, its index among the actions that the process offered.
     action: Option<usize>,
-    /// For a lie: who sent it, and its body.
+    /// If the message is Byzantine, its sender and its body.
     lie: Option<(Loc, &'j str)>,
 }
 
-/// The next event of a node.
+/// The next step of a node.
 #[derive(Clone, Copy)]
 enum Next<'j> {
     /// The receipt of a message, or an action.
     Event(Receipt<'j>),
-    /// The receipt of a message whose send is not recorded.
+    /// The receipt of a message whose send has not been joined yet, or is not recorded.
     Waiting,
     Crash,
     Recovery,
 }
 
-/// How much of the lives of a node has been joined.
+/// A cursor over the incarnations of one node, which marks how much has been joined.
 struct Told {
     at: Loc,
-    /// The current life, and the one after the last.
+    /// The index of the current incarnation. `end` is the index after the node's last incarnation.
     life: usize,
     end: usize,
-    /// How many of its events have been joined.
+    /// The number of events of the current incarnation that have been joined.
     events: usize,
     crashed: bool,
-    /// The number of the node's boot message.
+    /// The ID of the node's boot message.
     boot: u64,
 }
 
+/// The state of a merge that interleaves the events of all nodes and writes the joined trace.
 struct Joiner<'j, 't> {
     deployment: &'j Deployment,
     lives: &'j [Life<'t>],
     sources: &'j [Vec<Source>],
     told: Vec<Told>,
-    /// For each joined event, by life: its number, and the numbers of its messages.
+    /// For each incarnation and each of its joined events, the event's number and the IDs of the
+    /// messages that it sent.
     numbers: Vec<Vec<(u64, Vec<u64>)>>,
-    /// The number of the next message in flight.
+    /// The next unused message ID.
     message: u64,
     step: u64,
     begin_ms: u64,
@@ -571,31 +597,36 @@ impl<'j, 't> Joiner<'j, 't> {
         }
     }
 
-    /// The next event of a node, and its time; `None` at its end.
-    fn next(&self, told: &Told) -> Option<(u64, Next<'j>)> {
+    /// Returns the time and the kind of the next step of the node with the cursor `told`, or `None`
+    /// if it has no more steps.
+    fn peek_next_step(&self, told: &Told) -> Option<(u64, Next<'j>)> {
         let life = self.lives.get(told.life)?;
         if let Some(event) = life.events.get(told.events) {
-            let next = self.receipt(told).map_or(Next::Waiting, Next::Event);
+            let next = self.next_receipt(told).map_or(Next::Waiting, Next::Event);
             return Some((event.time_ms, next));
         }
-        let after = self.lives.get(told.life + 1).filter(|_| told.life + 1 < told.end)?;
+        if told.life + 1 >= told.end {
+            return None;
+        }
+        let after = self.lives.get(told.life + 1)?;
         let last_ms = life.events.last().map_or(life.begin_ms, |event| event.time_ms);
         Some(if told.crashed { (after.begin_ms, Next::Recovery) } else { (last_ms, Next::Crash) })
     }
 
-    /// The message of the next event at a node, if its send is recorded.
-    fn receipt(&self, told: &Told) -> Option<Receipt<'j>> {
+    /// Identifies the message of the next event at the cursor `told`. Returns `None` if its send
+    /// has not been joined.
+    fn next_receipt(&self, told: &Told) -> Option<Receipt<'j>> {
         let from_outside = |message| Receipt { message, cause: None, action: None, lie: None };
         Some(match self.sources.get(told.life)?.get(told.events)? {
             Source::Boot => from_outside(told.boot),
             Source::Posted(message) => from_outside(*message),
-            // Its number is given when it happens.
+            // An action receives its message ID when it happens.
             Source::Action(place) => Receipt { action: Some(*place), ..from_outside(self.message) },
             Source::Sent(life, Sent { event, send }) => {
                 let told = self.numbers.get(*life)?.get(usize::try_from(*event).ok()?);
                 let sender = self.lives.get(*life)?;
                 if sender.lies && told.is_some() {
-                    let text = sender.lie(Sent { event: *event, send: *send })?;
+                    let text = sender.byzantine_body(Sent { event: *event, send: *send })?;
                     let lie = Some((sender.at, text));
                     return Some(Receipt { lie, ..from_outside(self.message) });
                 }
@@ -607,12 +638,12 @@ impl<'j, 't> Joiner<'j, 't> {
         })
     }
 
-    /// Joins the next event; `false` at the end.
-    fn step(&mut self) -> Result<bool, JoinError> {
+    /// Joins the earliest step that is ready. Returns false if no more steps can be joined.
+    fn join_next_step(&mut self) -> Result<bool, JoinError> {
         let mut first: Option<(u64, usize, Next<'j>)> = None;
         let mut is_end = true;
         for (index, told) in self.told.iter().enumerate() {
-            let Some((time_ms, next)) = self.next(told) else { continue };
+            let Some((time_ms, next)) = self.peek_next_step(told) else { continue };
             is_end = false;
             let is_ready = !matches!(next, Next::Waiting);
             if is_ready && first.is_none_or(|(earliest, ..)| time_ms < earliest) {
@@ -628,7 +659,8 @@ impl<'j, 't> Joiner<'j, 't> {
         let told = self.told.get_mut(index).expect("it was found there");
         let lies = self.lives.get(told.life).is_some_and(|life| life.lies);
         match next {
-            // An event of a liar is not a step, but a step may have to wait for it.
+            // An event of a Byzantine node is not a step of the trace, but a step may have to wait
+            // for it.
             Next::Event(_) if lies => {
                 told.events += 1;
                 let numbers = self.numbers.get_mut(told.life).expect("it is one of the lives");
@@ -642,14 +674,14 @@ impl<'j, 't> Joiner<'j, 't> {
                 let life = told.life;
                 let event = told.events;
                 told.events += 1;
-                self.event(life, event, receipt);
+                self.emit_event(life, event, receipt);
             }
             Next::Waiting => {}
             Next::Crash => {
                 told.crashed = true;
                 let happening = Happening::Crashed(told.at);
                 self.summary.crashed += 1;
-                self.incident(happening);
+                self.emit_incident(happening);
             }
             Next::Recovery => {
                 (told.crashed, told.life, told.events) = (false, told.life + 1, 0);
@@ -661,32 +693,35 @@ impl<'j, 't> Joiner<'j, 't> {
                 }
                 let happening = Happening::Recovered(told.at, Recovery::Fresh);
                 self.summary.recovered += 1;
-                self.incident(happening);
+                self.emit_incident(happening);
             }
         }
         Ok(true)
     }
 
-    fn incident(&mut self, happening: Happening) {
+    /// Writes `happening` as the next step of the joined trace.
+    fn emit_incident(&mut self, happening: Happening) {
         let incident = Incident { step: self.step, time_ms: self.time_ms, happening };
         write_incident(&incident, &mut self.out);
         self.out.push('\n');
         self.step += 1;
     }
 
-    fn event(&mut self, life: usize, index: usize, receipt: Receipt<'_>) {
+    /// Writes the event `index` of the incarnation `life` as the next step, assigns IDs to its
+    /// messages, and writes their losses.
+    fn emit_event(&mut self, life: usize, index: usize, receipt: Receipt<'_>) {
         let lives = self.lives;
         let found = lives.get(life).and_then(|life| Some((life.at, life.events.get(index)?)));
         let (at, event) = found.expect("the event is the next of its life");
         let number = self.summary.events;
-        write_moment(self.step, self.time_ms, &mut self.out);
-        write_member("event", number, &mut self.out);
+        write_step_and_time(self.step, self.time_ms, &mut self.out);
+        write_number_field("event", number, &mut self.out);
         self.out.push_str(",\"loc\":");
         json::write_str(at.name(), &mut self.out);
-        write_member("message", receipt.message, &mut self.out);
+        write_number_field("message", receipt.message, &mut self.out);
         write_cause(receipt.cause, &mut self.out);
         if let Some(place) = receipt.action {
-            write_member("action", place as u64, &mut self.out);
+            write_number_field("action", place as u64, &mut self.out);
             self.message += 1;
         }
         if let Some((liar, text)) = receipt.lie {
@@ -717,10 +752,13 @@ impl<'j, 't> Joiner<'j, 't> {
         }
         self.numbers.get_mut(life).expect("it is one of the lives").push((number, messages));
         self.summary.lost += lost.len() as u64;
-        lost.into_iter().for_each(|loss| self.incident(loss));
+        for loss in lost {
+            self.emit_incident(loss);
+        }
     }
 
-    fn end(mut self) -> String {
+    /// Appends the totals, and returns the joined trace.
+    fn finish(mut self) -> String {
         let Summary { events, lost, .. } = self.summary;
         self.summary.pending = self.message - events - lost;
         write_summary(self.summary, &mut self.out);

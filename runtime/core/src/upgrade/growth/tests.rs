@@ -2,11 +2,11 @@
 
 use proptest::prelude::*;
 
-use super::{Appendable, Versions, zero};
+use super::{Appendable, Versions, zero_value};
 use crate::header::Tok;
 use crate::record::Fields;
 use crate::rng::Rng;
-use crate::upgrade::ty::{Ty, Types};
+use crate::ty::{Ty, Types};
 use crate::value::Value;
 
 /// Two versions of a type and of the data type `T`, with the source of their randomness.
@@ -61,7 +61,7 @@ impl Pair {
 fn value(rng: &mut Rng, ty: &Ty, types: &Types) -> Value {
     let is_zero = rng.below(2) == 0;
     match ty {
-        _ if is_zero && let Some(zero) = zero(ty) => zero,
+        _ if is_zero && let Some(zero) = zero_value(ty) => zero,
         Ty::Named(name) => match name.as_str() {
             "Unit" => Value::Unit,
             "Bool" => Value::Bool(true),

@@ -15,28 +15,30 @@ pub fn are_equal<K: PartialEq, V: PartialEq>(one: &Tree<K, V>, other: &Tree<K, V
     let mut left: Level<'_, K, V> = one.0.iter().collect();
     let mut right: Level<'_, K, V> = other.0.iter().collect();
     loop {
-        let prefix = shared(left.iter().zip(&right));
+        let prefix = shared_prefix_len(left.iter().zip(&right));
         left.drain(..prefix);
         right.drain(..prefix);
-        let suffix = shared(left.iter().rev().zip(right.iter().rev()));
+        let suffix = shared_prefix_len(left.iter().rev().zip(right.iter().rev()));
         left.truncate(left.len() - suffix);
         right.truncate(right.len() - suffix);
         match [&left, &right].map(|level| level.first().map(|first| height(first))) {
-            [None | Some(0), None | Some(0)] => return entries(&left).eq(entries(&right)),
-            [higher, lower] if higher >= lower => left = children(&left),
-            _ => right = children(&right),
+            [None | Some(0), None | Some(0)] => {
+                return leaf_entries(&left).eq(leaf_entries(&right));
+            }
+            [higher, lower] if higher >= lower => left = all_children(&left),
+            _ => right = all_children(&right),
         }
     }
 }
 
-/// The number of pairs at the beginning that have the same node twice.
-fn shared<'l, 't: 'l, T: 't>(
+/// Counts the leading `pairs` in which both sides point to the same node.
+fn shared_prefix_len<'l, 't: 'l, T: 't>(
     pairs: impl Iterator<Item = (&'l &'t Arc<T>, &'l &'t Arc<T>)>,
 ) -> usize {
     pairs.take_while(|(one, other)| Arc::ptr_eq(one, other)).count()
 }
 
-/// The distance of a node from its leaves.
+/// Returns the height of `node`, which is 0 for a leaf.
 fn height<K, V>(node: &Node<K, V>) -> usize {
     match node {
         Node::Leaf(_) => 0,
@@ -44,7 +46,7 @@ fn height<K, V>(node: &Node<K, V>) -> usize {
     }
 }
 
-fn children<'t, K, V>(branches: &[&'t Arc<Node<K, V>>]) -> Level<'t, K, V> {
+fn all_children<'t, K, V>(branches: &[&'t Arc<Node<K, V>>]) -> Level<'t, K, V> {
     let below = |node: &&'t Arc<Node<K, V>>| match &***node {
         Node::Branch(children) => children.iter().map(|(_, child)| child),
         Node::Leaf(_) => unreachable!("all leaves are equally deep"),
@@ -52,7 +54,7 @@ fn children<'t, K, V>(branches: &[&'t Arc<Node<K, V>>]) -> Level<'t, K, V> {
     branches.iter().flat_map(below).collect()
 }
 
-fn entries<'l, K, V>(leaves: &'l [&'l Arc<Node<K, V>>]) -> impl Iterator<Item = &'l (K, V)> {
+fn leaf_entries<'l, K, V>(leaves: &'l [&'l Arc<Node<K, V>>]) -> impl Iterator<Item = &'l (K, V)> {
     leaves.iter().flat_map(|node| match &***node {
         Node::Leaf(entries) => entries,
         Node::Branch(_) => unreachable!("all leaves are equally deep"),

@@ -1,4 +1,5 @@
-//! Iterators over the entries of a map: those of its tree, then those in its slots.
+//! Iterators over the entries of a map. They visit its tree first, and then the slots of its window
+//! or roster.
 
 use std::sync::Arc;
 
@@ -17,14 +18,14 @@ pub struct Iter<'a, K, V> {
     later: Option<Box<Later<'a, K, V>>>,
 }
 
-/// The parts of a map that an iterator has not begun.
+/// The parts of a map that an iterator has not reached yet.
 #[derive(Debug)]
 struct Later<'a, K, V> {
-    /// The root of the tree, before its first leaf is begun.
+    /// The root of the tree, until the iterator has entered its first leaf.
     root: Option<&'a Node<K, V>>,
-    /// The remaining parts of the branches above the current leaf, the lowest last.
+    /// The remaining children of each branch above the current leaf, with the lowest branch last.
     path: Vec<node::Children<'a, K, V>>,
-    /// The parts of the window.
+    /// The two slices that hold the slots of the window.
     parts: std::array::IntoIter<&'a [Slot<K, V>], 2>,
 }
 
@@ -57,7 +58,7 @@ impl<'a, K, V> Later<'a, K, V> {
         Box::new(Self { root: tree.0.as_deref(), path: Vec::new(), parts })
     }
 
-    /// The entries of the next leaf.
+    /// Advances to the next leaf, and returns its entries.
     #[cold]
     #[inline(never)]
     fn next_leaf(&mut self) -> Option<&'a [(K, V)]> {
@@ -149,23 +150,25 @@ type Rest<K, V> = std::vec::IntoIter<(K, Arc<Node<K, V>>)>;
 pub struct IntoIter<K, V> {
     /// The remaining entries of a leaf.
     entries: std::vec::IntoIter<(K, V)>,
-    /// The remaining parts of the branches above it, the lowest last.
+    /// The remaining children of each branch above the current leaf, with the lowest branch last.
     path: Vec<Rest<K, V>>,
     /// The remaining entries of the window or the roster.
     newest: std::vec::IntoIter<(K, V)>,
 }
 
 impl<K: Clone, V: Clone> IntoIter<K, V> {
-    /// The entries of a tree, and others behind them.
+    /// Creates an iterator over the entries of `tree`, followed by `newest`.
     pub(super) fn new(tree: Tree<K, V>, newest: Vec<(K, V)>) -> Self {
         let entries = Vec::new().into_iter();
         let mut iter = Self { entries, path: Vec::new(), newest: newest.into_iter() };
-        tree.0.into_iter().for_each(|root| iter.descend(root));
+        if let Some(root) = tree.0 {
+            iter.descend_to_first_leaf(root);
+        }
         iter
     }
 
-    /// Goes to the first leaf below a node.
-    fn descend(&mut self, mut node: Arc<Node<K, V>>) {
+    /// Descends from `node` to its first leaf, and records the path.
+    fn descend_to_first_leaf(&mut self, mut node: Arc<Node<K, V>>) {
         loop {
             match Arc::unwrap_or_clone(node) {
                 Node::Leaf(entries) => return self.entries = entries.into_iter(),
@@ -190,7 +193,7 @@ impl<K: Clone, V: Clone> Iterator for IntoIter<K, V> {
             }
             let Some(children) = self.path.last_mut() else { return self.newest.next() };
             match children.next() {
-                Some((_, node)) => self.descend(node),
+                Some((_, node)) => self.descend_to_first_leaf(node),
                 None => drop(self.path.pop()),
             }
         }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::value::equality::order;
 
-/// How many entries a leaf has at most, and how many children a branch. A change of a shared map
+/// The maximum number of entries in a leaf, and of children in a branch. A change of a shared map
 /// copies one node of each level, so larger nodes would cost more in copying than they save in
 /// levels.
 pub const FULL: usize = 16;
@@ -13,7 +13,7 @@ pub const FULL: usize = 16;
 /// The number of entries up to which a linear search is faster than a binary one.
 pub const SHORT: usize = 8;
 
-/// A node. All leaves are equally deep.
+/// A node of the B-tree. All leaves have the same depth.
 #[derive(Debug)]
 pub enum Node<K, V> {
     /// Entries in the order of their keys.
@@ -29,41 +29,43 @@ pub type Children<'a, K, V> = std::slice::Iter<'a, (K, Arc<Node<K, V>>)>;
 /// A node that was split off, with the key that separates it from the rest.
 pub type Split<K, V> = Option<(K, Node<K, V>)>;
 
-/// Leaves room for an insertion: the copy is about to be changed.
+/// The clone has room for an insertion, because a node is only cloned when it is about to change.
 impl<K: Clone, V: Clone> Clone for Node<K, V> {
     fn clone(&self) -> Self {
         match self {
-            Self::Leaf(entries) => Self::Leaf(copied(entries)),
-            Self::Branch(children) => Self::Branch(copied(children)),
+            Self::Leaf(entries) => Self::Leaf(copy_with_spare_capacity(entries)),
+            Self::Branch(children) => Self::Branch(copy_with_spare_capacity(children)),
         }
     }
 }
 
-/// A copy with room for a full node, or for one more item if there are few.
-fn copied<T: Clone>(items: &[T]) -> Vec<T> {
+/// Copies `items` into a vector with the capacity of a full node, or with room for one more item if
+/// there are few.
+fn copy_with_spare_capacity<T: Clone>(items: &[T]) -> Vec<T> {
     let mut copy = Vec::with_capacity(if items.len() < SHORT { items.len() + 1 } else { FULL });
     copy.extend_from_slice(items);
     copy
 }
 
-/// A mutable reference to a value, which is copied first if it is shared. Unlike [`Arc::make_mut`],
-/// this needs no call if the value is not shared.
+/// Returns a mutable reference to `value`, and copies it first if it is shared. Unlike
+/// [`Arc::make_mut`], this needs no call if the value is not shared.
 #[inline(always)]
 pub fn unshared<T: Clone>(value: &mut Arc<T>) -> &mut T {
     #[cold]
     #[inline(never)]
-    fn copy<T: Clone>(value: &mut Arc<T>) {
+    fn replace_with_copy<T: Clone>(value: &mut Arc<T>) {
         *value = Arc::new(T::clone(value));
     }
     if Arc::strong_count(value) > 1 {
-        copy(value);
+        replace_with_copy(value);
     }
     Arc::get_mut(value).expect("maps have no weak references")
 }
 
-/// The position of a key in a leaf, or where it would be inserted.
+/// Returns `Ok` with the index of `key` among a leaf's `entries`, or `Err` with the index at which
+/// it would be inserted.
 #[inline]
-fn search<K: Ord + 'static, V>(entries: &[(K, V)], key: &K) -> Result<usize, usize> {
+fn search_leaf<K: Ord + 'static, V>(entries: &[(K, V)], key: &K) -> Result<usize, usize> {
     let Some(((last, _), others)) = entries.split_last() else { return Err(0) };
     match order(last, key) {
         Ordering::Less => Err(entries.len()),
@@ -72,31 +74,33 @@ fn search<K: Ord + 'static, V>(entries: &[(K, V)], key: &K) -> Result<usize, usi
     }
 }
 
-/// Sets the value of a key in a leaf; returns the old value and the node that was split off.
-fn insert<K: Ord + Clone + 'static, V>(
+/// Sets the value for `key` in a leaf. Returns the old value, and the new sibling if the leaf was
+/// split.
+fn insert_into_leaf<K: Ord + Clone + 'static, V>(
     entries: &mut Vec<(K, V)>,
     key: K,
     value: V,
 ) -> (Option<V>, Split<K, V>) {
-    let place = match search(entries, &key) {
+    let place = match search_leaf(entries, &key) {
         Ok(place) => {
             let entry = entries.get_mut(place);
             return (entry.map(|old| std::mem::replace(old, (key, value)).1), None);
         }
         Err(place) => place,
     };
-    let split = added(entries, place, (key, value));
+    let split = insert_or_split(entries, place, (key, value));
     (None, split.map(|(bound, rest)| (bound, Node::Leaf(rest))))
 }
 
-/// Removes a key of a leaf.
-fn remove<K: Ord + 'static, V>(entries: &mut Vec<(K, V)>, key: &K) -> Option<V> {
-    let place = search(entries, key).ok()?;
+/// Removes `key` from a leaf, and returns its value.
+fn remove_from_leaf<K: Ord + 'static, V>(entries: &mut Vec<(K, V)>, key: &K) -> Option<V> {
+    let place = search_leaf(entries, key).ok()?;
     Some(entries.remove(place).1)
 }
 
-/// Adds an item to a node, and splits the node if it is too large.
-fn added<K: Clone, T>(
+/// Inserts `item` at the index `place` of a node's `items`. If the node is full, splits it, and
+/// returns the right half with its first key.
+fn insert_or_split<K: Clone, T>(
     items: &mut Vec<(K, T)>,
     place: usize,
     item: (K, T),
@@ -105,7 +109,8 @@ fn added<K: Clone, T>(
         items.insert(place, item);
         return None;
     }
-    // Keys that are inserted in order leave full nodes behind.
+    // An append splits off only the new item, so that keys inserted in ascending order leave full
+    // nodes.
     let half = if place == FULL { FULL } else { FULL / 2 };
     let mut rest = Vec::with_capacity(FULL);
     rest.extend(items.drain(half..));
@@ -117,7 +122,7 @@ fn added<K: Clone, T>(
 }
 
 impl<K, V> Node<K, V> {
-    /// The branch above two nodes.
+    /// Creates a branch with the children `left` and `right`, which the key `bound` separates.
     pub fn above(left: Arc<Self>, bound: K, right: Self) -> Self
     where
         K: Clone,
@@ -143,10 +148,10 @@ impl<K, V> Node<K, V> {
     }
 }
 
-/// The index of the only child of a branch that can contain `key`.
-fn child_of<K: Ord + 'static, T>(children: &[(K, T)], key: &K) -> usize {
+/// Returns the index of the only child in `children` that can contain `key`.
+fn child_index_for_key<K: Ord + 'static, T>(children: &[(K, T)], key: &K) -> usize {
     match children {
-        // Protocols work on their greatest keys.
+        // The last child is tested first, because protocols mostly work on their largest keys.
         [rest @ .., (last, _)] if rest.is_empty() || order(last, key).is_le() => rest.len(),
         [_, middle @ .., _] => middle.partition_point(|(bound, _)| order(bound, key).is_le()),
         _ => unreachable!("a branch has children"),
@@ -154,53 +159,56 @@ fn child_of<K: Ord + 'static, T>(children: &[(K, T)], key: &K) -> usize {
 }
 
 impl<K: Ord + 'static, V> Node<K, V> {
-    /// The value of a key.
+    /// Returns the value for `key` in this subtree.
     #[inline(never)]
     pub fn get(&self, key: &K) -> Option<&V> {
         self.entry(key).map(|(_, value)| value)
     }
 
-    /// The entry of a key.
+    /// Returns the stored key and the value for `key` in this subtree.
     #[inline(always)]
     pub fn entry(&self, key: &K) -> Option<&(K, V)> {
         let mut node = self;
         loop {
             match node {
-                Self::Leaf(entries) => return entries.get(search(entries, key).ok()?),
-                Self::Branch(children) => node = &children.get(child_of(children, key))?.1,
+                Self::Leaf(entries) => return entries.get(search_leaf(entries, key).ok()?),
+                Self::Branch(children) => {
+                    node = &children.get(child_index_for_key(children, key))?.1
+                }
             }
         }
     }
 }
 
 impl<K: Ord + Clone + 'static, V: Clone> Node<K, V> {
-    /// Sets the value of a key; returns the old value and the node that was split off.
+    /// Sets the value for `key`. Returns the old value, and the new sibling if this node was split.
     pub fn insert(&mut self, key: K, value: V) -> (Option<V>, Split<K, V>) {
         let children = match self {
-            Self::Leaf(entries) => return insert(entries, key, value),
+            Self::Leaf(entries) => return insert_into_leaf(entries, key, value),
             Self::Branch(children) => children,
         };
-        let place = child_of(children, &key);
+        let place = child_index_for_key(children, &key);
         let Some((_, child)) = children.get_mut(place) else { return (None, None) };
         let (before, split) = unshared(child).insert(key, value);
-        (before, adopt(children, place + 1, split))
+        (before, insert_split_child(children, place + 1, split))
     }
 
-    /// The value of a key, to be changed in place.
+    /// Returns a mutable reference to the value for `key`, and copies the shared nodes on its path.
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
         match self {
             Self::Leaf(entries) => {
-                let place = search(entries, key).ok()?;
+                let place = search_leaf(entries, key).ok()?;
                 entries.get_mut(place).map(|(_, value)| value)
             }
             Self::Branch(children) => {
-                let place = child_of(children, key);
+                let place = child_index_for_key(children, key);
                 unshared(&mut children.get_mut(place)?.1).get_mut(key)
             }
         }
     }
 
-    /// Adds a leaf behind all others; returns the node that was split off.
+    /// Appends a leaf with `entries` after all other leaves. Returns the new sibling of this node,
+    /// if one is needed.
     pub fn append(&mut self, entries: Vec<(K, V)>) -> Split<K, V> {
         let Self::Branch(children) = self else {
             return Some((entries.first()?.0.clone(), Self::Leaf(entries)));
@@ -208,42 +216,45 @@ impl<K: Ord + Clone + 'static, V: Clone> Node<K, V> {
         let (_, last) = children.last_mut().expect("a branch has children");
         let split = unshared(last).append(entries);
         let end = children.len();
-        adopt(children, end, split)
+        insert_split_child(children, end, split)
     }
 
-    /// Removes a key; the value it had.
+    /// Removes `key`, and returns its value.
     pub fn remove(&mut self, key: &K) -> Option<V> {
         let children = match self {
-            Self::Leaf(entries) => return remove(entries, key),
+            Self::Leaf(entries) => return remove_from_leaf(entries, key),
             Self::Branch(children) => children,
         };
-        let place = child_of(children, key);
+        let place = child_index_for_key(children, key);
         let (_, child) = children.get_mut(place)?;
         let removed = unshared(child).remove(key);
         if child.len() == 0 {
             children.remove(place);
         } else if child.len() < FULL / 4 {
-            join(children, place);
-            join(children, place.saturating_sub(1));
+            merge_with_next_child(children, place);
+            merge_with_next_child(children, place.saturating_sub(1));
         }
         removed
     }
 }
 
-/// Adds to a branch the node that was split off one of its children, and splits the branch if it is
-/// too large.
-fn adopt<K: Clone, V>(
+/// Inserts `split`, the new sibling of a child that was split, at the index `place` of a branch. If
+/// the branch is then split too, returns its new sibling.
+fn insert_split_child<K: Clone, V>(
     children: &mut Vec<(K, Arc<Node<K, V>>)>,
     place: usize,
     split: Split<K, V>,
 ) -> Split<K, V> {
     let (bound, node) = split?;
-    let (bound, rest) = added(children, place, (bound, Arc::new(node)))?;
+    let (bound, rest) = insert_or_split(children, place, (bound, Arc::new(node)))?;
     Some((bound, Node::Branch(rest)))
 }
 
-/// Merges a child with the next one if both fit into one node.
-fn join<K: Clone, V: Clone>(children: &mut Vec<(K, Arc<Node<K, V>>)>, place: usize) {
+/// Merges the child at the index `place` with the next child, if both fit into one node.
+fn merge_with_next_child<K: Clone, V: Clone>(
+    children: &mut Vec<(K, Arc<Node<K, V>>)>,
+    place: usize,
+) {
     let pair = children.get(place).zip(children.get(place + 1));
     if pair.is_none_or(|((_, left), (_, right))| left.len() + right.len() > FULL) {
         return;
@@ -253,7 +264,8 @@ fn join<K: Clone, V: Clone>(children: &mut Vec<(K, Arc<Node<K, V>>)>, place: usi
     match (unshared(left), Arc::unwrap_or_clone(right)) {
         (Node::Leaf(left), Node::Leaf(right)) => left.extend(right),
         (Node::Branch(left), Node::Branch(mut right)) => {
-            // The key that separated the two now separates their first children.
+            // The key that separated the two branches becomes the separator of the right branch's
+            // first child.
             if let Some((first, _)) = right.first_mut() {
                 *first = bound;
             }

@@ -1,7 +1,8 @@
 //! A sorted array for a map with a few locations as keys.
 //!
-//! Protocols collect a vote of each member for each round, and then forget them. The array takes
-//! one allocation, where a tree takes two, and its search is a few comparisons of addresses.
+//! Protocols collect a vote from each member for each round, and then discard the votes. The array
+//! takes one allocation where a tree takes two, and searching it takes only a few address
+//! comparisons.
 
 use std::any::TypeId;
 use std::mem;
@@ -17,7 +18,7 @@ pub const SLOTS: usize = 5;
 #[derive(Clone, Debug)]
 pub struct Roster<K, V>(pub [Slot<K, V>; SLOTS]);
 
-/// Whether keys of a type are locations. The test costs nothing at run time.
+/// Returns whether the key type `K` is `Loc`. The test costs nothing at run time.
 #[inline(always)]
 pub fn is_location<K: 'static>() -> bool {
     TypeId::of::<K>() == TypeId::of::<Loc>()
@@ -31,7 +32,7 @@ impl<K, V> Default for Roster<K, V> {
 }
 
 impl<K: Ord + 'static, V> Roster<K, V> {
-    /// The value of a key.
+    /// Returns the value for `key`, if any.
     #[inline(always)]
     pub fn get(&self, key: &K) -> Option<&V> {
         let mut slots: &[_] = &self.0;
@@ -44,13 +45,14 @@ impl<K: Ord + 'static, V> Roster<K, V> {
         None
     }
 
-    /// The value of a key, to be changed in place.
+    /// Returns a mutable reference to the value for `key`, if any.
     #[inline]
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
         self.0.iter_mut().flatten().find(|(other, _)| other == key).map(|(_, value)| value)
     }
 
-    /// Sets the value of a key and returns the old one. A new key needs a free slot.
+    /// Sets the value for `key`, and returns the old value. If the key is new, there must be a free
+    /// slot.
     #[inline(always)]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let mut entry = (key, value);
@@ -79,7 +81,7 @@ impl<K: Ord + 'static, V> Roster<K, V> {
 }
 
 impl<K: Ord + Clone + 'static, V: Clone> Roster<K, V> {
-    /// A tree with all its entries.
+    /// Converts the roster to a tree with the same entries.
     #[cold]
     pub fn into_tree(self) -> Tree<K, V> {
         let mut entries = Vec::with_capacity(2 * SLOTS);

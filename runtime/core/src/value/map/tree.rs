@@ -7,7 +7,8 @@ use std::sync::Arc;
 use super::node::{self, FULL, Node, Split, unshared};
 use crate::value::equality::{is_same, order};
 
-/// The root of a tree, if it ever had entries. A leaf at the root may be empty.
+/// A persistent B-tree. The root is `None` if the tree has never had entries. A leaf at the root
+/// may be empty.
 #[derive(Debug)]
 pub struct Tree<K, V>(pub Option<Arc<Node<K, V>>>);
 
@@ -20,7 +21,8 @@ impl<K, V> Clone for Tree<K, V> {
 impl<K, V> Tree<K, V> {
     pub const EMPTY: Self = Self(None);
 
-    /// The tree of at most [`FULL`] entries, which are in the order of their keys.
+    /// Creates a tree with a single leaf from at most [`FULL`] `entries`, which must be sorted by
+    /// key.
     #[inline(always)]
     pub fn of_leaf(entries: Vec<(K, V)>) -> Self {
         Self(Some(Arc::new(Node::Leaf(entries))))
@@ -45,7 +47,7 @@ impl<K, V> Tree<K, V> {
 }
 
 impl<K: Ord + 'static, V> Tree<K, V> {
-    /// The value of a key.
+    /// Returns the value for `key`, if any.
     #[inline]
     pub fn get(&self, key: &K) -> Option<&V> {
         match self.0.as_deref()? {
@@ -56,14 +58,14 @@ impl<K: Ord + 'static, V> Tree<K, V> {
         }
     }
 
-    /// The key of the tree that equals a key.
+    /// Returns the stored key that compares equal to `key`, if any.
     pub fn get_key(&self, key: &K) -> Option<&K> {
         self.0.as_deref()?.entry(key).map(|(own, _)| own)
     }
 }
 
 impl<K: Ord + Clone + 'static, V: Clone> Tree<K, V> {
-    /// Sets the value of a key and returns the old one.
+    /// Sets the value for `key`, and returns the old value.
     #[inline(never)]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let Some(root) = &mut self.0 else {
@@ -73,7 +75,8 @@ impl<K: Ord + Clone + 'static, V: Clone> Tree<K, V> {
             return None;
         };
         match unshared(root) {
-            // Most keys are inserted behind all others.
+            // This fast path appends to the root leaf, because most new keys are larger than all
+            // others.
             Node::Leaf(entries)
                 if entries.len() < FULL
                     && entries.last().is_none_or(|(last, _)| order(last, &key).is_lt()) =>
@@ -81,7 +84,7 @@ impl<K: Ord + Clone + 'static, V: Clone> Tree<K, V> {
                 entries.push((key, value));
                 None
             }
-            // Small maps mostly get new values for the keys that they have.
+            // This fast path replaces a value, because small maps mostly update existing keys.
             Node::Leaf(entries)
                 if entries.len() <= node::SHORT
                     && let Some(at) =
@@ -93,20 +96,25 @@ impl<K: Ord + Clone + 'static, V: Clone> Tree<K, V> {
         }
     }
 
-    /// The value of a key, to be changed in place.
+    /// Returns a mutable reference to the value for `key`, and copies the shared nodes on its path.
     pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
         unshared(self.0.as_mut()?).get_mut(key)
     }
 
-    /// Adds the entries of a leaf, whose keys are greater than all others.
+    /// Appends the sorted `entries` of one leaf. Their keys must be greater than all keys in the
+    /// tree.
     pub fn append(&mut self, entries: Vec<(K, V)>) {
         let is_empty = self.last_leaf().is_empty();
         match &mut self.0 {
             Some(root) if entries.len() > FULL / 2 && !is_empty => {
                 let split = unshared(root).append(entries);
-                grow(root, split);
+                grow_root_if_split(root, split);
             }
-            _ => entries.into_iter().for_each(|(key, value)| drop(self.insert(key, value))),
+            _ => {
+                for (key, value) in entries {
+                    drop(self.insert(key, value));
+                }
+            }
         }
     }
 
@@ -122,6 +130,7 @@ impl<K: Ord + Clone + 'static, V: Clone> Tree<K, V> {
     }
 }
 
+/// Inserts an entry below `root`, and adds a level if the root is split. Returns the old value.
 #[inline(never)]
 fn insert_anywhere<K: Ord + Clone + 'static, V: Clone>(
     root: &mut Arc<Node<K, V>>,
@@ -129,13 +138,13 @@ fn insert_anywhere<K: Ord + Clone + 'static, V: Clone>(
     value: V,
 ) -> Option<V> {
     let (before, split) = unshared(root).insert(key, value);
-    grow(root, split);
+    grow_root_if_split(root, split);
     before
 }
 
-/// Puts a new root above the old one and the node that was split off it.
+/// If the root was `split`, replaces it with a branch above the old root and its new sibling.
 #[inline]
-fn grow<K: Clone, V>(root: &mut Arc<Node<K, V>>, split: Split<K, V>) {
+fn grow_root_if_split<K: Clone, V>(root: &mut Arc<Node<K, V>>, split: Split<K, V>) {
     if let Some((bound, right)) = split {
         *root = Arc::new(Node::above(Arc::clone(root), bound, right));
     }

@@ -1,4 +1,4 @@
-//! The process of evc that asks the questions.
+//! The `evc drive` child process, which sends questions to the code under test.
 
 use std::io::{self, BufRead, BufReader, ErrorKind, Read, Write};
 use std::process::{Child, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
@@ -19,6 +19,8 @@ pub(super) struct Checker {
 }
 
 impl Checker {
+    /// Spawns `command` with piped streams, and a thread that collects its report from standard
+    /// error.
     pub(super) fn start(mut command: Command) -> io::Result<Self> {
         command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn()?;
@@ -40,7 +42,7 @@ impl Checker {
         Ok(Self { child, questions, answers, report: Some(report), is_waiting, latest_question })
     }
 
-    /// Returns the next question; `None` if evc has asked all.
+    /// Reads the next question from evc; returns `None` if there are no more.
     pub(super) fn next_question(&mut self) -> io::Result<Option<String>> {
         self.latest_question.clear();
         if self.questions.read_line(&mut self.latest_question)? == 0 {
@@ -50,7 +52,8 @@ impl Checker {
         Ok(Some(self.latest_question.trim_end().to_owned()))
     }
 
-    pub(super) fn answer(&mut self, answer: &str) -> io::Result<()> {
+    /// Writes `answer` to evc as one line. A broken pipe is not an error.
+    pub(super) fn send_answer(&mut self, answer: &str) -> io::Result<()> {
         self.is_waiting.store(false, Ordering::Release);
         match self.answers.write_all(format!("{answer}\n").as_bytes()) {
             // evc has ended, and its report says why.
@@ -59,7 +62,7 @@ impl Checker {
         }
     }
 
-    /// Waits for the end of evc. Returns its status and its report.
+    /// Waits for evc to exit, and returns its exit status and its report.
     pub(super) fn finish(mut self) -> io::Result<(ExitStatus, String)> {
         let status = self.child.wait()?;
         let reader = self.report.take().expect("the report is read once");
@@ -71,10 +74,10 @@ impl Drop for Checker {
     fn drop(&mut self) {
         if self.is_waiting.swap(false, Ordering::AcqRel) && thread::panicking() {
             let note = format!("the panic was in the answer to {}", self.latest_question);
-            // The panic itself fails the test, also if this note cannot be shown.
+            // The panic itself fails the test, even if this note cannot be shown.
             let _ = io::stderr().write_all(note.as_bytes());
         }
-        // Both fail only if evc has ended already.
+        // Both calls fail only if evc has exited already.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }

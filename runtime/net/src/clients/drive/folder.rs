@@ -1,10 +1,11 @@
-//! The folder in which the code under test keeps its files.
+//! The temporary directory in which the code under test keeps its files.
 
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
-/// A new folder among the system's temporary files. It is removed when this is dropped.
+/// A new directory inside the system's temporary directory. It is removed when this value is
+/// dropped.
 pub(super) struct TemporaryFolder(PathBuf);
 
 impl TemporaryFolder {
@@ -25,7 +26,8 @@ impl TemporaryFolder {
         &self.0
     }
 
-    /// Removes all that the folder contains. The folder itself stays, so that it keeps its name.
+    /// Removes the contents of the directory. The directory itself stays, so that its name remains
+    /// reserved.
     pub(super) fn clear(&self) -> io::Result<()> {
         for entry in fs::read_dir(&self.0)? {
             let entry = entry?;

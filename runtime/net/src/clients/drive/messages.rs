@@ -11,10 +11,10 @@ use evc_runtime::payload::Payload;
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Header, Schema, Value};
 
-use crate::clients::types::{Message, Types};
 use crate::clients::value::{Reader, Source};
+use crate::inputs::types::{Message, Types};
 
-/// The messages of the code under test.
+/// A converter between evc's JSON and the messages of the code under test.
 pub(super) struct Messages<'s, S> {
     schema: &'s S,
     types: Types,
@@ -25,8 +25,8 @@ impl<'s, S: Schema> Messages<'s, S> {
         Self { schema, types: Types::new(&Table::of(schema), &BTreeMap::new()) }
     }
 
-    /// Returns the message in a question such as `{"receives":"write","value":1,"from":"a"}`.
-    pub(super) fn received(&self, question: &Json) -> Result<S::Msg, String> {
+    /// Parses the message in a `question` such as `{"receives":"write","value":1,"from":"a"}`.
+    pub(super) fn parse_received(&self, question: &Json) -> Result<S::Msg, String> {
         let name = question.get("header").or_else(|| question.get("receives"));
         let name = name.and_then(Json::as_str).expect("evc names the message");
         let header = Header::new(name.split_whitespace());
@@ -35,11 +35,11 @@ impl<'s, S: Schema> Messages<'s, S> {
             declared.ok_or(format!("the program has no message with the header `{name}`"))?;
         let value = question.get("value").expect("evc gives the value");
 
-        // A schema does not say which of its type parameters are `Encoded`, but it refuses an
-        // encoded value for any other. So the first fit with the fewest plain parameters is the
-        // right one.
+        // A schema does not say which of its type parameters are `Encoded`, but it rejects an
+        // encoded value for a plain parameter. So try sets of plain parameters by increasing size:
+        // the first set that the schema accepts is the right one.
         let parameters = RefCell::new(BTreeSet::new());
-        let first = self.message(declared, value, &|name| {
+        let first = self.message_from_json(declared, value, &|name| {
             parameters.borrow_mut().insert(name.to_owned());
             !self.types.has_rust_types
         });
@@ -51,13 +51,14 @@ impl<'s, S: Schema> Messages<'s, S> {
         }
         choices.sort_by_key(Vec::len);
         let attempt = |plain: &Vec<String>| {
-            self.message(declared, value, &|name| plain.iter().any(|it| it == name)).ok()
+            self.message_from_json(declared, value, &|name| plain.iter().any(|it| it == name)).ok()
         };
         first.or_else(|error| choices.iter().skip(1).find_map(attempt).ok_or(error))
     }
 
-    /// Reads a message. `is_plain` says of each type parameter that it is not `Encoded`.
-    fn message(
+    /// Converts the JSON `value` to a message of the given declaration. `is_plain` returns whether
+    /// the type parameter with a given name is not `Encoded`.
+    fn message_from_json(
         &self,
         Message { header, ty, text }: &Message,
         value: &Json,
@@ -65,7 +66,7 @@ impl<'s, S: Schema> Messages<'s, S> {
     ) -> Result<S::Msg, String> {
         let read_parameter = |name: &str, json: &Json| {
             if is_plain(name) {
-                return scalar(json);
+                return scalar_from_json(json);
             }
             let mut encoded = String::new();
             write_inlined(json, false, &mut encoded);
@@ -77,9 +78,9 @@ impl<'s, S: Schema> Messages<'s, S> {
         self.schema.message(header, &body).map_err(|error| error.to_string())
     }
 
-    /// Returns a send such as `{"to":"a","header":"written","value":1}`, to the sender of a
-    /// question.
-    pub(super) fn reply_to(&self, question: &Json, reply: &S::Msg) -> Result<String, String> {
+    /// Formats `reply` as a JSON send to the sender of `question`, such as
+    /// `{"to":"a","header":"written","value":1}`.
+    pub(super) fn format_reply(&self, question: &Json, reply: &S::Msg) -> Result<String, String> {
         let sender = question.get("from").and_then(Json::as_str);
         let sender =
             sender.ok_or("the reply has no destination, because no node sends this message")?;
@@ -97,8 +98,9 @@ impl<'s, S: Schema> Messages<'s, S> {
     }
 }
 
-/// Returns the value of a type parameter that is not `Encoded`.
-fn scalar(json: &Json) -> Option<Value> {
+/// Converts a JSON scalar to the value of a type parameter that is not `Encoded`. Returns `None`
+/// for an array, an object, or a number that is not a 64-bit integer.
+fn scalar_from_json(json: &Json) -> Option<Value> {
     match json {
         Json::Null => Some(Value::Unit),
         Json::Bool(truth) => Some(Value::Bool(*truth)),
@@ -108,7 +110,8 @@ fn scalar(json: &Json) -> Option<Value> {
     }
 }
 
-/// Writes JSON on one line. If it `has_payloads`, then `{"json":"[1]"}` becomes `[1]`.
+/// Writes `json` on one line. If `has_payloads` is set, encoded payloads are inlined:
+/// `{"json":"[1]"}` becomes `[1]`.
 fn write_inlined(json: &Json, has_payloads: bool, out: &mut String) {
     match json {
         Json::Null => out.push_str("null"),

@@ -1,33 +1,33 @@
-//! The lines of a connection, read in bounded memory.
+//! Reads the lines of a connection in bounded memory.
 
 use std::io;
 
 use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader, copy_buf, sink};
 
-/// The greatest length of a line in bytes, without its line feed.
+/// The maximum length of a line in bytes, without its line feed.
 pub(super) const LINE_BYTES_MAX: usize = 1 << 20;
 
 /// A line without its line feed.
 #[derive(Default)]
 pub(super) struct Line {
-    /// Its first bytes, up to [`LINE_BYTES_MAX`].
+    /// The first bytes of the line, up to [`LINE_BYTES_MAX`].
     pub bytes: Vec<u8>,
-    /// The number of all its bytes.
+    /// The full length of the line in bytes.
     pub length: usize,
 }
 
 impl Line {
-    /// Whether it is longer than [`LINE_BYTES_MAX`].
+    /// Returns whether the line is longer than [`LINE_BYTES_MAX`].
     pub fn is_too_long(&self) -> bool {
         self.length > self.bytes.len()
     }
 
-    /// Whether it consists of white space.
+    /// Returns whether the line contains only white space.
     pub fn is_blank(&self) -> bool {
         !self.is_too_long() && self.bytes.trim_ascii().is_empty()
     }
 
-    /// Whether it begins like a JSON object, which no request of a browser does.
+    /// Returns whether the line begins like a JSON object, which a browser's request never does.
     pub fn begins_an_object(&self) -> bool {
         self.bytes.trim_ascii_start().starts_with(b"{")
     }
@@ -45,8 +45,8 @@ impl<R: AsyncRead + Unpin> Lines<R> {
         Self { input: BufReader::new(input), begun: Line::default() }
     }
 
-    /// The next line; `None` at the end of the input. The last line needs no line feed. Cancelling
-    /// the future loses nothing.
+    /// Reads the next line; returns `None` at the end of the input. The last line needs no line
+    /// feed. Cancelling the future loses nothing.
     pub async fn next(&mut self) -> io::Result<Option<Line>> {
         loop {
             let arrived = self.input.fill_buf().await?;
@@ -66,7 +66,7 @@ impl<R: AsyncRead + Unpin> Lines<R> {
     }
 
     /// Discards the rest of the input.
-    pub async fn discard(&mut self) -> io::Result<()> {
+    pub async fn discard_rest(&mut self) -> io::Result<()> {
         copy_buf(&mut self.input, &mut sink()).await.map(drop)
     }
 }

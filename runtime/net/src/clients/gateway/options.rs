@@ -1,9 +1,9 @@
-//! The gateways that a command line asks for, and the address for inspection.
+//! Parses the command-line options `--gateway` and `--inspect`.
 
 use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr};
 
-use evc_base::{alternatives, listed};
+use evc_base::{quoted_list, unknown_name_hint};
 use evc_runtime::Loc;
 
 use crate::config::Config;
@@ -13,7 +13,7 @@ use crate::config::Config;
 pub struct Gateways {
     /// The loopback address for each external location that has a gateway.
     pub(crate) addresses: BTreeMap<Loc, SocketAddr>,
-    /// The types that the configuration gives to type parameters, as evml text.
+    /// The types that the configuration assigns to type parameters, in evml syntax.
     pub(crate) type_parameters: BTreeMap<String, String>,
     /// The loopback address at which the states of the nodes are served, if any.
     pub(crate) inspection: Option<SocketAddr>,
@@ -47,8 +47,8 @@ impl Gateways {
                 Some((name, address)) => (Some(name), address),
                 None => (None, option.as_str()),
             };
-            let address = loopback(address, "a gateway").map_err(wrong)?;
-            let at = external(name, config).map_err(wrong)?;
+            let address = parse_loopback(address, "a gateway").map_err(wrong)?;
+            let at = find_external_location(name, config).map_err(wrong)?;
             if addresses.insert(at, address).is_some() {
                 return Err(wrong(format!("`{at}` has a gateway already")));
             }
@@ -56,20 +56,21 @@ impl Gateways {
         Ok(Self { addresses, type_parameters, inspection: None })
     }
 
-    /// Adds the value of the option `--inspect`, if it has one.
+    /// Sets the inspection address from the value of the option `--inspect`, if the option was
+    /// given.
     ///
     /// # Errors
     /// If it is not a loopback address.
     pub fn inspecting(self, option: Option<&str>) -> Result<Self, GatewayError> {
         let Some(option) = option else { return Ok(self) };
         let wrong = |problem| GatewayError { option: format!("--inspect {option}"), problem };
-        Ok(Self { inspection: Some(loopback(option, "inspection").map_err(wrong)?), ..self })
+        Ok(Self { inspection: Some(parse_loopback(option, "inspection").map_err(wrong)?), ..self })
     }
 }
 
-/// The socket address in a text, if it is a loopback address. No name is looked up, because the
-/// answer could be any address.
-fn loopback(text: &str, service: &str) -> Result<SocketAddr, String> {
+/// Parses `text` as a loopback socket address; errors name `service`. Host names are not resolved,
+/// because they could resolve to any address.
+fn parse_loopback(text: &str, service: &str) -> Result<SocketAddr, String> {
     let port = text.strip_prefix("localhost:").and_then(|port| port.parse().ok());
     let local = port.map(|port| SocketAddr::new(Ipv4Addr::LOCALHOST.into(), port));
     match local.or_else(|| text.parse().ok()) {
@@ -86,19 +87,20 @@ fn loopback(text: &str, service: &str) -> Result<SocketAddr, String> {
     }
 }
 
-/// The external location with a name, or the only one.
-fn external(name: Option<&str>, config: &Config) -> Result<Loc, String> {
+/// Returns the external location called `name`, or the only external location if `name` is `None`.
+fn find_external_location(name: Option<&str>, config: &Config) -> Result<Loc, String> {
     let locations: Vec<Loc> = config.external().collect();
     let names: Vec<&str> = locations.iter().map(|loc| loc.name()).collect();
     match (name, locations.as_slice()) {
         (_, []) => Err(format!("`{}` has no external location to act as", config.file)),
         (None, [only]) => Ok(*only),
         (None, _) => {
-            Err(format!("choose the location to act as with `NAME=ADDR`: {}", listed(&names)))
+            Err(format!("choose the location to act as with `NAME=ADDR`: {}", quoted_list(&names)))
         }
         (Some(name), _) => {
             locations.iter().copied().find(|loc| loc.name() == name).ok_or_else(|| {
-                let help = alternatives(name, "external location", "external locations", &names);
+                let help =
+                    unknown_name_hint(name, "external location", "external locations", &names);
                 format!("`{name}` is not an external location: {help}")
             })
         }

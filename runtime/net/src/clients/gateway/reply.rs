@@ -3,40 +3,41 @@
 use evc_runtime::json::{write_number, write_str, write_value};
 use evc_runtime::{Header, Loc, Value};
 
-/// A line for a client. `line` is the number of the client's line that it answers, from 1.
+/// A line that a gateway sends to a client. `line` is the 1-based number of the client's line that
+/// is being answered.
 pub(super) enum Reply<'a> {
-    /// The connection receives the messages for the location.
+    /// The connection is now subscribed to the messages for `location`.
     Subscribed { line: u64, location: Loc },
-    /// The message of the line is in the queue for its node.
+    /// The message in the client's line has been queued for its node.
     Queued { line: u64 },
     /// The line has no effect. `retry` says whether the same line may succeed later.
     Error { line: u64, retry: bool, reason: &'a str },
-    /// A message of a node.
+    /// A message from a node.
     Message { from: Loc, header: &'a Header, value: &'a Value },
-    /// A gap in the messages of nodes.
+    /// Reports that `count` messages from nodes were dropped at this point.
     Lost { count: u64 },
     /// The last line of a connection that the gateway closes.
     Closed { reason: &'a str },
 }
 
 impl Reply<'_> {
-    /// Its JSON text, with a line feed.
-    pub fn text(&self) -> String {
+    /// Formats the reply as JSON with a line feed, such as `{"type":"queued","line":3}`.
+    pub fn to_json_line(&self) -> String {
         let object = match *self {
-            Self::Subscribed { line, location } => {
-                Object::new("subscribed").number("line", line).string("location", location.name())
-            }
-            Self::Queued { line } => Object::new("queued").number("line", line),
+            Self::Subscribed { line, location } => Object::new("subscribed")
+                .with_number("line", line)
+                .with_string("location", location.name()),
+            Self::Queued { line } => Object::new("queued").with_number("line", line),
             Self::Error { line, retry, reason } => Object::new("error")
-                .number("line", line)
-                .value("retry", &Value::Bool(retry))
-                .string("reason", reason),
+                .with_number("line", line)
+                .with_value("retry", &Value::Bool(retry))
+                .with_string("reason", reason),
             Self::Message { from, header, value } => Object::new("message")
-                .string("from", from.name())
-                .string("header", &header.to_string())
-                .value("value", value),
-            Self::Lost { count } => Object::new("lost").number("count", count),
-            Self::Closed { reason } => Object::new("closed").string("reason", reason),
+                .with_string("from", from.name())
+                .with_string("header", &header.to_string())
+                .with_value("value", value),
+            Self::Lost { count } => Object::new("lost").with_number("count", count),
+            Self::Closed { reason } => Object::new("closed").with_string("reason", reason),
         };
         object.0 + "}\n"
     }
@@ -50,21 +51,22 @@ impl Object {
         Self(format!("{{\"type\":\"{kind}\""))
     }
 
-    fn member(mut self, name: &str, write: impl FnOnce(&mut String)) -> Self {
+    /// Appends the field `name`, whose value is written by `write`.
+    fn with_field(mut self, name: &str, write: impl FnOnce(&mut String)) -> Self {
         self.0.extend([",\"", name, "\":"]);
         write(&mut self.0);
         self
     }
 
-    fn number(self, name: &str, number: u64) -> Self {
-        self.member(name, |out| write_number(number, out))
+    fn with_number(self, name: &str, number: u64) -> Self {
+        self.with_field(name, |out| write_number(number, out))
     }
 
-    fn string(self, name: &str, text: &str) -> Self {
-        self.member(name, |out| write_str(text, out))
+    fn with_string(self, name: &str, text: &str) -> Self {
+        self.with_field(name, |out| write_str(text, out))
     }
 
-    fn value(self, name: &str, value: &Value) -> Self {
-        self.member(name, |out| write_value(value, out))
+    fn with_value(self, name: &str, value: &Value) -> Self {
+        self.with_field(name, |out| write_value(value, out))
     }
 }

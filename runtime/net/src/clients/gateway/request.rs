@@ -1,24 +1,26 @@
-//! The requests of clients, from their lines.
+//! Parses the lines of gateway clients into requests.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use evc_base::listed;
+use evc_base::quoted_list;
 use evc_runtime::json::Json;
 use evc_runtime::upgrade::Table;
 use evc_runtime::wire::Reader;
 use evc_runtime::{Header, Loc, Schema};
 
 use super::lines::{LINE_BYTES_MAX, Line};
-use crate::clients::types::{Message, Types};
-use crate::clients::value::{self, Mismatch, Source, describe, location, shortened, unknown_name};
+use crate::clients::value::{
+    self, Mismatch, Source, describe_json, find_location, truncate_for_error, unknown_name,
+};
 use crate::config::Config;
+use crate::inputs::types::{Message, Types};
 
-/// The request in a line.
+/// A request from a gateway client.
 pub(super) enum Request<M> {
-    /// The messages for the gateway's location.
+    /// Subscribes to the messages for the gateway's location.
     Subscribe,
-    /// A message to a node.
+    /// Sends a message to a node.
     Send { to: Loc, msg: M },
 }
 
@@ -36,45 +38,54 @@ impl<S: Schema> Parser<S> {
         Self { schema, types, locations: config.locations(), nodes: config.internal().collect() }
     }
 
-    /// The request in a line, or what was expected and found instead.
+    /// Parses `line` as a request. An error says what was expected and what was found.
     pub fn parse(&self, line: &Line) -> Result<Request<S::Msg>, String> {
-        let object = object(line)?;
-        let kind = member(&object, "type")?;
+        let object = parse_json_object(line)?;
+        let kind = required_field(&object, "type")?;
         match kind.as_str() {
-            Some("subscribe") => only_members(&object, &["type"]).map(|()| Request::Subscribe),
+            Some("subscribe") => {
+                check_allowed_fields(&object, &["type"]).map(|()| Request::Subscribe)
+            }
             Some("send") => {
-                only_members(&object, &["type", "to", "header", "value"])?;
-                let to = location(member(&object, "to")?, &self.nodes, ("node", "nodes"));
-                let to = to.map_err(|mismatch| reason("to", &mismatch))?;
-                let declared = self.declared(member(&object, "header")?)?;
-                let msg = self.message(declared, object.get("value").unwrap_or(&Json::Null))?;
+                check_allowed_fields(&object, &["type", "to", "header", "value"])?;
+                let to =
+                    find_location(required_field(&object, "to")?, &self.nodes, ("node", "nodes"));
+                let to = to.map_err(|mismatch| format_mismatch("to", &mismatch))?;
+                let declared = self.find_declaration(required_field(&object, "header")?)?;
+                let msg =
+                    self.message_from_json(declared, object.get("value").unwrap_or(&Json::Null))?;
                 Ok(Request::Send { to, msg })
             }
-            _ => Err(format!("type: expected `send` or `subscribe`, found {}", describe(kind))),
+            _ => {
+                Err(format!("type: expected `send` or `subscribe`, found {}", describe_json(kind)))
+            }
         }
     }
 
-    /// The declared message with a header.
-    fn declared(&self, json: &Json) -> Result<&Message, String> {
+    /// Returns the declaration of the message whose header is the JSON string `json`.
+    fn find_declaration(&self, json: &Json) -> Result<&Message, String> {
         let messages = &self.types.messages;
         let header = json.as_str().map(|text| Header::new(text.split_whitespace()));
         messages.iter().find(|message| Some(&message.header) == header.as_ref()).ok_or_else(|| {
             let headers: Vec<_> = messages.iter().map(|known| known.header.to_string()).collect();
             let headers: Vec<_> = headers.iter().map(String::as_str).collect();
-            reason("header", &unknown_name(json, &headers, ("header", "headers")))
+            format_mismatch("header", &unknown_name(json, &headers, ("header", "headers")))
         })
     }
 
-    fn message(&self, declared: &Message, json: &Json) -> Result<S::Msg, String> {
+    /// Converts `json` to a message of the `declared` type. Rejects actions, and messages that a
+    /// node could not decode.
+    fn message_from_json(&self, declared: &Message, json: &Json) -> Result<S::Msg, String> {
         let Message { header, ty, text } = declared;
         let body = value::Reader::new(&self.types, Source::Client(&self.locations)).read(json, ty);
-        let body = body.map_err(|at| format!("{} ({header} : {text})", reason("value", &at)))?;
+        let body =
+            body.map_err(|at| format!("{} ({header} : {text})", format_mismatch("value", &at)))?;
         let msg = self.schema.message(header, &body).map_err(|error| format!("value: {error}"))?;
         if self.schema.is_action(&msg) || header.is_restarted() {
             return Err(format!("header: expected a message, found the action `{header}`"));
         }
-        // If a node cannot decode a message, it closes the link, and the messages behind that one
-        // are lost.
+        // If a node cannot decode a message, it closes the link, and the following messages are
+        // lost.
         let mut bytes = Vec::new();
         self.schema.encode(&msg, &mut bytes);
         let decoded = self.schema.decode(&mut Reader::new(&bytes));
@@ -83,8 +94,8 @@ impl<S: Schema> Parser<S> {
     }
 }
 
-/// The JSON object in a line.
-fn object(line: &Line) -> Result<Json, String> {
+/// Parses `line` as a JSON object.
+fn parse_json_object(line: &Line) -> Result<Json, String> {
     if line.is_too_long() {
         let length = line.length;
         return Err(format!("expected a line of at most {LINE_BYTES_MAX} bytes, found {length}"));
@@ -94,26 +105,30 @@ fn object(line: &Line) -> Result<Json, String> {
     })?;
     match Json::parse(text) {
         Ok(object @ Json::Object(_)) => Ok(object),
-        Ok(other) => Err(format!("expected a JSON object, found {}", describe(&other))),
+        Ok(other) => Err(format!("expected a JSON object, found {}", describe_json(&other))),
         Err(error) => Err(format!(
             "expected a JSON object on one line, found `{}`: {error}",
-            shortened(text.trim())
+            truncate_for_error(text.trim())
         )),
     }
 }
 
-fn member<'j>(object: &'j Json, name: &str) -> Result<&'j Json, String> {
-    let missing = || format!("expected the member `{name}`, found {}", describe(object));
+fn required_field<'j>(object: &'j Json, name: &str) -> Result<&'j Json, String> {
+    let missing = || format!("expected the member `{name}`, found {}", describe_json(object));
     object.get(name).ok_or_else(missing)
 }
 
-/// Checks that an object has no other members than these, and none twice.
-fn only_members(object: &Json, allowed: &[&str]) -> Result<(), String> {
+/// Checks that `object` has only the `allowed` fields, and none of them twice.
+fn check_allowed_fields(object: &Json, allowed: &[&str]) -> Result<(), String> {
     let Json::Object(members) = object else { return Ok(()) };
     let mut seen = Vec::new();
     for (name, _) in members {
         if !allowed.contains(&name.as_str()) {
-            return Err(format!("expected only {}, found `{}`", listed(allowed), shortened(name)));
+            return Err(format!(
+                "expected only {}, found `{}`",
+                quoted_list(allowed),
+                truncate_for_error(name)
+            ));
         }
         if seen.contains(&name) {
             return Err(format!("expected `{name}` once, found it twice"));
@@ -123,7 +138,7 @@ fn only_members(object: &Json, allowed: &[&str]) -> Result<(), String> {
     Ok(())
 }
 
-/// The text of a mismatch in a member of a request.
-fn reason(member: &str, Mismatch { path, problem }: &Mismatch) -> String {
+/// Formats a type mismatch in the request field `member`, such as `value[1]: expected …`.
+fn format_mismatch(member: &str, Mismatch { path, problem }: &Mismatch) -> String {
     format!("{member}{path}: {problem}")
 }

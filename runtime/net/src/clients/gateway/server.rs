@@ -18,10 +18,11 @@ use super::request::Parser;
 use super::session::{Session, Shared, State};
 use crate::clients::embedded::{EmbeddedClient, Receiver};
 use crate::config::Config;
+use crate::socket::bind_tcp;
 use crate::transport::link::FLUSH_TIME_MAX;
 use crate::transport::listener::{ACCEPT_PAUSE, report_panic};
 
-/// The greatest number of connections to one gateway.
+/// The maximum number of connections to one gateway.
 pub(super) const CONNECTIONS_MAX: usize = 64;
 
 /// A gateway whose address is bound.
@@ -33,7 +34,7 @@ pub(crate) struct Server<S: Schema> {
 }
 
 impl<S: Schema> Server<S> {
-    /// Listens at `address` for programs that act as `client`, the location `at`.
+    /// Listens at `address` for programs that act as the location `at` through `client`.
     pub async fn bind(
         config: &Config,
         at: Loc,
@@ -41,7 +42,7 @@ impl<S: Schema> Server<S> {
         client: EmbeddedClient<S>,
         type_parameters: &BTreeMap<String, String>,
     ) -> io::Result<Self> {
-        let socket = TcpListener::bind(address).await?;
+        let socket = bind_tcp(&address.to_string()).await?;
         // The system has chosen the port if the address has port 0.
         info!("{at}: the gateway is at {}", socket.local_addr()?);
         let (sender, receiver) = client.split();
@@ -59,8 +60,8 @@ impl<S: Schema> Server<S> {
         Ok(Self { socket, schema, receiver, shared: Arc::new(shared) })
     }
 
-    /// Serves clients until the nodes have stopped, and then writes the lines that wait for the
-    /// clients, for at most [`FLUSH_TIME_MAX`].
+    /// Serves clients until the nodes have stopped, and then flushes the pending lines to the
+    /// clients for at most [`FLUSH_TIME_MAX`].
     pub async fn run(self) {
         let Self { socket, schema, mut receiver, shared } = self;
         let mut sessions = JoinSet::new();
@@ -68,12 +69,15 @@ impl<S: Schema> Server<S> {
         let forward = async {
             while let Some((from, msg)) = receiver.receive().await {
                 let value = &schema.body(&msg);
-                store(&shared, &Reply::Message { from, header: schema.header(&msg), value });
+                add_to_backlog(
+                    &shared,
+                    &Reply::Message { from, header: schema.header(&msg), value },
+                );
             }
         };
         tokio::select! {
             () = forward => {}
-            () = accept(socket, &shared, &mut sessions) => {}
+            () = accept_connections(socket, &shared, &mut sessions) => {}
         }
         shared.lock().has_stopped = true;
         shared.changes.send_replace(());
@@ -91,21 +95,21 @@ impl<S: Schema> Server<S> {
     }
 }
 
-/// Adds a message to the backlog.
-fn store<S: Schema>(shared: &Shared<S>, message: &Reply<'_>) {
-    if shared.lock().backlog.push(message.text()) {
+/// Adds `message` to the backlog and wakes the sessions, or warns if the backlog is full.
+fn add_to_backlog<S: Schema>(shared: &Shared<S>, message: &Reply<'_>) {
+    if shared.lock().backlog.push(message.to_json_line()) {
         shared.changes.send_replace(());
     } else {
         let limit = BACKLOG_BYTES_MAX >> 20;
         let problem = format_args!(
             "a message is lost: the gateway's client has {limit} MiB of unread messages"
         );
-        shared.warn("lost: backlog full", problem);
+        shared.count_and_warn("lost: backlog full", problem);
     }
 }
 
-/// Starts a session for each connection, without end.
-async fn accept<S: Schema>(
+/// Accepts connections forever, and starts a session for each.
+async fn accept_connections<S: Schema>(
     socket: TcpListener,
     shared: &Arc<Shared<S>>,
     sessions: &mut JoinSet<()>,
@@ -116,7 +120,9 @@ async fn accept<S: Schema>(
             report_panic(ended);
         }
         match accepted {
-            Ok((stream, peer)) if sessions.len() >= CONNECTIONS_MAX => refuse(shared, stream, peer),
+            Ok((stream, peer)) if sessions.len() >= CONNECTIONS_MAX => {
+                reject_excess_connection(shared, stream, peer)
+            }
             Ok((stream, peer)) => {
                 if let Err(error) = stream.set_nodelay(true) {
                     debug!("{}: lines to {peer} may be delayed: {error}", shared.at);
@@ -124,7 +130,7 @@ async fn accept<S: Schema>(
                 sessions.spawn(Session::new(Arc::clone(shared), stream, peer).run());
             }
             Err(error) => {
-                shared.warn(
+                shared.count_and_warn(
                     "rejected: cannot accept",
                     format_args!("the gateway cannot accept connections: {error}"),
                 );
@@ -134,15 +140,15 @@ async fn accept<S: Schema>(
     }
 }
 
-/// Closes a connection beyond the limit.
-fn refuse<S: Schema>(shared: &Shared<S>, stream: TcpStream, peer: SocketAddr) {
+/// Closes a connection that exceeds the connection limit, and tells the peer why.
+fn reject_excess_connection<S: Schema>(shared: &Shared<S>, stream: TcpStream, peer: SocketAddr) {
     let reason = format!("the gateway has {CONNECTIONS_MAX} connections already");
-    shared.warn(
+    shared.count_and_warn(
         "rejected: too many connections",
         format_args!("connection from {peer} closed: {reason}"),
     );
     // The buffer of a new socket has room for the line, so this does not wait.
-    let line = Reply::Closed { reason: &reason }.text();
+    let line = Reply::Closed { reason: &reason }.to_json_line();
     if let Err(error) = stream.into_std().and_then(|mut stream| stream.write_all(line.as_bytes())) {
         debug!("{}: cannot tell {peer} why its connection is closed: {error}", shared.at);
     }

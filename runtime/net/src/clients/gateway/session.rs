@@ -1,7 +1,7 @@
 //! The session of one connection to a gateway.
 //!
-//! Only the session waits for its client. A session takes messages from the backlog only when it
-//! has written the previous ones, and it stops reading while too many replies are unwritten.
+//! A slow client blocks only its own session. A session takes messages from the backlog only when
+//! it has written the previous ones, and it stops reading while too many replies are unwritten.
 
 use std::io;
 use std::net::SocketAddr;
@@ -21,19 +21,19 @@ use super::lines::{Line, Lines};
 use super::reply::Reply;
 use super::request::{Parser, Request};
 use crate::clients::embedded::Sender;
-use crate::clients::value::shortened;
+use crate::clients::value::truncate_for_error;
 use crate::report::counters::Counters;
 use crate::report::observe::{Loss, Suppressed};
-use crate::transport::socket::PEER_TIMEOUT;
+use crate::socket::PEER_TIMEOUT;
 
-/// The length of unwritten output at which a session stops adding messages, and of unwritten
-/// replies at which it stops adding replies.
+/// A session stops adding messages when its output reaches this length, and stops reading requests
+/// when its pending replies do.
 const BATCH_BYTES: usize = 64 << 10;
 
 /// The number of lines after which a session yields to the nodes, which share its thread.
 const LINES_IN_A_ROW: u64 = 32;
 
-/// The shared data of the sessions of one gateway.
+/// The data that all sessions of one gateway share.
 pub(super) struct Shared<S: Schema> {
     /// The location of the gateway.
     pub at: Loc,
@@ -41,7 +41,7 @@ pub(super) struct Shared<S: Schema> {
     pub state: Mutex<State<S>>,
     /// The signal that tells sessions that the state has changed.
     pub changes: watch::Sender<()>,
-    /// The counters of its location, which also limit the lines of the log.
+    /// The counters of the gateway's location, which also rate-limit the log.
     pub counters: Arc<Counters>,
 }
 
@@ -49,7 +49,7 @@ pub(super) struct Shared<S: Schema> {
 pub(super) struct State<S: Schema> {
     pub sender: Sender<S>,
     pub backlog: Backlog,
-    /// The number of subscriptions so far. The last one is in force.
+    /// The number of subscriptions so far. Only the latest subscription is active.
     pub subscriptions: u64,
     /// Whether the nodes have stopped, so that the backlog gets no more messages.
     pub has_stopped: bool,
@@ -61,15 +61,16 @@ impl<S: Schema> Shared<S> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Counts a problem, and logs it less often while its cause persists.
-    pub fn warn(&self, cause: &'static str, problem: std::fmt::Arguments<'_>) {
-        if let Some(suppressed) = self.counters.add(cause, None) {
+    /// Counts `problem` under `cause` and logs a warning, less and less often while the cause
+    /// persists.
+    pub fn count_and_warn(&self, cause: &'static str, problem: std::fmt::Arguments<'_>) {
+        if let Some(suppressed) = self.counters.count_error(cause, None) {
             warn!("{}: {problem}{}", self.at, Suppressed(suppressed));
         }
     }
 }
 
-/// One connection.
+/// The state of one client's connection to a gateway.
 pub(super) struct Session<S: Schema> {
     shared: Arc<Shared<S>>,
     peer: SocketAddr,
@@ -79,11 +80,11 @@ pub(super) struct Session<S: Schema> {
     line: u64,
     /// Whether a line has begun like a JSON object. Until then, the peer may be a browser.
     speaks_json: bool,
-    /// The number of its subscription, if it has one.
+    /// The sequence number of this session's subscription, if it has subscribed.
     subscription: Option<u64>,
     /// The lines for the client.
     output: Vec<u8>,
-    /// The length of the part of `output` that is written.
+    /// The number of bytes of `output` that have been written to the socket.
     written: usize,
     /// The length of the replies in `output`.
     replies: usize,
@@ -116,7 +117,7 @@ impl<S: Schema> Session<S> {
         match ended {
             Ok(()) if self.subscription.is_none() => {}
             Ok(()) => info!("{at}: the subscription of {} has ended", self.peer),
-            Err(error) => self.shared.warn(
+            Err(error) => self.shared.count_and_warn(
                 "rejected: cut",
                 format_args!(
                     "the gateway's connection from {} is cut; the last lines may be lost: {error}",
@@ -126,11 +127,13 @@ impl<S: Schema> Session<S> {
         }
     }
 
+    /// Answers requests and writes pending output until the input ends or the connection must be
+    /// closed.
     async fn serve(&mut self) -> io::Result<()> {
         let mut changes = self.shared.changes.subscribe();
         loop {
-            if let Some(reason) = self.take_backlog() {
-                self.reply(&Reply::Closed { reason });
+            if let Some(reason) = self.refill_from_backlog() {
+                self.queue_reply(&Reply::Closed { reason });
                 return Ok(());
             }
             let unwritten = self.output.get(self.written..).unwrap_or_default();
@@ -138,7 +141,7 @@ impl<S: Schema> Session<S> {
                 biased;
                 line = self.lines.next(), if self.replies < BATCH_BYTES => {
                     let Some(line) = line? else { return Ok(()) };
-                    if !self.answer(&line) {
+                    if !self.handle_line(&line) {
                         return Ok(());
                     }
                     if self.line.is_multiple_of(LINES_IN_A_ROW) {
@@ -146,16 +149,16 @@ impl<S: Schema> Session<S> {
                     }
                 }
                 count = self.writer.write(unwritten), if !unwritten.is_empty() => {
-                    self.advance(count?)?;
+                    self.advance_output(count?)?;
                 }
                 changed = changes.changed() => changed.expect("the session keeps the sender alive"),
             }
         }
     }
 
-    /// Takes messages from the backlog if the output is empty. Returns the reason for which the
-    /// session has to end, if there is one.
-    fn take_backlog(&mut self) -> Option<&'static str> {
+    /// Moves messages from the backlog to the output, if this session is subscribed and its output
+    /// is empty. Returns the reason why the session must end, if there is one.
+    fn refill_from_backlog(&mut self) -> Option<&'static str> {
         let mut state = self.shared.lock();
         if self.subscription.is_some_and(|number| number != state.subscriptions) {
             return Some("another connection has subscribed");
@@ -170,8 +173,9 @@ impl<S: Schema> Session<S> {
         (state.has_stopped && self.output.is_empty()).then_some("the nodes have stopped")
     }
 
-    /// Advances the output by a number of written bytes.
-    fn advance(&mut self, count: usize) -> io::Result<()> {
+    /// Records that `count` more bytes of the output were written, and clears the output once all
+    /// of it is.
+    fn advance_output(&mut self, count: usize) -> io::Result<()> {
         if count == 0 {
             return Err(io::ErrorKind::WriteZero.into());
         }
@@ -184,41 +188,45 @@ impl<S: Schema> Session<S> {
         Ok(())
     }
 
-    /// Carries out a line and replies to it; `false` if the connection has to be closed.
-    fn answer(&mut self, line: &Line) -> bool {
+    /// Executes the request in `line` and queues the reply. Returns `false` if the connection must
+    /// be closed.
+    fn handle_line(&mut self, line: &Line) -> bool {
         self.line += 1;
         if line.is_blank() {
             return true;
         }
         self.speaks_json |= line.begins_an_object();
         if !self.speaks_json {
-            self.refuse(line);
+            self.reject_non_json_peer(line);
             return false;
         }
         match self.shared.parser.parse(line) {
             Ok(Request::Subscribe) => self.subscribe(),
-            Ok(Request::Send { to, msg }) => self.send(to, &msg),
+            Ok(Request::Send { to, msg }) => self.forward_to_node(to, &msg),
             Err(reason) => {
-                self.reply(&Reply::Error { line: self.line, retry: false, reason: &reason });
+                self.queue_reply(&Reply::Error { line: self.line, retry: false, reason: &reason });
             }
         }
         true
     }
 
-    /// Refuses a peer that speaks another protocol. A web page can have a browser send any lines in
-    /// the body of an HTTP request, but not choose the first one.
-    fn refuse(&mut self, first: &Line) {
-        let found = shortened(String::from_utf8_lossy(&first.bytes).trim());
+    /// Rejects a peer whose `first` line is not JSON. A web page can make a browser send arbitrary
+    /// lines in the body of an HTTP request, but cannot choose the first line.
+    fn reject_non_json_peer(&mut self, first: &Line) {
+        let found = truncate_for_error(String::from_utf8_lossy(&first.bytes).trim());
         let reason = format!("expected a JSON object as the first line, found `{found}`");
-        self.reply(&Reply::Error { line: self.line, retry: false, reason: &reason });
-        self.reply(&Reply::Closed { reason: "a gateway speaks JSON lines over TCP, not HTTP" });
+        self.queue_reply(&Reply::Error { line: self.line, retry: false, reason: &reason });
+        self.queue_reply(&Reply::Closed {
+            reason: "a gateway speaks JSON lines over TCP, not HTTP",
+        });
         let peer = self.peer;
-        self.shared.warn(
+        self.shared.count_and_warn(
             "rejected: garbage",
             format_args!("the gateway closes the connection from {peer}: it does not speak JSON"),
         );
     }
 
+    /// Makes this session the gateway's only subscriber, and queues the confirmation.
     fn subscribe(&mut self) {
         let mut state = self.shared.lock();
         state.subscriptions += 1;
@@ -228,23 +236,24 @@ impl<S: Schema> Session<S> {
         if earlier.is_none() {
             info!("{}: {} has subscribed at the gateway", self.shared.at, self.peer);
         }
-        self.reply(&Reply::Subscribed { line: self.line, location: self.shared.at });
+        self.queue_reply(&Reply::Subscribed { line: self.line, location: self.shared.at });
     }
 
-    fn send(&mut self, to: Loc, msg: &S::Msg) {
+    /// Queues `msg` for the node `to`, and replies to the client with `queued` or an error.
+    fn forward_to_node(&mut self, to: Loc, msg: &S::Msg) {
         let sent = self.shared.lock().sender.send(to, msg);
         match sent {
-            Ok(()) => self.reply(&Reply::Queued { line: self.line }),
+            Ok(()) => self.queue_reply(&Reply::Queued { line: self.line }),
             Err(loss) => {
                 let retry = matches!(loss, Loss::QueueFull);
                 let reason = format!("the message is not sent to `{to}`: {loss}");
-                self.reply(&Reply::Error { line: self.line, retry, reason: &reason });
+                self.queue_reply(&Reply::Error { line: self.line, retry, reason: &reason });
             }
         }
     }
 
-    fn reply(&mut self, reply: &Reply<'_>) {
-        let text = reply.text();
+    fn queue_reply(&mut self, reply: &Reply<'_>) {
+        let text = reply.to_json_line();
         self.replies += text.len();
         self.output.extend(text.as_bytes());
     }
@@ -254,6 +263,6 @@ impl<S: Schema> Session<S> {
     async fn close(&mut self) -> io::Result<()> {
         self.writer.write_all(self.output.get(self.written..).unwrap_or_default()).await?;
         self.writer.shutdown().await?;
-        self.lines.discard().await
+        self.lines.discard_rest().await
     }
 }

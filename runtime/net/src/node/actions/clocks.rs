@@ -1,13 +1,14 @@
-//! The two clocks that end a deadline.
+//! Measures deadlines with both the monotonic clock and the wall clock.
 //!
 //! The monotonic clock of most systems stands still while the machine is suspended, and the wall
-//! clock can be set back. A deadline may be early, so it is due as soon as one of them says so.
+//! clock can be set back. A deadline is allowed to fire early, so it is due as soon as either clock
+//! says so.
 
 use std::time::{Duration, SystemTime};
 
 use tokio::time::Instant;
 
-/// A reading of both clocks.
+/// A reading of both the monotonic clock and the wall clock.
 #[derive(Clone, Copy)]
 pub(super) struct Reading {
     pub monotonic: Instant,
@@ -21,8 +22,8 @@ impl Reading {
         Self { monotonic: Instant::now(), wall: SystemTime::now() }
     }
 
-    /// The longer of the times that the two clocks have counted since an earlier reading.
-    pub fn since(self, earlier: Self) -> Duration {
+    /// Returns the time elapsed since `earlier`, according to whichever clock has advanced more.
+    pub fn elapsed_since(self, earlier: Self) -> Duration {
         let wall = self.wall.duration_since(earlier.wall).unwrap_or(Duration::ZERO);
         wall.max(self.monotonic.saturating_duration_since(earlier.monotonic))
     }

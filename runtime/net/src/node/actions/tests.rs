@@ -20,7 +20,9 @@ impl Process for Offering {
     }
 
     fn offer(&self, fx: &mut Effects<u32>) -> Result<(), Fault> {
-        self.0.iter().for_each(|(pace, action)| fx.send_after(*pace, Loc::new("a"), *action));
+        for (pace, action) in &self.0 {
+            fx.send_after(*pace, Loc::new("a"), *action);
+        }
         Ok(())
     }
 
@@ -44,7 +46,7 @@ fn offer(actions: &mut Actions<u32>, offers: &[(u64, u32)]) {
         DEADLINE => Pacing::Deadline,
         _ => Pacing::Fixed,
     };
-    actions.ask(&Offering(offers.to_vec()), pacing).unwrap();
+    actions.refresh_offers(&Offering(offers.to_vec()), pacing).unwrap();
 }
 
 async fn pass(ms: u64) {
@@ -57,9 +59,9 @@ async fn the_pace_begins_with_the_offer() {
     offer(&mut actions, &[(500, 1), (9, 1)]);
     pass(499).await;
     offer(&mut actions, &[(500, 1)]);
-    assert_eq!(actions.take(), None);
+    assert_eq!(actions.take_ready(), None);
     pass(1).await;
-    assert_eq!(actions.take(), Some((0, 1)));
+    assert_eq!(actions.take_ready(), Some((0, 1)));
     // It is offered again, so the pace begins again.
     offer(&mut actions, &[(500, 1)]);
     pass(499).await;
@@ -67,10 +69,10 @@ async fn the_pace_begins_with_the_offer() {
     offer(&mut actions, &[]);
     offer(&mut actions, &[(500, 1)]);
     pass(499).await;
-    assert_eq!(actions.take(), None);
+    assert_eq!(actions.take_ready(), None);
     pass(1).await;
-    assert_eq!(actions.take(), Some((0, 1)));
-    assert_eq!((actions.next_due(), actions.take()), (None, None));
+    assert_eq!(actions.take_ready(), Some((0, 1)));
+    assert_eq!((actions.next_due(), actions.take_ready()), (None, None));
 }
 
 #[tokio::test(start_paused = true)]
@@ -79,9 +81,9 @@ async fn an_offer_that_goes_on_has_its_latest_pace_and_index() {
     offer(&mut actions, &[(500, 1), (9, 2)]);
     pass(99).await;
     offer(&mut actions, &[(500, 3), (500, 3), (100, 1)]);
-    assert_eq!(actions.take(), None);
+    assert_eq!(actions.take_ready(), None);
     pass(1).await;
-    assert_eq!([actions.take(), actions.take()], [Some((1, 1)), None]);
+    assert_eq!([actions.take_ready(), actions.take_ready()], [Some((1, 1)), None]);
 }
 
 #[tokio::test(start_paused = true)]
@@ -89,14 +91,14 @@ async fn actions_without_end_make_pauses() {
     let mut actions = Actions::new(Loc::new("a"), 1);
     let act = |actions: &mut Actions<u32>| {
         offer(actions, &[(0, 1), (0, 2)]);
-        actions.take().is_some()
+        actions.take_ready().is_some()
     };
     assert!((0..IN_A_ROW).all(|_| act(&mut actions)));
     assert!(!act(&mut actions));
     pass(1).await;
     assert!(act(&mut actions) && !act(&mut actions));
     // The effects of a message are not delayed.
-    actions.interrupted();
+    actions.reset_consecutive_count();
     assert!(act(&mut actions));
 }
 
@@ -105,7 +107,7 @@ async fn the_number_of_the_run_decides_which_is_first() {
     let order = |run| {
         let mut actions = Actions::new(Loc::new("a"), run);
         offer(&mut actions, &[1, 2, 3, 1, 4, 5, 6, 7, 8].map(|action| (0, action)));
-        std::iter::from_fn(|| actions.take()).collect::<Vec<(usize, u32)>>()
+        std::iter::from_fn(|| actions.take_ready()).collect::<Vec<(usize, u32)>>()
     };
     assert_eq!(order(1), order(1));
     assert_ne!(order(1), order(2));
@@ -123,7 +125,7 @@ async fn a_wait_is_drawn_from_its_range_when_the_offer_begins() {
         let mut waited = 0;
         loop {
             offer(&mut actions, &[(5, RANGED), (8, RANGED)]);
-            if actions.take().is_some() {
+            if actions.take_ready().is_some() {
                 break;
             }
             pass(1).await;
@@ -142,7 +144,7 @@ async fn a_deadline_precedes_timers_that_are_due() {
         pass(HOUR_MS - 1).await;
         assert_eq!(actions.take_deadline(), None);
         pass(1).await;
-        assert_eq!(actions.take(), Some((1, DEADLINE)));
+        assert_eq!(actions.take_ready(), Some((1, DEADLINE)));
     }
 }
 
@@ -171,7 +173,7 @@ async fn a_deadline_stays_expired_and_a_timer_does_not_expire() {
     let mut actions = Actions::new(Loc::new("a"), 1);
     let offers = [(HOUR_MS, 1), (HOUR_MS, DEADLINE)];
     offer(&mut actions, &offers);
-    actions.expire();
+    actions.expire_deadlines();
     offer(&mut actions, &offers);
-    assert_eq!([actions.take(), actions.take()], [Some((1, DEADLINE)), None]);
+    assert_eq!([actions.take_ready(), actions.take_ready()], [Some((1, DEADLINE)), None]);
 }

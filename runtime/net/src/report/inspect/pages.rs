@@ -1,11 +1,12 @@
-//! The states of nodes as JSON, over HTTP on loopback.
+//! Serves the states of nodes as JSON, over HTTP on a loopback address.
 //!
-//! | page | has |
+//! | endpoint | returns |
 //! |---|---|
 //! | `/state` | an object with the state of each node that has a process |
 //! | `/state/NODE` | an object with the variables of that node |
 //! | `/state/NODE/PATH` | one [part](super::select) |
 
+use std::borrow::Cow;
 use std::net::IpAddr;
 
 use evc_runtime::json::{write_str, write_value};
@@ -14,23 +15,29 @@ use hyper::body::Incoming;
 use hyper::header::HOST;
 use hyper::http::uri::Authority;
 use hyper::{Request, StatusCode};
+use percent_encoding::percent_decode_str;
 
 use super::{InspectError, Inspector, select};
-use crate::cluster::background::Background;
+use crate::background::Background;
 use crate::report::http::{self, Page, text_page, with_content_type};
 
-/// Serves the pages on a thread of their own, until the result is dropped.
+/// Serves the `/state` endpoints on their own thread, until the returned handle is dropped.
 ///
 /// # Errors
 /// If the system provides no thread.
-pub(crate) fn serve<P: Process>(
+pub(crate) fn serve_state_endpoints<P: Process>(
     socket: std::net::TcpListener,
     inspector: Inspector<P>,
 ) -> std::io::Result<Background> {
-    http::start("inspection", socket, move |request| answer(request, inspector.clone()))
+    http::start_server("inspection", socket, move |request| {
+        answer_state_request(request, inspector.clone())
+    })
 }
 
-async fn answer<P: Process>(request: Request<Incoming>, inspector: Inspector<P>) -> Page {
+async fn answer_state_request<P: Process>(
+    request: Request<Incoming>,
+    inspector: Inspector<P>,
+) -> Page {
     if !is_for_loopback(&request) {
         return text_page(
             StatusCode::FORBIDDEN,
@@ -39,11 +46,15 @@ async fn answer<P: Process>(request: Request<Incoming>, inspector: Inspector<P>)
     }
     let path = request.uri().path().trim_end_matches('/');
     let json = match path.splitn(4, '/').collect::<Vec<_>>()[..] {
-        ["", "state"] => all(&inspector).await,
-        ["", "state", node] => state(&inspector, node).await.map(|state| variables(&state)),
+        ["", "state"] => all_states_to_json(&inspector).await,
+        ["", "state", node] => {
+            state_of_node(&inspector, node).await.map(|state| variables_to_json(&state))
+        }
         ["", "state", node, part] => {
-            let value = state(&inspector, node).await.and_then(|state| select(&state, part));
-            value.map(|value| json(&value))
+            let value = state_of_node(&inspector, node)
+                .await
+                .and_then(|state| select(&state, &decode(part)));
+            value.map(|value| value_to_json(&value))
         }
         _ => Err("the pages are /state, /state/NODE and /state/NODE/PART".to_owned()),
     };
@@ -53,8 +64,9 @@ async fn answer<P: Process>(request: Request<Incoming>, inspector: Inspector<P>)
     }
 }
 
-/// Whether a request names this machine. A web page can make a browser send requests here under
-/// a name that the page controls, and could then read the answers.
+/// Returns whether the `Host` header of `request` names a loopback address. Without this check, a
+/// web page could make a browser send requests here under a name that the page controls, and read
+/// the answers.
 fn is_for_loopback(request: &Request<Incoming>) -> bool {
     let host = request.headers().get(HOST).and_then(|it| Authority::try_from(it.as_bytes()).ok());
     host.is_some_and(|authority| {
@@ -63,41 +75,49 @@ fn is_for_loopback(request: &Request<Incoming>) -> bool {
     })
 }
 
-/// The state of the node with a name.
-async fn state<P: Process>(
+/// Decodes a segment of a URL: `Z%C3%BCrich%202` becomes `Zürich 2`.
+fn decode(segment: &str) -> Cow<'_, str> {
+    percent_decode_str(segment).decode_utf8_lossy()
+}
+
+/// Returns the state of the node that a segment of a URL names.
+async fn state_of_node<P: Process>(
     inspector: &Inspector<P>,
     name: &str,
 ) -> Result<Vec<(String, Value)>, String> {
-    let node = inspector.nodes().find(|node| node.name() == name);
-    let node = node.ok_or_else(|| format!("`{name}` does not run in this program"))?;
+    let named = |name: &str| inspector.nodes().find(|node| node.name() == name);
+    let decoded = decode(name);
+    // A name with `%` of its own also works as it is.
+    let node = named(name).or_else(|| named(&decoded));
+    let node = node.ok_or_else(|| format!("`{decoded}` does not run in this program"))?;
     inspector.state(node).await.map_err(|error| error.to_string())
 }
 
-/// The states of all nodes that have a process.
-async fn all<P: Process>(inspector: &Inspector<P>) -> Result<String, String> {
+/// Returns a JSON object with the state of each node that has a process.
+async fn all_states_to_json<P: Process>(inspector: &Inspector<P>) -> Result<String, String> {
     let mut members = Vec::new();
     for node in inspector.nodes().collect::<Vec<_>>() {
         match inspector.state(node).await {
-            Ok(state) => members.push((node.name(), variables(&state))),
+            Ok(state) => members.push((node.name(), variables_to_json(&state))),
             Err(InspectError::NoProcess(_)) => {}
             Err(error) => return Err(error.to_string()),
         }
     }
-    Ok(object(members))
+    Ok(format_json_object(members))
 }
 
-fn variables(state: &[(String, Value)]) -> String {
-    object(state.iter().map(|(name, value)| (name.as_str(), json(value))))
+fn variables_to_json(state: &[(String, Value)]) -> String {
+    format_json_object(state.iter().map(|(name, value)| (name.as_str(), value_to_json(value))))
 }
 
-fn json(value: &Value) -> String {
+fn value_to_json(value: &Value) -> String {
     let mut text = String::new();
     write_value(value, &mut text);
     text
 }
 
-/// The object with some members, each with its JSON text.
-fn object<'n>(members: impl IntoIterator<Item = (&'n str, String)>) -> String {
+/// Formats a JSON object from field names and the JSON text of their values.
+fn format_json_object<'n>(members: impl IntoIterator<Item = (&'n str, String)>) -> String {
     let members = members.into_iter().map(|(name, json)| {
         let mut text = String::new();
         write_str(name, &mut text);

@@ -6,17 +6,17 @@ use hyper::body::Incoming;
 use hyper::{Request, StatusCode};
 use tokio::sync::SetOnce;
 
-use super::{MetricSources, text, unready_lines};
-use crate::cluster::background::Background;
-use crate::cluster::stop::Stopping;
+use super::{MetricSources, render_metrics, unready_lines};
+use crate::background::Background;
 use crate::report::http::{self, Page, text_page, with_content_type};
+use crate::stop::Stopping;
 
-/// The text format of Prometheus.
+/// The content type of the Prometheus text format.
 const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// The data for the pages.
+/// The data that the HTTP endpoints report.
 struct PageData {
-    /// The nodes, as soon as they run.
+    /// The metric sources of the nodes; set once the nodes run.
     nodes: SetOnce<Vec<MetricSources>>,
     stopping: Stopping,
 }
@@ -28,27 +28,28 @@ pub(crate) struct Server {
 }
 
 impl Server {
-    /// Begins to answer for nodes that do not run yet.
+    /// Starts the server on `socket`, before the nodes run.
     ///
     /// # Errors
     /// If the system provides no thread.
     pub fn start(socket: std::net::TcpListener, stopping: Stopping) -> std::io::Result<Self> {
         let data = Arc::new(PageData { nodes: SetOnce::new(), stopping });
         let shared = Arc::clone(&data);
-        let page = move |request| answer(request, Arc::clone(&shared));
-        Ok(Self { data, _thread: http::start("metrics", socket, page)? })
+        let page = move |request| answer_request(request, Arc::clone(&shared));
+        Ok(Self { data, _thread: http::start_server("metrics", socket, page)? })
     }
 
-    /// Shows the nodes, which run now.
-    pub fn show(&self, nodes: Vec<MetricSources>) {
+    /// Gives the server the metric sources of `nodes`, which are now running.
+    pub fn set_running_nodes(&self, nodes: Vec<MetricSources>) {
         assert!(self.data.nodes.set(nodes).is_ok(), "nodes begin to run once");
     }
 }
 
-async fn answer(request: Request<Incoming>, data: Arc<PageData>) -> Page {
+/// Answers a request for `/metrics`, `/health` or `/ready`.
+async fn answer_request(request: Request<Incoming>, data: Arc<PageData>) -> Page {
     match request.uri().path() {
         "/metrics" => with_content_type(
-            text_page(StatusCode::OK, text(data.nodes.wait().await)),
+            text_page(StatusCode::OK, render_metrics(data.nodes.wait().await)),
             METRICS_TYPE,
         ),
         "/health" => text_page(StatusCode::OK, "the nodes run\n"),

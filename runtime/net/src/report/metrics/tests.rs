@@ -7,7 +7,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio::time::advance;
 
-use super::{MetricSources, text};
+use super::{MetricSources, render_metrics};
 use crate::report::http::READERS_MAX;
 use crate::report::instruments::{Histogram, Instrument};
 use crate::tests::kit::{self, Running, Seen, client, config, exchange, msg, player, send, within};
@@ -113,7 +113,7 @@ async fn a_histogram_has_the_finished_operations_and_a_gauge_the_oldest_other_on
         advance(Duration::from_millis(milliseconds)).await;
     }
     let _young = histogram.start();
-    let page = text(&[node]);
+    let page = render_metrics(&[node]);
     for line in [
         "# TYPE evc_job_seconds histogram",
         "evc_job_seconds_bucket{node=\"a\",le=\"0.000125\"} 0",

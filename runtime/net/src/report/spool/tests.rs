@@ -14,7 +14,7 @@ impl Sink for Text {
         self.0.lock().unwrap().push_str(str::from_utf8(lines).unwrap());
     }
 
-    fn dropped(&mut self, lines: u64) {
+    fn report_dropped(&mut self, lines: u64) {
         self.0.lock().unwrap().push_str(&format!("{lines} dropped\n"));
     }
 }
@@ -24,7 +24,9 @@ fn lines_are_written_in_order() {
     let text = Text::default();
     let spool = Spool::start("test", text.clone()).unwrap();
     let lines: Vec<String> = (0..100_000).map(|number| format!("{number}\n")).collect();
-    lines.iter().for_each(|line| spool.push(line.as_bytes()).unwrap());
+    for line in &lines {
+        spool.push(line.as_bytes()).unwrap();
+    }
     spool.drain();
     assert!(*text.0.lock().unwrap() == lines.concat());
 }

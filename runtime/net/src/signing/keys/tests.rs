@@ -7,7 +7,7 @@ use super::*;
 
 /// The rule of RFC 8032, as it stands there.
 fn is_right(key: &VerifyingKey, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> bool {
-    let (point, scalar) = halves(signature);
+    let (point, scalar) = split_in_halves(signature);
     let Some(scalar) = Option::<Scalar>::from(Scalar::from_canonical_bytes(scalar)) else {
         return false;
     };
@@ -21,7 +21,7 @@ fn is_right(key: &VerifyingKey, message: &[u8], signature: &[u8; SIGNATURE_BYTES
 /// Whether a signature is accepted: alone, and together with many others.
 fn accepts(key: &VerifyingKey, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> bool {
     let prepared = PreparedKey::new(key.as_bytes()).expect("it is a key");
-    let alone = prepared.accepts(message, signature);
+    let alone = prepared.is_valid_signature(message, signature);
     assert_eq!(alone, is_right(key, message, signature), "{signature:?}");
     let secret = SigningKey::from_bytes(&[8; 32]);
     let other = b"another text";
@@ -61,7 +61,7 @@ fn errors_do_not_cancel_out() {
     let prepared = PreparedKey::new(key.verifying_key().as_bytes()).expect("it is a key");
     let shifted = |by: Scalar| {
         let mut signature = key.sign(b"text").to_bytes();
-        let (_, scalar): ([u8; 32], _) = halves(&signature);
+        let (_, scalar): ([u8; 32], _) = split_in_halves(&signature);
         let scalar = Scalar::from_canonical_bytes(scalar).expect("it is one") + by;
         signature[32..].copy_from_slice(scalar.as_bytes());
         signature

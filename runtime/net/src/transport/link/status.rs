@@ -1,4 +1,4 @@
-//! The state of the connection of a link, for senders that must know whether a message can leave.
+//! The status of a link's connection, for senders that must know whether a message can be sent.
 
 use std::sync::Arc;
 
@@ -17,9 +17,9 @@ pub(crate) struct LinkStatus {
 pub(super) enum State {
     /// The link has no connection, and does not try to make one.
     Idle,
-    /// Its last attempt has failed.
+    /// The last connection attempt failed.
     Failing,
-    /// It is connected to a peer with these messages.
+    /// The link is connected to a peer with these message types.
     Connected(Arc<Table>),
 }
 
@@ -33,12 +33,13 @@ impl LinkStatus {
     }
 
     /// Completes when a sender waits for a connection.
-    pub(super) async fn wanted(&self) {
+    pub(super) async fn wait_until_wanted(&self) {
         self.wanted.notified().await;
     }
 
-    /// The messages of the peer, if the link is connected. An idle link tries to connect first.
-    pub async fn peer(&self) -> Option<Arc<Table>> {
+    /// Returns the peer's message table if the link is connected, and `None` if it is failing. An
+    /// idle link tries to connect first.
+    pub async fn wait_for_peer_table(&self) -> Option<Arc<Table>> {
         let mut states = self.state.subscribe();
         loop {
             match &*states.borrow_and_update() {

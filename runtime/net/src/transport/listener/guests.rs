@@ -1,7 +1,7 @@
-//! Both ends of the connection on which a guest gets its outputs.
+//! Both ends of the connection on which a guest receives its outputs.
 //!
 //! A guest has no address. It connects to each node, and the node writes the outputs for the guest
-//! to that connection, in the numbers of its own messages. Outputs for a guest that is not
+//! to that connection, encoded with the node's own message table. Outputs for a guest that is not
 //! connected are lost.
 
 use std::convert::Infallible;
@@ -15,22 +15,22 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
 use super::{Shared, report_panic};
+use crate::connection::Connection;
+use crate::frame::{self, FrameError};
+use crate::handshake::{HANDSHAKE_TIME_MAX, Hello, MessageId, Negotiated, TAKEN};
+use crate::queue::Queue;
 use crate::report::observe::{DialError, Rejection};
-use crate::transport::connection::Connection;
-use crate::transport::frame::{self, FrameError};
-use crate::transport::handshake::{HANDSHAKE_TIME_MAX, Hello, MessageId, Negotiated, TAKEN};
 use crate::transport::link::{BACK_OFF, Link, LinkContext, PEER_TIMEOUT, Route, dial};
-use crate::transport::queue::Queue;
 use crate::versions::Purpose;
 
-/// The greatest number of connections of guests to one node. A guest has two. They do not count
-/// among those of other locations.
+/// The maximum number of guest connections to one node. Each guest uses two. They do not count
+/// towards the limit for other locations.
 pub const GUEST_CONNECTIONS_MAX: usize = 512;
 
 /// A token that a guest drops when it has tried to reach a node for the first time.
 pub(crate) type FirstAttempt = mpsc::Sender<Infallible>;
 
-/// A queue that ends with its writer, even if the task of the writer is aborted.
+/// A guard that closes a queue when its writer ends, even if the writer's task is aborted.
 struct Closing(Arc<Queue>);
 
 impl Drop for Closing {
@@ -55,14 +55,14 @@ impl<S: Schema> Shared<S> {
                 let written = self.write_outputs(stream, hello.from).await;
                 written.map_err(|error| Rejection::Frame(FrameError::Cut(error)))
             }
-            _ => self.take_frames(stream, hello, negotiated, is_local).await,
+            _ => self.receive_frames(stream, hello, negotiated, is_local).await,
         }
     }
 
     /// Writes the outputs for a guest, until it leaves or connects again.
     async fn write_outputs(&self, mut stream: BufReader<Connection>, guest: Loc) -> io::Result<()> {
         let Closing(queue) = &Closing(Arc::default());
-        self.guest_links.add(guest, Link::over(queue));
+        self.guest_links.add(guest, Link::from_queue(queue));
         let mut frames = vec![TAKEN];
         let mut count = 0;
         loop {
@@ -71,18 +71,18 @@ impl<S: Schema> Shared<S> {
                 stream.flush().await
             };
             timeout(PEER_TIMEOUT, written).await??;
-            self.reporter.counters.sent(count);
+            self.reporter.counters.count_sent(count);
             tokio::select! {
                 biased;
                 // A guest sends nothing here.
                 _ = stream.read_u8() => return Ok(()),
-                more = queue.wait() => if !more {
+                more = queue.wait_for_messages() => if !more {
                     return Ok(());
                 },
             }
-            frame::empty(&mut frames);
-            queue.take(&mut frames);
-            count = frame::whole(&frames).messages;
+            frame::reset_buffer(&mut frames);
+            queue.take_all(&mut frames);
+            count = frame::count_complete_frames(&frames).messages;
         }
     }
 
@@ -90,10 +90,10 @@ impl<S: Schema> Shared<S> {
     pub(super) async fn receive_all_outputs(self: &Arc<Self>, first_attempt: FirstAttempt) {
         let mut subscriptions = JoinSet::new();
         for peer in self.directory.peers().into_iter().filter(|peer| !peer.external) {
-            let Some(address) = self.directory.follow(peer.loc) else { continue };
+            let Some(address) = self.directory.watch_address(peer.loc) else { continue };
             let keys = Arc::clone(&self.verifier.keys);
             let route = Route {
-                hello: Hello { to: peer.loc, ..self.policy.hello(MessageId::begin()) },
+                hello: Hello { to: peer.loc, ..self.policy.outgoing_hello(MessageId::begin()) },
                 link_context: LinkContext {
                     versions: Arc::clone(&self.versions),
                     keys,
@@ -122,25 +122,25 @@ impl<S: Schema> Shared<S> {
         let mut failing = None;
         let mut pause = BACK_OFF.0;
         loop {
-            let address = route.address.now();
-            let subscribed = subscribe(&route).await;
+            let address = route.address.current();
+            let subscribed = subscribe_to_outputs(&route).await;
             drop(first_attempt.take());
             match subscribed {
                 Ok((stream, negotiated)) => {
-                    self.reporter.reached(node, &address, failing.take().is_some());
+                    self.reporter.report_connected(node, &address, failing.take().is_some());
                     pause = BACK_OFF.0;
                     let hello = Hello { from: node, to: self.reporter.at, ..route.hello };
                     if let Err(rejection) =
-                        self.take_frames(stream, hello, &negotiated, false).await
+                        self.receive_frames(stream, hello, &negotiated, false).await
                     {
                         let error = DialError::Cut(io::Error::other(rejection));
                         failing = Some(error.cause());
-                        self.reporter.unreached(node, &address, &error, true);
+                        self.reporter.report_unreachable(node, &address, &error, true);
                     }
                 }
                 Err(error) => {
                     let has_changed = failing.replace(error.cause()) != failing;
-                    self.reporter.unreached(node, &address, &error, has_changed);
+                    self.reporter.report_unreachable(node, &address, &error, has_changed);
                 }
             }
             sleep(pause).await;
@@ -149,8 +149,11 @@ impl<S: Schema> Shared<S> {
     }
 }
 
-/// Connects to a node, and waits until the node sends the guest's outputs there.
-async fn subscribe(route: &Route) -> Result<(BufReader<Connection>, Negotiated), DialError> {
+/// Connects to a node as a guest, and waits until the node confirms that it will send the guest's
+/// outputs on this connection.
+async fn subscribe_to_outputs(
+    route: &Route,
+) -> Result<(BufReader<Connection>, Negotiated), DialError> {
     let (connection, negotiated) = dial(route, Purpose::Outputs).await?;
     let mut stream = BufReader::new(connection);
     let confirmed = async {

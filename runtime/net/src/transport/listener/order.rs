@@ -24,7 +24,7 @@ const DRAIN_TIME: Duration = Duration::from_millis(10);
 /// The connections of each location that have not been told to close, the oldest first.
 pub(crate) struct ConnectionOrder {
     open: Mutex<BTreeMap<Loc, VecDeque<Entry>>>,
-    /// How many each location may have.
+    /// The maximum number of connections for each location.
     open_max: usize,
 }
 
@@ -46,18 +46,19 @@ pub(crate) struct ConnectionGuard {
 }
 
 impl ConnectionOrder {
-    /// Allows each location `open_max` connections.
+    /// Creates an empty set that allows each location `open_max` connections.
     pub fn new(open_max: usize) -> Self {
         Self { open: Mutex::default(), open_max }
     }
 
-    /// Waits until the previous connection with the same `from` and `run` has closed.
-    pub async fn wait(&self, from: Loc, run: u64) -> ConnectionGuard {
+    /// Registers a new connection, and waits until the previous connection with the same `from` and
+    /// `run` has closed.
+    pub async fn wait_for_turn(&self, from: Loc, run: u64) -> ConnectionGuard {
         let (tell, close) = oneshot::channel();
         let (end, closed) = oneshot::channel();
         let is_used = Arc::<AtomicBool>::default();
         let entry = Entry { run, is_used: Arc::clone(&is_used), close: tell, closed };
-        if let Some(old) = self.enter(from, entry) {
+        if let Some(old) = self.register(from, entry) {
             drop(old.close);
             // An error is the expected signal: the other end is dropped.
             drop(old.closed.await);
@@ -65,15 +66,17 @@ impl ConnectionOrder {
         ConnectionGuard { is_used, close, _closed: end }
     }
 
-    /// Adds a connection, and returns the one of the same run that it replaces.
-    fn enter(&self, from: Loc, new: Entry) -> Option<Entry> {
+    /// Adds the connection `new` of `from`, and returns the connection of the same run that it
+    /// replaces. Closes an old connection if `from` has too many.
+    fn register(&self, from: Loc, new: Entry) -> Option<Entry> {
         let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
         let open = open.entry(from).or_default();
         open.retain(|entry| !entry.close.is_closed());
         let old = open.iter().position(|entry| entry.run == new.run).and_then(|at| open.remove(at));
         if open.len() >= self.open_max {
             let is_unused = |entry: &Entry| !entry.is_used.load(Ordering::Relaxed);
-            // A few unused connections are probably new, and about to bring their message.
+            // If only a few connections are unused, they are probably new and about to deliver a
+            // message.
             let is_mostly_unused =
                 2 * open.iter().filter(|entry| is_unused(entry)).count() > open.len();
             let oldest = open.iter().position(|entry| !is_mostly_unused || is_unused(entry));
@@ -93,7 +96,7 @@ impl ConnectionGuard {
 
     /// Completes `DRAIN_TIME` after the connection is told to close. The listener races this
     /// against the next read, so it may be cancelled and called again.
-    pub async fn expired(&mut self) {
+    pub async fn wait_until_expired(&mut self) {
         if !self.close.is_terminated() {
             let Err(_) = (&mut self.close).await;
         }

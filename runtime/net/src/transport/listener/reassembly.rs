@@ -16,10 +16,10 @@ use tokio::io::{AsyncBufReadExt, AsyncRead, BufReader};
 use tokio::sync::{Mutex, OwnedMutexGuard, Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 
-use crate::transport::frame::{self, FrameError, PAYLOAD_BYTES_MAX};
-use crate::transport::socket::PEER_TIMEOUT;
+use crate::frame::{self, FrameError, PAYLOAD_BYTES_MAX};
+use crate::socket::PEER_TIMEOUT;
 
-/// The total length of the long frames that a listener reads at one time.
+/// The maximum total length of the long frames that a listener reads at one time.
 const BUDGET_BYTES: usize = 4 * PAYLOAD_BYTES_MAX;
 
 /// How much of a frame has to arrive within [`PEER_TIMEOUT`]. Frames beyond this length are long.
@@ -32,7 +32,8 @@ pub(crate) struct Budget {
     locations: std::sync::Mutex<BTreeMap<Loc, Arc<Mutex<()>>>>,
 }
 
-/// The part of a budget that a frame occupies until this is dropped; nothing for a short frame.
+/// The part of the memory budget that a frame occupies until this value is dropped. A short frame
+/// occupies none.
 #[derive(Default)]
 pub(crate) struct Share<'b> {
     _held: Option<(OwnedMutexGuard<()>, SemaphorePermit<'b>)>,
@@ -43,16 +44,18 @@ impl Budget {
         Self { bytes: Semaphore::new(BUDGET_BYTES), locations: std::sync::Mutex::default() }
     }
 
-    fn lock_of(&self, loc: Loc) -> Arc<Mutex<()>> {
+    fn lock_for_location(&self, loc: Loc) -> Arc<Mutex<()>> {
         let mut locations = self.locations.lock().unwrap_or_else(PoisonError::into_inner);
         Arc::clone(locations.entry(loc).or_default())
     }
 
-    async fn share(&self, from: Loc, length: usize) -> Share<'_> {
+    /// Waits until the budget has room for a frame of `length` bytes from `from`, and reserves it.
+    /// A short frame needs no reservation.
+    async fn reserve_share(&self, from: Loc, length: usize) -> Share<'_> {
         if length <= PIECE_BYTES {
             return Share::default();
         }
-        let location = self.lock_of(from).lock_owned().await;
+        let location = self.lock_for_location(from).lock_owned().await;
         let length = u32::try_from(length).expect("the length of a frame has 32 bits");
         let bytes = self.bytes.acquire_many(length).await.expect("a budget is never closed");
         Share { _held: Some((location, bytes)) }
@@ -73,7 +76,7 @@ impl<'b> Reassembly<'b> {
     ///
     /// # Errors
     /// If the connection fails, ends or falls silent within a frame, or the frame is too long.
-    pub async fn read(
+    pub async fn read_frame(
         &self,
         input: &mut BufReader<impl AsyncRead + Unpin>,
         payload: &mut Vec<u8>,
@@ -84,18 +87,19 @@ impl<'b> Reassembly<'b> {
         if frame::take_buffered(input, payload) {
             return Ok(Some(Share::default()));
         }
-        let length = self.in_time(frame::read_length(input)).await?;
-        let share = self.budget.share(self.from, length).await;
+        let length = self.with_read_timeout(frame::read_length(input)).await?;
+        let share = self.budget.reserve_share(self.from, length).await;
         payload.clear();
         payload.reserve_exact(length);
         while payload.len() < length {
             let piece = PIECE_BYTES.min(length - payload.len());
-            self.in_time(frame::read_more(input, piece, payload)).await?;
+            self.with_read_timeout(frame::read_more(input, piece, payload)).await?;
         }
         Ok(Some(share))
     }
 
-    async fn in_time<T>(
+    /// Waits for `read`, and fails if a remote peer stalls for `PEER_TIMEOUT`.
+    async fn with_read_timeout<T>(
         &self,
         read: impl Future<Output = Result<T, FrameError>>,
     ) -> Result<T, FrameError> {

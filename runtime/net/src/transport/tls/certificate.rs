@@ -19,19 +19,19 @@ pub const DAY: u64 = 24 * 60 * 60;
 /// short life is due in its last third.
 const RENEWAL_TIME_MAX: u64 = 30 * DAY;
 
-/// A time of the calendar, in seconds of Unix time.
+/// A wall-clock time, in seconds of Unix time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Time(pub u64);
 
 impl Time {
-    /// The time of the system's clock, by which TLS judges certificates.
+    /// Returns the time of the system clock, against which TLS checks certificates.
     pub fn now() -> Self {
         Self(UnixTime::now().as_secs())
     }
 }
 
 impl fmt::Display for Time {
-    /// The time as in RFC 3339, up to the year 9999.
+    /// Formats the time as in RFC 3339, up to the year 9999.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match DateTime::from_unix_duration(Duration::from_secs(self.0)) {
             Ok(time) => write!(f, "{time}"),
@@ -40,14 +40,14 @@ impl fmt::Display for Time {
     }
 }
 
-/// The stage of a certificate's life.
+/// Whether a certificate is valid, due for renewal, or expired.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Validity {
-    /// It has not expired, and will not do so soon.
+    /// The certificate has not expired, and will not expire soon.
     Valid,
-    /// It expires soon, and should be renewed.
+    /// The certificate expires soon, and should be renewed.
     Due,
-    /// It has expired.
+    /// The certificate has expired.
     Expired,
 }
 
@@ -65,57 +65,59 @@ pub struct Certificate {
 }
 
 impl Certificate {
-    /// The certificates of a file, at least one.
+    /// Reads all certificates in the PEM file at `path`; there is at least one.
     ///
     /// # Errors
     /// If the file cannot be read, has no certificate, or has a malformed one.
     pub fn read(path: &Path) -> Result<Vec<Self>, ConfigError> {
-        let pem = pem::read(path).map_err(|error| unusable(path, error))?;
+        let pem = pem::read(path).map_err(|error| unusable_file_error(path, error))?;
         let mut found = Vec::new();
         for der in CertificateDer::pem_slice_iter(&pem) {
-            let der = der.map_err(|error| unusable(path, error))?;
-            found.push(Self::parse(&der).map_err(|problem| unusable(path, problem))?);
+            let der = der.map_err(|error| unusable_file_error(path, error))?;
+            found.push(Self::parse(&der).map_err(|problem| unusable_file_error(path, problem))?);
         }
         if found.is_empty() {
-            return Err(unusable(path, "there is no certificate in it"));
+            return Err(unusable_file_error(path, "there is no certificate in it"));
         }
         Ok(found)
     }
 
-    /// The certificate with an encoding in DER.
+    /// Parses a certificate in DER encoding.
     ///
     /// # Errors
     /// Why the bytes are not a certificate.
     pub fn parse(der: &[u8]) -> Result<Self, String> {
-        Self::fields(der).map_err(|error| format!("a certificate is malformed: {error}"))
+        Self::parse_fields(der).map_err(|error| format!("a certificate is malformed: {error}"))
     }
 
-    fn fields(der: &[u8]) -> der::Result<Self> {
-        let signed = elements(AnyRef::from_der(der)?)?;
-        let mut fields = elements(*signed.first().ok_or(ErrorKind::Failed)?)?;
+    fn parse_fields(der: &[u8]) -> der::Result<Self> {
+        let signed = decode_sequence(AnyRef::from_der(der)?)?;
+        let mut fields = decode_sequence(*signed.first().ok_or(ErrorKind::Failed)?)?;
         // The version is optional.
         fields.retain(|field| !field.tag().is_context_specific());
         let [_serial, _algorithm, issuer, validity, subject, public_key] = fields[..] else {
             return Err(ErrorKind::Failed.into());
         };
-        let [start, end] = elements(validity)?[..] else { return Err(ErrorKind::Failed.into()) };
+        let [start, end] = decode_sequence(validity)?[..] else {
+            return Err(ErrorKind::Failed.into());
+        };
         Ok(Self {
             der: der.to_vec().into(),
             issuer: issuer.value().to_vec(),
             subject: subject.value().to_vec(),
             public_key: public_key.value().to_vec(),
-            // The reader has no times before 1970, with which a certificate may start.
-            start: time(start).unwrap_or(Time(0)),
-            end: time(end)?,
+            // A certificate may start before 1970, which the DER reader cannot represent.
+            start: decode_time(start).unwrap_or(Time(0)),
+            end: decode_time(end)?,
         })
     }
 
-    /// The last second in which it is valid.
+    /// Returns the last second in which the certificate is valid.
     pub fn end(&self) -> Time {
         self.end
     }
 
-    /// Its stage at a time.
+    /// Returns whether the certificate is valid, due for renewal or expired at the time `now`.
     pub fn validity(&self, now: Time) -> Validity {
         let renewal_time = RENEWAL_TIME_MAX.min(self.end.0.saturating_sub(self.start.0) / 3);
         match self.end.0.checked_sub(now.0) {
@@ -125,24 +127,26 @@ impl Certificate {
         }
     }
 
-    /// Whether it names the subject of `authority` as its issuer. No signature is verified.
+    /// Returns whether this certificate names the subject of `authority` as its issuer. No
+    /// signature is verified.
     pub fn names_as_issuer(&self, authority: &Self) -> bool {
         self.issuer == authority.subject
     }
 
-    /// Whether both have the same subject and public key, so that one can replace the other.
+    /// Returns whether this certificate and `other` have the same subject and public key, so that
+    /// one can replace the other.
     pub fn has_subject_of(&self, other: &Self) -> bool {
         self.subject == other.subject && self.public_key == other.public_key
     }
 
-    /// Its encoding in DER.
+    /// Returns the DER encoding of the certificate.
     pub fn der(&self) -> &[u8] {
         &self.der
     }
 }
 
-/// The elements of a sequence.
-fn elements(sequence: AnyRef<'_>) -> der::Result<Vec<AnyRef<'_>>> {
+/// Decodes the elements of a DER `sequence`.
+fn decode_sequence(sequence: AnyRef<'_>) -> der::Result<Vec<AnyRef<'_>>> {
     sequence.tag().assert_eq(Tag::Sequence)?;
     let mut reader = SliceReader::new(sequence.value())?;
     let mut elements = Vec::new();
@@ -152,7 +156,7 @@ fn elements(sequence: AnyRef<'_>) -> der::Result<Vec<AnyRef<'_>>> {
     Ok(elements)
 }
 
-fn time(encoded: AnyRef<'_>) -> der::Result<Time> {
+fn decode_time(encoded: AnyRef<'_>) -> der::Result<Time> {
     let since_1970 = match encoded.tag() {
         Tag::UtcTime => encoded.decode_as::<UtcTime>()?.to_unix_duration(),
         _ => encoded.decode_as::<GeneralizedTime>()?.to_unix_duration(),
@@ -160,7 +164,7 @@ fn time(encoded: AnyRef<'_>) -> der::Result<Time> {
     Ok(Time(since_1970.as_secs()))
 }
 
-/// The error for a file that cannot be used.
-pub(super) fn unusable(path: &Path, problem: impl fmt::Display) -> ConfigError {
+/// Returns the error for a certificate or key file at `path` that cannot be used.
+pub(super) fn unusable_file_error(path: &Path, problem: impl fmt::Display) -> ConfigError {
     ConfigError::Certificate { path: path.display().to_string(), problem: problem.to_string() }
 }

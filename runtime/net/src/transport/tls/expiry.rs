@@ -1,4 +1,4 @@
-//! The reports about certificates that expire: lines of the log, and readiness.
+//! Reports expiring certificates in the log and in the node's readiness.
 
 use evc_runtime::Loc;
 use tracing::{error, warn};
@@ -7,16 +7,16 @@ use super::certificate::{DAY, Time, Validity};
 use super::keyring::Keyring;
 use crate::report::readiness::{Readiness, Unready};
 
-/// The state of the reports about one location's keyring.
+/// A record of what was last logged about the expiry of one location's certificates.
 #[derive(Default)]
 pub(super) struct Reports {
-    /// The validity of each dependency at the last lines of the log, and the time of these.
+    /// The validity of each certificate when it was last logged, and the time of that.
     logged: Option<([Validity; 2], Time)>,
 }
 
 impl Reports {
-    /// Sets the readiness. Logs the certificates that are due or expired: at each change, and once
-    /// a day.
+    /// Updates `readiness` from the certificates in `keyring`. Logs those that are due for renewal
+    /// or expired, at each change and once a day.
     pub fn update(&mut self, at: Loc, keyring: &Keyring, readiness: &Readiness, now: Time) {
         let dependencies = keyring.dependencies();
         let validities = dependencies.each_ref().map(|it| it.certificate.validity(now));
@@ -29,7 +29,7 @@ impl Reports {
         self.logged = Some((validities, now));
         let fix = "renew it with `evc certs`, and send SIGHUP";
         for (dependency, validity) in dependencies.iter().zip(validities) {
-            let expiry = dependency.expiry(now);
+            let expiry = dependency.describe_expiry(now);
             match validity {
                 Validity::Valid => {}
                 Validity::Due => warn!("{at}: the certificate {expiry}; {fix}"),

@@ -59,7 +59,7 @@ where
     P: Process<Msg = S::Msg>,
 {
     let program = Program::new(system, params, sources).expect("the parameters are well typed");
-    let program = program.stored(system, sources);
+    let program = program.with_storage(system, sources);
     let messages = program.schema();
     assert_eq!(schema.fingerprint(), messages.fingerprint());
     let mut rng = Rng::new(seed);

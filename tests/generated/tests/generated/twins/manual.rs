@@ -31,7 +31,8 @@ fn system(shown: &Shown) -> (SourceMap, System) {
     let (name, _) = shown.texts.last().expect("there is a text");
     let analysis = evc_driver::analyse(&memory, name).expect("the text is there");
     let usual = evc_driver::lower(&analysis).expect("the build script has lowered it");
-    let system = if shown.has_passes { usual } else { FewerPasses::of(&analysis, &usual).system };
+    let system =
+        if shown.has_passes { usual } else { FewerPasses::lower(&analysis, &usual).system };
     (analysis.sources, system)
 }
 
@@ -76,7 +77,7 @@ fn exercise<P: Process>(
 fn interpreted(shown: &Shown, seed: u64, loc: Loc) -> impl Process {
     let (sources, system) = system(shown);
     let program = Program::new(&system, compare::params(&system, seed), &sources);
-    let program = program.expect("the parameters are well typed").stored(&system, &sources);
+    let program = program.expect("the parameters are well typed").with_storage(&system, &sources);
     program.at(loc).expect("generated Rust has installed it").expect("so it has a process")
 }
 

@@ -5,7 +5,7 @@
 
 use evc_runtime::rng::Rng;
 
-use crate::model::values::below;
+use crate::model::values::random_index;
 
 /// The declarations in front of the expressions.
 pub(super) const PREAMBLE: &str = "specification drawn
@@ -375,12 +375,12 @@ impl Type {
 
     /// An expression in which at most so many rules are nested.
     fn draw(&self, depth: usize, rng: &mut Rng) -> String {
-        if depth == 0 || below(rng, 5) < 2 {
+        if depth == 0 || random_index(rng, 5) < 2 {
             let first = self.rules().next().unwrap();
-            let input = below(rng, self.inputs.len().max(1));
+            let input = random_index(rng, self.inputs.len().max(1));
             return (*self.inputs.get(input).unwrap_or(&first)).to_owned();
         }
-        let rule = self.rules().nth(below(rng, self.rules().count())).unwrap();
+        let rule = self.rules().nth(random_index(rng, self.rules().count())).unwrap();
         format!("(({}) : {})", filled(rule, depth - 1, rng), self.text)
     }
 }

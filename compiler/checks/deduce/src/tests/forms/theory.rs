@@ -52,7 +52,7 @@ fn a_state_without_a_lemma_gets_one_input() {
     composed("if n > 0 & n < 5 then {n} else {0}").gives("proved");
     composed("{n; 0}").gives(&format!("at `{machine}`: on `go`, the solver cannot show that this"));
     composed("{k | k in from-upto 0 n}").gives(&format!("at `{machine}`: one event may give"));
-    offering("Prior(go'base)").gives("at `Prior(go'base)`: such proofs support only");
+    offering("Prior(go'base)").gives("at `Prior(go'base)`: path-by-path proofs support only");
 }
 
 #[test]
@@ -226,7 +226,8 @@ fn an_invariant_on_one_node_follows_from_the_lemmas() {
     claiming("invariant it on n in note'base == n > 0").gives("proved");
     claiming("invariant it on n in note'base == n > 1").gives("it fails from its premises");
     claiming("invariant it on n in go'base == n > 0").gives("at `it`: no lemma says");
-    claiming("invariant it on a and b in P'state == a = b").gives("at `it`: of the properties");
+    claiming("invariant it on a and b in P'state == a = b")
+        .gives("at `it`: path-by-path proofs support a property only if");
 }
 
 #[test]

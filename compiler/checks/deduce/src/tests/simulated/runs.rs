@@ -8,7 +8,7 @@ use evc_interp::{Machine, Message, Program};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Loc, Process, Signed, Value};
 
-use crate::model::values::below;
+use crate::model::values::random_index;
 
 /// A message with its destination.
 pub(super) type Letter = (Loc, Message);
@@ -76,7 +76,7 @@ impl<'d> Run<'d> {
         let flight = inputs.into_iter().map(|input| (input, 5)).collect();
         let boots = nodes.keys().map(|loc| (*loc, boot.clone())).collect();
         let messages = deployment.analysis.hir.messages.iter();
-        let eagerness = messages.map(|_| [1, 4, 20][below(rng, 3)]).collect();
+        let eagerness = messages.map(|_| [1, 4, 20][random_index(rng, 3)]).collect();
         let is_silent = liar.is_some_and(|liar| liar.is_silent);
         let liar = liar.map(|liar| Loc::new(liar.name));
         Self { deployment, liar, is_silent, nodes, boots, flight, heard: Vec::new(), eagerness }
@@ -86,7 +86,7 @@ impl<'d> Run<'d> {
     pub(super) fn step(&mut self, rng: &mut Rng) -> Step {
         loop {
             let may_lie = self.liar.is_some() && self.boots.is_empty() && !self.heard.is_empty();
-            let is_lie = may_lie && below(rng, 8) == 0;
+            let is_lie = may_lie && random_index(rng, 8) == 0;
             let (loc, message) = if is_lie { self.lie(rng) } else { self.next(rng) };
             let Some(node) = self.nodes.get_mut(&loc) else { continue };
             let mut effects = Effects::new();
@@ -122,10 +122,10 @@ impl<'d> Run<'d> {
         }
         let offers = self.nodes.values().flat_map(|node| &node.offers);
         let offers = offers.map(|offer| (offer, self.eagerness[kind(offer)]));
-        let copy = self.heard.get(below(rng, self.heard.len().max(1))).map(|old| (old, 10));
+        let copy = self.heard.get(random_index(rng, self.heard.len().max(1))).map(|old| (old, 10));
         let flight = self.flight.iter().map(|(letter, weight)| (letter, *weight));
         let all: Vec<(&Letter, usize)> = flight.chain(offers).chain(copy).collect();
-        let mut rest = below(rng, all.iter().map(|(_, weight)| weight).sum());
+        let mut rest = random_index(rng, all.iter().map(|(_, weight)| weight).sum());
         let mut at = 0;
         while rest >= all[at].1 {
             rest -= all[at].1;
@@ -140,8 +140,9 @@ impl<'d> Run<'d> {
 
     /// A forgery of one of the latest messages, for any node.
     fn lie(&self, rng: &mut Rng) -> Letter {
-        let (_, message) = &self.heard[self.heard.len() - 1 - below(rng, self.heard.len().min(30))];
-        let to = *self.nodes.keys().nth(below(rng, self.nodes.len())).unwrap();
+        let (_, message) =
+            &self.heard[self.heard.len() - 1 - random_index(rng, self.heard.len().min(30))];
+        let to = *self.nodes.keys().nth(random_index(rng, self.nodes.len())).unwrap();
         (to, Message { body: forged(&message.body, self.liar.unwrap(), rng), ..message.clone() })
     }
 }
@@ -158,13 +159,13 @@ fn forged(value: &Value, liar: Loc, rng: &mut Rng) -> Value {
         Value::Tuple(parts) => Value::tuple(all(parts)),
         Value::List(parts) => Value::list(all(parts)),
         Value::Record(record) => record.fields().with(all(record.values())),
-        Value::Int(number) => Value::Int(number + [-1, 0, 0, 0, 1][below(rng, 5)]),
+        Value::Int(number) => Value::Int(number + [-1, 0, 0, 0, 1][random_index(rng, 5)]),
         Value::Inl(inner) => Value::Inl(forged(inner, liar, rng).into()),
-        Value::Signed(signed) if *signed.signer() == liar || below(rng, 3) > 0 => {
+        Value::Signed(signed) if *signed.signer() == liar || random_index(rng, 3) > 0 => {
             Value::Signed(Signed::new(liar, forged(signed.content(), liar, rng)))
         }
         Value::Map(map) => {
-            let entry = |(key, value): (&Value, &Value)| match below(rng, 6) {
+            let entry = |(key, value): (&Value, &Value)| match random_index(rng, 6) {
                 0 => None,
                 1 => Some((forged(key, liar, rng), forged(value, liar, rng))),
                 _ => Some((key.clone(), value.clone())),

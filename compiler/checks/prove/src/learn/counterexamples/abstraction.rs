@@ -9,17 +9,17 @@ use evc_solver::Solver;
 
 use super::cube::{Cube, Literal};
 use super::predicates::{Kind, Predicate};
-use crate::candidates::{Candidate, CandidateGenerator};
 use crate::claim::Claim;
 use crate::induction::Induction;
-use crate::method::selection::SELECTION;
-use crate::problem::{Conjecture, Problem};
-use crate::proof::{assumptions, check_states};
-use crate::state::When;
-use crate::symbols::{AxiomGroup, Declared};
-use crate::term::{Term, Variable};
+use crate::induction::method::selection::SELECTION;
+use crate::invariants::candidates::{Candidate, CandidateGenerator};
+use crate::logic::symbols::{AxiomGroup, Declared};
+use crate::logic::term::{Term, Variable};
+use crate::logic::value::parts_of_type;
+use crate::proof::{check_value_at_uses, encode_assumptions};
 use crate::theory::Theory;
-use crate::value::parts;
+use crate::theory::problem::{Conjecture, Problem};
+use crate::theory::state::When;
 
 /// A value for the initial state, the pre-state and each post-state.
 #[derive(Clone)]
@@ -40,14 +40,14 @@ impl<T> PerState<T> {
     }
 }
 
-/// A term for which a diagram has a variable.
+/// A term that is represented by a variable in the cube (diagram) of a counterexample.
 #[derive(Clone)]
 pub(super) struct Element {
     pub(super) ty: Ty,
     pub(super) term: Term,
 }
 
-/// A step.
+/// A step of the transition system.
 pub(super) struct Transition {
     /// The index of its message; `None` for the boot message.
     message: Option<usize>,
@@ -57,13 +57,14 @@ pub(super) struct Transition {
     pub(super) guard: Term,
     /// The facts about its event.
     pub(super) event: Term,
-    /// Its location, and then the parts of its message.
+    /// The step's location, followed by the parts of its message.
     pub(super) elements: Vec<Element>,
 }
 
 impl Transition {
-    /// Whether `kind` is that of the `was-sent` predicates for the step's message.
-    pub(super) fn receives(&self, kind: &Kind) -> bool {
+    /// Returns whether `kind` is the kind of the `was-sent` predicates for the message that this
+    /// step receives.
+    pub(super) fn receives_message_of(&self, kind: &Kind) -> bool {
         matches!(kind, Kind::Sent(message) if self.message == Some(*message))
     }
 }
@@ -71,7 +72,7 @@ impl Transition {
 /// A claim of the specification.
 pub(super) struct NamedTarget {
     pub(super) name: String,
-    /// Its negation.
+    /// The states that violate the claim.
     pub(super) target: Target,
 }
 
@@ -79,11 +80,12 @@ pub(super) struct NamedTarget {
 #[derive(Clone)]
 pub(super) struct Target {
     pub(super) constants: Vec<Variable>,
-    /// The variables of a cube by their indices, or the values and locations in a claim.
+    /// For a cube, its variables in index order. For a claim, the values and locations that it
+    /// mentions.
     pub(super) elements: Vec<Element>,
-    /// The formula about the constants.
+    /// The formula that defines the set, in terms of `constants`.
     pub(super) formula: PerState<Term>,
-    /// The cube, if it is one.
+    /// The cube, if the target is a cube rather than a claim.
     pub(super) cube: Option<Cube>,
 }
 
@@ -94,7 +96,7 @@ pub(super) struct Abstraction {
     /// The assumptions at the start.
     pub(super) assumed_at_start: Term,
     pub(super) transitions: Vec<Transition>,
-    /// The predicates, without those that mean the same as another.
+    /// The predicates, with duplicates of the same meaning removed.
     pub(super) predicates: Vec<Predicate>,
     /// The parameters of each predicate.
     pub(super) params: Vec<Vec<Variable>>,
@@ -104,8 +106,8 @@ pub(super) struct Abstraction {
 }
 
 impl Abstraction {
-    /// The abstraction for the `claims` of a problem. The last lemmas of the problem state the
-    /// `predicates`, and the `proved` claims are assumed. Returns `None` if a predicate applies
+    /// Builds the abstraction for the `claims` of `problem`. The last lemmas of the problem state
+    /// the `predicates`, and the `proved` claims are assumed. Returns `None` if a predicate applies
     /// `value-at` to a class that is not a state.
     pub(super) fn new(
         problem: &Problem,
@@ -115,17 +117,18 @@ impl Abstraction {
         solver: &mut Solver,
     ) -> io::Result<Option<Self>> {
         let Problem { system, conjectures, .. } = problem;
-        let lowered = problem.lowered();
-        let theory = &mut problem.theory();
-        let (transitions, _) = &problem.transitions(theory);
-        if check_states(problem, transitions).is_err() {
+        let lowered = problem.lowered_claims();
+        let theory = &mut problem.new_theory();
+        let (transitions, _) = &problem.encode_transitions(theory);
+        if check_value_at_uses(problem, transitions).is_err() {
             return Ok(None);
         }
-        let assumptions = &assumptions(theory, lowered, transitions, &problem.negated_assumptions);
+        let assumptions =
+            &encode_assumptions(theory, lowered, transitions, &problem.negated_assumptions);
         let mut generator = CandidateGenerator { theory, lowered, transitions, made: Vec::new() };
-        generator.states();
-        generator.locations();
-        generator.receipts();
+        generator.add_state_guesses();
+        generator.add_location_guesses();
+        generator.add_receipt_guesses();
         let guesses = &std::mem::take(&mut generator.made);
 
         let mut this = Self {
@@ -142,30 +145,31 @@ impl Abstraction {
         for (conjecture, predicate) in
             lemmas[lemmas.len() - predicates.len()..].iter().zip(predicates)
         {
-            // A predicate that the theory cannot state is left out. At worst, the search then fails
-            // sooner.
+            // A predicate that the theory cannot express is left out. At worst, the search then
+            // fails sooner.
             if let Ok(claim) = &conjecture.claim {
-                // The variables of a claim are numbered in the order of the text.
-                let mut claim = claim.unconditional();
+                // The variables of a claim are numbered in source order.
+                let mut claim = claim.without_assumptions();
                 claim.variables.sort();
-                let candidate = stated(&mut generator, &claim);
+                let candidate = past_view_candidate(&mut generator, &claim);
                 this.add_predicate(generator.theory, predicate, candidate);
             }
         }
         for conjecture in conjectures.iter().filter(|conjecture| claims.contains(&conjecture.name))
         {
             if let Ok(claim) = &conjecture.claim {
-                let target = this.negation(&mut generator, claim);
+                let target = this.target_of_claim(&mut generator, claim);
                 this.claims.push(NamedTarget { name: conjecture.name.clone(), target });
             }
         }
         let proved = conjectures.iter().filter(|conjecture| proved.contains(&conjecture.name));
         let proved = proved.filter_map(|conjecture| conjecture.claim.as_ref().ok());
-        let proved: Vec<Candidate> = proved.map(|claim| stated(&mut generator, claim)).collect();
+        let proved: Vec<Candidate> =
+            proved.map(|claim| past_view_candidate(&mut generator, claim)).collect();
         for (step, assumed) in transitions.steps.iter().zip(&assumptions.after) {
-            let mut elements = this.elements(theory, &Ty::Loc, &step.loc);
+            let mut elements = this.elements_of_value(theory, &Ty::Loc, &step.loc);
             if let Some((id, body)) = step.message.zip(step.body.as_ref()) {
-                elements.extend(this.elements(theory, &system[id].ty, body));
+                elements.extend(this.elements_of_value(theory, &system[id].ty, body));
             }
             this.transitions.push(Transition {
                 message: step.message.map(|id| id.index()),
@@ -177,22 +181,26 @@ impl Abstraction {
         }
 
         let mut induction = Induction::new(theory, transitions, assumptions, guesses, solver);
-        induction.extend(&(0..guesses.len()).collect(), &|_| &SELECTION, false)?;
+        induction.add_inductive_subset(&(0..guesses.len()).collect(), &|_| &SELECTION, false)?;
         let known = induction.invariants.iter().map(|number| &guesses[*number]).chain(&proved);
         let known = known.map(|guess| Term::forall(&guess.variables, &guess.before));
         let known = Term::all(known.chain([assumptions.before.clone()]));
-        let terms = this.terms();
+        let terms = this.terms_needed_by_queries();
         let sizes = theory
             .context
             .symbols
             .optional_axioms_in(AxiomGroup::Sizes, terms.iter().chain([&known]));
         let known = known.and(&Term::all(sizes));
-        let commands =
-            theory.context.symbols.commands(terms.iter().chain([&known]), &mut Declared::default());
+        let commands = theory
+            .context
+            .symbols
+            .declaration_commands(terms.iter().chain([&known]), &mut Declared::default());
         this.background = format!("{commands}(assert {known})\n");
         Ok(Some(this))
     }
 
+    /// Defines the symbols of `predicate` in every state from its encoding `candidate`, and adds it
+    /// unless an equivalent predicate is known.
     fn add_predicate(
         &mut self,
         theory: &mut Theory<'_>,
@@ -200,7 +208,8 @@ impl Abstraction {
         candidate: Candidate,
     ) {
         let Candidate { variables, start, before, after, .. } = candidate;
-        let mut define = |term| theory.context.define("predicate", &variables, &Ty::Bool, term);
+        let mut define =
+            |term| theory.context.define_function("predicate", &variables, &Ty::Bool, term);
         let symbols = PerState {
             start: define(&start),
             before: define(&before),
@@ -213,28 +222,30 @@ impl Abstraction {
         }
     }
 
-    /// The parts of a value that can be arguments of predicates.
-    fn elements(&self, theory: &mut Theory<'_>, ty: &Ty, whole: &Term) -> Vec<Element> {
+    /// Returns the parts of the value `whole` that can be arguments of predicates.
+    fn elements_of_value(&self, theory: &mut Theory<'_>, ty: &Ty, whole: &Term) -> Vec<Element> {
         let types: BTreeSet<&Ty> = self.params.iter().flatten().map(|param| &param.ty).collect();
         let mut found = Vec::new();
         for wanted in types {
-            let parts = parts(&mut theory.context, ty, whole, wanted).into_iter();
+            let parts = parts_of_type(&mut theory.context, ty, whole, wanted).into_iter();
             found.extend(parts.map(|part| Element { ty: wanted.clone(), term: part.term }));
         }
         found
     }
 
-    fn negation(&self, generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Target {
-        let Candidate { variables, start, before, after, .. } = stated(generator, claim);
+    /// Returns the target that consists of the states that violate `claim`.
+    fn target_of_claim(&self, generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Target {
+        let Candidate { variables, start, before, after, .. } =
+            past_view_candidate(generator, claim);
         let CandidateGenerator { theory, lowered, .. } = generator;
-        let ids = lowered.variables(theory, &claim.variables, &BTreeMap::new());
+        let ids = lowered.fresh_smt_variables(theory, &claim.variables, &BTreeMap::new());
         let mut elements = Vec::new();
         for ((id, _), variable) in ids.iter().zip(&variables) {
             if lowered.translation.locations.contains_key(id) {
-                let location = theory.location(&variable.name);
-                elements.extend(self.elements(theory, &Ty::Loc, &location));
+                let location = theory.event_location(&variable.name);
+                elements.extend(self.elements_of_value(theory, &Ty::Loc, &location));
             } else {
-                elements.extend(self.elements(theory, &variable.ty, &variable.name));
+                elements.extend(self.elements_of_value(theory, &variable.ty, &variable.name));
             }
         }
         let formula = PerState {
@@ -245,8 +256,8 @@ impl Abstraction {
         Target { constants: variables, elements, formula, cube: None }
     }
 
-    /// Terms that together depend on all symbols that the queries of a search need.
-    fn terms(&self) -> Vec<Term> {
+    /// Returns terms that together mention all symbols that the queries of a search need.
+    fn terms_needed_by_queries(&self) -> Vec<Term> {
         let mut terms = vec![self.assumed_at_start.clone()];
         for PerState { start, before, after } in &self.symbols {
             terms.extend([start, before].into_iter().chain(after).map(Term::new));
@@ -266,25 +277,27 @@ impl Abstraction {
         terms
     }
 
-    /// The term of a literal, with elements for its variables.
-    pub(super) fn term(&self, literal: &Literal, when: When, elements: &[Element]) -> Term {
+    /// Returns the term for `literal` in the state `when`, with `elements` as the values of its
+    /// variables.
+    pub(super) fn literal_term(&self, literal: &Literal, when: When, elements: &[Element]) -> Term {
         let args = literal.args.iter().map(|arg| &elements[*arg].term);
         let atom = Term::apply(self.symbols[literal.predicate].at(when), args);
         if literal.is_positive { atom } else { atom.not() }
     }
 
-    /// Whether a step may change a predicate.
-    pub(super) fn changes(&self, predicate: usize, step: usize) -> bool {
+    /// Returns whether `step` may change the truth value of `predicate`.
+    pub(super) fn may_change(&self, predicate: usize, step: usize) -> bool {
         self.symbols[predicate].after[step] != self.symbols[predicate].before
     }
 
-    /// Whether a step may change some predicate.
-    pub(super) fn changes_any(&self, step: usize) -> bool {
-        (0..self.predicates.len()).any(|predicate| self.changes(predicate, step))
+    /// Returns whether `step` may change any predicate.
+    pub(super) fn may_change_any_predicate(&self, step: usize) -> bool {
+        (0..self.predicates.len()).any(|predicate| self.may_change(predicate, step))
     }
 
-    /// The atoms of a predicate whose arguments are among the elements in a range.
-    pub(super) fn atoms(
+    /// Returns all well-typed atoms of `predicate` whose arguments are indices of `elements` within
+    /// `range`.
+    pub(super) fn atoms_over_elements(
         &self,
         predicate: usize,
         elements: &[Element],
@@ -300,8 +313,9 @@ impl Abstraction {
         tuples.into_iter().map(|args| Literal { predicate, args, is_positive: true }).collect()
     }
 
-    /// The states in which a normalised cube holds.
-    pub(super) fn target(&self, cube: &Cube) -> Target {
+    /// Returns the target that consists of the states in which `cube` holds. The cube must be
+    /// normalised.
+    pub(super) fn target_of_cube(&self, cube: &Cube) -> Target {
         let mut constants = BTreeMap::new();
         for literal in &cube.0 {
             for (arg, param) in literal.args.iter().zip(&self.params[literal.predicate]) {
@@ -315,15 +329,17 @@ impl Abstraction {
         let element =
             |constant: &Variable| Element { ty: constant.ty.clone(), term: constant.name.clone() };
         let elements: Vec<Element> = constants.iter().map(element).collect();
-        let at = |when| Term::all(cube.0.iter().map(|literal| self.term(literal, when, &elements)));
+        let at = |when| {
+            Term::all(cube.0.iter().map(|literal| self.literal_term(literal, when, &elements)))
+        };
         let after = (0..self.transitions.len()).map(When::After).map(at).collect();
         let formula = PerState { start: at(When::Start), before: at(When::Before), after };
         Target { constants, elements, formula, cube: Some(cube.clone()) }
     }
 }
 
-/// The candidate for a claim, with all its events in the past.
-fn stated(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Candidate {
-    generator.claim(0, claim);
+/// Returns the candidate for `claim` in which all event variables range over past events.
+fn past_view_candidate(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Candidate {
+    generator.add_claim(0, claim);
     generator.made.pop().expect("the claim itself follows its other views")
 }

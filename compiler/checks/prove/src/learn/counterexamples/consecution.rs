@@ -6,16 +6,16 @@ use std::io;
 use super::abstraction::{Abstraction, Element, Target};
 use super::cube::{Cube, Literal};
 use super::predicates::Kind;
-use super::session::{Answer, Session, assertion};
-use crate::state::When;
-use crate::term::{Term, Variable};
+use super::session::{Answer, Session, assert_command};
+use crate::logic::term::{Term, Variable};
+use crate::theory::state::When;
 
 /// The maximum number of atoms of a counterexample.
 const ATOMS_MAX: usize = 2000;
 
 /// The answer to a query.
 pub(super) enum Outcome {
-    /// The target is not reached. The unsat core has the lemmas with these numbers.
+    /// The target cannot be reached. The set contains the IDs of the lemmas in the unsat core.
     Refuted(BTreeSet<usize>),
     /// A counterexample to induction.
     Reached {
@@ -41,39 +41,43 @@ pub(super) struct Consecution<'c> {
 }
 
 impl Consecution<'_> {
-    fn when(&self) -> When {
+    fn target_state(&self) -> When {
         self.step.map_or(When::Start, When::After)
     }
 
-    fn kind(&self, literal: &Literal) -> &Kind {
+    fn predicate_kind(&self, literal: &Literal) -> &Kind {
         &self.abstraction.predicates[literal.predicate].kind
     }
 
-    /// Asks the solver.
-    pub(super) fn ask(&self, session: &mut Session<'_>) -> io::Result<Outcome> {
+    /// Asks the solver whether the target can be reached, and extracts a counterexample to
+    /// induction if it can.
+    pub(super) fn check_reachability(&self, session: &mut Session<'_>) -> io::Result<Outcome> {
         let Self { abstraction, target, step, lemmas } = *self;
-        let commands = self.commands();
+        let commands = self.smt_commands();
         // Most queries are unsatisfiable, and the solver sees that much faster if no values are
         // requested.
-        if let Answer::Unsat(core) = session.ask(&commands, lemmas, &[])? {
+        if let Answer::Unsat(core) = session.check_sat_assuming(&commands, lemmas, &[])? {
             return Ok(Outcome::Refuted(core));
         }
         let mut elements = target.elements.clone();
         elements
             .extend(step.iter().flat_map(|step| abstraction.transitions[*step].elements.clone()));
-        let atoms = self.atoms(&elements);
+        let atoms = self.atoms_to_evaluate(&elements);
         if atoms.len() > ATOMS_MAX {
             return Ok(Outcome::Unknown);
         }
         let changes =
-            |atom: &&Literal| step.is_some_and(|step| abstraction.changes(atom.predicate, step));
+            |atom: &&Literal| step.is_some_and(|step| abstraction.may_change(atom.predicate, step));
         let first = if step.is_some() { When::Before } else { When::Start };
         let mut requested: Vec<Term> =
-            atoms.iter().map(|atom| abstraction.term(atom, first, &elements)).collect();
+            atoms.iter().map(|atom| abstraction.literal_term(atom, first, &elements)).collect();
         requested.extend(
-            atoms.iter().filter(changes).map(|atom| abstraction.term(atom, self.when(), &elements)),
+            atoms
+                .iter()
+                .filter(changes)
+                .map(|atom| abstraction.literal_term(atom, self.target_state(), &elements)),
         );
-        let mut truths = match session.ask(&commands, lemmas, &requested)? {
+        let mut truths = match session.check_sat_assuming(&commands, lemmas, &requested)? {
             Answer::Unsat(core) => return Ok(Outcome::Refuted(core)),
             Answer::Unknown => return Ok(Outcome::Unknown),
             Answer::Model(truths) => truths.into_iter(),
@@ -86,16 +90,18 @@ impl Consecution<'_> {
             .map(|literal| if changes(&literal) { next(literal) } else { literal.clone() })
             .collect();
         Ok(Outcome::Reached {
-            before: step.map(|_| self.diagram(before)),
-            after: self.merged(after),
+            before: step.map(|_| self.build_diagram(before)),
+            after: self.merge_equal_elements(after),
         })
     }
 
-    fn commands(&self) -> String {
+    /// Returns the SMT commands of the query: the declarations of the target's constants, and the
+    /// assertion that the target is entered.
+    fn smt_commands(&self) -> String {
         let Target { constants, formula, cube, .. } = self.target;
         let declare =
             |Variable { name, sort, .. }: &Variable| format!("(declare-const {name} {sort})\n");
-        let mut facts = vec![formula.at(self.when()).clone()];
+        let mut facts = vec![formula.at(self.target_state()).clone()];
         match self.step.map(|step| &self.abstraction.transitions[step]) {
             Some(transition) => {
                 facts.extend([transition.guard.clone(), formula.before.not()]);
@@ -103,36 +109,41 @@ impl Consecution<'_> {
             }
             None => facts.push(self.abstraction.assumed_at_start.clone()),
         }
-        constants.iter().map(declare).collect::<String>() + &assertion(&Term::all(facts))
+        constants.iter().map(declare).collect::<String>() + &assert_command(&Term::all(facts))
     }
 
-    /// The atoms to evaluate in a counterexample. Atoms about messages and observations are
-    /// included only if the target or the step may need them, because further messages disable no
-    /// step.
-    fn atoms(&self, elements: &[Element]) -> Vec<Literal> {
+    /// Returns the atoms to evaluate in a counterexample. Atoms about messages and observations are
+    /// included only if the target or the step may need them, because additional messages never
+    /// disable a step.
+    fn atoms_to_evaluate(&self, elements: &[Element]) -> Vec<Literal> {
         let Self { abstraction, target, step, .. } = *self;
         let kept = target.cube.iter().flat_map(|cube| &cube.0);
         let mut atoms: Vec<Literal> =
-            kept.filter(|literal| self.kind(literal).is_monotone()).cloned().collect();
+            kept.filter(|literal| self.predicate_kind(literal).is_monotone()).cloned().collect();
         let boundary = target.elements.len();
         for (index, predicate) in abstraction.predicates.iter().enumerate() {
             let range = match &predicate.kind {
-                kind if step.is_some_and(|step| abstraction.transitions[step].receives(kind)) => {
+                kind if step.is_some_and(|step| {
+                    abstraction.transitions[step].receives_message_of(kind)
+                }) =>
+                {
                     boundary..elements.len()
                 }
                 Kind::Observed if target.cube.is_none() => 0..boundary,
                 Kind::Sent(_) | Kind::Observed => continue,
                 _ => 0..elements.len(),
             };
-            atoms.extend(abstraction.atoms(index, elements, range));
+            atoms.extend(abstraction.atoms_over_elements(index, elements, range));
         }
         atoms
     }
 
-    /// The cube of the literals of a state, in which equal elements are one variable.
-    fn merged(&self, mut literals: Vec<Literal>) -> Cube {
-        let is_equation =
-            |literal: &&Literal| literal.is_positive && *self.kind(literal) == Kind::Equality;
+    /// Builds a cube from the `literals` of a state, merging elements that are equal into one
+    /// variable.
+    fn merge_equal_elements(&self, mut literals: Vec<Literal>) -> Cube {
+        let is_equation = |literal: &&Literal| {
+            literal.is_positive && *self.predicate_kind(literal) == Kind::Equality
+        };
         let equations: Vec<Literal> = literals.iter().filter(is_equation).cloned().collect();
         for arg in literals.iter_mut().flat_map(|literal| &mut literal.args) {
             let equals = equations
@@ -146,13 +157,14 @@ impl Consecution<'_> {
         Cube(literals)
     }
 
-    /// The literals of a state that a lemma may have, the preferred ones first.
-    fn diagram(&self, literals: Vec<Literal>) -> Cube {
-        let Cube(mut literals) = self.merged(literals);
+    /// Builds the cube of those `literals` of a state that may appear in a lemma, with the
+    /// preferred literals first.
+    fn build_diagram(&self, literals: Vec<Literal>) -> Cube {
+        let Cube(mut literals) = self.merge_equal_elements(literals);
         let rank = |literal: &Literal| {
             let Literal { args, is_positive, .. } = literal;
             let are_different = args.iter().enumerate().all(|(at, arg)| !args[..at].contains(arg));
-            match self.kind(literal) {
+            match self.predicate_kind(literal) {
                 Kind::Sent(_) | Kind::Observed => is_positive.then_some(0),
                 Kind::Property => Some(1),
                 Kind::Shape if *is_positive => Some(if args.len() <= 2 { 3 } else { 4 }),

@@ -11,7 +11,8 @@ pub(super) struct Literal {
 }
 
 impl Literal {
-    /// The literal that says that its atom has a truth value.
+    /// Returns a literal with the same atom that is positive if `truth` is true, and negated
+    /// otherwise.
     pub(super) fn with_truth(&self, truth: bool) -> Self {
         Self { is_positive: truth, ..self.clone() }
     }
@@ -26,7 +27,8 @@ impl Cube {
         self.0.iter().flat_map(|literal| literal.args.iter().copied()).collect()
     }
 
-    /// The cube with its literals in order, and its variables numbered as they first occur.
+    /// Returns the cube with its literals sorted and its variables renumbered in order of first
+    /// occurrence.
     pub(super) fn normalised(mut self) -> Self {
         self.0.sort();
         let mut cube = self.renumbered();
@@ -34,7 +36,7 @@ impl Cube {
         cube
     }
 
-    /// The cube with its variables numbered as they first occur.
+    /// Returns the cube with its variables renumbered in order of first occurrence.
     fn renumbered(&self) -> Self {
         let mut cube = self.clone();
         let mut seen = Vec::new();

@@ -4,7 +4,7 @@ use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Component, Def, Direction, Expr, ExprKind, Hir, LibraryType, Param, TypeDefKind};
 
 use super::names::Names;
-use super::predicates::{Helper, Kind, Predicate, negated};
+use super::predicates::{Helper, Kind, Predicate, negate_atom_text};
 use crate::claim::Class;
 
 /// The maximum depth to which a type is taken apart.
@@ -19,26 +19,34 @@ pub(super) struct Language {
     pub(super) helpers: Vec<Helper>,
 }
 
-/// The language for a specification whose claims observe some classes.
-pub(super) fn language(hir: &Hir, names: &Names, observed: &[Class]) -> Language {
+/// Derives the predicates that lemmas may use from the messages, states and parameters of `hir`,
+/// and from the classes `observed` by its claims.
+pub(super) fn derive_language(hir: &Hir, names: &Names, observed: &[Class]) -> Language {
     let mut collector = Collector { hir, names, made: Vec::new(), helpers: Vec::new() };
-    collector.messages();
-    observed.iter().for_each(|class| collector.observations(&class.expr));
+    collector.add_message_predicates();
+    for class in observed {
+        collector.add_observation_predicates(&class.expr);
+    }
     let running = hir.main.iter().chain(hir.enables.iter().map(|enable| &enable.class));
-    for id in hir.definitions_in(running.chain(observed.iter().map(|class| &class.expr))) {
-        collector.state(&hir[id]);
-        // A process has its state in a class of its own.
+    for id in hir.definitions_used_by(running.chain(observed.iter().map(|class| &class.expr))) {
+        collector.add_state_predicates(&hir[id]);
+        // A `process` keeps its state in a separate class, named `name'state`.
         let name = format!("{}'state", hir[id].name);
         let is_its_state = |def: &&Def| def.name == name && def.include == hir[id].include;
-        hir.defs.iter().filter(is_its_state).for_each(|def| collector.state(def));
+        for def in hir.defs.iter().filter(is_its_state) {
+            collector.add_state_predicates(def);
+        }
     }
-    hir.params.iter().for_each(|param| collector.parameter(param));
-    collector.comparisons();
+    for param in &hir.params {
+        collector.add_parameter_predicates(param);
+    }
+    collector.add_comparison_predicates();
     collector.made.retain(|predicate| predicate.types.len() <= ARITY_MAX);
     Language { predicates: collector.made, helpers: collector.helpers }
 }
 
-/// An expression with parameters of some types.
+/// The source text of an expression with the placeholders `$0`, `$1` and so on, and the types of
+/// those placeholders.
 #[derive(Clone)]
 struct Template {
     text: String,
@@ -54,7 +62,7 @@ struct Pattern {
     is_refutable: bool,
 }
 
-/// The predicates so far.
+/// Collects the predicates, and the helper definitions that they need.
 struct Collector<'c> {
     hir: &'c Hir,
     names: &'c Names,
@@ -63,13 +71,14 @@ struct Collector<'c> {
 }
 
 impl<'c> Collector<'c> {
-    fn add(&mut self, kind: Kind, template: String, types: &[impl ToString]) {
+    fn add_predicate(&mut self, kind: Kind, template: String, types: &[impl ToString]) {
         let types = types.iter().map(ToString::to_string).collect();
         self.made.push(Predicate { template, types, kind });
     }
 
-    /// The name of a type over which the variables of lemmas range: one with equality and no parts.
-    fn scalar(&self, ty: TyId) -> Option<&'c str> {
+    /// Returns the name of `ty` if the variables of lemmas can range over it, that is, if it has
+    /// equality and no parts.
+    fn scalar_type_name(&self, ty: TyId) -> Option<&'c str> {
         match self.hir.types.view(ty) {
             View::Con(Con::Nat, _) => Some("Int"),
             View::Con(con @ (Con::Int | Con::Loc | Con::Tok | Con::String), _) => con.name(),
@@ -81,7 +90,8 @@ impl<'c> Collector<'c> {
         }
     }
 
-    /// The names of the constructors of a sum or a data type, with the types of their arguments.
+    /// Returns the name and argument type of each constructor of `ty`, if it is a sum or a data
+    /// type.
     fn constructors(&self, ty: TyId) -> Vec<(&'c str, TyId)> {
         match self.hir.types.view(ty) {
             View::Con(Con::Sum, [left, right]) => vec![("inl", *left), ("inr", *right)],
@@ -95,10 +105,12 @@ impl<'c> Collector<'c> {
         }
     }
 
-    /// The expressions for the values of a type, with further parameters after those of `types`.
-    fn values(&self, ty: TyId, types: &[String], depth: usize) -> Vec<Template> {
+    /// Returns expression templates that together cover the values of `ty`. Their placeholders are
+    /// numbered after those of `types`. For example, `Int * Bool` yields `($0, true)` and
+    /// `($0, false)` if `types` is empty.
+    fn value_templates(&self, ty: TyId, types: &[String], depth: usize) -> Vec<Template> {
         let closed = |text: &str| Template { text: text.to_owned(), types: types.to_vec() };
-        if let Some(scalar) = self.scalar(ty) {
+        if let Some(scalar) = self.scalar_type_name(ty) {
             let text = format!("${}", types.len());
             return vec![Template { text, types: [types, &[scalar.to_owned()]].concat() }];
         }
@@ -108,20 +120,24 @@ impl<'c> Collector<'c> {
             View::Con(Con::Unit, _) => found.push(closed("()")),
             View::Con(Con::Bool, _) => found.extend(["true", "false"].map(closed)),
             View::Con(Con::Product, _) => {
-                let components = self.hir.types.components(ty).into_iter();
+                let components = self.hir.types.product_components(ty).into_iter();
                 let components = components.map(|ty| (", ".to_owned(), ty));
-                found = self.sequences(components, types, depth);
-                found.iter_mut().for_each(|it| it.text = format!("({})", &it.text[2..]));
+                found = self.concatenated_templates(components, types, depth);
+                for it in &mut found {
+                    it.text = format!("({})", &it.text[2..]);
+                }
             }
             View::Con(Con::Record(names), fields) => {
                 let fields =
                     names.iter().zip(fields).map(|(name, ty)| (format!("; {name} := "), *ty));
-                found = self.sequences(fields, types, depth);
-                found.iter_mut().for_each(|it| it.text = format!("{{{}}}", &it.text[2..]));
+                found = self.concatenated_templates(fields, types, depth);
+                for it in &mut found {
+                    it.text = format!("{{{}}}", &it.text[2..]);
+                }
             }
             _ => {
                 for (name, inner) in self.constructors(ty) {
-                    let inner = self.values(inner, types, depth + 1).into_iter();
+                    let inner = self.value_templates(inner, types, depth + 1).into_iter();
                     found.extend(inner.map(|template| Template {
                         text: format!("({name} {})", template.text),
                         ..template
@@ -132,9 +148,9 @@ impl<'c> Collector<'c> {
         found
     }
 
-    /// All texts that have one value for each of `parts`. Each value follows the prefix of its
-    /// part.
-    fn sequences(
+    /// Returns all templates that concatenate one value template for each of `parts`. Each part
+    /// consists of a prefix, which is written before the value, and a type.
+    fn concatenated_templates(
         &self,
         parts: impl Iterator<Item = (String, TyId)>,
         types: &[String],
@@ -143,7 +159,7 @@ impl<'c> Collector<'c> {
         let empty = Template { text: String::new(), types: types.to_vec() };
         parts.fold(vec![empty], |starts, (prefix, ty)| {
             let longer = |start: &Template| {
-                let ends = self.values(ty, &start.types, depth + 1).into_iter();
+                let ends = self.value_templates(ty, &start.types, depth + 1).into_iter();
                 ends.map(|end| Template {
                     text: format!("{}{prefix}{}", start.text, end.text),
                     ..end
@@ -154,25 +170,29 @@ impl<'c> Collector<'c> {
         })
     }
 
-    /// Adds a relation between a location and the values of a type.
-    fn relation(&mut self, kind: &Kind, relation: &str, ty: TyId) {
-        for Template { text, types } in self.values(ty, &["Loc".to_owned()], 0) {
-            self.add(kind.clone(), format!("{relation} $0 {text}"), &types);
+    /// Adds the predicates `relation $0 value`, where `$0` is a location, for each value template
+    /// of `ty`.
+    fn add_relation_predicates(&mut self, kind: &Kind, relation: &str, ty: TyId) {
+        for Template { text, types } in self.value_templates(ty, &["Loc".to_owned()], 0) {
+            self.add_predicate(kind.clone(), format!("{relation} $0 {text}"), &types);
         }
     }
 
-    fn messages(&mut self) {
+    /// Adds the `was-sent` predicates for each internal or output message that is not declared in
+    /// an include.
+    fn add_message_predicates(&mut self) {
         for (index, message) in self.hir.messages.iter().enumerate() {
             if matches!(message.direction, Direction::Internal | Direction::Output)
                 && message.include.is_none()
             {
                 let relation = format!("was-sent {}'base", message.name);
-                self.relation(&Kind::Sent(index), &relation, message.ty);
+                self.add_relation_predicates(&Kind::Sent(index), &relation, message.ty);
             }
         }
     }
 
-    fn observations(&mut self, class: &Expr) {
+    /// Adds the `was-observed` predicates for `class`, if a proof file can name it.
+    fn add_observation_predicates(&mut self, class: &Expr) {
         let name = match &class.kind {
             ExprKind::Component(id, Component::Base) if self.hir[*id].include.is_none() => {
                 format!("{}'base", self.hir[*id].name)
@@ -185,27 +205,33 @@ impl<'c> Collector<'c> {
         let View::Con(Con::Class, [ty]) = self.hir.types.view(class.ty) else {
             panic!("`{name}` is no class");
         };
-        self.relation(&Kind::Observed, &format!("was-observed {name}"), *ty);
+        self.add_relation_predicates(&Kind::Observed, &format!("was-observed {name}"), *ty);
     }
 
+    /// Returns whether a generated lemma can refer to `def`: it must be neither generic nor part of
+    /// an include.
     fn is_nameable(&self, def: &Def) -> bool {
         def.include.is_none() && def.scheme.generics.is_empty()
     }
 
-    /// Adds the predicates about a definition, if it is a state.
-    fn state(&mut self, def: &Def) {
+    /// Adds the `value-at` predicates for `def`, if it defines a `State` that a proof file can
+    /// name.
+    fn add_state_predicates(&mut self, def: &Def) {
         if let ExprKind::State(..) = def.body.kind
             && let View::Con(Con::Class, [ty]) = self.hir.types.view(def.scheme.ty)
             && self.is_nameable(def)
         {
             let text = format!("value-at {} $0", def.name);
-            let shapes = self.shapes(&Template { text, types: vec!["Loc".to_owned()] }, *ty, 0);
+            let shapes =
+                self.shape_predicates(&Template { text, types: vec!["Loc".to_owned()] }, *ty, 0);
             self.made.extend(shapes);
         }
     }
 
-    /// The patterns that tell the values of a type apart. Each looks at one component of a tuple.
-    fn patterns(&self, ty: TyId, variable: &str, depth: usize) -> Vec<Pattern> {
+    /// Returns the patterns that distinguish the values of `ty`. Each pattern inspects only one
+    /// component of a tuple, and may bind `variable`. For example, `Int * Bool` yields `(x, _)`,
+    /// `(_, true)` and `(_, false)` for the variable `x`.
+    fn distinguishing_patterns(&self, ty: TyId, variable: &str, depth: usize) -> Vec<Pattern> {
         let closed =
             |text: &str| Pattern { text: text.to_owned(), variable: None, is_refutable: true };
         let constructors = self.constructors(ty);
@@ -215,9 +241,9 @@ impl<'c> Collector<'c> {
             View::Con(Con::Unit, _) => {}
             View::Con(Con::Bool, _) => found.extend(["true", "false"].map(closed)),
             View::Con(Con::Product, _) => {
-                let components = self.hir.types.components(ty);
+                let components = self.hir.types.product_components(ty);
                 for (at, component) in components.iter().enumerate() {
-                    for inner in self.patterns(*component, variable, depth + 1) {
+                    for inner in self.distinguishing_patterns(*component, variable, depth + 1) {
                         let mut parts = vec!["_"; components.len()];
                         parts[at] = &inner.text;
                         found.push(Pattern { text: format!("({})", parts.join(", ")), ..inner });
@@ -233,7 +259,7 @@ impl<'c> Collector<'c> {
             }
             _ => {
                 for (name, ty) in constructors {
-                    let inner = self.patterns(ty, variable, depth + 1);
+                    let inner = self.distinguishing_patterns(ty, variable, depth + 1);
                     if inner.iter().all(|pattern| pattern.variable.is_some()) {
                         let is_unit = matches!(self.hir.types.view(ty), View::Con(Con::Unit, _));
                         found.push(closed(&format!("{name} {}", if is_unit { "()" } else { "_" })));
@@ -253,26 +279,33 @@ impl<'c> Collector<'c> {
         found
     }
 
-    /// The predicates about a part of a state.
-    fn shapes(&self, whole: &Template, ty: TyId, depth: usize) -> Vec<Predicate> {
-        let name = self.names.fresh("x", depth);
+    /// Returns the predicates about `whole`, a part of a state with the type `ty`, by matching it
+    /// against each distinguishing pattern.
+    fn shape_predicates(&self, whole: &Template, ty: TyId, depth: usize) -> Vec<Predicate> {
+        let name = self.names.fresh_name("x", depth);
         let text = &whole.text;
-        let has_equality = !self.hir.types.any(ty, &|view| match view {
+        let has_equality = !self.hir.types.any_part(ty, &|view| match view {
             View::Con(Con::Named(_, name), _) => name != "Map",
             View::Con(con, _) => matches!(con, Con::Arrow | Con::Msg | Con::Real | Con::Bag),
             View::Var | View::Generic(_) => true,
         });
         let mut found = Vec::new();
-        for Pattern { text: pattern, variable, is_refutable } in self.patterns(ty, &name, depth) {
-            let matching = |then: &str| match is_refutable {
-                true => format!("(case {text} of {pattern} => {then} of _ => false)"),
-                false => format!("(let {pattern} = {text} in {then})"),
+        for Pattern { text: pattern, variable, is_refutable } in
+            self.distinguishing_patterns(ty, &name, depth)
+        {
+            let matching = |then: &str| {
+                if is_refutable {
+                    format!("(case {text} of {pattern} => {then} of _ => false)")
+                } else {
+                    format!("(let {pattern} = {text} in {then})")
+                }
             };
             match variable {
                 None => {
-                    let template = match has_equality && !pattern.contains('_') {
-                        true => format!("{text} = {pattern}"),
-                        false => matching("true"),
+                    let template = if has_equality && !pattern.contains('_') {
+                        format!("{text} = {pattern}")
+                    } else {
+                        matching("true")
                     };
                     found.push(Predicate {
                         template,
@@ -280,20 +313,26 @@ impl<'c> Collector<'c> {
                         kind: Kind::Shape,
                     });
                 }
-                Some(ty) if pattern == name => found.extend(self.contents(whole, ty, depth)),
+                Some(ty) if pattern == name => {
+                    found.extend(self.content_predicates(whole, ty, depth))
+                }
                 Some(ty) => {
                     let part = Template { text: name.clone(), types: whole.types.clone() };
-                    found.extend(self.contents(&part, ty, depth).into_iter().map(|predicate| {
-                        Predicate { template: matching(&predicate.template), ..predicate }
-                    }));
+                    found.extend(self.content_predicates(&part, ty, depth).into_iter().map(
+                        |predicate| Predicate {
+                            template: matching(&predicate.template),
+                            ..predicate
+                        },
+                    ));
                 }
             }
         }
         found
     }
 
-    /// The predicates about a part of a state that no pattern takes apart.
-    fn contents(&self, whole: &Template, ty: TyId, depth: usize) -> Vec<Predicate> {
+    /// Returns the predicates about `whole`, a part of a state that patterns do not decompose: a
+    /// record, a map, a bag, a list or a scalar.
+    fn content_predicates(&self, whole: &Template, ty: TyId, depth: usize) -> Vec<Predicate> {
         let Template { text, types } = whole;
         let argument = if text.contains(' ') { format!("({text})") } else { text.clone() };
         let shape = |template: String, value: &Template| Predicate {
@@ -301,16 +340,17 @@ impl<'c> Collector<'c> {
             types: value.types.clone(),
             kind: Kind::Shape,
         };
-        let both =
-            |test: String, value: &Template| [shape(negated(&test), value), shape(test, value)];
+        let both = |test: String, value: &Template| {
+            [shape(negate_atom_text(&test), value), shape(test, value)]
+        };
         let mut found = Vec::new();
         if let View::Con(Con::Record(names), fields) = self.hir.types.view(ty) {
             for (name, ty) in names.iter().zip(fields) {
                 let field = Template { text: format!("{argument}.{name}"), types: types.clone() };
-                found.extend(self.shapes(&field, *ty, depth + 1));
+                found.extend(self.shape_predicates(&field, *ty, depth + 1));
             }
         } else if let Some((LibraryType::Map, [key, entry])) = self.hir.library_type(ty) {
-            for key in self.values(*key, types, depth + 1) {
+            for key in self.value_templates(*key, types, depth + 1) {
                 if let View::Con(Con::Unit, _) = self.hir.types.view(*entry) {
                     found.extend(both(format!("map-has {} {argument}", key.text), &key));
                     continue;
@@ -325,17 +365,24 @@ impl<'c> Collector<'c> {
                     helpers: Vec::new(),
                 };
                 let text = format!("map-find {} {argument}", key.text);
-                found.extend(extended.shapes(&Template { text, ..key }, optional, depth + 1));
+                found.extend(extended.shape_predicates(
+                    &Template { text, ..key },
+                    optional,
+                    depth + 1,
+                ));
             }
         } else if let View::Con(Con::Bag | Con::List, [element]) = self.hir.types.view(ty) {
-            for value in
-                self.scalar(*element).map(|_| self.values(*element, types, 0)).into_iter().flatten()
+            for value in self
+                .scalar_type_name(*element)
+                .map(|_| self.value_templates(*element, types, 0))
+                .into_iter()
+                .flatten()
             {
-                found.extend(both(self.membership(&value.text, text), &value));
+                found.extend(both(self.membership_text(&value.text, text), &value));
             }
-        } else if let Some(scalar) = self.scalar(ty) {
+        } else if let Some(scalar) = self.scalar_type_name(ty) {
             let operators = if scalar == "Int" { &["=", "<", ">"][..] } else { &["=", "<>"] };
-            for value in self.values(ty, types, 0) {
+            for value in self.value_templates(ty, types, 0) {
                 let compared =
                     |operator| shape(format!("{text} {operator} {}", value.text), &value);
                 found.extend(operators.iter().map(compared));
@@ -344,43 +391,51 @@ impl<'c> Collector<'c> {
         found
     }
 
-    fn membership(&self, element: &str, collection: &str) -> String {
-        let name = self.names.fresh("y", 0);
+    /// Returns the source text for "`element` is in `collection`", such as
+    /// `(exists y1 in xs : y1 = $0)`.
+    fn membership_text(&self, element: &str, collection: &str) -> String {
+        let name = self.names.fresh_name("y", 0);
         format!("(exists {name} in {collection} : {name} = {element})")
     }
 
-    fn parameter(&mut self, param: &Param) {
+    /// Adds the predicates about `param` that its type suggests, such as `$0 = leader` for a
+    /// location `leader`.
+    fn add_parameter_predicates(&mut self, param: &Param) {
         let name = &param.name;
         let mut types = Vec::new();
         let mut result = param.ty;
         while let View::Con(Con::Arrow, [from, to]) = self.hir.types.view(result) {
-            let Some(scalar) = self.scalar(*from) else { return };
+            let Some(scalar) = self.scalar_type_name(*from) else { return };
             types.push(scalar);
             result = *to;
         }
         let applied = |first: usize| {
             (first..first + types.len()).fold(name.to_string(), |text, at| format!("{text} ${at}"))
         };
-        if let Some(members) = self.ring(param) {
-            return self.order(members, name);
+        if let Some(members) = self.ring_members(param) {
+            return self.add_ring_order(members, name);
         }
-        match (self.hir.types.view(result), self.scalar(result)) {
+        match (self.hir.types.view(result), self.scalar_type_name(result)) {
             (View::Con(Con::Bool, _), _) if !types.is_empty() => {
-                self.add(Kind::Property, applied(0), &types);
+                self.add_predicate(Kind::Property, applied(0), &types);
             }
             (View::Con(Con::Bag | Con::List, [element]), _) => {
-                if let Some(scalar) = self.scalar(*element) {
-                    let template = self.membership("$0", &applied(1));
-                    self.add(Kind::Property, template, &[&[scalar], &types[..]].concat());
+                if let Some(scalar) = self.scalar_type_name(*element) {
+                    let template = self.membership_text("$0", &applied(1));
+                    self.add_predicate(Kind::Property, template, &[&[scalar], &types[..]].concat());
                 }
             }
             (_, Some(scalar)) => {
                 let all = [&[scalar], &types[..]].concat();
-                self.add(Kind::Definition(applied(1)), format!("$0 = {}", applied(1)), &all);
+                self.add_predicate(
+                    Kind::Definition(applied(1)),
+                    format!("$0 = {}", applied(1)),
+                    &all,
+                );
                 if let ("Int", [from]) = (scalar, &types[..]) {
                     for operator in ["<", "="] {
                         let template = format!("{name} $0 {operator} {name} $1");
-                        self.add(Kind::Comparison, template, &[from, from]);
+                        self.add_predicate(Kind::Comparison, template, &[from, from]);
                     }
                 }
             }
@@ -388,26 +443,28 @@ impl<'c> Collector<'c> {
         }
     }
 
-    /// Adds the order of a ring. With successors alone, lemmas would need chains of any length.
-    fn order(&mut self, members: &str, next: &str) {
-        let name = self.names.fresh("in_order_", self.helpers.len());
-        let params = [0, 1, 2].map(|index| self.names.fresh("l", index));
-        let guards = params.each_ref().map(|param| self.membership(param, members)).join("\n  & ");
+    /// Adds the successor and betweenness predicates of the ring that `next` forms over `members`.
+    /// With successors alone, lemmas would need chains of unbounded length.
+    fn add_ring_order(&mut self, members: &str, next: &str) {
+        let name = self.names.fresh_name("in_order_", self.helpers.len());
+        let params = [0, 1, 2].map(|index| self.names.fresh_name("l", index));
+        let guards =
+            params.each_ref().map(|param| self.membership_text(param, members)).join("\n  & ");
         let params = params.join(" ");
         let declaration = format!(
             "let {name} {params} =\n  {guards}\n  & is-between {members} {next} {params} ;;"
         );
-        self.add(Kind::Successor, format!("$0 = {next} $1"), &["Loc"; 2]);
-        self.add(Kind::Comparison, format!("{name} $0 $1 $2"), &["Loc"; 3]);
+        self.add_predicate(Kind::Successor, format!("$0 = {next} $1"), &["Loc"; 2]);
+        self.add_predicate(Kind::Comparison, format!("{name} $0 $1 $2"), &["Loc"; 3]);
         self.helpers.push(Helper { name, declaration });
     }
 
-    /// The name of the members, if the constraint of a parameter says that the parameter links them
-    /// into a ring.
-    fn ring(&self, param: &Param) -> Option<&'c str> {
+    /// If the constraint of `param` contains `is-ring members param`, returns the name of the
+    /// parameter `members`.
+    fn ring_members(&self, param: &Param) -> Option<&'c str> {
         let mut found = None;
-        param.constraint.as_ref()?.each(&mut |expr| {
-            let (head, args) = expr.spine();
+        param.constraint.as_ref()?.for_each_subexpr(&mut |expr| {
+            let (head, args) = expr.head_and_args();
             if let (ExprKind::Global(id, _), [members, next]) = (&head.kind, &args[..])
                 && let (ExprKind::Param(members), ExprKind::Param(next)) =
                     (&members.kind, &next.kind)
@@ -420,16 +477,17 @@ impl<'c> Collector<'c> {
         found
     }
 
-    /// Adds equality for the types of all parameters, and the order of integers.
-    fn comparisons(&mut self) {
+    /// Adds an equality predicate for each type that the predicates so far use, and `<` for
+    /// integers.
+    fn add_comparison_predicates(&mut self) {
         let mut types: Vec<String> =
             self.made.iter().flat_map(|predicate| predicate.types.clone()).collect();
         types.sort();
         types.dedup();
         for ty in &types {
-            self.add(Kind::Equality, "$0 = $1".to_owned(), &[ty, ty]);
+            self.add_predicate(Kind::Equality, "$0 = $1".to_owned(), &[ty, ty]);
             if ty == "Int" {
-                self.add(Kind::Comparison, "$0 < $1".to_owned(), &[ty, ty]);
+                self.add_predicate(Kind::Comparison, "$0 < $1".to_owned(), &[ty, ty]);
             }
         }
     }

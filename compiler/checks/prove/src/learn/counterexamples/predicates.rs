@@ -13,17 +13,20 @@ pub(super) struct Predicate {
 /// The kinds of predicate.
 #[derive(Clone, PartialEq, Eq)]
 pub(super) enum Kind {
-    /// Its two parameters are equal.
+    /// The predicate states that its two parameters are equal.
     Equality,
-    /// It relates different values, and never changes.
+    /// The predicate relates distinct values, and never changes.
     Comparison,
-    /// Its first parameter is the value of this template, which never changes.
+    /// The predicate states that its first parameter equals this template, whose value never
+    /// changes.
     Definition(String),
-    /// Its first parameter follows the second in a ring. No lemma has it.
+    /// The predicate states that its first parameter follows the second in a ring. It never appears
+    /// in a lemma.
     Successor,
-    /// It is any other predicate that never changes.
+    /// Any other predicate that never changes.
     Property,
-    /// It tests a part of the state of the process that is its first parameter.
+    /// The predicate tests a part of the state of a process. Its first parameter is the location of
+    /// that process.
     Shape,
     /// The message with this index was sent.
     Sent(usize),
@@ -32,26 +35,27 @@ pub(super) enum Kind {
 }
 
 impl Predicate {
-    /// Its text for some arguments.
-    pub(super) fn applied(&self, args: &[String]) -> String {
-        filled(&self.template, args)
+    /// Returns the source text of the predicate with `args` in place of its parameters.
+    pub(super) fn text_with_args(&self, args: &[String]) -> String {
+        fill_template(&self.template, args)
     }
 }
 
 impl Kind {
-    /// Whether its predicates stay true once they are true.
+    /// Returns whether predicates of this kind stay true once they are true.
     pub(super) fn is_monotone(&self) -> bool {
         matches!(self, Self::Sent(_) | Self::Observed)
     }
 
-    /// Whether no step changes its predicates.
+    /// Returns whether predicates of this kind never change during a run.
     pub(super) fn is_rigid(&self) -> bool {
         !self.is_monotone() && *self != Self::Shape
     }
 }
 
-/// A template with arguments for its parameters.
-pub(super) fn filled(template: &str, args: &[String]) -> String {
+/// Replaces the placeholders `$0`, `$1` and so on in `template` with `args`. For example, `$0 < $1`
+/// with `a` and `b` becomes `a < b`.
+pub(super) fn fill_template(template: &str, args: &[String]) -> String {
     let fill = |text: String, (at, arg): (usize, &String)| text.replace(&format!("${at}"), arg);
     args.iter().enumerate().fold(template.to_owned(), fill)
 }
@@ -62,8 +66,9 @@ pub(super) struct Helper {
     pub(super) declaration: String,
 }
 
-/// The negation of an atom. Unless it is in parentheses, it has at most one comparison.
-pub(super) fn negated(atom: &str) -> String {
+/// Returns the source text for the negation of `atom`. For example, `a < b` becomes `a >= b`, and
+/// `p x` becomes `!(p x)`. An atom that is not in parentheses must contain at most one comparison.
+pub(super) fn negate_atom_text(atom: &str) -> String {
     if let Some(operand) = atom.strip_prefix('!') {
         return operand.to_owned();
     }

@@ -7,7 +7,7 @@ use super::cube::{Cube, Literal};
 /// The maximum number of literals of a lemma.
 const LITERALS_MAX: usize = 6;
 
-/// The maximum number of sets of literals that one search for a lemma looks at.
+/// The maximum number of sets of literals that one search for a lemma examines.
 const NODES_MAX: usize = 300_000;
 
 /// A set of at most 128 samples or literals, by their positions.
@@ -19,7 +19,8 @@ struct Entry {
     samples: Bits,
 }
 
-/// As many samples as fit in [`Bits`], so that one search looks at all of them.
+/// A batch of as many samples as fit in [`Bits`], so that one bit-parallel search examines all of
+/// them.
 struct Block {
     /// For each predicate, the entries of its negative literals and then of its positive literals.
     entries: Vec<[Vec<Entry>; 2]>,
@@ -28,8 +29,13 @@ struct Block {
 
 impl Block {
     /// Finds the first extension of `assignment` under which `literals` hold in some of `samples`,
-    /// and returns these samples. `assignment` keeps the extension.
-    fn satisfying(&self, literals: &[&Literal], assignment: &mut [usize], samples: Bits) -> Bits {
+    /// and returns those samples, or 0 if there is none. The extension is left in `assignment`.
+    fn find_satisfying_samples(
+        &self,
+        literals: &[&Literal],
+        assignment: &mut [usize],
+        samples: Bits,
+    ) -> Bits {
         let Some((first, rest)) = literals.split_first() else { return samples };
         let open: Vec<usize> =
             first.args.iter().copied().filter(|variable| assignment[*variable] == OPEN).collect();
@@ -37,8 +43,8 @@ impl Block {
             if entry.samples & samples == 0 {
                 continue;
             }
-            if assign(&first.args, &entry.args, assignment) {
-                let found = self.satisfying(rest, assignment, entry.samples & samples);
+            if try_assign(&first.args, &entry.args, assignment) {
+                let found = self.find_satisfying_samples(rest, assignment, entry.samples & samples);
                 if found != 0 {
                     return found;
                 }
@@ -55,7 +61,7 @@ impl Block {
 const OPEN: usize = usize::MAX;
 
 /// Assigns values to variables. Returns false if a variable already has a different value.
-fn assign(variables: &[usize], values: &[usize], assignment: &mut [usize]) -> bool {
+fn try_assign(variables: &[usize], values: &[usize], assignment: &mut [usize]) -> bool {
     let mut at = 0;
     while at < variables.len() {
         let slot = &mut assignment[variables[at]];
@@ -68,7 +74,7 @@ fn assign(variables: &[usize], values: &[usize], assignment: &mut [usize]) -> bo
     true
 }
 
-/// The samples so far.
+/// The states that are considered reachable so far.
 pub(super) struct Samples {
     predicates: usize,
     blocks: Vec<Block>,
@@ -77,20 +83,20 @@ pub(super) struct Samples {
 }
 
 impl Samples {
-    /// No samples, for a number of predicates.
+    /// Creates an empty set of samples for the given number of `predicates`.
     pub(super) fn new(predicates: usize) -> Self {
         Self { predicates, blocks: Vec::new(), progress: BTreeSet::new() }
     }
 
-    /// Notes that a literal is false at the start, and that steps change it. A cube without such a
-    /// literal holds at the start or never.
-    pub(super) fn add_progress(&mut self, literal: &Literal) {
+    /// Records that `literal` is false in the initial state and that steps can change it. A cube
+    /// without such a literal holds either initially or never.
+    pub(super) fn add_progress_literal(&mut self, literal: &Literal) {
         self.progress.insert(Literal { args: Vec::new(), ..*literal });
     }
 
     /// Adds a state, given as the literals that hold in it. Their variables stand for concrete
     /// values.
-    pub(super) fn add(&mut self, state: &Cube) {
+    pub(super) fn add_sample(&mut self, state: &Cube) {
         if self.blocks.last().is_none_or(|last| last.size == Bits::BITS) {
             let entries = (0..self.predicates).map(|_| [Vec::new(), Vec::new()]).collect();
             self.blocks.push(Block { entries, size: 0 });
@@ -108,14 +114,14 @@ impl Samples {
         block.size += 1;
     }
 
-    /// Whether a cube holds in some sample.
-    pub(super) fn has(&self, cube: &Cube) -> bool {
-        self.difference(cube, Bits::MAX).is_some()
+    /// Returns whether `cube` holds in some sample.
+    pub(super) fn any_satisfies(&self, cube: &Cube) -> bool {
+        self.difference_to_sample(cube, Bits::MAX).is_some()
     }
 
-    /// A part of a diagram that holds in no sample, and has as few literals as possible. Earlier
-    /// literals are preferred. `work` grows by the number of parts that were looked at.
-    pub(super) fn separating(&self, diagram: &Cube, work: &mut usize) -> Option<Cube> {
+    /// Returns a sub-cube of `diagram` that holds in no sample and has as few literals as possible,
+    /// preferring earlier literals. Adds the number of sub-cubes examined to `work`.
+    pub(super) fn find_separating_cube(&self, diagram: &Cube, work: &mut usize) -> Option<Cube> {
         let diagram = Cube(diagram.0.iter().take(Bits::BITS as usize).cloned().collect());
         let is_progress =
             |literal: &Literal| self.progress.contains(&Literal { args: Vec::new(), ..*literal });
@@ -126,25 +132,26 @@ impl Samples {
             .map(|(at, literal)| Bits::from(is_progress(literal)) << at);
         let differences = vec![progress.sum()];
         let mut search = HittingSet { samples: self, diagram: &diagram, differences, nodes: 0 };
-        let found = (1..=LITERALS_MAX).find_map(|size| search.extend(0, 0, size));
+        let found = (1..=LITERALS_MAX).find_map(|size| search.extend_to_hitting_set(0, 0, size));
         *work += search.nodes;
-        found.map(|chosen| Cube(literals(&diagram, chosen).into_iter().cloned().collect()))
+        found.map(|chosen| Cube(chosen_literals(&diagram, chosen).into_iter().cloned().collect()))
     }
 
-    /// Finds a sample in which the chosen literals of a cube hold. Returns the literals that must
-    /// be removed for the rest of the cube to hold there too.
-    fn difference(&self, cube: &Cube, chosen: Bits) -> Option<Bits> {
+    /// Finds a sample in which the `chosen` literals of `cube` hold. Returns the literals that must
+    /// be removed for the rest of the cube to hold in that sample too, or `None` if there is no
+    /// such sample.
+    fn difference_to_sample(&self, cube: &Cube, chosen: Bits) -> Option<Bits> {
         let variables = cube.variables().last().map_or(0, |last| last + 1);
         let mut assignment = vec![OPEN; variables];
-        let wanted = literals(cube, chosen);
+        let wanted = chosen_literals(cube, chosen);
         self.blocks.iter().find_map(|block| {
-            let mut samples = block.satisfying(&wanted, &mut assignment, Bits::MAX);
+            let mut samples = block.find_satisfying_samples(&wanted, &mut assignment, Bits::MAX);
             if samples == 0 {
                 return None;
             }
             let mut difference = 0;
             for (at, literal) in cube.0.iter().enumerate() {
-                match block.satisfying(&[literal], &mut assignment, samples) {
+                match block.find_satisfying_samples(&[literal], &mut assignment, samples) {
                     0 => difference |= 1 << at,
                     fewer => samples = fewer,
                 }
@@ -154,8 +161,8 @@ impl Samples {
     }
 }
 
-/// The chosen literals of a cube.
-fn literals(cube: &Cube, chosen: Bits) -> Vec<&Literal> {
+/// Returns the literals of `cube` whose positions are set in `chosen`.
+fn chosen_literals(cube: &Cube, chosen: Bits) -> Vec<&Literal> {
     cube.0
         .iter()
         .enumerate()
@@ -164,19 +171,25 @@ fn literals(cube: &Cube, chosen: Bits) -> Vec<&Literal> {
         .collect()
 }
 
-/// A search for an implicit hitting set: a set of literals of a diagram that contains a literal
-/// from each difference.
+/// A search for an implicit hitting set: a subset of a diagram's literals that intersects every
+/// difference. A difference is a set of literals that do not hold in some sample.
 struct HittingSet<'h> {
     samples: &'h Samples,
     diagram: &'h Cube,
-    /// The differences between the diagram and samples that were met so far, the smallest first.
+    /// The differences between the diagram and the samples found so far, smallest first.
     differences: Vec<Bits>,
     nodes: usize,
 }
 
 impl HittingSet<'_> {
-    /// A hitting set with the chosen literals and at most `more` others that are not excluded.
-    fn extend(&mut self, chosen: Bits, mut excluded: Bits, more: usize) -> Option<Bits> {
+    /// Extends the literals `chosen` to a hitting set by adding at most `more` literals that are
+    /// not in `excluded`. Returns `None` if that fails or the node limit is reached.
+    fn extend_to_hitting_set(
+        &mut self,
+        chosen: Bits,
+        mut excluded: Bits,
+        more: usize,
+    ) -> Option<Bits> {
         self.nodes += 1;
         if self.nodes > NODES_MAX {
             return None;
@@ -184,7 +197,7 @@ impl HittingSet<'_> {
         let mut choices = match self.differences.iter().find(|known| **known & chosen == 0) {
             Some(known) => *known,
             None => {
-                let Some(new) = self.samples.difference(self.diagram, chosen) else {
+                let Some(new) = self.samples.difference_to_sample(self.diagram, chosen) else {
                     return Some(chosen);
                 };
                 let at = self
@@ -206,7 +219,7 @@ impl HittingSet<'_> {
         }
         while more > 0 && choices != 0 {
             let next = 1 << choices.trailing_zeros();
-            if let Some(found) = self.extend(chosen | next, excluded, more - 1) {
+            if let Some(found) = self.extend_to_hitting_set(chosen | next, excluded, more - 1) {
                 return Some(found);
             }
             choices &= !next;

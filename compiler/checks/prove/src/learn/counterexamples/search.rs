@@ -1,5 +1,5 @@
-//! Backward reachability with guesses that samples check (Conchon and others 2013, "Invariants for
-//! finite instances and beyond").
+//! Searches for lemmas by backward reachability, and checks each guess against the samples (Conchon
+//! and others 2013, "Invariants for finite instances and beyond").
 //!
 //! Given a counterexample to the induction of a claim or a lemma, the search guesses the shortest
 //! lemma that excludes its pre-state and no sample. If there is none, the pre-state counts as
@@ -13,10 +13,10 @@ use super::abstraction::{Abstraction, Target};
 use super::consecution::{Consecution, Outcome};
 use super::cube::Cube;
 use super::samples::Samples;
-use super::session::{Session, activation};
-use crate::term::Term;
+use super::session::{Session, activation_commands};
+use crate::logic::term::Term;
 
-/// The work of looking at one part of a diagram, in the units of z3.
+/// The work charged for examining one sub-cube of a diagram, in z3's units.
 const NODE_WORK: u64 = 3;
 
 /// A statement that a target is never reached.
@@ -24,7 +24,7 @@ const NODE_WORK: u64 = 3;
 enum Statement {
     /// The claim with this index.
     Claim(usize),
-    /// The lemma with this number.
+    /// The lemma with this index.
     Lemma(usize),
 }
 
@@ -36,7 +36,7 @@ struct Obligation {
     step: Option<usize>,
 }
 
-/// The negation of a cube.
+/// A lemma, which states that its cube holds for no values.
 struct Lemma {
     cube: Cube,
     target: Target,
@@ -48,11 +48,11 @@ pub(super) struct Search<'s, 'z> {
     session: &'s mut Session<'z>,
     samples: Samples,
     lemmas: Vec<Lemma>,
-    /// The numbers of the lemmas that have not been withdrawn.
+    /// The indices of the lemmas that have not been withdrawn.
     alive: BTreeSet<usize>,
     /// The obligations that were discharged, each with the lemmas in its unsat core.
     discharged: BTreeMap<Obligation, BTreeSet<usize>>,
-    /// The number of the parts of diagrams that were looked at.
+    /// The number of sub-cubes of diagrams that have been examined.
     nodes: usize,
     /// The maximum work of all searches.
     work_max: u64,
@@ -81,63 +81,72 @@ impl<'s, 'z> Search<'s, 'z> {
         self.session.work + self.nodes as u64 * NODE_WORK < self.work_max
     }
 
-    /// Searches for lemmas that make the claim with this index inductive. Returns whether it has
+    /// Searches for lemmas that make the claim with index `claim` inductive. Returns whether it
     /// found them.
-    pub(super) fn establish(&mut self, claim: usize) -> io::Result<bool> {
+    pub(super) fn establish_claim(&mut self, claim: usize) -> io::Result<bool> {
         while self.has_work_left() {
-            let Err(obligation) = self.needed(&[claim], &self.alive) else { return Ok(true) };
-            let (before, after) = match self.ask(obligation, &self.alive.clone())? {
+            let Err(obligation) = self.needed_lemmas(&[claim], &self.alive) else {
+                return Ok(true);
+            };
+            let (before, after) = match self.try_discharge(obligation, &self.alive.clone())? {
                 Outcome::Refuted(_) => continue,
                 Outcome::Reached { before, after } => (before, after),
                 Outcome::Unknown => return Ok(false),
             };
             let guess = before
                 .as_ref()
-                .and_then(|diagram| self.samples.separating(diagram, &mut self.nodes));
+                .and_then(|diagram| self.samples.find_separating_cube(diagram, &mut self.nodes));
             let guess = guess.map(Cube::normalised);
             match (guess, obligation.statement) {
-                // The model violates an existing lemma, because no trigger has instantiated it. The
-                // lemma's cube now counts as reachable, or the same model would recur forever.
+                // The model violates an existing lemma, because no trigger has instantiated that
+                // lemma. Treat the lemma's cube as reachable, or the same model would recur
+                // forever.
                 (Some(cube), _)
                     if self.alive.iter().any(|lemma| self.lemmas[*lemma].cube == cube) =>
                 {
-                    self.samples.add(&cube);
-                    self.alive.retain(|lemma| !self.samples.has(&self.lemmas[*lemma].cube));
+                    self.samples.add_sample(&cube);
+                    self.alive
+                        .retain(|lemma| !self.samples.any_satisfies(&self.lemmas[*lemma].cube));
                 }
-                (Some(cube), _) => self.add(cube)?,
+                (Some(cube), _) => self.add_lemma(cube)?,
                 (None, Statement::Claim(_)) => return Ok(false),
                 (None, Statement::Lemma(number)) => {
-                    self.samples.add(&after);
+                    self.samples.add_sample(&after);
                     self.alive.remove(&number);
-                    self.alive.retain(|lemma| !self.samples.has(&self.lemmas[*lemma].cube));
+                    self.alive
+                        .retain(|lemma| !self.samples.any_satisfies(&self.lemmas[*lemma].cube));
                 }
             }
         }
         Ok(false)
     }
 
-    fn add(&mut self, cube: Cube) -> io::Result<()> {
-        let target = self.abstraction.target(&cube);
+    /// Adds the negation of `cube` as a new lemma, and sends it to the solver under an activation
+    /// literal.
+    fn add_lemma(&mut self, cube: Cube) -> io::Result<()> {
+        let target = self.abstraction.target_of_cube(&cube);
         let number = self.lemmas.len();
         let formula = Term::forall(&target.constants, &target.formula.before.not());
-        self.session.tell(&activation(number, &formula))?;
+        self.session.send_commands(&activation_commands(number, &formula))?;
         self.lemmas.push(Lemma { cube, target });
         self.alive.insert(number);
         Ok(())
     }
 
-    /// The cubes of lemmas for some claims that are established. No lemma can be left out, unless
-    /// the search reached its work limit before it could show that.
-    pub(super) fn minimised(&mut self, claims: &[usize]) -> io::Result<Vec<Cube>> {
+    /// Returns the cubes of a minimal set of lemmas for the established `claims`. No lemma is
+    /// redundant, unless the search reached its work limit before it could check that.
+    pub(super) fn minimal_lemma_cubes(&mut self, claims: &[usize]) -> io::Result<Vec<Cube>> {
         let all = self.alive.clone();
-        let Some(mut kept) = self.sufficient(claims, &all)? else { return Ok(Vec::new()) };
+        let Some(mut kept) = self.find_sufficient_lemmas(claims, &all)? else {
+            return Ok(Vec::new());
+        };
         let mut order: Vec<usize> = kept.iter().copied().collect();
         let size = |cube: &Cube| cube.0.iter().map(|literal| 1 + literal.args.len()).sum::<usize>();
         order.sort_by_key(|lemma| std::cmp::Reverse(size(&self.lemmas[*lemma].cube)));
         for lemma in order {
             let mut others = kept.clone();
             if others.remove(&lemma)
-                && let Some(fewer) = self.sufficient(claims, &others)?
+                && let Some(fewer) = self.find_sufficient_lemmas(claims, &others)?
             {
                 kept = fewer;
             }
@@ -145,28 +154,30 @@ impl<'s, 'z> Search<'s, 'z> {
         Ok(kept.iter().map(|lemma| self.lemmas[*lemma].cube.clone()).collect())
     }
 
-    /// A subset of `lemmas` that makes `claims` inductive, if the solver shows that.
-    fn sufficient(
+    /// Returns a subset of `lemmas` that makes `claims` inductive, or `None` if the solver cannot
+    /// show that `lemmas` suffice.
+    fn find_sufficient_lemmas(
         &mut self,
         claims: &[usize],
         lemmas: &BTreeSet<usize>,
     ) -> io::Result<Option<BTreeSet<usize>>> {
         loop {
-            let obligation = match self.needed(claims, lemmas) {
+            let obligation = match self.needed_lemmas(claims, lemmas) {
                 Ok(needed) => return Ok(Some(needed)),
                 Err(obligation) => obligation,
             };
             if !self.has_work_left()
-                || !matches!(self.ask(obligation, lemmas)?, Outcome::Refuted(_))
+                || !matches!(self.try_discharge(obligation, lemmas)?, Outcome::Refuted(_))
             {
                 return Ok(None);
             }
         }
     }
 
-    /// The subset of `lemmas` that `claims` need, directly or indirectly. The error is an
-    /// obligation that has not been discharged from these lemmas.
-    fn needed(
+    /// Returns the subset of `lemmas` that `claims` need, directly or indirectly, according to the
+    /// recorded unsat cores. The error is an obligation that has not yet been discharged from
+    /// `lemmas`.
+    fn needed_lemmas(
         &self,
         claims: &[usize],
         lemmas: &BTreeSet<usize>,
@@ -174,7 +185,7 @@ impl<'s, 'z> Search<'s, 'z> {
         let mut needed = BTreeSet::new();
         let mut left: Vec<Statement> = claims.iter().copied().map(Statement::Claim).collect();
         while let Some(statement) = left.pop() {
-            let formula = &self.target(statement).formula;
+            let formula = &self.target_of_statement(statement).formula;
             let steps =
                 (0..formula.after.len()).filter(|step| formula.after[*step] != formula.before);
             for step in [None].into_iter().chain(steps.map(Some)) {
@@ -187,20 +198,24 @@ impl<'s, 'z> Search<'s, 'z> {
         Ok(needed)
     }
 
-    fn target(&self, statement: Statement) -> &Target {
+    fn target_of_statement(&self, statement: Statement) -> &Target {
         match statement {
             Statement::Claim(index) => &self.abstraction.claims[index].target,
             Statement::Lemma(number) => &self.lemmas[number].target,
         }
     }
 
-    /// Tries to discharge an obligation from `lemmas`.
-    fn ask(&mut self, obligation: Obligation, lemmas: &BTreeSet<usize>) -> io::Result<Outcome> {
+    /// Tries to discharge `obligation` from `lemmas`, and records the unsat core on success.
+    fn try_discharge(
+        &mut self,
+        obligation: Obligation,
+        lemmas: &BTreeSet<usize>,
+    ) -> io::Result<Outcome> {
         let Obligation { statement, step } = obligation;
-        let target = &self.target(statement).clone();
+        let target = &self.target_of_statement(statement).clone();
         let lemmas = if step.is_some() { lemmas } else { &BTreeSet::new() };
         let outcome = Consecution { abstraction: self.abstraction, target, step, lemmas }
-            .ask(self.session)?;
+            .check_reachability(self.session)?;
         if let Outcome::Refuted(core) = &outcome {
             self.discharged.insert(obligation, core.clone());
         }

@@ -8,12 +8,12 @@ use std::io;
 
 use evc_solver::{SExpr, Satisfiability, Solver};
 
-use crate::term::Term;
+use crate::logic::term::Term;
 
 /// The maximum work for one query, in the units of z3.
 const QUERY_WORK_MAX: u64 = 2_000_000;
 
-/// The work that a query costs besides that which z3 counts.
+/// The fixed work charged for each query, in addition to the work that z3 counts.
 const QUERY_WORK: u64 = 5_000;
 
 const OPTIONS: &str = "(reset)\n(set-option :produce-unsat-cores true)\n\
@@ -30,7 +30,8 @@ const WITH_EXTENSIONALITY: &str = "(set-option :smt.array.extensional true)\n";
 
 /// The answer to a query.
 pub(super) enum Answer {
-    /// The query is unsatisfiable. The core has the activation literals with these numbers.
+    /// The query is unsatisfiable. The set contains the IDs of the activation literals in the unsat
+    /// core.
     Unsat(BTreeSet<usize>),
     /// The truth values of the requested terms in a model.
     Model(Vec<bool>),
@@ -64,17 +65,18 @@ impl<'s> Session<'s> {
 
     /// Resets the solver for queries outside of a session.
     pub(super) fn close(mut self) -> io::Result<()> {
-        self.tell(&format!("(reset)\n{WITH_EXTENSIONALITY}"))
+        self.send_commands(&format!("(reset)\n{WITH_EXTENSIONALITY}"))
     }
 
-    /// Sends commands without an answer.
-    pub(super) fn tell(&mut self, commands: &str) -> io::Result<()> {
+    /// Sends `commands`, which produce no output, to the solver.
+    pub(super) fn send_commands(&mut self, commands: &str) -> io::Result<()> {
         self.solver.exchange(commands)?.nothing()
     }
 
-    /// Checks the assertions in `commands`, assuming the activation literals with the given
-    /// numbers. The solver forgets the commands afterwards.
-    pub(super) fn ask(
+    /// Checks the satisfiability of the assertions in `commands`, assuming the activation literals
+    /// `activations`, and reads the truth values of `requested` from a model. The solver forgets
+    /// the commands afterwards.
+    pub(super) fn check_sat_assuming(
         &mut self,
         commands: &str,
         activations: &BTreeSet<usize>,
@@ -106,7 +108,7 @@ impl<'s> Session<'s> {
             ));
         }
         if requested.is_empty() {
-            return self.tell("(pop 1)\n").map(|()| Answer::Model(Vec::new()));
+            return self.send_commands("(pop 1)\n").map(|()| Answer::Model(Vec::new()));
         }
         let reply = self.solver.exchange(&format!("(get-value ({names}))\n(pop 1)\n"))?;
         // A solver that has reached its limit has no model.
@@ -127,13 +129,13 @@ impl<'s> Session<'s> {
     }
 }
 
-/// The command that asserts a formula.
-pub(super) fn assertion(formula: &Term) -> String {
+/// Returns the SMT command `(assert formula)`.
+pub(super) fn assert_command(formula: &Term) -> String {
     format!("(assert {formula})\n")
 }
 
-/// The commands that guard a formula by an activation literal. The formula holds only in the
-/// queries that assume the literal's number.
-pub(super) fn activation(number: usize, formula: &Term) -> String {
+/// Returns the SMT commands that declare the activation literal `number` and assert that it implies
+/// `formula`. The formula then holds only in the queries that assume this literal.
+pub(super) fn activation_commands(number: usize, formula: &Term) -> String {
     format!("(declare-const switch{number} Bool)(assert (=> switch{number} {formula}))\n")
 }

@@ -8,16 +8,16 @@ use evc_guess::{Guess, Literal, Predicate};
 use evc_ir::Ty;
 use evc_solver::Solver;
 
-use crate::candidates::{Candidate, CandidateGenerator};
 use crate::claim::Claim;
-use crate::context::Count;
 use crate::induction::Induction;
-use crate::method::selection::SELECTION;
-use crate::problem::{Conjecture, Problem};
-use crate::proof::{assumptions, check_states};
-use crate::symbols::{AxiomGroup, Declared};
-use crate::term::{Term, Variable};
+use crate::induction::method::selection::SELECTION;
+use crate::invariants::candidates::{Candidate, CandidateGenerator};
+use crate::logic::context::Count;
+use crate::logic::symbols::{AxiomGroup, Declared};
+use crate::logic::term::{Term, Variable};
+use crate::proof::{check_value_at_uses, encode_assumptions};
 use crate::theory::Theory;
+use crate::theory::problem::{Conjecture, Problem};
 
 /// A formula about some variables, for the initial state, the pre-state and each post-state.
 pub(super) struct Formula {
@@ -26,13 +26,15 @@ pub(super) struct Formula {
     pub(super) before: Term,
     /// The formula after each step.
     pub(super) after: Vec<Term>,
-    /// For each step, a true formula that gives the solver the sizes of sets after that step.
+    /// For each step, a valid formula that makes the solver consider the sizes of sets after that
+    /// step.
     pub(super) hints: Vec<Term>,
-    /// Whether it depends on the size of a set. For a guess, only its premises count.
+    /// Whether the formula depends on the size of a set. For a guess, only its premises are
+    /// considered.
     pub(super) counts: bool,
 }
 
-/// A claim or a guess: a formula is true for all values of its variables.
+/// A claim or a guess. It states that `formula` is true for all values of its variables.
 pub(super) struct Statement {
     pub(super) formula: Formula,
     pub(super) origin: Origin,
@@ -40,9 +42,9 @@ pub(super) struct Statement {
 
 /// The source of a statement.
 pub(super) enum Origin {
-    /// It is a claim.
+    /// The statement is a claim.
     Claim,
-    /// It is the guess with an index and a size.
+    /// The statement is the guess with this index and size.
     Guess { index: usize, size: usize },
 }
 
@@ -60,14 +62,14 @@ pub(super) struct Transition {
 pub(super) struct Abstraction {
     /// The commands that declare the symbols, and assert the known invariants of the pre-state.
     pub(super) background: String,
-    /// The axioms about the sizes of sets, if a formula has such sizes.
+    /// The axioms about the sizes of sets, if any formula mentions such a size.
     pub(super) axioms_of_sizes: Option<Term>,
     /// The assumptions at the start.
     pub(super) assumed_at_start: Term,
     pub(super) transitions: Vec<Transition>,
-    /// The symbol of [`mention_successors`].
+    /// The symbol that [`define_successor_triggers`] defines.
     pub(super) mention_successors: Term,
-    /// The claims, and then the guesses that the theory can state, the smallest first.
+    /// The claims, followed by the guesses that the theory can express, smallest first.
     pub(super) statements: Vec<Statement>,
 }
 
@@ -83,24 +85,25 @@ impl Abstraction {
         proved: &[String],
         solver: &mut Solver,
     ) -> io::Result<Option<Self>> {
-        let lowered = problem.lowered();
-        let theory = &mut problem.theory();
-        let (transitions, _) = &problem.transitions(theory);
-        if check_states(problem, transitions).is_err() {
+        let lowered = problem.lowered_claims();
+        let theory = &mut problem.new_theory();
+        let (transitions, _) = &problem.encode_transitions(theory);
+        if check_value_at_uses(problem, transitions).is_err() {
             return Ok(None);
         }
-        let assumptions = &assumptions(theory, lowered, transitions, &problem.negated_assumptions);
+        let assumptions =
+            &encode_assumptions(theory, lowered, transitions, &problem.negated_assumptions);
         let mut generator = CandidateGenerator { theory, lowered, transitions, made: Vec::new() };
-        generator.states();
-        generator.locations();
-        generator.receipts();
+        generator.add_state_guesses();
+        generator.add_location_guesses();
+        generator.add_receipt_guesses();
         let usual = &std::mem::take(&mut generator.made);
 
         let symbols = define_predicates(problem, predicates, &mut generator);
         let mut named = |names: &[String]| -> Vec<Statement> {
             let named = problem.conjectures.iter().filter(|it| names.contains(&it.name));
             let statement = |Conjecture { claim, .. }: &Conjecture| {
-                let formula = encode(&mut generator, claim.as_ref().ok()?);
+                let formula = encode_claim(&mut generator, claim.as_ref().ok()?);
                 Some(Statement { formula, origin: Origin::Claim })
             };
             named.filter_map(statement).collect()
@@ -115,7 +118,7 @@ impl Abstraction {
         });
         let steps: Vec<Transition> = steps.collect();
 
-        let mention_successors = mention_successors(generator.theory);
+        let mention_successors = define_successor_triggers(generator.theory);
 
         // The background declares the symbols of these terms.
         let mut terms = vec![assumptions.start.clone(), mention_successors.clone()];
@@ -128,10 +131,11 @@ impl Abstraction {
             terms.extend(formula.variables.iter().map(|variable| variable.sort.clone()));
         }
         let mut induction = Induction::new(theory, transitions, assumptions, usual, solver);
-        induction.extend(&(0..usual.len()).collect(), &|_| &SELECTION, false)?;
+        induction.add_inductive_subset(&(0..usual.len()).collect(), &|_| &SELECTION, false)?;
         let known = induction.invariants.iter().map(|number| &usual[*number]);
         let known = known.map(|invariant| Term::forall(&invariant.variables, &invariant.before));
-        let known = known.chain(proved.iter().map(|claim| claim.formula.assumed()));
+        let known =
+            known.chain(proved.iter().map(|claim| claim.formula.closed_pre_state_formula()));
         let known = Term::all(known.chain([assumptions.before.clone()]));
         terms.push(known.clone());
         let declared = &theory.context.symbols;
@@ -139,13 +143,15 @@ impl Abstraction {
         for group in [AxiomGroup::Sizes, AxiomGroup::Subsets] {
             axioms.extend(declared.optional_axioms_in(group, terms.iter().chain(&axioms)));
         }
-        let commands = declared.commands(terms.iter().chain(&axioms), &mut Declared::default());
+        let commands =
+            declared.declaration_commands(terms.iter().chain(&axioms), &mut Declared::default());
 
         let mut guesses: Vec<(usize, &Guess)> = guesses.iter().enumerate().collect();
         guesses.sort_by_key(|(_, guess)| guess.size);
         for (index, guess) in guesses {
             let origin = Origin::Guess { index, size: guess.size };
-            statements.extend(clause(guess, &symbols).map(|formula| Statement { formula, origin }));
+            statements
+                .extend(encode_guess(guess, &symbols).map(|formula| Statement { formula, origin }));
         }
         Ok(Some(Self {
             background: format!("{commands}(assert {known})\n"),
@@ -159,30 +165,37 @@ impl Abstraction {
 }
 
 impl Formula {
-    /// Returns the statement that it is true before a step, for all values.
-    pub(super) fn assumed(&self) -> Term {
+    /// Returns the formula in the pre-state, universally quantified over its variables.
+    pub(super) fn closed_pre_state_formula(&self) -> Term {
         Term::forall(&self.variables, &self.before)
     }
 }
 
-/// Defines a predicate about a location that constrains nothing, but applies each parameter of the
-/// type `Loc -> Loc` to that location. These terms trigger the facts about the members of a ring.
-fn mention_successors(theory: &mut Theory<'_>) -> Term {
-    let variable = theory.context.variable("loc", &Ty::Loc);
+/// Defines a predicate on a location that constrains nothing, but applies each parameter of type
+/// `Loc -> Loc` to that location, and returns its symbol. These applications trigger the facts
+/// about the members of a ring.
+fn define_successor_triggers(theory: &mut Theory<'_>) -> Term {
+    let variable = theory.context.fresh_variable("loc", &Ty::Loc);
     let successor = Ty::Function(Ty::Loc.into(), Ty::Loc.into());
     let params = theory.context.system.params.iter().enumerate();
     let mut mentions = Vec::new();
     for (index, _) in params.filter(|(_, param)| param.ty == successor) {
-        let function = theory.scope(&[]).parameter(index, &successor);
-        let apply = theory.context.operation("apply", &[&successor, &Ty::Loc], &Ty::Loc);
+        let function = theory.scope(&[]).parameter_term(index, &successor);
+        let apply = theory.context.operation_symbol("apply", &[&successor, &Ty::Loc], &Ty::Loc);
         let next = Term::apply(apply, [&function, &variable.name]);
         mentions.push(theory.context.keep_relevant(&next.equals(&variable.name)));
     }
-    Term::new(theory.context.define("successors", &[variable], &Ty::Bool, &Term::all(mentions)))
+    Term::new(theory.context.define_function(
+        "successors",
+        &[variable],
+        &Ty::Bool,
+        &Term::all(mentions),
+    ))
 }
 
-/// Defines a symbol for each predicate in each state. The formula of a predicate has these symbols
-/// without arguments. A predicate that the theory cannot state is left out.
+/// Defines a symbol for each predicate in each state. Returns a `Formula` for each predicate whose
+/// terms are those symbols, without arguments. A predicate that the theory cannot express is left
+/// out.
 fn define_predicates<'p>(
     problem: &Problem,
     predicates: &[&'p Predicate],
@@ -192,12 +205,14 @@ fn define_predicates<'p>(
     let mut symbols = BTreeMap::new();
     for (lemma, predicate) in lemmas[lemmas.len() - predicates.len()..].iter().zip(predicates) {
         let Ok(claim) = &lemma.claim else { continue };
-        // The variables of a claim are numbered in the order of the text.
-        let mut claim = claim.unconditional();
+        // The variables of a claim are numbered in source order.
+        let mut claim = claim.without_assumptions();
         claim.variables.sort();
-        let Formula { variables, start, before, after, hints, counts } = encode(generator, &claim);
+        let Formula { variables, start, before, after, hints, counts } =
+            encode_claim(generator, &claim);
         let context = &mut generator.theory.context;
-        let mut define = |term| Term::new(context.define("predicate", &variables, &Ty::Bool, term));
+        let mut define =
+            |term| Term::new(context.define_function("predicate", &variables, &Ty::Bool, term));
         let start = define(&start);
         let before = define(&before);
         let after = after.iter().map(&mut define).collect();
@@ -207,9 +222,9 @@ fn define_predicates<'p>(
     symbols
 }
 
-/// Returns the formula of a claim, with all its events in the past.
-fn encode(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Formula {
-    generator.claim(0, claim);
+/// Encodes `claim` in every state, with all its event variables ranging over past events.
+fn encode_claim(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Formula {
+    generator.add_claim(0, claim);
     let Candidate { variables, start, before, after, mut hints, counts_after, counted, .. } =
         generator.made.pop().expect("the claim itself follows its other views");
     // If a claim says that some node has a majority, the node of the step is a likely witness.
@@ -219,7 +234,8 @@ fn encode(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Formula 
         for Count { mut params, size } in counts {
             params.retain(|param| !variables.contains(param));
             if matches!(&params[..], [only] if only.ty == Ty::Loc) {
-                *hint = hint.and(&Term::int(0).at_most(&size.with(&params, from_ref(&step.loc))));
+                *hint = hint
+                    .and(&Term::int(0).at_most(&size.with_values(&params, from_ref(&step.loc))));
             }
         }
     }
@@ -227,8 +243,9 @@ fn encode(generator: &mut CandidateGenerator<'_, '_>, claim: &Claim) -> Formula 
     Formula { variables, start, before, after, hints, counts }
 }
 
-/// Returns the formula of a guess, unless one of its predicates has no symbols.
-fn clause(guess: &Guess, symbols: &BTreeMap<&Predicate, Formula>) -> Option<Formula> {
+/// Encodes `guess` in every state as the negated conjunction of its literals. Returns `None` if one
+/// of its predicates is missing from `symbols`.
+fn encode_guess(guess: &Guess, symbols: &BTreeMap<&Predicate, Formula>) -> Option<Formula> {
     let defined =
         guess.literals.iter().map(|literal| Some((literal, symbols.get(&literal.predicate)?)));
     let defined: Vec<_> = defined.collect::<Option<_>>()?;

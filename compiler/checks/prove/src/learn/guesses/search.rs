@@ -1,9 +1,10 @@
 //! Finds the guesses that the claims need, and that are inductive together.
 //!
 //! This is Houdini (Flanagan and Leino, 2001), but it begins with the claims, and checks a guess
-//! only when an unsat core has it. If the lemmas so far do not discharge an obligation, the solver
-//! gets all guesses up to a growing size, and the few that it needs become lemmas. If no size
-//! suffices, the statement is rejected, and those that have relied on it are checked again.
+//! only when it appears in an unsat core. If the lemmas so far do not discharge an obligation, the
+//! solver receives all guesses up to a growing size, and the few that it needs become lemmas. If no
+//! size suffices, the statement is rejected, and the statements that relied on it are checked
+//! again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -12,7 +13,7 @@ use evc_ir::Ty;
 
 use super::abstraction::{Abstraction, Formula, Origin, Transition};
 use super::session::Session;
-use crate::term::Term;
+use crate::logic::term::Term;
 
 /// A set of statements, by their indices.
 type Statements = BTreeSet<usize>;
@@ -25,32 +26,33 @@ struct Obligation {
     step: Option<usize>,
 }
 
-/// The ways to ask the solver.
+/// The ways to query the solver.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Method {
-    /// It instantiates quantifiers by their triggers.
+    /// The solver instantiates quantifiers by their triggers.
     Triggers,
-    /// It also has the axioms of sizes.
+    /// As `Triggers`, but the query also includes the axioms about set sizes.
     Counting,
-    /// It also takes instances from models (MBQI).
+    /// As `Triggers`, but the solver also uses model-based quantifier instantiation (MBQI).
     Models,
 }
 
 /// The result of a search.
 pub(super) struct Outcome {
-    /// The indices of the guesses that are lemmas, each after those that it needs, as far as they
-    /// do not need each other. Without a claim, they discharge some obligations of the claims.
+    /// The indices of the guesses that became lemmas. Each comes after the lemmas that it needs,
+    /// unless they need each other. If no claim was established, they still discharge some
+    /// obligations of the claims.
     pub(super) lemmas: Vec<usize>,
     pub(super) progress: Progress,
     pub(super) work: u64,
 }
 
-/// What some lemmas achieve. A greater value is better.
+/// A measure of how much a set of lemmas proves. A greater value is better.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Progress {
-    /// The number of claims that follow from them.
+    /// The number of claims that follow from the lemmas.
     claims: usize,
-    /// The number of obligations of claims that they discharge.
+    /// The number of the claims' obligations that the lemmas discharge.
     obligations: usize,
 }
 
@@ -83,14 +85,15 @@ impl<'s, 'z> Search<'s, 'z> {
         }
     }
 
-    pub(super) fn run(mut self) -> io::Result<Outcome> {
-        let claims: Vec<usize> = self.statements_up_to(0).collect();
+    /// Tries to establish each claim, then minimises the lemmas and returns them.
+    pub(super) fn find_lemmas(mut self) -> io::Result<Outcome> {
+        let claims: Vec<usize> = self.statements_up_to_size(0).collect();
         self.adopted.extend(&claims);
         let mut goals = Vec::new();
         let mut established = Vec::new();
         for claim in claims.iter().copied() {
             let obligations = self.obligations_of(claim);
-            if self.establish(&obligations)? {
+            if self.establish_goals(&obligations)? {
                 goals.extend(obligations);
                 established.push(claim);
             } else {
@@ -101,12 +104,13 @@ impl<'s, 'z> Search<'s, 'z> {
         if established.is_empty() {
             for obligation in Vec::from_iter(claims.iter().flat_map(|it| self.obligations_of(*it)))
             {
-                goals.extend(self.establish(&[obligation])?.then_some(obligation));
+                goals.extend(self.establish_goals(&[obligation])?.then_some(obligation));
             }
         }
-        // Leaving out lemmas is cheap, so it gets work even if the search has used up its own.
+        // Minimising the lemmas is cheap, so it gets a budget even if the search has used up its
+        // own.
         self.work_max = self.session.work + self.work_max / 4;
-        let needed = self.minimise(&goals, &established)?;
+        let needed = self.minimise_lemmas(&goals, &established)?;
         let index_of_guess = |statement: usize| match self.abstraction.statements[statement].origin
         {
             Origin::Guess { index, .. } => Some(index),
@@ -123,7 +127,7 @@ impl<'s, 'z> Search<'s, 'z> {
         self.session.work < self.work_max
     }
 
-    /// Returns the size of a guess, and 0 for a claim.
+    /// Returns the size of `statement` if it is a guess, and 0 if it is a claim.
     fn size_of(&self, statement: usize) -> usize {
         match self.abstraction.statements[statement].origin {
             Origin::Claim => 0,
@@ -131,11 +135,12 @@ impl<'s, 'z> Search<'s, 'z> {
         }
     }
 
-    fn statements_up_to(&self, size: usize) -> impl Iterator<Item = usize> {
+    fn statements_up_to_size(&self, size: usize) -> impl Iterator<Item = usize> {
         (0..self.abstraction.statements.len()).take_while(move |it| self.size_of(*it) <= size)
     }
 
-    /// Returns the initiation of a statement, and its consecution for each step that may change it.
+    /// Returns the obligations of `statement`: initiation, and consecution for each step that may
+    /// change it.
     fn obligations_of(&self, statement: usize) -> Vec<Obligation> {
         let Formula { before, after, .. } = &self.abstraction.statements[statement].formula;
         let steps = (0..after.len()).filter(|step| after[*step] != *before).map(Some);
@@ -147,11 +152,13 @@ impl<'s, 'z> Search<'s, 'z> {
         self.rejected.insert(statement);
     }
 
-    /// Discharges some obligations, and those of all lemmas that they need. Returns whether that
-    /// has succeeded.
-    fn establish(&mut self, goals: &[Obligation]) -> io::Result<bool> {
+    /// Discharges `goals` and the obligations of all lemmas that they need. Returns whether it
+    /// succeeded.
+    fn establish_goals(&mut self, goals: &[Obligation]) -> io::Result<bool> {
         while self.has_work_left() {
-            let Err(open) = self.needed_for(goals, &self.adopted) else { return Ok(true) };
+            let Err(open) = self.statements_needed_for(goals, &self.adopted) else {
+                return Ok(true);
+            };
             if self.discharge_with_guesses(open)? {
                 continue;
             }
@@ -163,14 +170,14 @@ impl<'s, 'z> Search<'s, 'z> {
         Ok(false)
     }
 
-    /// Discharges an obligation with the adopted statements, or else adopts the smallest guesses
-    /// that it needs.
+    /// Tries to discharge `obligation` with the adopted statements, or else adopts the smallest
+    /// guesses that it needs. Returns whether it succeeded.
     fn discharge_with_guesses(&mut self, obligation: Obligation) -> io::Result<bool> {
-        if self.discharge(obligation, &self.adopted.clone())? {
+        if self.try_discharge(obligation, &self.adopted.clone())? {
             return Ok(true);
         }
-        // Triggers miss some instances of a constraint, such as those for a ring of one node.
-        if self.ask(obligation, &Statements::new(), Method::Models)? {
+        // Triggers miss some instantiations of a constraint, such as those for a ring of one node.
+        if self.query_obligation(obligation, &Statements::new(), Method::Models)? {
             return Ok(true);
         }
         // No lemma helps in the initial state.
@@ -180,8 +187,9 @@ impl<'s, 'z> Search<'s, 'z> {
         let mut premises = self.adopted.clone();
         for size in 1..=self.size_of(self.abstraction.statements.len() - 1) {
             let known = premises.len();
-            premises.extend(self.statements_up_to(size).filter(|it| !self.rejected.contains(it)));
-            if premises.len() > known && self.discharge(obligation, &premises)? {
+            premises
+                .extend(self.statements_up_to_size(size).filter(|it| !self.rejected.contains(it)));
+            if premises.len() > known && self.try_discharge(obligation, &premises)? {
                 self.adopt_core_of(obligation)?;
                 return Ok(true);
             }
@@ -189,24 +197,30 @@ impl<'s, 'z> Search<'s, 'z> {
         Ok(false)
     }
 
-    /// Adopts the guesses in the core of an obligation, without those that it does not need.
+    /// Adopts the guesses in the unsat core of `obligation`, after removing those that the
+    /// obligation does not need.
     fn adopt_core_of(&mut self, obligation: Obligation) -> io::Result<()> {
         let new = &self.cores[&obligation] - &self.adopted;
         for guess in new.into_iter().rev() {
             let mut others = &self.cores[&obligation] | &self.adopted;
             if others.remove(&guess) {
-                self.discharge(obligation, &others)?;
+                self.try_discharge(obligation, &others)?;
             }
         }
         self.adopted.extend(&self.cores[&obligation]);
         Ok(())
     }
 
-    /// Returns the statements that some discharged obligations need, in the order of a proof. No
-    /// guess can be left out, unless the work has run out before that could be shown.
-    fn minimise(&mut self, goals: &[Obligation], claims: &[usize]) -> io::Result<Vec<usize>> {
+    /// Returns a minimal list of the statements that the discharged `goals` need, in proof order.
+    /// No guess is redundant, unless the work ran out before that could be checked.
+    fn minimise_lemmas(
+        &mut self,
+        goals: &[Obligation],
+        claims: &[usize],
+    ) -> io::Result<Vec<usize>> {
         // An earlier claim may have relied on a later one that was rejected.
-        let Some(mut needed) = self.suffice_for(goals, &self.adopted.clone())? else {
+        let Some(mut needed) = self.find_sufficient_statements(goals, &self.adopted.clone())?
+        else {
             return Ok(Vec::new());
         };
         let guesses: Statements =
@@ -214,7 +228,7 @@ impl<'s, 'z> Search<'s, 'z> {
         for guess in guesses.into_iter().rev() {
             let mut others: Statements = needed.iter().chain(claims).copied().collect();
             if others.remove(&guess)
-                && let Some(fewer) = self.suffice_for(goals, &others)?
+                && let Some(fewer) = self.find_sufficient_statements(goals, &others)?
             {
                 needed = fewer;
             }
@@ -222,24 +236,26 @@ impl<'s, 'z> Search<'s, 'z> {
         Ok(needed)
     }
 
-    /// Returns those of some statements that the goals need, if they suffice without others.
-    fn suffice_for(
+    /// Tries to discharge `goals` using only the `allowed` statements. On success, returns the
+    /// statements that were needed.
+    fn find_sufficient_statements(
         &mut self,
         goals: &[Obligation],
         allowed: &Statements,
     ) -> io::Result<Option<Vec<usize>>> {
         loop {
-            match self.needed_for(goals, allowed) {
+            match self.statements_needed_for(goals, allowed) {
                 Ok(needed) => return Ok(Some(needed)),
-                Err(open) if self.has_work_left() && self.discharge(open, allowed)? => {}
+                Err(open) if self.has_work_left() && self.try_discharge(open, allowed)? => {}
                 Err(_) => return Ok(None),
             }
         }
     }
 
-    /// Returns the `allowed` statements that some goals need, directly or indirectly, each after
-    /// those that it needs. The error is an obligation that has not been discharged from them.
-    fn needed_for(
+    /// Returns the `allowed` statements that `goals` need, directly or indirectly, each after its
+    /// own dependencies. The error is an obligation that has not yet been discharged from
+    /// `allowed`.
+    fn statements_needed_for(
         &self,
         goals: &[Obligation],
         allowed: &Statements,
@@ -249,6 +265,8 @@ impl<'s, 'z> Search<'s, 'z> {
         Ok(needed)
     }
 
+    /// Appends to `needed`, in post-order, the statements that the unsat cores of `obligations`
+    /// lead to. Fails with the first obligation that has no core within `allowed`.
     fn visit_cores(
         &self,
         obligations: &[Obligation],
@@ -256,8 +274,8 @@ impl<'s, 'z> Search<'s, 'z> {
         visited: &mut Statements,
         needed: &mut Vec<usize>,
     ) -> Result<(), Obligation> {
-        // All obligations of a statement come before those of its lemmas, which are wasted if the
-        // statement is rejected.
+        // Check all obligations of a statement before those of its lemmas, because work on the
+        // lemmas is wasted if the statement is rejected.
         let core =
             |it: &Obligation| self.cores.get(it).filter(|core| core.is_subset(allowed)).ok_or(*it);
         let cores: Vec<&Statements> = obligations.iter().map(core).collect::<Result<_, _>>()?;
@@ -270,22 +288,24 @@ impl<'s, 'z> Search<'s, 'z> {
         Ok(())
     }
 
-    /// Tries to discharge an obligation from some statements, and records the core.
+    /// Tries to discharge `obligation` from `premises`, first with triggers alone and then with the
+    /// axioms about set sizes. Records the unsat core, and returns whether it succeeded.
     ///
-    /// The axioms of sizes give a witness for each two sets. A statement that counts in its premise
-    /// would apply to each witness, and make further sets. So no query has both.
-    fn discharge(&mut self, obligation: Obligation, premises: &Statements) -> io::Result<bool> {
+    /// The size axioms create a witness for each pair of sets. A statement that counts in its
+    /// premise would apply to each witness, and create further sets. So no query contains both.
+    fn try_discharge(&mut self, obligation: Obligation, premises: &Statements) -> io::Result<bool> {
         let Abstraction { statements, axioms_of_sizes, .. } = self.abstraction;
-        if self.ask(obligation, premises, Method::Triggers)? {
+        if self.query_obligation(obligation, premises, Method::Triggers)? {
             return Ok(true);
         }
         let uncounted = premises.iter().copied().filter(|it| !statements[*it].formula.counts);
         Ok(axioms_of_sizes.is_some()
-            && self.ask(obligation, &uncounted.collect(), Method::Counting)?)
+            && self.query_obligation(obligation, &uncounted.collect(), Method::Counting)?)
     }
 
-    /// Sends one query for an obligation. If that is discharged, it records the core.
-    fn ask(
+    /// Sends one query for `obligation`, using `method`. Returns whether the obligation was
+    /// discharged, and if so records the unsat core.
+    fn query_obligation(
         &mut self,
         obligation: Obligation,
         premises: &Statements,
@@ -297,16 +317,21 @@ impl<'s, 'z> Search<'s, 'z> {
         self.session.add_premises(premises.iter().map(|it| (*it, &statements[*it].formula)))?;
 
         let formula = &self.abstraction.statements[obligation.statement].formula;
-        let query = self.negation_of(obligation, method);
-        let core =
-            self.session.refute(&formula.variables, &query, premises, method == Method::Models)?;
+        let query = self.negated_obligation(obligation, method);
+        let core = self.session.try_refute(
+            &formula.variables,
+            &query,
+            premises,
+            method == Method::Models,
+        )?;
         let is_discharged = core.is_some();
         self.cores.extend(core.map(|core| (obligation, core)));
         Ok(is_discharged)
     }
 
-    /// Returns the formula that an obligation fails, with the further facts of a method.
-    fn negation_of(&self, obligation: Obligation, method: Method) -> Term {
+    /// Returns the formula that `obligation` fails, together with the additional facts that
+    /// `method` needs.
+    fn negated_obligation(&self, obligation: Obligation, method: Method) -> Term {
         let Abstraction { statements, transitions, assumed_at_start, .. } = self.abstraction;
         let Formula { variables, start, before, after, hints, .. } =
             &statements[obligation.statement].formula;

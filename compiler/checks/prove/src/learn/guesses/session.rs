@@ -1,7 +1,7 @@
 //! An incremental session with z3, which keeps the theory between queries and counts the work.
 //!
-//! The solver tries only some instances of quantifiers. So `unsat` is certain, but another answer
-//! says little.
+//! The solver tries only some instantiations of quantifiers. So `unsat` is certain, but any other
+//! answer says little.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -9,19 +9,21 @@ use std::io;
 use evc_solver::{Satisfiability, Solver};
 
 use super::abstraction::Formula;
-use crate::term::{Term, Variable, binders};
+use crate::logic::term::{Term, Variable, binder_list};
 
 /// The maximum work for one query, in the units of z3.
 const QUERY_WORK_MAX: u64 = 2_000_000;
 
-/// The same with model-based instantiation, which rarely ends by itself.
+/// The maximum work for one query with model-based quantifier instantiation, which rarely
+/// terminates by itself.
 const MBQI_WORK_MAX: u64 = 100_000;
 
-/// The work that a query costs besides that which z3 counts.
+/// The fixed work charged for each query, in addition to the work that z3 counts.
 const QUERY_WORK: u64 = 5_000;
 
-/// The weight of a premise. z3 makes an instance only if the weight and the depth of its terms
-/// together stay within the thresholds below, so chains of instances end early.
+/// The quantifier weight of a premise. z3 instantiates a quantifier only if the weight plus the
+/// depth of the terms stays within the thresholds in `OPTIONS`, so chains of instantiations end
+/// early.
 const WEIGHT: u32 = 4;
 
 /// The options of a session. They include those that other queries change, because `(reset)` keeps
@@ -42,7 +44,7 @@ pub(super) struct Session<'s> {
     solver: &'s mut Solver,
     /// The work that z3 had counted after its last answer.
     counted: u64,
-    /// The numbers of the premises that it has been given.
+    /// The IDs of the premises that have been sent to the solver.
     declared: BTreeSet<usize>,
     /// The work of the queries so far.
     pub(super) work: u64,
@@ -63,8 +65,8 @@ impl<'s> Session<'s> {
         self.solver.exchange(END)?.nothing()
     }
 
-    /// Adds formulas about the pre-state, each of which holds only in the queries that assume its
-    /// number. A number that is known already is skipped.
+    /// Sends `premises`, formulas about the pre-state, to the solver. Each holds only in the
+    /// queries that assume its ID. IDs that were already sent are skipped.
     pub(super) fn add_premises<'f>(
         &mut self,
         premises: impl Iterator<Item = (usize, &'f Formula)>,
@@ -73,7 +75,7 @@ impl<'s> Session<'s> {
             let formula = if variables.is_empty() {
                 before.to_string()
             } else {
-                format!("(forall {} (! {before} :weight {WEIGHT}))", binders(variables))
+                format!("(forall {} (! {before} :weight {WEIGHT}))", binder_list(variables))
             };
             format!("(declare-const switch{number} Bool)(assert (=> switch{number} {formula}))\n")
         };
@@ -82,9 +84,9 @@ impl<'s> Session<'s> {
         if commands.is_empty() { Ok(()) } else { self.solver.exchange(&commands)?.nothing() }
     }
 
-    /// Tries to show that a formula contradicts the premises with some numbers, and returns the
-    /// numbers in the unsat core. The solver forgets the `constants` afterwards.
-    pub(super) fn refute(
+    /// Tries to show that `formula` contradicts the premises with the IDs `premises`. On success,
+    /// returns the IDs in the unsat core. The solver forgets `constants` afterwards.
+    pub(super) fn try_refute(
         &mut self,
         constants: &[Variable],
         formula: &Term,
@@ -92,8 +94,8 @@ impl<'s> Session<'s> {
         uses_mbqi: bool,
     ) -> io::Result<Option<BTreeSet<usize>>> {
         let assumed: String = premises.iter().map(|number| format!(" switch{number}")).collect();
-        // z3 would give a free switch the value that it had in the last query, and then instantiate
-        // that premise in vain.
+        // z3 would give an unconstrained activation literal the value that it had in the last
+        // query, and then instantiate that premise needlessly.
         let others = self.declared.difference(premises);
         let denied: String =
             others.map(|number| format!("(assert (not switch{number}))")).collect();

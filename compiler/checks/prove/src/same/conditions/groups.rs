@@ -14,7 +14,8 @@ use std::rc::Rc;
 use evc_ir::{Action, GroupId, MachineId, Ty};
 
 use super::{Condition, Encoding, Occurrence};
-use crate::claim::{Translated, refuse};
+use crate::claim::{Translated, reject_claim};
+use crate::logic::term::Term;
 use crate::same::action::{Collected, Execution, GroupBehaviour};
 use crate::same::equations::{Classes, Status};
 use crate::same::frame::Frame;
@@ -23,10 +24,9 @@ use crate::same::mapping::Place;
 use crate::same::operations::Operand;
 use crate::same::outcome::Aspect;
 use crate::same::symbolic::{Encoder, Function, Value};
-use crate::same::unit::{Expected, Unit, action_at};
-use crate::term::Term;
+use crate::same::unit::{Expected, Unit, action_for_message};
 
-/// The machine that a unit has for some starting values.
+/// The arguments of the machine that implements a unit for given starting values.
 struct Instance<'a> {
     /// Whether the unit applies to these values.
     applies: Term,
@@ -34,35 +34,36 @@ struct Instance<'a> {
 }
 
 impl<'a> Instance<'a> {
-    /// `classes` has the starting values, and `frame` is one of the compiled system.
-    fn of(
+    /// Computes the machine's arguments for `unit`, and the condition that the unit applies.
+    /// `classes` contains the starting values, and `frame` is a frame of the compiled system.
+    fn for_unit(
         unit: &Unit<'a>,
         classes: &Classes<'a>,
         frame: &Frame<'a>,
         encoder: &mut Encoder<'a>,
     ) -> Translated<Self> {
-        let arguments = unit.arguments.iter().map(|part| classes.part(encoder, part));
+        let arguments = unit.arguments.iter().map(|part| classes.eval_captured_part(encoder, part));
         let arguments = arguments.collect::<Translated<Vec<_>>>()?;
         let mut facts = Vec::new();
         for (condition, holds) in unit.conditions {
-            let condition = classes.apply(encoder, *condition, &[])?;
-            let condition = encoder.truth(&condition)?;
+            let condition = classes.call_pure_function(encoder, *condition, &[])?;
+            let condition = encoder.bool_term(&condition)?;
             facts.push(if *holds { condition } else { condition.not() });
         }
         for (part, expected) in &unit.constraints {
-            let actual = classes.part(encoder, part)?;
+            let actual = classes.eval_captured_part(encoder, part)?;
             let expected = match *expected {
                 Expected::Argument(number) => arguments[number].clone(),
-                Expected::Fixed(value) => frame.expr(encoder, value)?,
+                Expected::Fixed(value) => frame.eval_expr(encoder, value)?,
             };
-            let actual = encoder.term(&actual, &part.ty)?;
-            facts.push(actual.equals(&encoder.term(&expected, &part.ty)?));
+            let actual = encoder.term_of(&actual, &part.ty)?;
+            facts.push(actual.equals(&encoder.term_of(&expected, &part.ty)?));
         }
-        Ok(Self { applies: encoder.short(&Ty::Bool, Term::all(facts)), arguments })
+        Ok(Self { applies: encoder.name_if_long(&Ty::Bool, Term::all(facts)), arguments })
     }
 
-    /// The machine for the sub-process that a value starts in `parent`. The unit applies only if
-    /// the machine inherits its arguments.
+    /// Returns the machine for the sub-process that `value` starts in `parent`. The unit applies
+    /// only if the machine's inherited arguments equal the parent's values.
     fn started_by(
         value: Value<'a>,
         unit: &Unit<'a>,
@@ -71,11 +72,12 @@ impl<'a> Instance<'a> {
         encoder: &mut Encoder<'a>,
     ) -> Translated<Self> {
         let Self { mut applies, arguments } =
-            Self::of(unit, &parent.started_by(value), frame, encoder)?;
+            Self::for_unit(unit, &parent.for_sub_process(value), frame, encoder)?;
         for (number, part) in &unit.inherited {
-            let of_parent = parent.part(encoder, part)?;
-            let of_parent = encoder.term(&of_parent, &part.ty)?;
-            applies = applies.and(&encoder.term(&arguments[*number], &part.ty)?.equals(&of_parent));
+            let of_parent = parent.eval_captured_part(encoder, part)?;
+            let of_parent = encoder.term_of(&of_parent, &part.ty)?;
+            applies =
+                applies.and(&encoder.term_of(&arguments[*number], &part.ty)?.equals(&of_parent));
         }
         Ok(Self { applies, arguments })
     }
@@ -83,51 +85,55 @@ impl<'a> Instance<'a> {
 
 impl<'a> Encoding<'_, 'a> {
     /// Restricts the starting values to those for which the parent spawns this machine.
-    pub(super) fn assume_that_the_unit_applies(&mut self) -> Translated<()> {
+    pub(super) fn assume_unit_applies(&mut self) -> Translated<()> {
         let unit = self.sides.unit;
-        let frame = self.frame(&[]);
-        let instance =
-            self.defined(|classes, encoder| Instance::of(unit, classes, &frame, encoder))?;
+        let frame = self.compiled_frame(&[]);
+        let instance = self
+            .on_class_side(|classes, encoder| Instance::for_unit(unit, classes, &frame, encoder))?;
         self.encoder.assumptions.push(instance.applies);
         Ok(())
     }
 
-    /// Restricts the event to an old machine that does not get it.
-    pub(super) fn assume_that_it_is_skipped(
+    /// Assumes that the machine already exists and does not receive the message of `occurrence`,
+    /// because it is withheld or the action's key does not match.
+    pub(super) fn assume_machine_is_skipped(
         &mut self,
         occurrence: &Occurrence<'a>,
     ) -> Translated<()> {
         self.encoder.assumptions.push(self.event.is_first.not());
         if !self.sides.unit.withheld_messages.contains(&occurrence.message) {
             let action = occurrence.action.expect("only an action has a key");
-            let is_selected = self.key_selects(action, &occurrence.state.variables, occurrence)?;
+            let is_selected =
+                self.key_match_condition(action, &occurrence.state.variables, occurrence)?;
             self.encoder.assumptions.push(is_selected.not());
         }
         Ok(())
     }
 
-    /// Whether the key of an action selects a machine with these arguments.
-    fn key_selects(
+    /// Returns the formula that the key of `action`, for the message of `occurrence`, selects a
+    /// machine with these `arguments`.
+    fn key_match_condition(
         &mut self,
         action: &'a Action,
         arguments: &[Value<'a>],
         occurrence: &Occurrence<'a>,
     ) -> Translated<Term> {
-        let mut frame = self.frame(&[]);
+        let mut frame = self.compiled_frame(&[]);
         if let Some(body) = &occurrence.body {
-            frame.bind(self.encoder, &action.pattern, body.clone());
+            frame.bind_pattern(self.encoder, &action.pattern, body.clone());
         }
         let mut equations = Vec::new();
         for (argument, value) in &action.key {
-            let own = self.encoder.term(&arguments[argument.index()], &value.ty)?;
-            let key = frame.term(self.encoder, value)?;
-            equations.push(self.encoder.equal(&value.ty, &own, &key));
+            let own = self.encoder.term_of(&arguments[argument.index()], &value.ty)?;
+            let key = frame.eval_to_term(self.encoder, value)?;
+            equations.push(self.encoder.encode_equality(&value.ty, &own, &key));
         }
         Ok(Term::all(equations))
     }
 
-    /// Gives each group an arbitrary behaviour, and the same one to its `>>=`.
-    pub(super) fn unknown_groups(&mut self) -> Translated<Rc<[GroupBehaviour<'a>]>> {
+    /// Creates an arbitrary behaviour for each group of the machine, and gives the same behaviour
+    /// to the `>>=` that is mapped to the group.
+    pub(super) fn arbitrary_group_behaviours(&mut self) -> Translated<Rc<[GroupBehaviour<'a>]>> {
         let childless = GroupBehaviour {
             was_childless: Term::new(true),
             produced: Value::empty(),
@@ -141,7 +147,7 @@ impl<'a> Encoding<'_, 'a> {
             };
             let ty = Ty::Bag(element.into());
             let mut unknown =
-                |name, ty| self.encoder.constant(&format!("{name} {}", group.index()), ty);
+                |name, ty| self.encoder.named_constant(&format!("{name} {}", group.index()), ty);
             groups.push(GroupBehaviour {
                 was_childless: unknown("was childless", &Ty::Bool),
                 produced: Value::Term(ty.clone(), unknown("produced", &ty)),
@@ -154,7 +160,7 @@ impl<'a> Encoding<'_, 'a> {
             let produced = group.and_then(|group| self.produced_type(group));
             if produced.is_some_and(|ty| ty != *self.sides.pairing.result_type(delegation.produced))
             {
-                return refuse(node.span, "its machines yield values of another type");
+                return reject_claim(node.span, "its machines yield values of another type");
             }
             let behaviour = group.map_or(&childless, |group| &groups[group.index()]);
             self.classes.sub_processes.insert(id, behaviour.clone());
@@ -162,7 +168,8 @@ impl<'a> Encoding<'_, 'a> {
         Ok(groups.into())
     }
 
-    /// The type of the values of a group; `None` if it never has a machine.
+    /// Returns the type of the values that the machines of `group` produce, or `None` if the group
+    /// never contains a machine.
     fn produced_type(&self, group: GroupId) -> Option<Ty> {
         let kind = self.sides.machine()[group].machines.first()?;
         Some(self.sides.compiled.system[*kind].yields.clone().unwrap_or_else(Ty::instruction))
@@ -175,8 +182,9 @@ impl<'a> Encoding<'_, 'a> {
         }
     }
 
-    /// Adds the conditions on the spawns and the steps of an event, and the facts about silent
-    /// groups.
+    /// Adds the conditions that the action spawns the same machines as each `>>=`, and steps their
+    /// groups correctly. Also assumes the facts about silent groups, in which no machine would do
+    /// anything.
     pub(super) fn require_equal_groups(
         &mut self,
         occurrence: &Occurrence<'a>,
@@ -188,19 +196,27 @@ impl<'a> Encoding<'_, 'a> {
             let node = &self.sides.graph().nodes[id];
             let aspect = Aspect::State(node.name.to_string());
             let is_live = &before.live[id];
-            let started = self.started_machines(id, &bags[node.inputs[0]], occurrence)?;
+            let started = self.expected_spawns(id, &bags[node.inputs[0]], occurrence)?;
             let group = self.group_of(id);
             let spawned = match group {
-                Some(group) => self.execute(occurrence, Collected::Spawns(group))?.1,
+                Some(group) => self.execute_occurrence(occurrence, Collected::Spawns(group))?.1,
                 None => Value::empty(),
             };
             // A `>>=` that has halted has to stay without machines.
             let matters = is_live.or(&before.halted[id]);
             let machines = Ty::Bag(Ty::Msg.into());
-            self.require(aspect.clone(), node.span, &matters, &machines, &started, &spawned)?;
+            self.require_identical(
+                aspect.clone(),
+                node.span,
+                &matters,
+                &machines,
+                &started,
+                &spawned,
+            )?;
 
             let Some(group) = group else { continue };
-            let is_silent = self.assume_silence(id, group, &spawned, is_live, occurrence)?;
+            let is_silent =
+                self.assume_silent_group_facts(id, group, &spawned, is_live, occurrence)?;
             let usage = &execution.group_uses[group.index()];
             let gets_event = is_live.implies(&is_silent.or(&usage.is_stepped));
             let formula = gets_event.and(&usage.is_out_of_order.not());
@@ -210,7 +226,8 @@ impl<'a> Encoding<'_, 'a> {
         Ok(())
     }
 
-    /// Adds the condition that the groups without a `>>=` are changed in order, too.
+    /// Adds the condition that the groups not mapped to any `>>=` are also changed in order: first
+    /// spawns, then at most one step.
     fn require_order_in_other_groups(&mut self, execution: &Execution<'a>) {
         for (group, usage) in (0..).map(GroupId).zip(&execution.group_uses) {
             if !self.sides.mapping.values().any(|place| *place == Place::Group(group)) {
@@ -221,9 +238,9 @@ impl<'a> Encoding<'_, 'a> {
         }
     }
 
-    /// The machines that the values of `X` have to start. Each value takes the first unit that
-    /// applies, among those that the action can spawn.
-    fn started_machines(
+    /// Returns the machines that the action has to spawn for `values`, the values of `X` in
+    /// `X >>= F`. Each value uses the first applicable unit among those that the action can spawn.
+    fn expected_spawns(
         &mut self,
         delegation: NodeId,
         values: &Value<'a>,
@@ -233,26 +250,27 @@ impl<'a> Encoding<'_, 'a> {
         let units: Vec<&'a Unit<'a>> =
             units.filter(|unit| unit.first_messages.contains(&occurrence.message)).collect();
         let outer = self.classes.clone();
-        let frame = self.frame(&[]);
+        let frame = self.compiled_frame(&[]);
         let start: Function<'a> = Rc::new(move |encoder, value| {
-            let mut machine = encoder.machine(None, &[])?;
+            let mut machine = encoder.machine_value(None, &[])?;
             for unit in units.iter().rev() {
                 let Instance { applies, arguments } =
                     Instance::started_by(value.clone(), unit, &outer, &frame, encoder)?;
                 let typed = unit.arguments.iter().zip(arguments);
                 let typed: Vec<_> =
                     typed.map(|(part, value)| Operand { ty: &part.ty, value }).collect();
-                let own = encoder.machine(Some(unit.machine), &typed)?;
-                machine = encoder.choose(&applies, own, machine);
+                let own = encoder.machine_value(Some(unit.machine), &typed)?;
+                machine = encoder.if_then_else(&applies, own, machine);
             }
             Ok(Value::one(machine))
         });
-        self.defined(|_, encoder| encoder.each(values, &start))
+        self.on_class_side(|_, encoder| encoder.flat_map_sequence(values, &start))
     }
 
-    /// Assumes what follows if a group is silent, and returns whether it is. A silent group
-    /// produces nothing, and loses no machine.
-    fn assume_silence(
+    /// Returns the condition that `group` is silent at this event, meaning that none of its
+    /// machines would do anything. Also assumes the consequences: a silent group produces nothing
+    /// and loses no machine.
+    fn assume_silent_group_facts(
         &mut self,
         delegation: NodeId,
         group: GroupId,
@@ -261,18 +279,18 @@ impl<'a> Encoding<'_, 'a> {
         occurrence: &Occurrence<'a>,
     ) -> Translated<Term> {
         let system = self.sides.compiled.system;
-        let action_of = |kind: &MachineId| action_at(&system[*kind], occurrence.message);
+        let action_of = |kind: &MachineId| action_for_message(&system[*kind], occurrence.message);
         let mut actions = self.sides.machine()[group].machines.iter().filter_map(action_of);
         let has_no_action = Term::new(actions.clone().next().is_none());
-        let only_begins = Term::new(actions.all(Action::only_begins));
+        let only_begins = Term::new(actions.all(Action::acts_only_at_first_event));
         let GroupBehaviour { was_childless, produced, ends_childless } =
             &occurrence.groups[group.index()];
-        let are_skipped = is_live.and(&self.are_all_skipped(delegation, occurrence)?);
+        let are_skipped = is_live.and(&self.all_skipped_condition(delegation, occurrence)?);
         let old_ones_rest = Term::any([was_childless.clone(), only_begins, are_skipped]);
-        let has_no_spawn = self.compiled(|encoder| encoder.is_empty(spawned))?;
+        let has_no_spawn = self.on_compiled_side(|encoder| encoder.encode_is_empty(spawned))?;
         let is_unchanged = has_no_spawn.and(&old_ones_rest);
-        let is_silent = self.encoder.short(&Ty::Bool, is_unchanged.or(&has_no_action));
-        let produces_nothing = self.encoder.is_empty(produced)?;
+        let is_silent = self.encoder.name_if_long(&Ty::Bool, is_unchanged.or(&has_no_action));
+        let produces_nothing = self.encoder.encode_is_empty(produced)?;
         self.encoder.assumptions.extend([
             is_silent.implies(&produces_nothing),
             is_unchanged.implies(&ends_childless.equals(was_childless)),
@@ -280,13 +298,15 @@ impl<'a> Encoding<'_, 'a> {
         Ok(is_silent)
     }
 
-    /// Whether all old sub-processes of a `>>=` may be skipped. Their units prove that they would
-    /// not react to a message that is withheld from them, or if a key excludes them.
+    /// Returns the condition that all existing sub-processes of the `>>=` `delegation` may be
+    /// skipped. The comparisons of their units prove that they would not react to a message that is
+    /// withheld from them, or that a key excludes.
     ///
-    /// The formula speaks of one unknown starting value. A condition holds for each choice of that
-    /// value, and so also for one whose machine is selected, if there is any. An argument that the
-    /// sub-process inherits from this one does not depend on the choice.
-    fn are_all_skipped(
+    /// The formula refers to one unknown starting value. A verification condition must hold for
+    /// each choice of that value, and so also for a value whose machine is selected, if there is
+    /// any. An argument that the sub-process inherits from the current process does not depend on
+    /// the choice.
+    fn all_skipped_condition(
         &mut self,
         delegation: NodeId,
         occurrence: &Occurrence<'a>,
@@ -296,19 +316,22 @@ impl<'a> Encoding<'_, 'a> {
             if unit.withheld_messages.contains(&occurrence.message) {
                 continue;
             }
-            let action = action_at(&self.sides.compiled.system[unit.machine], occurrence.message);
-            let Some(action) = action.filter(|action| !action.only_begins()) else { continue };
+            let action =
+                action_for_message(&self.sides.compiled.system[unit.machine], occurrence.message);
+            let Some(action) = action.filter(|action| !action.acts_only_at_first_event()) else {
+                continue;
+            };
             if action.key.is_empty() {
                 return Ok(Term::new(false));
             }
             let identity = unit.graph.starting_values.last().expect("a value starts a sub-process");
             let ty = self.sides.pairing.result_type(*identity);
-            let value = self.encoder.constant(&format!("old value of {delegation}"), ty);
-            let frame = self.frame(&[]);
-            let instance = self.defined(|classes, encoder| {
+            let value = self.encoder.named_constant(&format!("old value of {delegation}"), ty);
+            let frame = self.compiled_frame(&[]);
+            let instance = self.on_class_side(|classes, encoder| {
                 Instance::started_by(Value::Term(ty.clone(), value), unit, classes, &frame, encoder)
             })?;
-            let is_selected = self.key_selects(action, &instance.arguments, occurrence)?;
+            let is_selected = self.key_match_condition(action, &instance.arguments, occurrence)?;
             excluded.push(instance.applies.and(&is_selected).not());
         }
         Ok(Term::all(excluded))

@@ -10,7 +10,7 @@ use evc_hir::ty::{Con, View};
 use evc_hir::{ClassForm, Expr, ExprKind, LocalId, scope};
 use evc_ir::hints::{Access, SpawnHint};
 
-use super::{Builder, Graph, Pure, SubProcess, variable};
+use super::{Builder, Graph, Pure, SubProcess, new_local_variable};
 use crate::claim::Translated;
 use crate::same::substitution::Environment;
 
@@ -23,8 +23,9 @@ struct Application {
 }
 
 impl<'s> Builder<'s> {
-    /// The sub-processes of the `>>=` at a place. `function` is closed.
-    pub(super) fn sub_processes(
+    /// Reads the classes that the `>>=` at the span `delegation` can start as sub-processes.
+    /// `source` is its left operand, and `function` its closed right operand.
+    pub(super) fn read_sub_processes(
         &mut self,
         delegation: Span,
         source: &Expr,
@@ -36,11 +37,11 @@ impl<'s> Builder<'s> {
         if hints.is_empty() {
             return Ok(Vec::new());
         }
-        let identity = self.identity(source);
+        let identity = self.add_identity_function(source);
         let ty = self.hir.value_type(source);
-        let value = variable(&mut self.hir, ty, source.span);
+        let value = new_local_variable(&mut self.hir, ty, source.span);
         self.starting_values.push((value, identity));
-        let args = vec![scope::name(&self.hir, value)];
+        let args = vec![scope::local_variable_expr(&self.hir, value)];
         let start = Application { expr: function, env: Environment::default(), args };
         let mut found = Vec::new();
         self.add_sub_processes(start, &[], &hints, &mut found)?;
@@ -48,7 +49,8 @@ impl<'s> Builder<'s> {
         Ok(found)
     }
 
-    /// Adds the classes that an application can be, if some conditions have led to it.
+    /// Appends to `found` each class that `class` can evaluate to, splitting at each `if`.
+    /// `conditions` are the conditions that led to `class`.
     fn add_sub_processes(
         &mut self,
         mut class: Application,
@@ -57,18 +59,18 @@ impl<'s> Builder<'s> {
         found: &mut Vec<SubProcess>,
     ) -> Translated<()> {
         let outer_name = self.name.clone();
-        while let Some(reduced) = self.reduce(&class) {
+        while let Some(reduced) = self.reduce_one_step(&class) {
             class = reduced;
         }
         if let ExprKind::If(condition, yes, no) = &class.expr.kind {
-            let condition = self.constant(condition, &class.env);
+            let condition = self.add_constant_function(condition, &class.env);
             for (holds, branch) in [(true, yes), (false, no)] {
                 let branch = Application { expr: (**branch).clone(), ..class.clone() };
                 let conditions = [conditions, &[(condition, holds)]].concat();
                 self.add_sub_processes(branch, &conditions, hints, found)?;
             }
         } else {
-            // Reading the class refuses what the check does not understand, also without a hint.
+            // Read the class even if it has no hint, so that unsupported constructs are rejected.
             let graph = self.graph_of_sub_process(&class)?;
             let span = class.expr.span;
             let own_hints = hints.iter().filter(|hint| hint.class == span);
@@ -86,28 +88,31 @@ impl<'s> Builder<'s> {
         let is_code = |view: View<'_>| matches!(view, View::Con(Con::Arrow | Con::Class, _));
         let variables = class.expr.free_variables();
         let mut uses = variables.into_iter().filter_map(|id| first_use(&class.expr, id));
-        uses.any(|variable| self.hir.types.any(variable.ty, &is_code))
+        uses.any(|variable| self.hir.types.any_part(variable.ty, &is_code))
     }
 
-    /// Takes one step towards the outermost combinator or function; `None` if there is no step.
-    fn reduce(&mut self, application: &Application) -> Option<Application> {
+    /// Performs one reduction step of `application` towards its outermost combinator or function.
+    /// Returns `None` if no step applies.
+    fn reduce_one_step(&mut self, application: &Application) -> Option<Application> {
         let Application { expr, env, args } = application;
         let mut args = args.clone();
         let (expr, env) = match &expr.kind {
             ExprKind::Apply(function, arg) => {
-                args.push(env.close(arg));
+                args.push(env.close_expr(arg));
                 ((**function).clone(), env.clone())
             }
-            ExprKind::Lambda(pat, body) => ((**body).clone(), env.with(pat, args.pop()?)),
-            ExprKind::Let(pat, value, body) => ((**body).clone(), env.with(pat, env.close(value))),
+            ExprKind::Lambda(pat, body) => ((**body).clone(), env.with_binding(pat, args.pop()?)),
+            ExprKind::Let(pat, value, body) => {
+                ((**body).clone(), env.with_binding(pat, env.close_expr(value)))
+            }
             ExprKind::Local(id, instances) => {
                 (self.value_of_local(*id, instances, env)?, Environment::default())
             }
             ExprKind::Global(id, instances) => {
-                (self.unfold(*id, instances)?, Environment::default())
+                (self.unfold_definition(*id, instances)?, Environment::default())
             }
             ExprKind::Form(ClassForm::OnLoc, function) => {
-                args.push(scope::name(&self.hir, self.loc));
+                args.push(scope::local_variable_expr(&self.hir, self.loc));
                 ((**function).clone(), env.clone())
             }
             _ => return None,
@@ -119,7 +124,7 @@ impl<'s> Builder<'s> {
     fn graph_of_sub_process(&mut self, class: &Application) -> Translated<Graph> {
         let outer_nodes = std::mem::take(&mut self.nodes);
         let outer_shared = std::mem::take(&mut self.shared);
-        let main = self.class(&class.expr, &class.env, class.args.clone())?;
+        let main = self.read_class(&class.expr, &class.env, class.args.clone())?;
         self.shared = outer_shared;
         Ok(Graph {
             nodes: std::mem::replace(&mut self.nodes, outer_nodes),
@@ -130,7 +135,8 @@ impl<'s> Builder<'s> {
         })
     }
 
-    /// The variables that some hints name, as far as they can be found around a class.
+    /// Returns a pure function for each captured variable that `hints` refer to, keyed by its
+    /// access path. Variables that cannot be found from `class` are left out.
     fn hinted_variables<'h>(
         &mut self,
         class: &Application,
@@ -140,16 +146,18 @@ impl<'s> Builder<'s> {
         for captured in hints.flat_map(|hint| &hint.captures) {
             let (path, _) = captured.split_at_last_variable();
             if !variables.contains_key(path)
-                && let Some(found) = self.follow(class, path)
+                && let Some(found) = self.follow_capture_path(class, path)
             {
-                variables.insert(path.to_vec(), self.constant(&found.expr, &found.env));
+                variables
+                    .insert(path.to_vec(), self.add_constant_function(&found.expr, &found.env));
             }
         }
         variables
     }
 
-    /// Follows a path of variables, each of which is free in the value of the one before.
-    fn follow(&mut self, class: &Application, path: &[Access]) -> Option<Application> {
+    /// Follows `path` from `class`, and returns the last variable. Each variable of the path is
+    /// free in the value of the previous one.
+    fn follow_capture_path(&mut self, class: &Application, path: &[Access]) -> Option<Application> {
         let outer_name = self.name.clone();
         let found = path.iter().try_fold(class.clone(), |value, access| match access {
             Access::Variable(id) => self.captured_variable(value, LocalId(*id)),
@@ -170,19 +178,20 @@ impl<'s> Builder<'s> {
             {
                 found = Some(Application { expr, env: current.env.clone(), args: Vec::new() });
             }
-            next = self.reduce(&current);
+            next = self.reduce_one_step(&current);
         }
         found
     }
 }
 
-/// The first use of a free variable in an expression. A use has the variable's type there.
+/// Returns the first use of the free variable `id` in `expr`. The use carries the variable's type
+/// at that position.
 fn first_use(expr: &Expr, id: LocalId) -> Option<Expr> {
     if !expr.free_variables().contains(&id) {
         return None;
     }
     let mut found = None;
-    expr.each(&mut |part| {
+    expr.for_each_subexpr(&mut |part| {
         if found.is_none() && matches!(part.kind, ExprKind::Local(own, _) if own == id) {
             found = Some(part.clone());
         }

@@ -197,15 +197,16 @@ fn exchange_with_next_step(block: &mut Vec<Stmt>, at: usize) {
 }
 
 fn add_stop(machine: &Machine, action: &mut Action, number: usize) -> bool {
-    let Some(last) = action.body.last().filter(|_| number == 0 && machine.arguments() > 0) else {
+    if number > 0 || machine.argument_count() == 0 {
         return false;
-    };
+    }
+    let Some(last) = action.body.last() else { return false };
     action.body.push(Stmt { kind: StmtKind::Stop, span: last.span });
     true
 }
 
 fn make_first_false(machine: &Machine, action: &mut Action, number: usize) -> bool {
-    if number > 0 || machine.arguments() == 0 {
+    if number > 0 || machine.argument_count() == 0 {
         return false;
     }
     visit::each_in_action_mut(action, &mut |part| {
@@ -219,7 +220,7 @@ fn make_first_false(machine: &Machine, action: &mut Action, number: usize) -> bo
 /// Compares a part of the message with another argument, as a key that is inherited wrongly does.
 fn change_key(machine: &Machine, action: &mut Action, number: usize) -> bool {
     let Some((argument, value)) = action.key.get_mut(number) else { return false };
-    let mut others = (0..machine.arguments() as u32).map(VarId);
+    let mut others = (0..machine.argument_count() as u32).map(VarId);
     *argument =
         others.find(|id| id != argument && machine[*id].ty == value.ty).unwrap_or(*argument);
     true
@@ -227,12 +228,15 @@ fn change_key(machine: &Machine, action: &mut Action, number: usize) -> bool {
 
 /// Gives an action without a key one that compares an argument with a part of the message.
 fn invent_key(machine: &Machine, action: &mut Action, number: usize) -> bool {
-    if !action.key.is_empty() || number >= machine.arguments() || action.only_begins() {
+    if !action.key.is_empty()
+        || number >= machine.argument_count()
+        || action.acts_only_at_first_event()
+    {
         return false;
     }
     let argument = VarId(number as u32);
     let ty = &machine[argument].ty;
-    visit::bound(&action.pattern, &mut |local| {
+    visit::each_bound_local(&action.pattern, &mut |local| {
         if action.key.is_empty() && action.locals[local.index()].ty == *ty {
             let value = Expr::new(ExprKind::Local(local), ty.clone(), machine[argument].span);
             action.key.push((argument, value));
@@ -271,7 +275,12 @@ fn reject_all_mistakes(path: &str, solver: &mut Solver) -> String {
         for wrong in with_mistake(&system, mistake) {
             let sameness = compare(&analysis, &wrong, solver);
             let is_rejected = matches!(sameness, Sameness::Differs(_) | Sameness::Undecided(_));
-            assert!(is_rejected, "{name}: {}\n{}", text(&sameness), evc_ir::text::print(&wrong));
+            assert!(
+                is_rejected,
+                "{name}: {}\n{}",
+                text(&sameness),
+                evc_ir::text::print_system(&wrong)
+            );
             *counts.entry(kind(&sameness)).or_default() += 1;
             *counts.entry("noticed in runs").or_default() +=
                 usize::from(runs::differ(&system, &wrong, &analysis.sources));

@@ -11,9 +11,10 @@ pub fn mistaken(system: &System, rng: &mut Rng) -> System {
     let in_statement = rng.below(3) == 0;
     loop {
         let mut wrong = system.clone();
-        match in_statement {
-            true => change_one(&mut wrong, rng, each_block, change_block),
-            false => change_one(&mut wrong, rng, each_expr, change_expr),
+        if in_statement {
+            change_one(&mut wrong, rng, each_block, change_block)
+        } else {
+            change_one(&mut wrong, rng, each_expr, change_expr)
         }
         if wrong != *system && evc_ir::verify::verify(&wrong).is_ok() {
             return wrong;
@@ -41,12 +42,18 @@ fn change_one<T>(
 }
 
 fn each_expr(system: &mut System, f: &mut dyn FnMut(&mut Expr)) {
-    system.functions.iter_mut().for_each(|function| visit::each_mut(&mut function.body, f));
+    for function in &mut system.functions {
+        visit::each_subexpr_mut(&mut function.body, f);
+    }
     for machine in &mut system.machines {
-        visit::each_mut(&mut machine.placement, f);
+        visit::each_subexpr_mut(&mut machine.placement, f);
         let inits = machine.vars.iter_mut().flat_map(|var| &mut var.init);
-        inits.for_each(|init| visit::each_mut(init, f));
-        machine.actions.iter_mut().for_each(|action| visit::each_in_action_mut(action, f));
+        for init in inits {
+            visit::each_subexpr_mut(init, f);
+        }
+        for action in &mut machine.actions {
+            visit::each_in_action_mut(action, f);
+        }
     }
 }
 
@@ -82,7 +89,9 @@ fn change_expr(expr: &mut Expr, rng: &mut Rng) {
         // An operand stands for the whole.
         _ => {
             let operand = visit::parts(&old).into_iter().find(|part| part.ty == old.ty);
-            operand.into_iter().for_each(|operand| *expr = operand.clone());
+            if let Some(operand) = operand {
+                *expr = operand.clone();
+            }
         }
     }
 }

@@ -30,8 +30,8 @@ fn compare_all(
         (name, sameness.expect("the solver answers"), Some(system))
     };
     let kept = &evc_driver::kept_records(&usual);
-    let FewerPasses { system: without_passes, passes, .. } = FewerPasses::of(analysis, &usual);
-    let as_written = evc_driver::as_written(analysis, &usual);
+    let FewerPasses { system: without_passes, passes, .. } = FewerPasses::lower(analysis, &usual);
+    let as_written = evc_driver::lower_keeping_functions(analysis, &usual);
     let method = if as_written == usual {
         Method::FOR_PROOFS
     } else {
@@ -65,7 +65,11 @@ fn check(seed: u64, specification: &str, counts: &mut Counts, solver: &mut Solve
         let wrong = mistakes::mistaken(&usual, &mut Rng::new(seed));
         let sameness = compare(&analysis, &wrong, solver);
         let is_missed = matches!(sameness, Sameness::Equal) && differs(&wrong);
-        assert!(!is_missed, "seed {seed}:\n{specification}\n{}", evc_ir::text::print(&wrong));
+        assert!(
+            !is_missed,
+            "seed {seed}:\n{specification}\n{}",
+            evc_ir::text::print_system(&wrong)
+        );
         *counts.entry(("a mistake", kind(&sameness))).or_default() += 1;
     }
 }

@@ -64,7 +64,7 @@ fn label(msg: Ball) -> LabelId {
 struct Watching(Monitor);
 
 impl Observer<Player> for Watching {
-    fn see(&mut self, _: Loc, msg: &Ball, _: &mut Vec<Send<Ball>>) -> Vec<LabelId> {
+    fn label_step(&mut self, _: Loc, msg: &Ball, _: &mut Vec<Send<Ball>>) -> Vec<LabelId> {
         vec![label(*msg)]
     }
 
@@ -89,7 +89,7 @@ fn game(plays: bool, ends: bool, network: Network) -> System<Player> {
 /// The end follows a serve, if so many nodes may stop.
 fn promise(stops: u32) -> Monitor {
     let mut rules = response(label(Ball::Serve), label(Ball::Out));
-    rules.let_stop(crate::Stops::any(stops));
+    rules.allow_stops(crate::Stops::any(stops));
     rules
 }
 
@@ -230,7 +230,7 @@ impl Process for Round {
 struct Calls(Monitor);
 
 impl Observer<Round> for Calls {
-    fn see(&mut self, _: Loc, ball: &u32, _: &mut Vec<Send<u32>>) -> Vec<LabelId> {
+    fn label_step(&mut self, _: Loc, ball: &u32, _: &mut Vec<Send<u32>>) -> Vec<LabelId> {
         vec![LabelId::new(*ball)]
     }
 

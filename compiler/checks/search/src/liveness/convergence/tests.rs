@@ -36,7 +36,7 @@ impl Naive<'_> {
     }
 
     fn is_over(&self, state: u32) -> bool {
-        self.graph.is_explored(state) && self.graph.arrivals(state).next().is_none()
+        self.graph.is_explored(state) && self.graph.enabled_arrivals(state).next().is_none()
     }
 
     /// The sets of states in each of which a fair run can stay for ever, and visit each state again
@@ -119,7 +119,9 @@ fn the_definition_says_the_same_of_random_graphs() {
             let soon = violating_path(&graph, &wrong, keeping, &mut 0);
             assert_eq!(found.is_some(), naive.is_broken(keeping), "{keeping:?}");
             assert_eq!(soon.is_some(), found.is_some());
-            found.iter().chain(&soon).for_each(|found| naive.check(found));
+            for found in found.iter().chain(&soon) {
+                naive.check(found);
+            }
             let length = |found: &Option<ViolatingPath>| found.as_ref().map(|own| own.edges.len());
             assert!(length(&found) <= length(&soon));
             let kind = found.map(|found| (found.repeated.min(2), found.could_keep));

@@ -14,7 +14,7 @@ use std::ops::Range;
 use super::{NONE, Unfulfilled};
 use crate::ids::MessageId;
 
-/// The components, by number.
+/// The strongly connected components of a graph, with what is known about each component.
 #[derive(Default)]
 pub(in crate::liveness) struct SccMap {
     /// The component of each state.
@@ -28,7 +28,7 @@ pub(in crate::liveness) struct SccMap {
     undivided: Vec<u32>,
 }
 
-/// A state whose component is not complete.
+/// A frame of the depth-first search: a state whose edges are being followed.
 struct Visit {
     state: u32,
     /// The edges that have not been followed.
@@ -36,47 +36,50 @@ struct Visit {
 }
 
 impl SccMap {
-    /// The components that can be reached from some states.
+    /// Computes the strongly connected components of `open` that are reachable from `roots`.
     pub(in crate::liveness) fn new(
         open: &Unfulfilled<'_>,
         roots: impl IntoIterator<Item = u32>,
     ) -> Self {
         let len = open.graph.len();
         let mut components = Self { of: vec![NONE; len], ..Self::default() };
-        components.divide(open, roots);
+        components.find_components(open, roots);
         while !components.undivided.is_empty() {
             let states = std::mem::take(&mut components.undivided);
-            states.iter().for_each(|state| components.of[*state as usize] = NONE);
-            components.divide(open, states);
+            for state in &states {
+                components.of[*state as usize] = NONE;
+            }
+            components.find_components(open, states);
         }
         components
     }
 
-    /// Finds the components of the states that have none, and can be reached from some states.
-    fn divide(&mut self, open: &Unfulfilled<'_>, roots: impl IntoIterator<Item = u32>) {
-        // For each state, its number in the order of the visit, and the least such number that it
-        // leads back to.
+    /// Runs Tarjan's algorithm on the states that are reachable from `roots` and have no component
+    /// yet.
+    fn find_components(&mut self, open: &Unfulfilled<'_>, roots: impl IntoIterator<Item = u32>) {
+        // For each state, `order` holds its depth-first index and `low` its lowlink: the least
+        // index that it leads back to.
         let mut order = vec![NONE; self.of.len()];
         let mut low = vec![NONE; self.of.len()];
         let mut visits = Vec::new();
         let mut waiting = Vec::new();
         let mut count = 0;
         for root in roots {
-            let mut found = Some(root).filter(|root| self.of(*root) == NONE);
+            let mut found = Some(root).filter(|root| self.component_of(*root) == NONE);
             loop {
                 if let Some(state) = found.take() {
                     order[state as usize] = count;
                     low[state as usize] = count;
                     count += 1;
-                    visits.push(Visit { state, edges: open.graph.numbers(state) });
+                    visits.push(Visit { state, edges: open.graph.edge_ids(state) });
                     waiting.push(state);
                 }
                 let Some(Visit { state, edges }) = visits.last_mut() else { break };
                 let state = *state;
                 let next = edges.next();
                 match next.map(|next| open.graph.edge(next)) {
-                    Some(edge) if open.is_fulfilling(edge) || !open.has(edge) => {}
-                    Some(edge) if self.of(edge.to) != NONE => {}
+                    Some(edge) if open.is_fulfilling(edge) || !open.includes_edge(edge) => {}
+                    Some(edge) if self.component_of(edge.to) != NONE => {}
                     Some(edge) if order[edge.to as usize] == NONE => found = Some(edge.to),
                     Some(edge) => {
                         let least = low[state as usize].min(order[edge.to as usize]);
@@ -92,7 +95,7 @@ impl SccMap {
                             let first = waiting.iter().rposition(|other| *other == state);
                             let first =
                                 first.expect("a state waits until its component is complete");
-                            self.complete(open, &waiting[first..]);
+                            self.add_component(open, &waiting[first..]);
                             waiting.truncate(first);
                         }
                     }
@@ -101,18 +104,23 @@ impl SccMap {
         }
     }
 
-    fn complete(&mut self, open: &Unfulfilled<'_>, members: &[u32]) {
+    /// Records `members` as a new component, with whether it is fair and whether the property can
+    /// be fulfilled from it. If the component violates strong fairness, queues the states that do
+    /// not enable a starved arrival to be divided again.
+    fn add_component(&mut self, open: &Unfulfilled<'_>, members: &[u32]) {
         let number = self.fair.len() as u32;
-        members.iter().for_each(|state| self.of[*state as usize] = number);
+        for state in members {
+            self.of[*state as usize] = number;
+        }
         let can_fulfil = members.iter().any(|state| {
-            let mut edges = open.graph.edges(*state).filter(|(_, edge)| open.has(*edge));
-            let leaves = |to| self.of(to) != number && self.can_fulfil(to);
+            let mut edges = open.graph.edges(*state).filter(|(_, edge)| open.includes_edge(*edge));
+            let leaves = |to| self.component_of(to) != number && self.can_fulfil(to);
             !open.graph.is_explored(*state)
                 || edges.any(|(_, edge)| open.is_fulfilling(edge) || leaves(edge.to))
         });
-        let mut is_fair = self.stays(open, members);
+        let mut is_fair = self.is_weakly_fair(open, members);
         if is_fair && open.has_strong {
-            let starved = self.starved(open, members);
+            let starved = self.starved_arrivals(open, members);
             is_fair = starved.is_empty();
             let is_left = |state: &&u32| {
                 !is_fair && !open.strong_arrivals(**state).any(|own| starved.contains(&own))
@@ -123,11 +131,12 @@ impl SccMap {
         self.fair.push(is_fair);
     }
 
-    /// The strongly fair arrivals that are possible in a component, but not by an edge inside it.
-    fn starved(&self, open: &Unfulfilled<'_>, members: &[u32]) -> BTreeSet<MessageId> {
+    /// Returns the strongly fair arrivals that are enabled in some state of the component
+    /// `members`, but that no edge inside the component performs.
+    fn starved_arrivals(&self, open: &Unfulfilled<'_>, members: &[u32]) -> BTreeSet<MessageId> {
         let mut starved: BTreeSet<MessageId> =
             members.iter().flat_map(|state| open.strong_arrivals(*state)).collect();
-        let inside = members.iter().flat_map(|state| open.inside(self, *state));
+        let inside = members.iter().flat_map(|state| open.edges_inside_scc(self, *state));
         for arrival in inside.filter_map(|(_, edge)| open.graph.arrival(edge)) {
             starved.remove(&arrival);
         }
@@ -136,12 +145,14 @@ impl SccMap {
 
     /// Whether a weakly fair run can stay in a component for ever: some message is delivered
     /// infinitely often, and no message is always deliverable but never delivered.
-    fn stays(&self, open: &Unfulfilled<'_>, members: &[u32]) -> bool {
-        let mut inside = members.iter().flat_map(|state| open.inside(self, *state)).peekable();
+    fn is_weakly_fair(&self, open: &Unfulfilled<'_>, members: &[u32]) -> bool {
+        let mut inside =
+            members.iter().flat_map(|state| open.edges_inside_scc(self, *state)).peekable();
         if inside.peek().is_none() {
             return false;
         }
-        let arrivals = |state: &u32| open.graph.arrivals(*state).collect::<BTreeSet<MessageId>>();
+        let arrivals =
+            |state: &u32| open.graph.enabled_arrivals(*state).collect::<BTreeSet<MessageId>>();
         let always = members.iter().map(arrivals).reduce(|always, there| &always & &there);
         let mut never = always.expect("a component has a state");
         for arrival in inside.filter_map(|(_, edge)| open.graph.arrival(edge)) {
@@ -150,18 +161,18 @@ impl SccMap {
         never.is_empty()
     }
 
-    /// The component of a state.
-    pub(super) fn of(&self, state: u32) -> u32 {
+    /// Returns the ID of the component that contains `state`.
+    pub(super) fn component_of(&self, state: u32) -> u32 {
         self.of[state as usize]
     }
 
     /// Whether the property can still be fulfilled from a state, as far as the graph was explored.
     pub(super) fn can_fulfil(&self, state: u32) -> bool {
-        self.can_fulfil[self.of(state) as usize]
+        self.can_fulfil[self.component_of(state) as usize]
     }
 
-    /// Whether a run can stay in the component of a state for ever.
+    /// Returns whether a fair run can stay in the component of `state` for ever.
     pub(in crate::liveness) fn is_fair(&self, state: u32) -> bool {
-        self.fair[self.of(state) as usize]
+        self.fair[self.component_of(state) as usize]
     }
 }

@@ -29,16 +29,16 @@ fn graph(edges: Edges<'_>, len: usize) -> Graph {
             });
             own.push(Edge { to: *to, event });
         }
-        graph.explore(own);
+        graph.add_explored_state(own);
     }
-    graph.resize(len);
+    graph.set_state_count(len);
     graph
 }
 
 /// A monitor in which `keep` has to follow `call`.
 pub(crate) fn response(call: LabelId, keep: LabelId) -> Monitor {
     let mut rules = Monitor::new(vec![MonitorState::new(None, [call].into(), [keep].into())]);
-    rules.due(0);
+    rules.add_due_mark(0);
     rules
 }
 
@@ -195,7 +195,7 @@ impl<'a> Naive<'a> {
     fn is_broken(&self, keeping: Keeping) -> bool {
         let counts = |state: &u32| keeping == Keeping::Always || !self.can_fulfil(*state);
         let ends = |state: &u32| {
-            self.graph.is_explored(*state) && self.graph.arrivals(*state).next().is_none()
+            self.graph.is_explored(*state) && self.graph.enabled_arrivals(*state).next().is_none()
         };
         let states: Vec<u32> = self.open.iter().copied().filter(counts).collect();
         let sets = (1..1_u32 << states.len()).map(|bits| {
@@ -217,7 +217,7 @@ impl<'a> Naive<'a> {
         }
         let first = edges.len() - found.repeated;
         if found.repeated == 0 {
-            assert!(self.graph.arrivals(at).next().is_none());
+            assert!(self.graph.enabled_arrivals(at).next().is_none());
         } else {
             assert_eq!(states[first], at, "it comes back");
             assert!(!edges[first..].iter().any(|edge| self.is_fulfilling(*edge)));
@@ -234,14 +234,14 @@ pub(in crate::liveness) fn is_excused(
     message: MessageId,
 ) -> bool {
     !graph.events.iter().any(|event| event.arrival == Some(message) && event.is_strong)
-        && states.iter().any(|state| !graph.arrivals(*state).any(|own| own == message))
+        && states.iter().any(|state| !graph.enabled_arrivals(*state).any(|own| own == message))
 }
 
 /// Checks that the cycle with these edges is fair.
 pub(in crate::liveness) fn assert_fair(graph: &Graph, cycle: &[u32]) {
     let edges = || cycle.iter().map(|number| graph.edge(*number));
     let states: BTreeSet<u32> = edges().map(|edge| edge.to).collect();
-    for message in states.iter().flat_map(|state| graph.arrivals(*state)) {
+    for message in states.iter().flat_map(|state| graph.enabled_arrivals(*state)) {
         let arrives = edges().any(|edge| graph.arrival(edge) == Some(message));
         assert!(arrives || is_excused(graph, &states, message), "every message arrives");
     }
@@ -270,9 +270,9 @@ pub(in crate::liveness) fn any_graph(rng: &mut Rng) -> Graph {
             let event = EventId::new((rng.below(4) * 4 + seen) as u32);
             Edge { to: rng.below(len) as u32, event }
         });
-        graph.explore(edges.collect::<Vec<_>>());
+        graph.add_explored_state(edges.collect::<Vec<_>>());
     }
-    graph.resize(len as usize);
+    graph.set_state_count(len as usize);
     graph
 }
 
@@ -296,7 +296,7 @@ fn the_definition_says_the_same_of_random_graphs() {
     let promises = promises.map(|marks| {
         let last = marks.len() - 1;
         let mut rules = Monitor::new(marks);
-        rules.due(last);
+        rules.add_due_mark(last);
         rules
     });
     let mut counts = BTreeMap::new();
@@ -310,7 +310,9 @@ fn the_definition_says_the_same_of_random_graphs() {
                 let soon = shortest(&graph, promise, keeping, 0);
                 assert_eq!(found.is_some(), naive.is_broken(keeping));
                 assert_eq!(soon.is_some(), found.is_some());
-                found.iter().chain(&soon).for_each(|found| naive.check(found));
+                for found in found.iter().chain(&soon) {
+                    naive.check(found);
+                }
                 let length =
                     |found: &Option<ViolatingPath>| found.as_ref().map(|own| own.edges.len());
                 assert!(length(&found) <= length(&soon));
@@ -327,7 +329,7 @@ fn the_definition_says_the_same_of_random_graphs() {
 fn a_search_that_ends_before_its_first_step_shows_no_violation() {
     let open = MonitorState { is_first: true, from: [].into(), until: [].into() };
     let mut rules = Monitor::new(vec![open]);
-    rules.due(0);
+    rules.add_due_mark(0);
     let mut runs = crate::StateGraph::<()>::new(Vec::new());
     assert!(runs.violating_run(&rules, Keeping::Always).is_none());
 }
@@ -340,6 +342,6 @@ fn a_product_without_memory_is_cut() {
     let rules = response(CALL, KEEP);
     let whole = Product::new(&graph, &rules);
     assert_eq!((whole.pairs.len(), whole.is_cut), (199, false));
-    let cut = Product::within(&graph, &rules, 2_000);
+    let cut = Product::with_memory_limit(&graph, &rules, 2_000);
     assert_eq!((cut.pairs.len(), cut.is_cut), (64, true));
 }

@@ -1,7 +1,7 @@
 //! The selection of the message that is handled first in a state.
 //!
-//! It only reads tables, so many threads can select at the same time. It reports a missing entry,
-//! which the caller computes.
+//! The selection only reads tables, so many threads can run it at the same time. If an entry is
+//! missing, it reports the entry, and the caller computes it.
 
 use fixedbitset::FixedBitSet;
 
@@ -16,10 +16,10 @@ use crate::space::steps::choices::Choices;
 pub(super) struct Dependencies {
     /// For each message, the messages that can result from it.
     pub(super) descendants: IdVec<MessageId, FixedBitSet>,
-    /// For each message, those that do not commute with it, computed when first needed. The inner
-    /// `None` means that the message can never be the only choice.
+    /// For each message, the messages that do not commute with it, computed when first needed. The
+    /// inner `None` means that the message can never be the only choice.
     pub(super) conflicts: IdVec<MessageId, Option<Option<FixedBitSet>>>,
-    /// For each message of the search, its number in the local analysis.
+    /// For each message of the search, its ID in the local analysis.
     pub(super) numbers: IdVec<MessageId, Option<MessageId>>,
     /// Whether any process offers actions.
     pub(super) has_actions: bool,
@@ -37,7 +37,7 @@ pub(super) enum Unknown {
 /// The message or action whose choices are an ample set in a state; `None` if all are needed.
 pub(super) type Selection = Result<Option<MessageId>, Unknown>;
 
-/// Buffers for one selection after another.
+/// Scratch space that is reused between selections.
 #[derive(Default)]
 pub(super) struct Buffers {
     state: PackedState,
@@ -47,8 +47,9 @@ pub(super) struct Buffers {
 }
 
 impl Dependencies {
-    /// Selects a message in the state of a row.
-    pub(super) fn select(
+    /// Selects the message or action whose choices form an ample set in the state `row`. Returns an
+    /// error that names a table entry if the entry has yet to be computed.
+    pub(super) fn select_ample_message(
         &self,
         choices: &Choices<'_>,
         collapsed: &CollapsedStates,
@@ -56,11 +57,11 @@ impl Dependencies {
         buffers: &mut Buffers,
     ) -> Selection {
         let Buffers { state, moves, .. } = buffers;
-        collapsed.unfold(row, state);
-        choices.moves(state, moves);
-        let is_determined =
-            !self.has_actions || choices.actions(state, moves).map_err(Unknown::Cache)?;
-        if !is_determined || moves.len() < 2 || !self.predict(buffers) {
+        collapsed.decode_state(row, state);
+        choices.list_non_action_choices(state, moves);
+        let is_determined = !self.has_actions
+            || choices.append_action_choices(state, moves).map_err(Unknown::Cache)?;
+        if !is_determined || moves.len() < 2 || !self.compute_future_messages(buffers) {
             return Ok(None);
         }
         let Buffers { state, moves, future } = &*buffers;
@@ -70,9 +71,10 @@ impl Dependencies {
                 // If a node may crash or a message may be lost, nothing commutes.
                 Kind::Crash | Kind::Lose | Kind::Cut | Kind::Offer | Kind::Lie => break,
                 Kind::Duplicate => continue,
-                // It need not arrive, and may prevent requests to other nodes.
+                // A request need not arrive, and its delivery may prevent requests to other nodes.
                 Kind::Deliver if choices.is_request(pending) => continue,
-                // It stays in flight, so nothing happens, and the others remain possible.
+                // The message stays in flight and changes nothing, so the other choices remain
+                // possible.
                 Kind::Deliver if changes_nothing().map_err(Unknown::Cache)? => continue,
                 Kind::Boot | Kind::Deliver | Kind::Act => {}
             }
@@ -86,12 +88,12 @@ impl Dependencies {
         Ok(None)
     }
 
-    /// Computes the messages that may still arrive in a state. Returns whether the local analysis
-    /// knows all messages and actions of the state.
-    fn predict(&self, Buffers { state, moves, future }: &mut Buffers) -> bool {
+    /// Stores in `future` the messages that may still arrive in `state`. Returns false if the state
+    /// has a message or action that is missing from the local analysis.
+    fn compute_future_messages(&self, Buffers { state, moves, future }: &mut Buffers) -> bool {
         future.grow(self.descendants.len());
         future.clear();
-        for (node, _) in state.nodes.entries().filter(|(_, node)| node.boots()) {
+        for (node, _) in state.nodes.entries().filter(|(_, node)| node.awaits_boot()) {
             future.union_with(&self.descendants[MessageId::boot(node)]);
         }
         let actions = moves.iter().filter(|(kind, _)| *kind == Kind::Act).map(|(_, action)| action);

@@ -6,7 +6,7 @@ use super::*;
 use crate::model::Network;
 use crate::observer::Blind;
 use crate::report::{Coverage, Verdict};
-use crate::search::breadth_first::{Options, Orders, Reduction, watch};
+use crate::search::breadth_first::{Options, Orders, Reduction, explore_with_observer};
 use crate::system::System;
 use crate::tests::fixtures::{Elector, Passer, Token, freely, pair, ring};
 
@@ -27,8 +27,9 @@ fn coverage_with<P: Process<Msg: Sync> + Sync>(
     let mut ample = reduces.then(ample);
     let mut observer = Blind::new(|_, _, _| {});
     let reduction = Reduction { orders: Orders::Reduced(ample.as_mut()), ..Reduction::NONE };
-    let report =
-        watch(system, &mut observer, reduction, options, &mut |_| ControlFlow::Continue(()));
+    let report = explore_with_observer(system, &mut observer, reduction, options, &mut |_| {
+        ControlFlow::Continue(())
+    });
     let report = report.unwrap();
     assert_eq!(report.verdict, Verdict::Verified);
     report.coverage

@@ -2,7 +2,7 @@ use std::cell::Cell;
 
 use evc_runtime::rng::Rng;
 
-use super::coarsest;
+use super::coarsest_refinement;
 
 #[test]
 fn classes_are_those_of_the_definition() {
@@ -21,14 +21,18 @@ fn classes_are_those_of_the_definition() {
             let all: Vec<_> = rows.iter().zip(&expected).map(behaviour).collect();
             expected = all.iter().map(|own| all.iter().position(|it| it == own).unwrap()).collect();
         }
-        assert_eq!(coarsest(&initial, |state| rows[state].iter().copied()), expected, "{seed}");
+        assert_eq!(
+            coarsest_refinement(&initial, |state| rows[state].iter().copied()),
+            expected,
+            "{seed}"
+        );
     }
 }
 
 #[test]
 fn a_counter_takes_linear_work() {
     let calls = Cell::new(0);
-    let classes = coarsest(&[0; 1000], |state| {
+    let classes = coarsest_refinement(&[0; 1000], |state| {
         calls.set(calls.get() + 1);
         std::iter::once((u32::from(state == 999), 999.min(state + 1)))
     });

@@ -6,7 +6,7 @@ use crate::tests::fixtures::{freely, pair, ring};
 fn steps<P: Process<Msg: Sync> + Sync>(system: &System<P>, steps_max: u64) -> Option<(u64, u64)> {
     let reachability =
         LocalReachability::new(system, &mut Blind::new(|_, _, _| {}), steps_max, &mut freely)?;
-    Some((reachability.steps(), reachability.faults()))
+    Some((reachability.step_count(), reachability.fault_count()))
 }
 
 #[test]

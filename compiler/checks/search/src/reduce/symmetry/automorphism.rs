@@ -1,22 +1,22 @@
 //! Automorphisms: permutations of nodes that map runs to runs.
 //!
-//! Interchangeable nodes are not recognised in the text of a specification, but by the behaviour of
-//! their processes. An automorphism maps each node to a node, and the processes and messages of a
-//! node to those of its image. It starts with the initial state. Whenever a process handles a
-//! message, the image of the process must handle the image of the message, and the result must be
-//! the image of the result. As long as this holds for all steps, the image of a run is a run.
-//! Values are mapped, too: if `a` proposes 1 and `b` proposes 2, then the automorphism that maps
-//! `a` to `b` maps 1 to 2.
+//! Interchangeable nodes are recognised by the behaviour of their processes, not from the source
+//! text. An automorphism maps each node to a node, and the processes and messages of a node to
+//! those of its image. It starts with the initial state. Whenever a process handles a message, the
+//! image of the process must handle the image of the message, and the result must be the image of
+//! the result. As long as this holds for all steps, the image of a run is a run. Values are mapped,
+//! too: if `a` proposes 1 and `b` proposes 2, then the automorphism that maps `a` to `b` maps 1 to
+//! 2.
 //!
 //! With deadlines, an action and its image must also have the same urgency. A tick depends only on
 //! the urgencies before and after its step, so the image of a timing allows the images of the steps
 //! that the timing allows.
 //!
-//! A process may offer several actions, or send several messages to one node. The image of each has
-//! the renamed [pattern](crate::space::pattern): if `a` goes to `b`, then `pick a` goes to `pick
-//! b`. Those with equal patterns keep their order. This rule gives the same images for a
-//! composition of automorphisms as for one after the other, so the automorphisms of a search form a
-//! group.
+//! A process may offer several actions, or send several messages to one node. Each of them is
+//! mapped to the one with the renamed [pattern](crate::space::pattern): if `a` maps to `b`, then
+//! `pick a` maps to `pick b`. Messages with equal patterns keep their order. Under this rule, a
+//! composition of automorphisms gives the same images as applying them in turn, so the
+//! automorphisms of a search form a group.
 
 use std::sync::Arc;
 
@@ -25,11 +25,11 @@ use evc_runtime::Process;
 use crate::bijection::{Bijection, LabelImages};
 use crate::flight::DeliveryConstraint;
 use crate::ids::{
-    ColumnId, Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, ProcessId, messages,
+    ColumnId, Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, ProcessId, component_messages,
 };
 use crate::model::Links;
 use crate::observer::Observer;
-use crate::space::channel::sort;
+use crate::space::channel::sort_messages;
 use crate::space::environment;
 use crate::space::packed::PackedState;
 use crate::space::steps::ahead::Job;
@@ -39,23 +39,25 @@ use crate::space::steps::{Outcome, TransitionCache};
 /// The estimated memory of a pair of lists of labels, in bytes.
 const LABEL_PAIR_BYTES: u64 = 128;
 
-/// How much an automorphism exchanges. Those up to each extent form a group, and a smaller group
-/// gives up the exchanges of values before those of nodes, which save more.
+/// How much an automorphism permutes. The automorphisms up to any given extent form a group.
+/// Smaller groups drop the exchanges of values before the exchanges of nodes, because exchanging
+/// nodes saves more.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Extent {
-    /// It moves no node after this one. Each initial message keeps its rank among the similar
-    /// messages to its node.
+    /// The automorphism moves no node after the given node. Each initial message keeps its rank
+    /// among the similar messages to its node.
     Nodes(NodeId),
-    /// It changes no greater rank than this one.
+    /// The automorphism exchanges similar initial messages, and the given rank is the highest that
+    /// it changes.
     Values(usize),
 }
 
 /// Why an automorphism cannot be used.
 #[derive(Clone, Copy)]
 pub(crate) enum Rejection {
-    /// The image of the step with that number has another effect.
+    /// The image of the step with this ID has a different effect.
     Step(OutcomeId),
-    /// A process of the node and its image offer other actions.
+    /// A process of the node and its image offer different actions.
     Offer { node: NodeId, processes: [ProcessId; 2] },
     /// A message that the network has changed has no image.
     Message,
@@ -66,7 +68,7 @@ pub(crate) enum Rejection {
 /// A candidate automorphism, extended while a search finds processes and messages.
 #[derive(Clone)]
 pub(crate) struct Automorphism {
-    /// The image of each message that no process has sent: the boot messages, which stand for their
+    /// The image of each message that no process has sent: the boot messages, which represent their
     /// nodes, and the initial messages.
     first: IdVec<MessageId, MessageId>,
     pub(super) extent: Extent,
@@ -77,7 +79,8 @@ pub(crate) struct Automorphism {
 }
 
 impl Automorphism {
-    /// The automorphism with those images of boot messages and initial messages.
+    /// Creates the automorphism that maps the boot messages and initial messages as `first`
+    /// specifies.
     pub(crate) fn new(first: IdVec<MessageId, MessageId>, extent: Extent) -> Self {
         let processes = IdVec::default();
         let messages = Bijection::new();
@@ -85,51 +88,53 @@ impl Automorphism {
         Self { first, extent, processes, messages, label_images }
     }
 
-    /// Prepares it for a search with new numbers of processes and messages. Labels keep their
-    /// numbers.
-    pub(crate) fn begin(&mut self, initial: &PackedState) {
+    /// Resets the automorphism for a search that assigns new IDs to processes and messages. Labels
+    /// keep their IDs.
+    pub(crate) fn begin_search(&mut self, initial: &PackedState) {
         let process = |node: NodeId| initial.nodes[node].process();
         let processes = initial.nodes.ids().map(|node| {
             let mut bijection = Bijection::new();
-            bijection.join(process(node), process(self.node(node)));
+            bijection.insert_pair(process(node), process(self.node_image(node)));
             bijection
         });
         self.processes = processes.collect();
         self.messages = Bijection::new();
         // These messages have the same numbers in every search.
         for (one, other) in self.first.entries() {
-            self.messages.join(one, *other);
+            self.messages.insert_pair(one, *other);
         }
     }
 
-    /// Frees the images of processes and messages, while no search uses it.
+    /// Frees the images of processes and messages, for a time in which no search uses this
+    /// automorphism.
     pub(super) fn forget_images(&mut self) {
         self.processes = IdVec::default();
         self.messages = Bijection::new();
     }
 
-    /// The image of a node.
-    pub(crate) fn node(&self, node: NodeId) -> NodeId {
+    /// Returns the node to which this automorphism maps `node`.
+    pub(crate) fn node_image(&self, node: NodeId) -> NodeId {
         NodeId::new(self.first[MessageId::boot(node)].number())
     }
 
-    /// The node of a column; `None` for that of the environment.
-    pub(super) fn node_of(&self, column: ColumnId) -> Option<NodeId> {
+    /// Returns the node that `column` belongs to, or `None` for the column of the environment.
+    pub(super) fn node_of_column(&self, column: ColumnId) -> Option<NodeId> {
         (column.index() < self.processes.len()).then(|| NodeId::new(column.number()))
     }
 
-    /// The image of a column. That of the environment stays in its place.
-    pub(crate) fn column(&self, column: ColumnId) -> ColumnId {
-        self.node_of(column).map_or(column, |node| self.node(node).column())
+    /// Returns the column to which this automorphism maps `column`. The column of the environment
+    /// maps to itself.
+    pub(crate) fn column_image(&self, column: ColumnId) -> ColumnId {
+        self.node_of_column(column).map_or(column, |node| self.node_image(node).column())
     }
 
-    /// The images of all messages that no process has sent.
-    pub(crate) fn first(&self) -> &IdVec<MessageId, MessageId> {
+    /// Returns the images of the boot messages and initial messages.
+    pub(crate) fn initial_images(&self) -> &IdVec<MessageId, MessageId> {
         &self.first
     }
 
-    /// The images of the messages under `self ∘ other⁻¹`.
-    pub(crate) fn without(&self, other: &Self) -> IdVec<MessageId, MessageId> {
+    /// Returns the images of the boot messages and initial messages under `self ∘ other⁻¹`.
+    pub(crate) fn compose_with_inverse(&self, other: &Self) -> IdVec<MessageId, MessageId> {
         let mut rest = self.first.clone();
         for (one, between) in other.first.entries() {
             rest[*between] = self.first[one];
@@ -137,8 +142,8 @@ impl Automorphism {
         rest
     }
 
-    /// The images of the messages under its inverse.
-    pub(super) fn inverse(&self) -> IdVec<MessageId, MessageId> {
+    /// Returns the images of the boot messages and initial messages under the inverse automorphism.
+    pub(super) fn inverse_images(&self) -> IdVec<MessageId, MessageId> {
         let mut inverse = self.first.clone();
         for (one, image) in self.first.entries() {
             inverse[*image] = one;
@@ -146,64 +151,74 @@ impl Automorphism {
         inverse
     }
 
-    /// Pairs of the labels of a step and the labels of its image.
+    /// Returns the labels of the steps mapped so far, each paired with the labels of the step's
+    /// image.
     pub(crate) fn label_images(&self) -> &LabelImages {
         &self.label_images
     }
 
     /// The image of a message, if it is known.
-    pub(crate) fn message(&self, message: MessageId) -> Option<MessageId> {
+    pub(crate) fn message_image(&self, message: MessageId) -> Option<MessageId> {
         self.messages.get(message)
     }
 
-    /// The image of a job, if it is known.
-    pub(crate) fn job<P: Process>(&self, job: Job, cache: &TransitionCache<'_, P>) -> Option<Job> {
+    /// Returns the cache job for the images of the process and the message in `job`, if these
+    /// images are known.
+    pub(crate) fn job_image<P: Process>(
+        &self,
+        job: Job,
+        cache: &TransitionCache<'_, P>,
+    ) -> Option<Job> {
         Some(match job {
             Job::Actions(node, process) => {
-                Job::Actions(self.node(node), self.processes[node].get(process)?)
+                Job::Actions(self.node_image(node), self.processes[node].get(process)?)
             }
             Job::Step(process, message) => {
                 let processes = &self.processes[cache.destination(message)];
-                Job::Step(processes.get(process)?, self.message(message)?)
+                Job::Step(processes.get(process)?, self.message_image(message)?)
             }
         })
     }
 
-    /// Maps the actions that the initial processes offer.
-    pub(crate) fn offer<P: Process>(
+    /// Maps the actions that each initial process offers to the actions of its image. Fails if they
+    /// do not correspond.
+    pub(crate) fn map_initial_offers<P: Process>(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
     ) -> Result<(), Rejection> {
         self.processes.ids().try_for_each(|node| {
-            // The ticks of a boot and of a restart read the offers of a process that has to boot.
-            let is_read = |state: &NodeState| !state.boots() || cache.has_deadlines();
-            let process = |node| cache.fresh(node).filter(is_read);
-            match process(node).zip(process(self.node(node))) {
-                Some((one, other)) => self.join_offers(node, one.process(), other.process(), cache),
+            // With deadlines, the ticks of a boot and of a restart read the offers of a process
+            // that has yet to boot.
+            let is_read = |state: &NodeState| !state.awaits_boot() || cache.has_deadlines();
+            let process = |node| cache.initial_node_state(node).filter(is_read);
+            match process(node).zip(process(self.node_image(node))) {
+                Some((one, other)) => self.map_offers(node, one.process(), other.process(), cache),
                 None => Ok(()),
             }
         })
     }
 
-    /// Records that the actions of the process `other` are the images of those of `process`.
-    fn join_offers<P: Process>(
+    /// Records that the actions of the process `other` are the images of the actions of `process`
+    /// at `node`. Fails if they do not correspond.
+    fn map_offers<P: Process>(
         &mut self,
         node: NodeId,
         process: ProcessId,
         other: ProcessId,
         cache: &mut TransitionCache<'_, P>,
     ) -> Result<(), Rejection> {
-        let offers = cache.offers(node, process);
-        let images = cache.offers(self.node(node), other);
+        let offers = cache.get_or_compute_offers(node, process);
+        let images = cache.get_or_compute_offers(self.node_image(node), other);
         let is_as_urgent = |one, image| offers.urgencies.get(one) == images.urgencies.get(image);
         let is_joined = offers.fault.is_some() == images.fault.is_some()
-            && self.join_all(&offers.actions, &images.actions, cache, is_as_urgent);
+            && self.map_messages(&offers.actions, &images.actions, cache, is_as_urgent);
         is_joined.then_some(()).ok_or(Rejection::Offer { node, processes: [process, other] })
     }
 
-    /// Records that some messages have `images`, in the order of their patterns. `is_alike` gets
-    /// the indices of each pair. Returns whether that is consistent.
-    fn join_all<P: Process>(
+    /// Maps each of `messages` to the element of `images` with the corresponding pattern.
+    /// `is_alike` receives the indices of each pair, and must accept it. Returns whether the
+    /// mapping is consistent.
+    fn map_messages<P: Process>(
         &mut self,
         messages: &[MessageId],
         images: &[MessageId],
@@ -217,12 +232,12 @@ impl Automorphism {
         // The messages on a FIFO link arrive in their order.
         if messages.len() < 2
             || both().all(|it| cache.pattern(*it).is_empty())
-            || both().any(|it| cache.link(*it).is_some())
+            || both().any(|it| cache.link_sender(*it).is_some())
         {
             return (0..messages.len())
-                .all(|at| is_alike(at, at) && self.messages.join(messages[at], images[at]));
+                .all(|at| is_alike(at, at) && self.messages.insert_pair(messages[at], images[at]));
         }
-        let renamed = |it: &MessageId| cache.pattern(*it).renamed(|node| self.node(node));
+        let renamed = |it: &MessageId| cache.pattern(*it).renamed(|node| self.node_image(node));
         let mut own = Vec::from_iter(messages.iter().map(renamed).zip(0..));
         let mut other = Vec::from_iter(images.iter().map(|it| cache.pattern(*it)).zip(0..));
         own.sort_unstable();
@@ -230,40 +245,44 @@ impl Automorphism {
         own.into_iter().zip(other).all(|((renamed, one), (pattern, image))| {
             renamed == *pattern
                 && is_alike(one, image)
-                && self.messages.join(messages[one], images[image])
+                && self.messages.insert_pair(messages[one], images[image])
         })
     }
 
-    /// Computes the image of a step, whose result has to be the image of the step's result.
-    pub(crate) fn follow<P: Process>(
+    /// Computes the image of the step `number`, and records that its result is the image of the
+    /// step's result. Fails if that contradicts the mapping so far.
+    pub(crate) fn map_step<P: Process>(
         &mut self,
         number: OutcomeId,
         cache: &mut TransitionCache<'_, P>,
         observer: &mut dyn Observer<P>,
     ) -> Result<(), Rejection> {
-        let (process, message) = cache.made(number);
+        let (process, message) = cache.step_inputs(number);
         let node = cache.destination(message);
-        let message = self.message(message).ok_or(Rejection::Message)?;
+        let message = self.message_image(message).ok_or(Rejection::Message)?;
         let after = cache.outcome(number).process;
-        // A process gets its image together with those of its actions, unless it is the initial
-        // one.
-        let is_initial = cache.fresh(node).is_some_and(|fresh| fresh.process() == after);
+        // A process and its actions are mapped together, so a mapped process needs no second check,
+        // unless it is the initial process.
+        let is_initial =
+            cache.initial_node_state(node).is_some_and(|fresh| fresh.process() == after);
         let has_offers = self.processes[node].get(after).is_some() && !is_initial;
         let image = self.processes[node]
             .get(process)
             .and_then(|process| cache.step_outcome(process, message, observer))
-            .filter(|image| self.join(node, cache.outcome(number), cache.outcome(*image), cache))
+            .filter(|image| {
+                self.map_outcome(node, cache.outcome(number), cache.outcome(*image), cache)
+            })
             .ok_or(Rejection::Step(number))?;
-        self.join_unordered(number, cache)?;
+        self.map_unordered_sends(number, cache)?;
         if has_offers {
             return Ok(());
         }
-        self.join_offers(node, after, cache.outcome(image).process, cache)
+        self.map_offers(node, after, cache.outcome(image).process, cache)
     }
 
-    /// A crash takes messages off their FIFO links. Maps this form of the messages that a step
-    /// sends to the same form of their images.
-    fn join_unordered<P: Process>(
+    /// Maps the unordered form of each message that `step` sends to the unordered form of its
+    /// image. A message takes that form when a crash removes it from its FIFO link.
+    fn map_unordered_sends<P: Process>(
         &mut self,
         step: OutcomeId,
         cache: &mut TransitionCache<'_, P>,
@@ -275,22 +294,22 @@ impl Automorphism {
         let effect = Arc::clone(&cache.outcome(step).effect);
         for &flight in &effect.flights {
             // No crash cuts the link from a node to itself.
-            if cache.link(flight).is_none() || cache.is_local(flight) {
+            if cache.link_sender(flight).is_none() || cache.is_local(flight) {
                 continue;
             }
-            let image = self.message(flight).expect("the step has an image");
-            let unordered = cache.with_turn(flight, DeliveryConstraint::Free);
-            let image = cache.with_turn(image, DeliveryConstraint::Free);
-            if !self.messages.join(unordered, image) {
+            let image = self.message_image(flight).expect("the step has an image");
+            let unordered = cache.intern_with_constraint(flight, DeliveryConstraint::Free);
+            let image = cache.intern_with_constraint(image, DeliveryConstraint::Free);
+            if !self.messages.insert_pair(unordered, image) {
                 return Err(Rejection::Message);
             }
         }
         Ok(())
     }
 
-    /// Records that the result of one step is the image of the result of another. Returns whether
-    /// that is consistent.
-    fn join<P: Process>(
+    /// Records that the outcome `other` is the image of the outcome `one` of a step at `node`.
+    /// Returns whether that is consistent with the mapping so far.
+    fn map_outcome<P: Process>(
         &mut self,
         node: NodeId,
         one: &Outcome,
@@ -308,63 +327,66 @@ impl Automorphism {
             self.label_images.insert((one.effect.labels.clone(), other.effect.labels.clone()));
         }
         if one.effect.flights.is_empty() {
-            return self.processes[node].join(one.process, other.process);
+            return self.processes[node].insert_pair(one.process, other.process);
         }
         let sent = |outcome: &Outcome, to: NodeId| -> Vec<MessageId> {
             let sent = outcome.effect.flights.iter().copied();
             sent.filter(|flight| cache.destination(*flight) == to).collect()
         };
-        // A message with a delay can overtake others, or has to wait, so its image needs the delay.
-        let travel_alike = |flight, image| match (cache.link(flight), cache.link(image)) {
-            (Some(_), Some(_)) => true,
-            _ => cache.turn(flight) == cache.turn(image),
-        };
+        // A message with a delay can overtake others, or has to wait, so its image must have the
+        // same delay.
+        let travel_alike =
+            |flight, image| match (cache.link_sender(flight), cache.link_sender(image)) {
+                (Some(_), Some(_)) => true,
+                _ => cache.delivery_constraint(flight) == cache.delivery_constraint(image),
+            };
         let mut receivers: Vec<NodeId> =
             one.effect.flights.iter().map(|flight| cache.destination(*flight)).collect();
         receivers.sort_unstable();
         receivers.dedup();
         let is_sent = receivers.into_iter().all(|to| {
             let flights = sent(one, to);
-            let image = sent(other, self.node(to));
+            let image = sent(other, self.node_image(to));
             let is_alike = |one: usize, other: usize| travel_alike(flights[one], image[other]);
-            self.join_all(&flights, &image, cache, is_alike)
+            self.map_messages(&flights, &image, cache, is_alike)
         });
-        is_sent && self.processes[node].join(one.process, other.process)
+        is_sent && self.processes[node].insert_pair(one.process, other.process)
     }
 
-    /// The image of a component of the environment, if all its parts have one.
-    pub(crate) fn environment<P: Process>(
+    /// Returns the image of the environment's `component`, or `None` if a part of it has no image.
+    pub(crate) fn environment_image<P: Process>(
         &self,
         component: &[u32],
         cache: &mut TransitionCache<'_, P>,
     ) -> Option<Vec<u32>> {
         let mut image = PackedState::default();
-        environment::unfold(component, &mut image);
+        environment::decode_environment(component, &mut image);
         if let Some(timing) = &mut image.timing {
-            *timing = cache.timing_image(*timing, |action| self.message(action))?;
+            *timing = cache.timing_image(*timing, |action| self.message_image(action))?;
         }
-        Some(environment::of(&image))
+        Some(environment::encode_environment(&image))
     }
 
-    /// The image of a component of a node, if all its parts have one.
-    pub(crate) fn component(
+    /// Returns the image of a `component` of `node`, or `None` if its process or one of its
+    /// messages has no image.
+    pub(crate) fn component_image(
         &self,
         node: NodeId,
         component: &[u32],
         choices: &Choices<'_>,
     ) -> Option<Vec<u32>> {
-        let state = NodeState::of(component);
+        let state = NodeState::from_component(component);
         let process = self.processes[node].get(state.process())?;
         let mut image = Vec::with_capacity(component.len());
-        image.push(NodeState::new(process, state.boots()).number());
-        for flight in messages(component) {
-            image.push(self.message(flight)?.number());
+        image.push(NodeState::new(process, state.awaits_boot()).number());
+        for flight in component_messages(component) {
+            image.push(self.message_image(flight)?.number());
         }
-        sort(&mut image, choices);
+        sort_messages(&mut image, choices);
         Some(image)
     }
 
-    /// The memory it takes, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let processes: u64 = self.processes.iter().map(Bijection::bytes).sum();
         self.messages.bytes() + processes + self.label_images.len() as u64 * LABEL_PAIR_BYTES

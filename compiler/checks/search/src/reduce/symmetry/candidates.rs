@@ -1,8 +1,8 @@
 //! The candidates for automorphisms: the permutations that map the initial state to itself.
 //!
-//! A candidate permutes the nodes, which their boot messages stand for, and the initial messages.
-//! If there are too many candidates, a smaller group of them is taken. Exchanging nodes saves most,
-//! so messages to one node give up their exchanges first.
+//! A candidate permutes the nodes, represented by their boot messages, and the initial messages. If
+//! there are too many candidates, a smaller group is used. Exchanging nodes saves most, so
+//! exchanges of messages to the same node are dropped first.
 
 use std::ops::ControlFlow;
 
@@ -16,22 +16,22 @@ use crate::space::packed::PackedState;
 use crate::space::pattern::Pattern;
 use crate::space::steps::TransitionCache;
 
-/// The maximum number of permutations that are tried: those of [`EXCHANGED_MAX`] elements.
+/// The maximum number of permutations that are tried, which is the factorial of [`EXCHANGED_MAX`].
 const TRIED_MAX: usize = 5_040;
 const EXCHANGED_MAX: usize = 7;
 
 /// The number of permutations between two checks of the limits.
 const POLL_PERMUTATIONS: usize = 256;
 
-/// The attributes in which a node agrees with its image.
+/// The attributes of a node that an automorphism must preserve.
 #[derive(PartialEq)]
 struct Node {
     boots: bool,
-    /// Whether it is exchanged with no other node.
+    /// Whether the node is never exchanged with another node.
     is_fixed: bool,
-    /// The counts of its distinct messages, sorted.
+    /// The number of copies of each distinct initial message to the node, sorted.
     messages: Vec<u32>,
-    /// How it restarts, if it may crash.
+    /// How the node restarts, or `None` if it cannot crash.
     recovery: Option<Recovery>,
 }
 
@@ -41,15 +41,16 @@ struct Message<'a> {
     count: u32,
     turn: DeliveryConstraint,
     pattern: &'a Pattern,
-    /// The number of earlier messages that it could be exchanged with while all nodes stay.
+    /// The number of earlier messages that this message could be exchanged with if no node moves.
     rank: usize,
-    /// The first message with the same delivery constraint, such as a request of the same client.
+    /// The index of the first message with the same delivery constraint, such as a request of the
+    /// same client.
     first_alike: usize,
 }
 
 impl Message<'_> {
-    /// Whether `other` can be its image, if nodes have these images.
-    fn goes_to(&self, other: &Self, image: impl Fn(NodeId) -> NodeId) -> bool {
+    /// Returns whether this message can be mapped to `other` when nodes are mapped by `image`.
+    fn can_map_to(&self, other: &Self, image: impl Fn(NodeId) -> NodeId) -> bool {
         let is_limited = |it: &Self| matches!(it.turn, DeliveryConstraint::Request(Some(_)));
         image(self.to) == other.to
             && self.count == other.count
@@ -62,17 +63,18 @@ impl Message<'_> {
 struct Enumeration<'a> {
     nodes: Vec<Node>,
     messages: Vec<Message<'a>>,
-    /// For each node and each rank, the indices of its messages.
+    /// For each node and each rank, the indices of the messages to that node with that rank.
     ranked: IdVec<NodeId, Vec<Vec<usize>>>,
-    /// The number of the first nodes that may move.
+    /// Only nodes with an index below this number may move.
     moving: usize,
-    /// The number of the first ranks that may be exchanged.
+    /// Only messages with a rank below this number may be exchanged.
     ranks: usize,
-    /// The images of the nodes, followed by those of the messages, as far as they are chosen.
+    /// The partial permutation: the images chosen so far, first for the nodes and then for the
+    /// messages.
     begun: Vec<usize>,
-    /// For each node and message, whether it is among these images.
+    /// For each node and message, whether it is already used as an image in `begun`.
     is_taken: Vec<bool>,
-    /// The number of permutations that were completed, or could not be.
+    /// The number of permutations that were completed or reached a dead end.
     tried: usize,
     found: Vec<Automorphism>,
     goes_on: &'a mut dyn FnMut() -> ControlFlow<()>,
@@ -86,14 +88,15 @@ enum Interruption {
 
 /// The permutations that are worth a test.
 pub(super) struct Candidates {
-    /// A group, without the identity.
+    /// The candidate automorphisms, which form a group together with the identity.
     pub(super) automorphisms: Vec<Automorphism>,
     /// The pairs of nodes that start alike, but whose exchange would make the group too large.
     pub(super) omitted: Vec<(NodeId, NodeId)>,
 }
 
-/// Lists the candidates, unless `goes_on` stops that.
-pub(super) fn list<P: Process>(
+/// Lists the permutations that map the state `initial` to itself, as candidates for automorphisms.
+/// Returns `None` if `goes_on` asks to stop.
+pub(super) fn list_candidates<P: Process>(
     cache: &TransitionCache<'_, P>,
     initial: &PackedState,
     goes_on: &mut dyn FnMut() -> ControlFlow<()>,
@@ -103,11 +106,12 @@ pub(super) fn list<P: Process>(
         initial.nodes.iter().map(|_| Vec::new()).collect();
     for &(flight, count) in &initial.flights {
         let to = cache.destination(flight);
-        let turn = cache.turn(flight);
+        let turn = cache.delivery_constraint(flight);
         let first_alike = messages.iter().position(|it| it.turn == turn).unwrap_or(messages.len());
         let pattern = cache.pattern(flight);
         let mut message = Message { to, count, turn, pattern, rank: 0, first_alike };
-        message.rank = messages.iter().filter(|other| message.goes_to(other, |node| node)).count();
+        message.rank =
+            messages.iter().filter(|other| message.can_map_to(other, |node| node)).count();
         if ranked[to].len() == message.rank {
             ranked[to].push(Vec::new());
         }
@@ -123,7 +127,7 @@ pub(super) fn list<P: Process>(
         let is_on_cut = initial.nodes.ids().any(|other| system.may_cut(loc, cache.loc(other)));
         let crashes = system.network.crash > 0 && cache.may_crash(at);
         Node {
-            boots: node.boots(),
+            boots: node.awaits_boot(),
             // Exchanging a node that handles no messages would change nothing.
             is_fixed: is_on_cut || !cache.listens(node.process()),
             messages,
@@ -136,9 +140,10 @@ pub(super) fn list<P: Process>(
     let omitted = pairs.filter(|(one, later)| nodes[*one].starts_like(&nodes[*later]));
     let id = |node: usize| NodeId::new(node as u32);
     let omitted: Vec<_> = omitted.map(|(one, later)| (id(one), id(later))).collect();
-    let ranks_max = match omitted.is_empty() {
-        true => ranked.iter().map(Vec::len).fold(1, usize::max).min(EXCHANGED_MAX),
-        false => 1,
+    let ranks_max = if omitted.is_empty() {
+        ranked.iter().map(Vec::len).fold(1, usize::max).min(EXCHANGED_MAX)
+    } else {
+        1
     };
     let mut group = Enumeration {
         is_taken: vec![false; nodes.len() + messages.len()],
@@ -152,12 +157,13 @@ pub(super) fn list<P: Process>(
         found: Vec::new(),
         goes_on,
     };
-    // Each further rank multiplies the group, so all lists together cost little more than the last.
+    // Each further rank multiplies the size of the group, so all enumerations together cost little
+    // more than the last.
     let mut automorphisms = Vec::new();
     for ranks in 1..=ranks_max {
         group.ranks = ranks;
         group.tried = 0;
-        match group.complete() {
+        match group.enumerate_extensions() {
             ControlFlow::Continue(()) => automorphisms = std::mem::take(&mut group.found),
             ControlFlow::Break(Interruption::TooMany) => break,
             ControlFlow::Break(Interruption::Stopped) => return None,
@@ -167,13 +173,14 @@ pub(super) fn list<P: Process>(
 }
 
 impl Node {
-    /// Whether it can be exchanged with another node, as far as the initial state tells.
+    /// Returns whether this node can be exchanged with `other`, judging by the initial state alone.
     fn starts_like(&self, other: &Self) -> bool {
         !self.is_fixed && self == other
     }
 }
 
-/// The greatest number of first nodes that have at most [`TRIED_MAX`] permutations.
+/// Returns the length of the longest prefix of `nodes` that has at most [`TRIED_MAX`] permutations
+/// of similar nodes.
 fn movable_count(nodes: &[Node]) -> usize {
     let mut permutations = 1;
     for (at, node) in nodes.iter().enumerate() {
@@ -186,8 +193,9 @@ fn movable_count(nodes: &[Node]) -> usize {
 }
 
 impl Enumeration<'_> {
-    /// Adds all permutations that start as `begun` does.
-    fn complete(&mut self) -> ControlFlow<Interruption> {
+    /// Adds to `found` every permutation that extends the partial permutation `begun`, by
+    /// backtracking.
+    fn enumerate_extensions(&mut self) -> ControlFlow<Interruption> {
         let images = self.next_images();
         if images.is_empty() {
             self.tried += 1;
@@ -207,7 +215,7 @@ impl Enumeration<'_> {
         for image in images {
             self.begun.push(image);
             self.is_taken[image] = true;
-            self.complete()?;
+            self.enumerate_extensions()?;
             self.is_taken[image] = false;
             self.begun.pop();
         }
@@ -242,7 +250,8 @@ impl Enumeration<'_> {
         images
     }
 
-    /// The images that fit the message with that index, after all nodes have theirs.
+    /// Returns the positions to which the message at `index` can be mapped, once all nodes have
+    /// been mapped.
     fn images_of_message(&self, index: usize) -> Vec<usize> {
         let own = &self.messages[index];
         let node = |node: NodeId| NodeId::new(self.begun[node.index()] as u32);
@@ -250,15 +259,18 @@ impl Enumeration<'_> {
             &self.messages[self.begun[self.nodes.len() + earlier] - self.nodes.len()]
         };
         // The requests of a client share its budget, so their images have to share one, too.
-        let keeps_client = |other: &Message<'_>| match own.first_alike < index {
-            true => image_of(own.first_alike).turn == other.turn,
-            false => (0..index).all(|earlier| image_of(earlier).turn != other.turn),
+        let keeps_client = |other: &Message<'_>| {
+            if own.first_alike < index {
+                image_of(own.first_alike).turn == other.turn
+            } else {
+                (0..index).all(|earlier| image_of(earlier).turn != other.turn)
+            }
         };
         let ranks = if own.rank < self.ranks { 0..self.ranks } else { own.rank..own.rank + 1 };
         let similar = ranks.filter_map(|rank| self.ranked[node(own.to)].get(rank)).flatten();
         let fitting = similar.filter(|other| {
             let other = &self.messages[**other];
-            own.goes_to(other, node) && keeps_client(other)
+            own.can_map_to(other, node) && keeps_client(other)
         });
         let mut images: Vec<usize> = fitting.map(|other| self.nodes.len() + other).collect();
         images.sort_unstable();

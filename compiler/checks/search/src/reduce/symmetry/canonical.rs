@@ -1,10 +1,10 @@
 //! Canonical states: tables of the images of components under all automorphisms.
 //!
 //! A search replaces each state by the least of its images, and there may be many automorphisms.
-//! Only some of them compute images directly; each of the others composes two earlier ones.
-//! The comparison goes column by column, and keeps only the automorphisms that give the least
-//! component. For the first column, where all automorphisms take part, a table has the result for
-//! each component.
+//! Only some of them compute images directly. Each of the others composes two earlier
+//! automorphisms. The comparison goes column by column, and keeps only the automorphisms that give
+//! the least component. For the first column, where all automorphisms take part, a table stores the
+//! result for each component.
 
 use std::collections::BTreeMap;
 use std::hint::select_unpredictable;
@@ -18,7 +18,7 @@ use crate::space::collapse::CollapsedStates;
 use crate::space::steps::TransitionCache;
 use crate::threads::map_chunks;
 
-/// The greatest number of components whose images are computed together.
+/// The maximum number of components whose images are computed together.
 const BULK_MAX: usize = 1 << 12;
 
 /// The number of images that a thread takes at a time.
@@ -29,16 +29,18 @@ const CHUNK: usize = 128;
 pub(crate) struct Images {
     /// The number of automorphisms.
     count: usize,
-    /// For each automorphism, two earlier ones whose composition it is, if there are any.
+    /// For each automorphism, two earlier automorphisms that compose to it, if there are any.
     parts: Vec<Option<[usize; 2]>>,
-    /// For each automorphism, the column that it maps to each column.
+    /// For each automorphism and each column, the column that the automorphism maps to it.
     sources: Vec<IdVec<ColumnId, ColumnId>>,
-    /// The columns in the order in which they are compared: first those that automorphisms move.
+    /// The columns in the order in which they are compared. Columns that automorphisms move come
+    /// first.
     order: Vec<ColumnId>,
     /// For each column, the images of each of its components under all automorphisms.
     components: IdVec<ColumnId, Vec<ComponentId>>,
-    /// For each component, its least image at the first column of `order`, with the number of the
-    /// set of automorphisms that produce it. The set is empty if the component has no image there.
+    /// For each component, its least image in the first column of `order`, and the index in `sets`
+    /// of the automorphisms that produce that image. The set is empty if the component has no image
+    /// in that column.
     least: IdVec<ColumnId, IdVec<ComponentId, (ComponentId, u32)>>,
     sets: Vec<Set>,
     numbers: BTreeMap<Set, u32>,
@@ -50,24 +52,26 @@ type Set = u128;
 /// The set that has only the identity.
 const IDENTITY: Set = 1;
 
-/// The first automorphism of a set that is not empty; `None` for the identity.
-fn first_of(set: Set) -> Option<usize> {
+/// Returns the index of the first automorphism in the non-empty `set`, or `None` if that is the
+/// identity.
+fn first_automorphism(set: Set) -> Option<usize> {
     (set.trailing_zeros() as usize).checked_sub(1)
 }
 
-/// The least of some images, with the automorphisms that produce it.
+/// The running minimum of some images, with the automorphisms that produce it.
 struct Least {
     image: ComponentId,
     set: Set,
 }
 
 impl Least {
-    /// The least of no images.
+    /// The initial value, before any image has been compared.
     const NONE: Self = Self { image: ComponentId::NONE, set: 0 };
 
-    /// Adds an image. The processor cannot predict the comparisons, so there are no branches.
+    /// Updates the minimum with `image`, which the automorphisms in `set` produce. The code has no
+    /// branches, because the processor cannot predict the comparisons.
     #[inline(always)]
-    fn add(&mut self, image: ComponentId, set: Set) {
+    fn update_minimum(&mut self, image: ComponentId, set: Set) {
         self.set = select_unpredictable(self.image <= image, self.set, 0)
             | select_unpredictable(image <= self.image, set, 0);
         self.image = self.image.min(image);
@@ -75,22 +79,22 @@ impl Least {
 }
 
 impl Images {
-    /// Creates the tables for the first columns of a row, without components.
+    /// Creates empty image tables for the first `columns` columns of a row.
     pub(crate) fn new(automorphisms: &[Automorphism], columns: usize) -> Self {
         let columns = || (0..columns as u32).map(ColumnId::new);
         let source = |automorphism: &Automorphism, image| {
-            let source = columns().find(|column| automorphism.column(*column) == image);
+            let source = columns().find(|column| automorphism.column_image(*column) == image);
             source.expect("each column is the image of one")
         };
         let sources = |automorphism| columns().map(|image| source(automorphism, image)).collect();
         let stays = |column: &ColumnId| {
-            automorphisms.iter().all(|automorphism| automorphism.column(*column) == *column)
+            automorphisms.iter().all(|automorphism| automorphism.column_image(*column) == *column)
         };
         let (last, mut order): (Vec<_>, Vec<_>) = columns().partition(stays);
         order.extend(last);
         Self {
             count: automorphisms.len(),
-            parts: parts(automorphisms),
+            parts: find_decompositions(automorphisms),
             sources: automorphisms.iter().map(sources).collect(),
             order,
             components: columns().map(|_| Vec::new()).collect(),
@@ -100,15 +104,17 @@ impl Images {
         }
     }
 
-    /// Computes the images of new components, up to the next pause.
-    pub(crate) fn learn<P: Process>(
+    /// Computes the images of all new components under `automorphisms`, or until the next pause is
+    /// due.
+    pub(crate) fn compute_new_images<P: Process>(
         &mut self,
         automorphisms: &[Automorphism],
         cache: &mut TransitionCache<'_, P>,
         collapsed: &mut CollapsedStates,
         pace: &mut Pace,
     ) -> Learned {
-        let is_known = |(column, least): (_, &IdVec<_, _>)| least.len() == collapsed.count(column);
+        let is_known =
+            |(column, least): (_, &IdVec<_, _>)| least.len() == collapsed.component_count(column);
         if self.count == 0 || self.least.entries().all(is_known) {
             return Learned::All;
         }
@@ -120,67 +126,72 @@ impl Images {
             for column in self.components.ids() {
                 let images = &mut self.components[column];
                 // The image of a component may itself be a new component.
-                while images.len() / self.count < collapsed.count(column) {
+                while images.len() / self.count < collapsed.component_count(column) {
                     if pace.take_pause() {
                         return Learned::Part;
                     }
-                    let new = images.len() / self.count..collapsed.count(column);
+                    let new = images.len() / self.count..collapsed.component_count(column);
                     let new = new.take(BULK_MAX).map(|number| ComponentId::new(number as u32));
                     let pairs = |component| whole.iter().map(move |at| (component, *at));
                     let pairs: Vec<_> = new.clone().flat_map(pairs).collect();
-                    let Some(found) = images_of(&pairs, column, automorphisms, cache, collapsed)
+                    let Some(found) =
+                        compute_component_images(&pairs, column, automorphisms, cache, collapsed)
                     else {
                         return Learned::Refuted;
                     };
-                    pace.count(new.len() * self.count);
-                    // Each placeholder is replaced, here or by `compose`.
+                    pace.record_images(new.len() * self.count);
+                    // Each placeholder is replaced, here or by `fill_composed_images`.
                     images.resize(images.len() + new.len() * self.count, ComponentId::NONE);
                     for ((component, at), image) in pairs.into_iter().zip(found) {
                         images[component.index() * self.count + at] = match image {
                             Image::Known(number) => number,
-                            Image::New(row) => {
-                                collapsed.number(cache, automorphisms[at].column(column), &row)
-                            }
+                            Image::New(row) => collapsed.intern_component(
+                                cache,
+                                automorphisms[at].column_image(column),
+                                &row,
+                            ),
                         };
                     }
                     is_done = false;
                 }
             }
         }
-        self.compose(automorphisms);
-        self.compare();
+        self.fill_composed_images(automorphisms);
+        self.record_least_images();
         Learned::All
     }
 
-    /// Adds the images under composed automorphisms.
-    fn compose(&mut self, automorphisms: &[Automorphism]) {
+    /// Fills in the images of new components under the automorphisms that are compositions of two
+    /// earlier ones.
+    fn fill_composed_images(&mut self, automorphisms: &[Automorphism]) {
         for (at, parts) in self.parts.iter().enumerate() {
             let Some([first, second]) = *parts else { continue };
             for column in self.components.ids() {
-                let between = automorphisms[first].column(column);
+                let between = automorphisms[first].column_image(column);
                 let known = self.least[column].len();
                 let all = self.components[column].len() / self.count;
                 for component in known..all {
-                    let image = self.component(column, ComponentId::new(component as u32), first);
-                    let image = self.component(between, image, second);
+                    let image =
+                        self.component_image(column, ComponentId::new(component as u32), first);
+                    let image = self.component_image(between, image, second);
                     self.components[column][component * self.count + at] = image;
                 }
             }
         }
     }
 
-    /// Finds the least images of the new components at the first column.
-    fn compare(&mut self) {
+    /// Records, for each new component, its least image in the column that is compared first.
+    fn record_least_images(&mut self) {
         let first = self.order[0];
         for column in self.components.ids() {
             for component in self.least[column].len()..self.components[column].len() / self.count {
                 let component = ComponentId::new(component as u32);
                 let mut least = Least::NONE;
                 if column == first {
-                    least.add(component, IDENTITY);
+                    least.update_minimum(component, IDENTITY);
                 }
                 for at in (0..self.count).filter(|at| self.sources[*at][first] == column) {
-                    least.add(self.component(column, component, at), 2 << at);
+                    least.update_minimum(self.component_image(column, component, at), 2 << at);
                 }
                 let number = *self.numbers.entry(least.set).or_insert_with(|| {
                     self.sets.push(least.set);
@@ -192,7 +203,7 @@ impl Images {
     }
 
     /// The image of a component under an automorphism.
-    fn component(
+    fn component_image(
         &self,
         column: ColumnId,
         component: ComponentId,
@@ -201,29 +212,38 @@ impl Images {
         self.components[column][component.index() * self.count + automorphism]
     }
 
-    /// The component of a column in the image of a state.
-    pub(crate) fn image(&self, row: &[u32], automorphism: usize, column: ColumnId) -> ComponentId {
+    /// Returns the component that the image of the state `row` under `automorphism` has in
+    /// `column`.
+    pub(crate) fn image_at_column(
+        &self,
+        row: &[u32],
+        automorphism: usize,
+        column: ColumnId,
+    ) -> ComponentId {
         let source = self.sources[automorphism][column];
-        self.component(source, component_at(row, source), automorphism)
+        self.component_image(source, component_at(row, source), automorphism)
     }
 
     /// The number of distinct images of a state, including the state.
     pub(crate) fn orbit_size(&self, row: &[u32]) -> usize {
         let keeps_state = |automorphism: &usize| {
             let mut columns = self.components.ids();
-            columns.all(|it| self.image(row, *automorphism, it) == component_at(row, it))
+            columns.all(|it| self.image_at_column(row, *automorphism, it) == component_at(row, it))
         };
         (self.count + 1) / (1 + (0..self.count).filter(keeps_state).count())
     }
 
-    /// Replaces a state by the least of its images. Returns the automorphism that produces it,
-    /// unless that is the identity.
+    /// Replaces the state `row` by the least of its images. Returns the index of the automorphism
+    /// that produces this image, or `None` for the identity.
     pub(crate) fn canonicalize(&self, row: &mut [u32], buffer: &mut Vec<u32>) -> Option<usize> {
-        let (_, others) = self.order.split_first().filter(|_| self.count > 0)?;
+        if self.count == 0 {
+            return None;
+        }
+        let (_, others) = self.order.split_first()?;
         let mut least = Least::NONE;
         for (column, components) in self.least.entries() {
             let (image, set) = components[component_at(row, column)];
-            least.add(image, self.sets[set as usize]);
+            least.update_minimum(image, self.sets[set as usize]);
         }
         for column in others {
             if least.set.is_power_of_two() {
@@ -232,21 +252,26 @@ impl Images {
             let mut left = std::mem::replace(&mut least, Least::NONE).set;
             while left != 0 {
                 let bit = left & left.wrapping_neg();
-                let image = |automorphism| self.image(row, automorphism, *column);
-                least.add(first_of(bit).map_or(component_at(row, *column), image), bit);
+                let image = |automorphism| self.image_at_column(row, automorphism, *column);
+                least.update_minimum(
+                    first_automorphism(bit).map_or(component_at(row, *column), image),
+                    bit,
+                );
                 left ^= bit;
             }
         }
-        let automorphism = first_of(least.set)?;
+        let automorphism = first_automorphism(least.set)?;
         buffer.clear();
         buffer.extend(
-            self.components.ids().map(|column| self.image(row, automorphism, column).number()),
+            self.components
+                .ids()
+                .map(|column| self.image_at_column(row, automorphism, column).number()),
         );
         row.iter_mut().zip(buffer).for_each(|(cell, image)| *cell = *image);
         Some(automorphism)
     }
 
-    /// The memory they take, in bytes.
+    /// Returns the memory in use, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let images: usize = self.components.iter().map(Vec::capacity).sum();
         let least: usize = self.least.iter().map(IdVec::capacity).sum();
@@ -254,15 +279,16 @@ impl Images {
     }
 }
 
-/// The image of a component after a look-up.
+/// The image of a component: its ID if it is already interned, or else its contents.
 enum Image {
     Known(ComponentId),
     New(Vec<u32>),
 }
 
-/// The images for some pairs of a component in a column and the index of an automorphism, if all
-/// have one. Those of a node are computed on all threads.
-fn images_of<P: Process>(
+/// Computes an image for each `(component, automorphism index)` in `pairs`, whose components belong
+/// to `column`. Returns `None` if any image does not exist. For the column of a node, the work is
+/// spread over all threads.
+fn compute_component_images<P: Process>(
     pairs: &[(ComponentId, usize)],
     column: ColumnId,
     automorphisms: &[Automorphism],
@@ -270,33 +296,34 @@ fn images_of<P: Process>(
     collapsed: &CollapsedStates,
 ) -> Option<Vec<Image>> {
     let contents = |component| collapsed.contents(column, component);
-    let Some(node) = automorphisms[0].node_of(column) else {
+    let Some(node) = automorphisms[0].node_of_column(column) else {
         let image = |&(component, at): &(_, usize)| {
-            automorphisms[at].environment(contents(component), cache).map(Image::New)
+            automorphisms[at].environment_image(contents(component), cache).map(Image::New)
         };
         return pairs.iter().map(image).collect();
     };
-    let choices = cache.choices();
+    let choices = cache.choices_view();
     let image = |&(component, at): &(_, usize)| {
-        let row = automorphisms[at].component(node, contents(component), &choices)?;
-        let known = collapsed.find(automorphisms[at].column(column), &row);
+        let row = automorphisms[at].component_image(node, contents(component), &choices)?;
+        let known = collapsed.find_component(automorphisms[at].column_image(column), &row);
         Some(known.map_or(Image::New(row), Image::Known))
     };
     let images = |chunk: &[_]| Vec::from_iter(chunk.iter().map(image));
     map_chunks(cache.threads(), pairs, CHUNK, images).into_iter().flatten().collect()
 }
 
-/// For each automorphism, two earlier ones whose composition it is.
-fn parts(automorphisms: &[Automorphism]) -> Vec<Option<[usize; 2]>> {
+/// Returns, for each automorphism, the indices of two earlier automorphisms that compose to it, if
+/// there are any.
+fn find_decompositions(automorphisms: &[Automorphism]) -> Vec<Option<[usize; 2]>> {
     let mut before = BTreeMap::new();
     let mut parts = Vec::new();
     for (at, automorphism) in automorphisms.iter().enumerate() {
         let second = |first: &usize| {
-            let second = before.get(&automorphism.without(&automorphisms[*first]))?;
+            let second = before.get(&automorphism.compose_with_inverse(&automorphisms[*first]))?;
             Some([*first, *second])
         };
         parts.push((0..at).find_map(|first| second(&first)));
-        before.insert(automorphism.first().clone(), at);
+        before.insert(automorphism.initial_images().clone(), at);
     }
     parts
 }

@@ -17,7 +17,7 @@ pub(crate) enum Learned {
     Refuted,
 }
 
-/// The count of the images of a search.
+/// Counts the images that a search computes, in order to pause their computation at intervals.
 #[derive(Default)]
 pub(crate) struct Pace {
     images: u64,
@@ -26,13 +26,13 @@ pub(crate) struct Pace {
 }
 
 impl Pace {
-    /// The number of images of steps and components so far.
-    pub(crate) fn images(&self) -> u64 {
+    /// Returns the number of images of steps and components computed so far.
+    pub(crate) fn image_count(&self) -> u64 {
         self.images
     }
 
-    /// Counts further images.
-    pub(super) fn count(&mut self, images: usize) {
+    /// Adds `images` to the number of computed images.
+    pub(super) fn record_images(&mut self, images: usize) {
         self.images += images as u64;
     }
 

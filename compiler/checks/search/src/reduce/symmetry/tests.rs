@@ -7,7 +7,7 @@ use crate::ids::LabelId;
 use crate::model::{Links, Model, Network};
 use crate::observer::{BadTransition, Blind, Monitor};
 use crate::report::{Limit, Report, Verdict};
-use crate::search::breadth_first::{Options, Reduction, watch};
+use crate::search::breadth_first::{Options, Reduction, explore_with_observer};
 use crate::tests::fixtures::{Passer, Say, Token, freely, ring};
 
 fn null_observer<P: Process>() -> impl Observer<P> {
@@ -25,7 +25,10 @@ fn search<P: Process<Msg: Sync> + Sync>(
     symmetry: Option<&mut Symmetry<P>>,
 ) -> Report<P::Msg> {
     let reduction = Reduction { symmetry, ..Reduction::NONE };
-    watch(system, observer, reduction, &Options::SAFE, &mut |_| ControlFlow::Continue(())).unwrap()
+    explore_with_observer(system, observer, reduction, &Options::SAFE, &mut |_| {
+        ControlFlow::Continue(())
+    })
+    .unwrap()
 }
 
 #[test]
@@ -33,7 +36,7 @@ fn nodes_of_a_ring_without_numbers_can_stand_for_each_other() {
     let [n0, n1, n2] = ["n0", "n1", "n2"].map(Loc::new);
     let system = system(ring(&[1, 1, 1], false, Network::RELIABLE));
     let mut symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
-    assert_eq!(symmetry.locations(), [[n0, n1, n2]]);
+    assert_eq!(symmetry.interchangeable_locations(), [[n0, n1, n2]]);
     assert_eq!(symmetry.orbits.automorphisms.len(), 2, "a ring can only be turned");
     assert_eq!(symmetry.obstacle(), None);
     let all = search(&system, &mut null_observer(), None);
@@ -48,7 +51,7 @@ fn nodes_of_a_ring_without_numbers_can_stand_for_each_other() {
 fn numbers_tell_nodes_apart() {
     let system = system(ring(&[1, 2, 3], false, Network::RELIABLE));
     let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
-    assert_eq!(symmetry.locations(), <[Vec<Loc>; 0]>::default());
+    assert_eq!(symmetry.interchangeable_locations(), <[Vec<Loc>; 0]>::default());
     let Some(Obstacle::Step { one: (one, _), other: (other, _) }) = symmetry.obstacle() else {
         panic!("{:?}", symmetry.obstacle());
     };
@@ -73,8 +76,8 @@ fn messages_stand_for_each_other_with_nodes_or_without() {
     let system = system(passers([9, 9], 1));
     let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
     let [a, b] = ["a", "b"].map(Loc::new);
-    assert_eq!(symmetry.locations(), [[a, b]]);
-    let names = symmetry.messages().into_iter().flatten().map(|token| token.name);
+    assert_eq!(symmetry.interchangeable_locations(), [[a, b]]);
+    let names = symmetry.interchangeable_messages().into_iter().flatten().map(|token| token.name);
     assert_eq!(names.collect::<Vec<_>>(), [0, 1, 2, 3]);
     assert_eq!(symmetry.orbits.automorphisms.len(), 2 * 2 * 2 - 1);
 }
@@ -84,12 +87,16 @@ fn a_search_begins_again_if_nodes_turn_out_to_differ() {
     let left = [14, 15];
     let system = system(passers(left, 6));
     let mut symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
-    assert_eq!(symmetry.locations().len(), 1, "{:?}", symmetry.obstacle());
+    assert_eq!(symmetry.interchangeable_locations().len(), 1, "{:?}", symmetry.obstacle());
     let all = search(&system, &mut null_observer(), None);
     let some = search(&system, &mut null_observer(), Some(&mut symmetry));
     assert!(matches!(symmetry.obstacle(), Some(Obstacle::Step { .. })));
-    assert_eq!(symmetry.locations(), <[Vec<Loc>; 0]>::default());
-    assert_eq!(symmetry.messages().len(), 2, "tokens at the same node are still alike");
+    assert_eq!(symmetry.interchangeable_locations(), <[Vec<Loc>; 0]>::default());
+    assert_eq!(
+        symmetry.interchangeable_messages().len(),
+        2,
+        "tokens at the same node are still alike"
+    );
     assert!(some.coverage.states < all.coverage.states);
 }
 
@@ -97,9 +104,12 @@ fn a_search_begins_again_if_nodes_turn_out_to_differ() {
 struct Witness(Monitor);
 
 impl Observer<crate::tests::fixtures::Elector> for Witness {
-    fn see(&mut self, loc: Loc, msg: &Say, _: &mut Vec<Send<Say>>) -> Vec<LabelId> {
+    fn label_step(&mut self, loc: Loc, msg: &Say, _: &mut Vec<Send<Say>>) -> Vec<LabelId> {
+        if !matches!(msg, Say::Elect(_)) {
+            return Vec::new();
+        }
         let node = (0..3).filter(|node| loc == Loc::new(&format!("n{node}")));
-        node.filter(|_| matches!(msg, Say::Elect(_))).map(LabelId::new).collect()
+        node.map(LabelId::new).collect()
     }
 
     fn rules(&self) -> &Monitor {
@@ -112,15 +122,15 @@ fn what_must_not_happen_at_one_node_is_found_there() {
     let system = system(ring(&[1, 1, 1], false, Network::RELIABLE));
     for nodes in [vec![2], vec![0, 1, 2]] {
         let mut rules = Monitor::default();
-        nodes.iter().for_each(|at| {
+        for at in &nodes {
             rules.add_bad_transition(BadTransition { after: None, at: LabelId::new(*at) })
-        });
+        }
         let mut witness = Witness(rules);
         let mut symmetry = Symmetry::new(&system, None, &mut witness, &mut freely);
         let report = search(&system, &mut witness, Some(&mut symmetry));
         let Verdict::Violated(found) = report.verdict else { panic!("{:?}", report.verdict) };
         assert_eq!(found.choices.len(), 3);
-        assert_eq!(symmetry.locations().len(), usize::from(nodes.len() == 3));
+        assert_eq!(symmetry.interchangeable_locations().len(), usize::from(nodes.len() == 3));
     }
 }
 
@@ -155,8 +165,8 @@ fn exchanges_of_values_are_given_up_first() {
     for (nodes, tokens, order) in [(5, 2, 120), (4, 2, 24), (3, 3, 48), (1, 7, 120)] {
         let system = loners(nodes, tokens, 1);
         let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut freely);
-        assert_eq!(symmetry.orbits.order(), order, "{nodes} nodes, {tokens} tokens");
-        assert!(symmetry.orbits.are_group());
+        assert_eq!(symmetry.orbits.group_order(), order, "{nodes} nodes, {tokens} tokens");
+        assert!(symmetry.orbits.forms_group());
         assert_eq!(symmetry.obstacle(), None);
     }
 }
@@ -170,7 +180,7 @@ fn a_limit_ends_the_list_of_candidates_and_is_the_obstacle() {
     };
     let system = loners(48, 1, 1);
     let (cache, initial) = TransitionCache::new(&system);
-    assert!(candidates::list(&cache, &initial, &mut || stop(0)).is_none());
+    assert!(candidates::list_candidates(&cache, &initial, &mut || stop(0)).is_none());
     let symmetry = Symmetry::new(&system, None, &mut null_observer(), &mut stop);
     assert_eq!((symmetry.obstacle(), polls), (Some(Obstacle::Stopped), 2));
     let symmetry = Symmetry::new(&loners(6, 1, 1), None, &mut null_observer(), &mut freely);
@@ -189,10 +199,12 @@ fn images_count_as_work_and_end_at_the_limit_of_memory() {
         work = progress.observer_work;
         ControlFlow::Continue(())
     };
-    let report = watch(&system, &mut null_observer(), reduction, &options, &mut note).unwrap();
+    let report =
+        explore_with_observer(&system, &mut null_observer(), reduction, &options, &mut note)
+            .unwrap();
     assert_eq!(report.verdict, Verdict::Incomplete(Limit::Memory(memory_max_bytes)));
     assert!(symmetry.orbits.bytes() < memory_max_bytes);
-    assert!((1..=symmetry.work()).contains(&work), "{work}");
+    assert!((1..=symmetry.work_done()).contains(&work), "{work}");
 }
 
 #[test]
@@ -207,11 +219,13 @@ fn the_group_follows_the_size_of_the_search_on_any_threads() {
         let mut orders = Vec::new();
         loop {
             let is_costly = symmetry.obstacle() == Some(Obstacle::Costly);
-            assert_eq!(is_costly, symmetry.orbits.order() < 24);
-            orders.push(symmetry.orbits.order());
+            assert_eq!(is_costly, symmetry.orbits.group_order() < 24);
+            orders.push(symmetry.orbits.group_order());
             let reduction = Reduction { symmetry: Some(&mut symmetry), ..Reduction::NONE };
             let go_on = &mut |_: &_| ControlFlow::Continue(());
-            let report = watch(&system, &mut null_observer(), reduction, &options, go_on).unwrap();
+            let report =
+                explore_with_observer(&system, &mut null_observer(), reduction, &options, go_on)
+                    .unwrap();
             if report.verdict != Verdict::Incomplete(Limit::Misled) {
                 return (orders, report);
             }
@@ -232,6 +246,7 @@ fn there_are_not_too_many_mirrors() {
     let options = Options { states_max: Some(500), ..Options::SAFE };
     let reduction = Reduction { symmetry: Some(&mut symmetry), ..Reduction::NONE };
     let go_on = &mut |_: &_| ControlFlow::Continue(());
-    let report = watch(&system, &mut null_observer(), reduction, &options, go_on).unwrap();
+    let report =
+        explore_with_observer(&system, &mut null_observer(), reduction, &options, go_on).unwrap();
     assert_eq!(report.verdict, Verdict::Incomplete(Limit::States(500)));
 }

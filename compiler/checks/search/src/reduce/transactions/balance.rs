@@ -1,8 +1,8 @@
-//! Estimates whether transactions pay.
+//! Estimates whether transactions save more than they cost.
 //!
-//! They save the states in which a node is between two transactions. But a state has a successor
-//! for each transaction. If a node counts to 300 in internal steps and can send at each count, it
-//! has 150 transactions in place of two steps, and still stops at each count.
+//! Transactions save the states in which a node is between two visible steps. But a state has a
+//! successor for each transaction. If a node counts to 300 in internal steps and can send at each
+//! count, it has 150 transactions in place of two steps, and still stops at each count.
 
 use std::collections::BTreeMap;
 
@@ -10,11 +10,11 @@ use fixedbitset::FixedBitSet;
 
 use crate::ids::{ComponentId, Id as _, NodeId};
 
-/// The number of local transitions that are examined in the time of one state.
+/// The number of local transitions that take as long to examine as one state takes to explore.
 const STEPS_FOR_STATE: u64 = 16;
 
-/// The number of steps that transactions may always cost. A small search has computed many
-/// transactions that it has not yet used.
+/// The cost in steps up to which transactions always count as worthwhile. A small search has
+/// computed many transactions that it has not yet used.
 const STEPS_MIN: u64 = 1 << 19;
 
 /// The factor by which transactions may seem to cost more than they save, since both are estimates.
@@ -25,7 +25,8 @@ const TOLERANCE: f64 = 3.0;
 struct NodeComponents {
     /// The components at which transactions begin.
     sources: FixedBitSet,
-    /// The components at which a search in single steps would stop, too.
+    /// All components that transactions begin at or pass through. A search without transactions
+    /// would stop at each of them.
     passed: FixedBitSet,
     /// The number of searches for transactions.
     searches: u64,
@@ -42,7 +43,8 @@ pub(super) struct Balance {
 }
 
 impl Balance {
-    /// Records a search for the transactions of a component that has so many `steps` of its own.
+    /// Records a search for the transactions of `component`, which has `steps` local transitions of
+    /// its own.
     pub(super) fn record_source(&mut self, node: NodeId, component: ComponentId, steps: usize) {
         let components = self.nodes.entry(node).or_default();
         components.sources.grow_and_insert(component.index());
@@ -50,20 +52,21 @@ impl Balance {
         components.single_steps += steps as u64;
     }
 
-    /// Records that such a search has looked at the `steps` of a component.
+    /// Records that a search for transactions has examined the `steps` local transitions of
+    /// `component`.
     pub(super) fn record_passed(&mut self, node: NodeId, component: ComponentId, steps: usize) {
         self.nodes.entry(node).or_default().passed.grow_and_insert(component.index());
         self.examined_steps += steps as u64;
     }
 
-    /// Returns the work of finding the transactions, as a number of states.
-    pub(super) fn work(&self) -> u64 {
+    /// Returns the work spent on finding transactions, as an equivalent number of states.
+    pub(super) fn work_done(&self) -> u64 {
         self.examined_steps / STEPS_FOR_STATE
     }
 
-    /// Whether a search in single steps would probably cost more than this one, which has explored
-    /// so many `states` and taken so many `transactions` from them.
-    pub(super) fn pays(&self, states: u64, transactions: u64) -> bool {
+    /// Returns whether a search in single steps would probably cost more than the current search,
+    /// which has explored `states` states and taken `transactions` transactions.
+    pub(super) fn is_worthwhile(&self, states: u64, transactions: u64) -> bool {
         let steps = transactions + self.examined_steps;
         if steps <= STEPS_MIN {
             return true;

@@ -1,27 +1,29 @@
-//! Tests the assumptions of the late reductions during a search, and begins again if one fails.
+//! Tests the assumptions of the late reductions during a search, and restarts the search if one
+//! fails.
 //!
-//! The search keeps its cache of steps then, because the steps of processes cost most, and because
-//! they show which messages are needed.
+//! A restart keeps the cache of steps, because process steps cost most, and because they show which
+//! messages are needed.
 
 use std::ops::ControlFlow;
 
 use evc_runtime::Process;
 
 use super::{End, FIRST, Search};
-use crate::reduce::late::{LateReductions, LateRules};
 use crate::reduce::transactions::Transactions;
 use crate::report::{Coverage, Limit};
+use crate::search::late::{LateReductions, LateRules};
 use crate::search::visited::{SHARDS, Visited};
 use crate::search::witness::WitnessSearch;
 use crate::space::collapse::CollapsedStates;
 use crate::space::packed::PackedState;
 use crate::space::steps::idle::Drops;
 
-/// The factor by which a search still grows after it has dropped a needed message. Wrong drops come
-/// in bursts, and each burst would cost another beginning.
+/// The factor by which a search keeps growing after it has dropped a needed message, before it
+/// restarts. Wrong drops come in bursts, and each burst would otherwise cost another restart.
 const GROWTH_AFTER_WRONG_DROP: u64 = 3;
 
-/// The number of further messages in flight to one node above which they count as piling up.
+/// Messages count as accumulating without bound once this many additional messages are in flight to
+/// one node.
 const PILED_MESSAGES_MAX: usize = 256;
 
 /// The sums over the searches that were discarded.
@@ -30,7 +32,7 @@ pub(super) struct Discarded {
     pub(super) states: u64,
     pub(super) work: u64,
     pub(super) transitions: u64,
-    /// The number of states that they have explored.
+    /// The number of states that the discarded searches have explored.
     explored: u64,
     /// The number of states at which the present search is discarded too, if it has dropped a
     /// needed message.
@@ -38,8 +40,8 @@ pub(super) struct Discarded {
 }
 
 impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
-    /// Visits all states, and begins again until the late reductions need no correction.
-    pub(in crate::search) fn run(&mut self) -> ControlFlow<End> {
+    /// Visits all states, and restarts until the late reductions need no further correction.
+    pub(in crate::search) fn run_with_restarts(&mut self) -> ControlFlow<End> {
         loop {
             match self.visit_levels() {
                 ControlFlow::Continue(()) if self.discarded.next_at.is_some() => {
@@ -57,14 +59,14 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             if let Some(late) = &mut self.late {
                 late.record_discarded(self.visited.len());
             }
-            self.begin_again();
-            self.learn_images()?;
+            self.restart();
+            self.extend_symmetry_images()?;
         }
     }
 
     /// Returns the late reductions that the present search uses.
     pub(super) fn late_rules(&self) -> LateRules {
-        self.late.as_deref().map(LateReductions::rules).unwrap_or_default()
+        self.late.as_deref().map(LateReductions::active_rules).unwrap_or_default()
     }
 
     /// Prepares the late reductions for a search that has explored nothing yet.
@@ -81,13 +83,13 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
     }
 
     /// Forgets all visited states, and adds the initial state again.
-    pub(super) fn begin_again(&mut self) {
-        if !self.has_begun() {
+    pub(super) fn restart(&mut self) {
+        if !self.has_initial_state() {
             return;
         }
         self.discarded.states += self.visited.len();
         self.discarded.work += self.visited.len();
-        self.discarded.work += self.transactions.as_ref().map_or(0, Transactions::work);
+        self.discarded.work += self.transactions.as_ref().map_or(0, Transactions::work_done);
         self.discarded.transitions += self.coverage.transitions;
         self.discarded.explored = self.explored;
         self.discarded.next_at = None;
@@ -95,7 +97,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         if self.cache.assumes_idle() {
             row = self.forget_components(&row);
         }
-        let mut mark_words = self.observer.rules().initial().len();
+        let mut mark_words = self.observer.rules().initial_marks().len();
         if self.witness_search.is_some() {
             WitnessSearch::add_first_stage(&mut row, &self.collapsed);
             mark_words = 0;
@@ -107,15 +109,15 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         self.size = FIRST;
         self.coverage = Coverage::default();
         self.enable_late_reductions();
-        self.begin(&row);
+        self.add_initial_state(&row);
     }
 
-    /// Forgets all components, because they lack the messages that were dropped. Returns the new
-    /// row of the initial state.
+    /// Discards all components, because they lack the messages that were dropped. `first` is the
+    /// old row of the initial state, and the result is its new row.
     fn forget_components(&mut self, first: &[u32]) -> Vec<u32> {
         let mut initial = PackedState::default();
-        self.collapsed.unfold(first, &mut initial);
-        self.discarded.work += self.collapsed.work();
+        self.collapsed.decode_state(first, &mut initial);
+        self.discarded.work += self.collapsed.work_done();
         let (collapsed, row) = CollapsedStates::new(&self.cache, &initial);
         self.collapsed = collapsed;
         if let Some(symmetry) = &mut self.symmetry {
@@ -124,9 +126,10 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         row
     }
 
-    /// Returns the work of the present search for components and transactions, as states.
+    /// Returns the work that the current search has spent on components and transactions, as an
+    /// equivalent number of states.
     pub(super) fn work_for_components(&self) -> u64 {
-        self.collapsed.work() + self.transactions.as_ref().map_or(0, Transactions::work)
+        self.collapsed.work_done() + self.transactions.as_ref().map_or(0, Transactions::work_done)
     }
 
     /// Tests the assumptions of the late reductions after a batch.
@@ -143,7 +146,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         // interchangeable nodes, then the internal steps of the others change these images.
         if self.transactions.is_some()
             && let Some(symmetry) = &self.symmetry
-            && !symmetry.orbits.keep_visibility(self.observer.rules())
+            && !symmetry.orbits.preserves_visibility(self.observer.rules())
         {
             return ControlFlow::Break(self.give_up_transactions());
         }
@@ -153,11 +156,12 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
             self.late.as_mut().expect("saturation is a late reduction").give_up_all();
             return ControlFlow::Break(End::Corrected);
         }
-        // With liars, a search in single steps has already shown itself too large.
+        // The cost is weighed only with saturation. With Byzantine nodes, a search in single steps
+        // has already proved too large.
         let explored = self.explored - self.discarded.explored;
         if self.late_rules().saturation
             && let Some(transactions) = &self.transactions
-            && !transactions.pay(explored, self.coverage.transitions)
+            && !transactions.are_worthwhile(explored, self.coverage.transitions)
         {
             return ControlFlow::Break(self.give_up_transactions());
         }
@@ -172,20 +176,22 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         ControlFlow::Break(End::Corrected)
     }
 
-    /// Tests the assumptions about idle messages in all computed steps and their images.
+    /// Tests the assumptions about idle messages against all computed steps and their images.
+    /// Returns how many drops were valid and how many were wrong.
     fn count_drops(&mut self) -> ControlFlow<End, Drops> {
         loop {
             let drops = self.cache.test_idle_assumptions(self.observer);
             // A test caches a step, whose image may be a step that needs further tests.
             let tested_steps = self.cache.step_count();
-            self.learn_images()?;
+            self.extend_symmetry_images()?;
             if self.cache.step_count() == tested_steps {
                 return ControlFlow::Continue(drops);
             }
         }
     }
 
-    /// Lets the budget decide whether the next search still drops messages.
+    /// Decides from the work that wrong drops have wasted whether the next search still drops idle
+    /// messages.
     fn weigh_wrong_drops(&mut self) {
         let drops = self.cache.test_idle_assumptions(self.observer);
         let present = self.visited.len() + self.work_for_components();
@@ -193,8 +199,8 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         late.weigh_wrong_drops(drops, present, self.discarded.work);
     }
 
-    /// Begins again in single steps, because transactions cost too much or skip a state that
-    /// matters.
+    /// Disables transactions, because they cost too much or skip a state that matters. Returns the
+    /// `End` that restarts the search.
     pub(super) fn give_up_transactions(&mut self) -> End {
         self.late.as_mut().expect("transactions are a late reduction").give_up_transactions();
         End::Corrected

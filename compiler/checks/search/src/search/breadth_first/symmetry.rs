@@ -12,26 +12,27 @@ use crate::report::Limit;
 use crate::space::packed::PackedState;
 use crate::space::steps::ahead::Job;
 
-/// The number of states that show how many states each one stands for.
+/// The number of states that are sampled to estimate the average orbit size.
 const SAMPLE_STATES: usize = 64;
 
 /// The usual number of transitions of a state.
 const TRANSITIONS_FOR_STATE: u64 = 8;
 
 impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
-    /// Lets the search use those automorphisms that hold in its first state.
+    /// Enables symmetry reduction with the automorphisms that hold in the initial state.
     pub(super) fn enable_symmetry(&mut self, symmetry: &'a mut Symmetry<P>) {
-        if !self.has_begun() {
+        if !self.has_initial_state() {
             return;
         }
         let mut initial = PackedState::default();
-        self.collapsed.unfold(&self.visited.row(self.first), &mut initial);
-        symmetry.orbits.begin(&initial, &self.cache);
+        self.collapsed.decode_state(&self.visited.row(self.first), &mut initial);
+        symmetry.orbits.begin_search(&initial, &self.cache);
         loop {
-            match symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
+            match symmetry.extend_automorphisms(&mut self.cache, &mut self.collapsed, self.observer)
+            {
                 Learned::All => break,
                 Learned::Part => {}
-                Learned::Refuted => symmetry.orbits.begin(&initial, &self.cache),
+                Learned::Refuted => symmetry.orbits.begin_search(&initial, &self.cache),
             }
         }
         if symmetry.orbits.automorphisms.is_empty() {
@@ -40,63 +41,66 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.symmetry = Some(symmetry);
         }
         if self.symmetry.is_some() {
-            self.cache.keep_actions();
+            self.cache.enable_action_caching();
         }
     }
 
-    /// Computes some steps and their images on all threads.
+    /// Computes `jobs` and their symmetric images on all threads.
     pub(super) fn compute_ahead(&mut self, mut jobs: Vec<Job>) {
         if let Some(symmetry) = &self.symmetry {
-            symmetry.orbits.add_images(&mut jobs, &self.cache);
+            symmetry.orbits.add_job_images(&mut jobs, &self.cache);
         }
         self.cache.compute_ahead(jobs);
     }
 
-    /// Extends the automorphisms to the new entries. Ends the search if one is wrong, or if their
-    /// images exceed a limit or their share.
-    pub(super) fn learn_images(&mut self) -> ControlFlow<End> {
+    /// Extends the automorphisms to the new cache entries. Ends the search if an automorphism is
+    /// refuted, or if the images exceed a limit or their share of the work.
+    pub(super) fn extend_symmetry_images(&mut self) -> ControlFlow<End> {
         while let Some(symmetry) = &mut self.symmetry {
-            match symmetry.learn(&mut self.cache, &mut self.collapsed, self.observer) {
+            match symmetry.extend_automorphisms(&mut self.cache, &mut self.collapsed, self.observer)
+            {
                 Learned::All => break,
                 Learned::Refuted => return ControlFlow::Break(End::Limit(Limit::Misled)),
                 Learned::Part => {
-                    self.regroup()?;
-                    self.check_room(self.room())?;
-                    self.watch_work()?;
+                    self.regroup_if_due()?;
+                    self.check_cache_memory(self.cache_memory_budget())?;
+                    self.report_progress_in_batch()?;
                 }
             }
         }
         ControlFlow::Continue(())
     }
 
-    /// Ends the search if it has to begin again with another group of automorphisms.
-    pub(super) fn regroup(&mut self) -> ControlFlow<End> {
+    /// Chooses the symmetry group again if that is due. If the group changes, ends the search with
+    /// `Limit::Misled`, so that it restarts.
+    pub(super) fn regroup_if_due(&mut self) -> ControlFlow<End> {
         if self.level.is_empty() {
             return ControlFlow::Continue(());
         }
         // Discarded searches have used the same images, and a group saves transactions too.
         let in_transactions =
-            TRANSITIONS_FOR_STATE * self.transactions.as_ref().map_or(0, Transactions::work);
+            TRANSITIONS_FOR_STATE * self.transactions.as_ref().map_or(0, Transactions::work_done);
         let transitions = self.coverage.transitions + self.discarded.transitions + in_transactions;
         let symmetry = self.symmetry.as_mut().or(self.unused_symmetry.as_mut());
-        let Some(symmetry) = symmetry.filter(|it| it.is_choice_due(transitions)) else {
+        let Some(symmetry) = symmetry.filter(|it| it.is_regroup_due(transitions)) else {
             return ControlFlow::Continue(());
         };
         let parts = self.cache.step_count() as u64 + self.collapsed.components_and_uncached_steps();
         let sample = self.level.iter().step_by(self.level.len().div_ceil(SAMPLE_STATES));
         let sample: Vec<_> = sample.map(|state| self.visited.row(*state).to_vec()).collect();
-        match symmetry.regroup(transitions, parts, &sample) {
-            true => ControlFlow::Break(End::Limit(Limit::Misled)),
-            false => ControlFlow::Continue(()),
+        if symmetry.regroup(transitions, parts, &sample) {
+            ControlFlow::Break(End::Limit(Limit::Misled))
+        } else {
+            ControlFlow::Continue(())
         }
     }
 
-    /// The work for the images, as a number of states.
+    /// Returns the work spent on symmetry images, as an equivalent number of states.
     pub(super) fn images_work(&self) -> u64 {
-        self.symmetry.as_ref().map_or(0, |symmetry| symmetry.work())
+        self.symmetry.as_ref().map_or(0, |symmetry| symmetry.work_done())
     }
 
-    /// The memory of the images, in bytes.
+    /// Returns the memory that the symmetry images use, in bytes.
     pub(super) fn images_bytes(&self) -> u64 {
         self.symmetry.as_ref().map_or(0, |symmetry| symmetry.orbits.bytes())
     }

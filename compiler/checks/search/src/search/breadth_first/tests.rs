@@ -60,7 +60,7 @@ fn replay<P: Process>(
     let mut state = system.initial().clone();
     let mut fault = None;
     for choice in choices {
-        let taken = system.take(&state, choice).expect("the choice is offered");
+        let taken = system.take_choice(&state, choice).expect("the choice is offered");
         (state, fault) = (taken.state, taken.fault);
     }
     (state, fault)
@@ -158,7 +158,7 @@ fn losses_are_needed_for_silence() {
     let announced = || {
         Invariant::new("announced at last", |state: &State<Elector>| {
             let silent = state.in_flight().next().is_none()
-                && state.processes().all(|(loc, _)| !state.boots(loc));
+                && state.processes().all(|(loc, _)| !state.awaits_boot(loc));
             !silent || state.processes().any(|(_, elector)| elector.leads)
         })
     };
@@ -260,7 +260,7 @@ impl Disk for Small {
 fn a_search_goes_on_with_a_disk_and_has_the_same_result() {
     let model = tellers(&[4, 4, 2], &[], Network::RELIABLE);
     let is_busy = Invariant::new("busy", |state: &State<Teller>| {
-        state.in_flight().count() > 0 || state.processes().any(|(loc, _)| state.boots(loc))
+        state.in_flight().count() > 0 || state.processes().any(|(loc, _)| state.awaits_boot(loc))
     });
     let limited = Options { memory_max_bytes: 500_000, threads: 2, ..Options::SAFE };
     let with_disk = |bytes| Options { disk: Some(Arc::new(Small(bytes))), ..limited.clone() };
@@ -374,13 +374,13 @@ fn states_left_out_are_images_of_those_visited() {
         let mut symmetry = Symmetry::new(&system, None, &mut null_observer, &mut freely);
         let go_on = &mut |_: &Progress| ControlFlow::Continue(());
         let mut search = Search::new(&system, None, &[], &Options::SAFE, &mut null_observer, go_on);
-        search.reduce(crate::Orders::All, Some(&mut symmetry));
-        assert!(search.run().is_continue());
+        search.enable_reductions(crate::Orders::All, Some(&mut symmetry));
+        assert!(search.run_with_restarts().is_continue());
         let orbits = &search.symmetry.as_ref().unwrap().orbits;
         let mut all = 0;
         let mut room = Vec::new();
-        for (shard, size) in search.visited.sizes().into_iter().enumerate() {
-            for id in (0..size).map(|number| visited::id(shard, number)) {
+        for (shard, size) in search.visited.shard_sizes().into_iter().enumerate() {
+            for id in (0..size).map(|number| visited::state_id(shard, number)) {
                 let row = &*search.visited.row(id);
                 let mut least = row.to_vec();
                 assert_eq!(
@@ -391,7 +391,7 @@ fn states_left_out_are_images_of_those_visited() {
                 let images = (0..orbits.automorphisms.len()).map(|automorphism| {
                     let nodes = (0..model.nodes.len() as u32).map(NodeId::new);
                     let image = |node: NodeId| {
-                        orbits.images.image(row, automorphism, node.column()).number()
+                        orbits.images.image_at_column(row, automorphism, node.column()).number()
                     };
                     nodes.map(image).collect::<Vec<u32>>()
                 });

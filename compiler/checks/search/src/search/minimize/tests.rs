@@ -14,7 +14,7 @@ fn shortened(all: u32, does: impl Fn(&[u32]) -> bool) -> Vec<u32> {
         }
         Ok::<_, Infallible>(Some(made).filter(|made| does(made)))
     };
-    shorten((0..all).collect(), possible).unwrap()
+    shorten_run((0..all).collect(), possible).unwrap()
 }
 
 #[test]
@@ -28,5 +28,5 @@ fn only_what_matters_is_left() {
 
 #[test]
 fn trouble_is_passed_on() {
-    assert_eq!(shorten(vec![1, 2], |_| Err::<Option<Vec<i32>>, _>("no")), Err("no"));
+    assert_eq!(shorten_run(vec![1, 2], |_| Err::<Option<Vec<i32>>, _>("no")), Err("no"));
 }

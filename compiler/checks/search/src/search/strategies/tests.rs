@@ -12,7 +12,7 @@ const ROUTES: [Strategy; 3] = [Strategy::Depth, Strategy::Random, Strategy::Swar
 struct Hops(Monitor);
 
 impl Observer<Passer> for Hops {
-    fn see(&mut self, _: Loc, msg: &Token, _: &mut Vec<Send<Token>>) -> Vec<LabelId> {
+    fn label_step(&mut self, _: Loc, msg: &Token, _: &mut Vec<Send<Token>>) -> Vec<LabelId> {
         vec![LabelId::new(msg.hops as u32 + 100 * u32::from(msg.name))]
     }
 
@@ -37,9 +37,15 @@ fn search(
     options: &Options,
 ) -> Report<Token> {
     let system = System::new(model.clone()).unwrap();
-    explore_with(&system, observer, crate::Reduction::NONE, strategy, seed, options, &mut |_| {
-        ControlFlow::Continue(())
-    })
+    explore_with_strategy(
+        &system,
+        observer,
+        crate::Reduction::NONE,
+        strategy,
+        seed,
+        options,
+        &mut |_| ControlFlow::Continue(()),
+    )
 }
 
 #[test]
@@ -70,7 +76,7 @@ fn every_route_finds_what_comes_in_a_certain_order() {
             let system = System::new(model.clone()).unwrap();
             let mut state = system.initial().clone();
             for choice in choices {
-                state = system.take(&state, choice).expect("the choices can be made").state;
+                state = system.take_choice(&state, choice).expect("the choices can be made").state;
             }
             assert!(choices.len() >= 5);
             // The hops of a token never increase.
@@ -89,7 +95,7 @@ fn what_is_due_when_a_run_is_over_is_found() {
         let [at, until] = [2, end].map(|label| [LabelId::new(label)].into());
         let mark = MonitorState::new(None, at, until);
         let mut rules = Monitor::new(vec![mark]);
-        rules.due(0);
+        rules.add_due_mark(0);
         Hops(rules)
     };
     for strategy in ROUTES {
@@ -140,7 +146,7 @@ fn limits_leave_a_search_incomplete() {
 fn booting_nodes_are_visited() {
     struct Discarding(Monitor);
     impl Observer<Elector> for Discarding {
-        fn see(&mut self, _: Loc, _: &Say, _: &mut Vec<Send<Say>>) -> Vec<LabelId> {
+        fn label_step(&mut self, _: Loc, _: &Say, _: &mut Vec<Send<Say>>) -> Vec<LabelId> {
             Vec::new()
         }
         fn rules(&self) -> &Monitor {
@@ -151,7 +157,7 @@ fn booting_nodes_are_visited() {
     let mut on = |_: &Progress| ControlFlow::Continue(());
     let all = crate::explore(&system, &[], &Options::SAFE, &mut on).unwrap().coverage;
     let mut discarding = Discarding(Monitor::default());
-    let found = explore_with(
+    let found = explore_with_strategy(
         &system,
         &mut discarding,
         crate::Reduction::NONE,

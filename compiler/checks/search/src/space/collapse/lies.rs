@@ -1,4 +1,4 @@
-//! Lies as local transitions of components.
+//! Byzantine messages as local transitions of components.
 
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
@@ -12,8 +12,9 @@ use crate::space::kind::Kind;
 use crate::space::steps::TransitionCache;
 
 impl CollapsedStates {
-    /// Appends the local transitions in which a liar sends something to a process.
-    pub(super) fn lie<P: Process>(
+    /// Appends the local transitions in which the process of the component `row` handles a
+    /// Byzantine message.
+    pub(super) fn append_lie_transitions<P: Process>(
         &mut self,
         node: NodeId,
         row: &[u32],
@@ -24,8 +25,11 @@ impl CollapsedStates {
         if !cache.has_lies() {
             return;
         }
-        for (lie, needs) in cache.distinct_lies(node, NodeState::of(row).process(), observer) {
-            let transition = self.step(node, Kind::Lie, row.to_vec(), lie, cache, observer);
+        for (lie, needs) in
+            cache.distinct_lies(node, NodeState::from_component(row).process(), observer)
+        {
+            let transition =
+                self.step_transition(node, Kind::Lie, row.to_vec(), lie, cache, observer);
             let first = self.facts.len() as u32;
             let event = &mut self.events[transition.event];
             if event.facts == (0, 0) && !needs.is_empty() {
@@ -36,13 +40,13 @@ impl CollapsedStates {
         }
     }
 
-    /// Replaces `known_facts` by the facts that liars know in a state.
+    /// Replaces `known_facts` by the facts that Byzantine nodes know in the state `row`.
     pub(super) fn read_facts(&self, row: &[u32], known_facts: &mut FixedBitSet) {
         known_facts.clear();
         if !self.facts.is_empty() {
-            let environment = self.environment();
+            let environment = self.environment_column();
             let component = self.columns[environment].row(component_at(row, environment));
-            environment::facts(component)
+            environment::known_facts(component)
                 .for_each(|fact| known_facts.grow_and_insert(fact as usize));
         }
     }

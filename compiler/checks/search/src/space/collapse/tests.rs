@@ -17,12 +17,12 @@ fn successors<P: Process>(
 ) -> Vec<Vec<u32>> {
     loop {
         let mut found = Successors::default();
-        collapsed.successors(row, &mut found);
+        collapsed.append_successors(row, &mut found);
         if found.missing.is_empty() {
             return found.rows.chunks_exact(row.len()).map(<[u32]>::to_vec).collect();
         }
         for missing in found.missing {
-            collapsed.compute(missing, cache, &mut Blind::new(|_, _, _| {}));
+            collapsed.compute_missing_entry(missing, cache, &mut Blind::new(|_, _, _| {}));
         }
     }
 }
@@ -36,19 +36,19 @@ fn agree<P: Process>(model: &Model<P>) -> usize {
     let mut open = vec![first];
     while let Some(row) = open.pop() {
         let mut packed = PackedState::default();
-        collapsed.unfold(&row, &mut packed);
-        let folded = collapsed.fold(&cache, &packed);
+        collapsed.decode_state(&row, &mut packed);
+        let folded = collapsed.encode_state(&cache, &packed);
         assert_eq!(folded, row, "a state has one row");
-        let state = cache.state(&packed);
+        let state = cache.unpack_state(&packed);
         let next = successors(&mut collapsed, &mut cache, &row);
         let whole = |row: &Vec<u32>| {
             let mut packed = PackedState::default();
-            collapsed.unfold(row, &mut packed);
-            cache.state(&packed)
+            collapsed.decode_state(row, &mut packed);
+            cache.unpack_state(&packed)
         };
         let ours: BTreeSet<State<P>> = next.iter().map(whole).collect();
         let choices = system.choices(&state);
-        let theirs = choices.iter().map(|choice| system.take(&state, choice).unwrap().state);
+        let theirs = choices.iter().map(|choice| system.take_choice(&state, choice).unwrap().state);
         assert!(ours == theirs.collect(), "a choice leads elsewhere");
         assert_eq!(
             (next.len(), collapsed.has_choice(&cache, &row)),

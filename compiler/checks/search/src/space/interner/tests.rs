@@ -5,9 +5,9 @@ use crate::ids::MessageId;
 fn equal_things_have_one_number() {
     let [first, second] = [0, 1].map(MessageId::new);
     let mut names = Interner::new();
-    assert_eq!(names.number("b"), (first, true));
-    assert_eq!(names.number("a"), (second, true));
-    assert_eq!(names.number("b"), (first, false));
+    assert_eq!(names.intern("b"), (first, true));
+    assert_eq!(names.intern("a"), (second, true));
+    assert_eq!(names.intern("b"), (first, false));
     assert_eq!(**names.get(second), "a");
 }
 

@@ -1,8 +1,8 @@
 //! Steps that all threads compute in bulk, before the cache needs them.
 //!
-//! The threads step processes, hash the results, and look them up in the frozen tables. New values
-//! get their numbers later, when the cache needs their step. So the numbers, and the order in which
-//! an observer sees steps, are those of a search that computes nothing ahead.
+//! The threads step processes, hash the results, and look them up in the read-only tables. New
+//! values receive their IDs later, when the cache needs their step. So the IDs, and the order in
+//! which an observer sees steps, are the same as in a search that computes nothing ahead.
 
 use evc_runtime::{Effects, Fault, Process, Send};
 use foldhash::fast::FixedState;
@@ -10,24 +10,25 @@ use hashbrown::HashMap;
 
 use super::TransitionCache;
 use crate::ids::{EffectId, MessageId, NodeId, ProcessId};
-use crate::offers::offers;
+use crate::offers::offered_actions;
 use crate::space::digest::{Digest, digest};
 use crate::space::interned::{Interned, Pending, Sent};
 use crate::threads::map_chunks;
 
-/// The number of chunks of jobs for each thread. Steps differ much in their cost.
+/// The number of chunks of jobs for each thread. There are many, because steps differ greatly in
+/// cost.
 const CHUNKS_FOR_THREAD: usize = 32;
 
-/// The least number of jobs that a thread takes at a time.
+/// The minimum number of jobs that a thread takes at a time.
 const CHUNK_MIN: usize = 4;
 
-/// A value after a look-up: its number, or the value with its digest.
+/// The result of a look-up: the ID of an interned value, or else the new value with its digest.
 pub(super) enum Found<I, T> {
     Known(I),
     New(Digest, T),
 }
 
-/// The result of a step without a fault.
+/// The result of a step that did not fail.
 pub(super) struct Stepped<P: Process> {
     pub(super) process: Found<ProcessId, P>,
     pub(super) effect: Found<EffectId, Vec<Send<P::Msg>>>,
@@ -48,7 +49,8 @@ pub(super) struct Computed<P: Process> {
     pub(super) offers: HashMap<ProcessId, Result<Vec<P::Msg>, Fault>, FixedState>,
 }
 
-/// The function [`compute`]. Most users of a cache do not know that threads can share processes.
+/// The type of the function [`run_jobs_in_parallel`]. It is stored as a pointer because most users
+/// of a cache lack the `Sync` bounds that it needs.
 type Compute<P> = fn(&Interned<'_, P>, &[Job], usize) -> Vec<Computed<P>>;
 
 /// The threads that compute entries ahead.
@@ -62,19 +64,25 @@ impl<P: Process> Computed<P> {
         Self { steps: HashMap::default(), offers: HashMap::default() }
     }
 
-    fn add(&mut self, job: Job, interned: &Interned<'_, P>) {
+    /// Computes the entries for `job`, and stores them in `self`. Steps that are already cached are
+    /// skipped.
+    fn run_job(&mut self, job: Job, interned: &Interned<'_, P>) {
         match job {
             Job::Step(process, pending) => {
                 if interned.steps.get(process, pending).is_none() {
-                    self.steps.insert((process, pending), step(interned, process, pending));
+                    self.steps
+                        .insert((process, pending), run_process_step(interned, process, pending));
                 }
             }
             Job::Actions(node, process) => {
-                let offered = offers(interned.process(process), interned.locs[node]);
-                // An action without a number is rare, and is taken when it has one.
+                let offered = offered_actions(interned.process(process), interned.locs[node]);
+                // An action that is not interned yet is rare. Its step is computed later, once it
+                // has an ID.
                 for action in offered.iter().flatten() {
                     let known = interned.pending.find(&Pending::Act(node, action.clone()));
-                    known.into_iter().for_each(|it| self.add(Job::Step(process, it), interned));
+                    if let Some(it) = known {
+                        self.run_job(Job::Step(process, it), interned);
+                    }
                 }
                 self.offers.insert(process, offered);
             }
@@ -82,8 +90,9 @@ impl<P: Process> Computed<P> {
     }
 }
 
-/// Lets a process handle a message.
-pub(super) fn step<P: Process>(
+/// Lets a copy of `process` handle `pending`, and looks up the resulting process and effect in
+/// `interned` without adding them.
+pub(super) fn run_process_step<P: Process>(
     interned: &Interned<'_, P>,
     process: ProcessId,
     pending: MessageId,
@@ -92,16 +101,17 @@ pub(super) fn step<P: Process>(
     let mut fx = Effects::new();
     after.step(interned.message(pending), &mut fx)?;
     let hashed = digest(&Some(&after));
-    let known = interned.processes.find_by(hashed, |known| known.as_ref() == Some(&after));
+    let known = interned.processes.find_by_digest(hashed, |known| known.as_ref() == Some(&after));
     let process = known.map_or(Found::New(hashed, after), Found::Known);
     let hashed = digest(&(pending, fx.sends()));
     let is_it = |known: &Sent<P::Msg>| known.0 == pending && known.1 == fx.sends();
-    let known = interned.effects.find_by(hashed, is_it);
+    let known = interned.effects.find_by_digest(hashed, is_it);
     let effect = known.map_or_else(|| Found::New(hashed, fx.drain().collect()), Found::Known);
     Ok(Stepped { process, effect })
 }
 
-fn compute<P: Process<Msg: Sync> + Sync>(
+/// Runs `jobs` in chunks on up to `threads` threads, and returns the results of each chunk.
+fn run_jobs_in_parallel<P: Process<Msg: Sync> + Sync>(
     interned: &Interned<'_, P>,
     jobs: &[Job],
     threads: usize,
@@ -110,16 +120,18 @@ fn compute<P: Process<Msg: Sync> + Sync>(
     map_chunks(threads, jobs, chunk_size, |jobs| {
         let mut computed = Computed::new();
         computed.steps.reserve(jobs.len());
-        jobs.iter().for_each(|job| computed.add(*job, interned));
+        for job in jobs {
+            computed.run_job(*job, interned);
+        }
         computed
     })
 }
 
 impl<P: Process<Msg: Sync> + Sync> TransitionCache<'_, P> {
-    /// From now on, computes entries ahead on `threads` threads. One thread computes the same ones
-    /// as many, because processes may record their steps.
-    pub(crate) fn share(&mut self, threads: usize) {
-        self.workers = Some(Workers { threads, compute });
+    /// Enables computing entries ahead on `threads` threads. A single thread computes the same
+    /// entries as many, because processes may record their steps.
+    pub(crate) fn enable_workers(&mut self, threads: usize) {
+        self.workers = Some(Workers { threads, compute: run_jobs_in_parallel });
     }
 }
 
@@ -129,8 +141,9 @@ impl<P: Process> TransitionCache<'_, P> {
         self.workers.as_ref().map_or(1, |workers| workers.threads)
     }
 
-    /// Whether the entry of a job is missing.
-    pub(crate) fn lacks(&self, job: Job) -> bool {
+    /// Returns whether `job` still has to be run: its process can take steps, and its entry is
+    /// neither cached nor precomputed.
+    pub(crate) fn lacks_entry(&self, job: Job) -> bool {
         match job {
             Job::Actions(_, process) => {
                 self.listens(process)
@@ -139,13 +152,14 @@ impl<P: Process> TransitionCache<'_, P> {
             }
             Job::Step(process, pending) => {
                 self.listens(process)
-                    && self.step_known(process, pending).is_none()
+                    && self.cached_outcome(process, pending).is_none()
                     && !self.ahead.steps.contains_key(&(process, pending))
             }
         }
     }
 
-    /// The jobs for the steps of the actions of a process, and for its offers if they are unknown.
+    /// Returns a job for the step of each action that `process` offers, or a single job that
+    /// computes its offers if they are unknown.
     pub(crate) fn action_jobs(
         &self,
         node: NodeId,
@@ -157,10 +171,11 @@ impl<P: Process> TransitionCache<'_, P> {
         steps.chain(known.is_none().then_some(Job::Actions(node, process)))
     }
 
-    /// Computes those of some entries that are missing.
+    /// Precomputes, on all threads, the entries of `jobs` that are missing. Does nothing unless
+    /// workers are enabled.
     pub(crate) fn compute_ahead(&mut self, jobs: Vec<Job>) {
         let Some(Workers { threads, compute }) = self.workers else { return };
-        let mut jobs: Vec<Job> = jobs.into_iter().filter(|job| self.lacks(*job)).collect();
+        let mut jobs: Vec<Job> = jobs.into_iter().filter(|job| self.lacks_entry(*job)).collect();
         jobs.sort_unstable();
         jobs.dedup();
         for Computed { steps, offers } in compute(&self.interned(), &jobs, threads) {

@@ -27,8 +27,8 @@ pub(crate) struct Choices<'a> {
 }
 
 impl<P: Process> TransitionCache<'_, P> {
-    /// A view for threads that list choices.
-    pub(crate) fn choices(&self) -> Choices<'_> {
+    /// Returns a read-only view with which several threads can list the choices in states.
+    pub(crate) fn choices_view(&self) -> Choices<'_> {
         let Self { listens, routes, offers, steps, outcomes, .. } = self;
         let network = self.system.network;
         let crashes = |node: &NodeId| network.crash > 0 && self.may_crash(*node);
@@ -36,10 +36,11 @@ impl<P: Process> TransitionCache<'_, P> {
         Choices { network, crashing, listens, routes, offers, steps, outcomes }
     }
 
-    /// Computes a step, or the actions of a process without their steps.
-    pub(crate) fn compute(&mut self, entry: Job, observer: &mut dyn Observer<P>) {
+    /// Computes and caches `entry`, which is either one step, or the offered actions of a process
+    /// without their steps.
+    pub(crate) fn compute_entry(&mut self, entry: Job, observer: &mut dyn Observer<P>) {
         match entry {
-            Job::Actions(node, process) => drop(self.offers(node, process)),
+            Job::Actions(node, process) => drop(self.get_or_compute_offers(node, process)),
             Job::Step(process, pending) => {
                 let step = self.step_outcome(process, pending, observer);
                 step.expect("a message is only delivered to a process that listens");
@@ -50,19 +51,21 @@ impl<P: Process> TransitionCache<'_, P> {
 
 impl Choices<'_> {
     /// The sender of a message on a FIFO link.
-    pub(crate) fn link(&self, pending: MessageId) -> Option<Loc> {
-        self.routes[pending].link()
+    pub(crate) fn link_sender(&self, pending: MessageId) -> Option<Loc> {
+        self.routes[pending].link_sender()
     }
 
-    /// The choices in a state, in their fixed order, without those of actions.
-    pub(crate) fn moves(&self, state: &PackedState, moves: &mut Vec<Chosen>) {
+    /// Replaces `moves` by the boots, deliveries, duplications, losses and crashes that are
+    /// possible in `state`, in this order.
+    pub(crate) fn list_non_action_choices(&self, state: &PackedState, moves: &mut Vec<Chosen>) {
         moves.clear();
-        let boots = state.nodes.entries().filter(|(_, node)| node.boots());
+        let boots = state.nodes.entries().filter(|(_, node)| node.awaits_boot());
         moves.extend(boots.map(|(node, _)| (Kind::Boot, MessageId::boot(node))));
         let network = self.network;
         let ready =
-            |to: NodeId| !state.nodes[to].boots() && self.listens[state.nodes[to].process()];
-        let is_next = |at: usize| network.links == Links::Unordered || self.is_next(state, at);
+            |to: NodeId| !state.nodes[to].awaits_boot() && self.listens[state.nodes[to].process()];
+        let is_next =
+            |at: usize| network.links == Links::Unordered || self.is_first_on_link(state, at);
         let flights = || {
             let flights = state.flights.iter().enumerate().filter(|(at, _)| is_next(*at));
             flights.map(|(_, (flight, _))| (*flight, self.routes[*flight]))
@@ -77,21 +80,22 @@ impl Choices<'_> {
         }
         let passing = flights()
             .filter(|(_, route)| route.is_lossy || lost < network.drop && route.can_be_lost());
-        moves.extend(passing.map(|(flight, route)| (route.loss(), flight)));
+        moves.extend(passing.map(|(flight, route)| (route.loss_kind(), flight)));
         if crashed < network.crash {
             moves.extend(self.crashing.iter().map(|node| (Kind::Crash, MessageId::boot(*node))));
         }
     }
 
-    /// Appends the actions that the processes of a state offer. Returns whether all processes can
-    /// determine them.
-    pub(crate) fn actions(
+    /// Appends to `moves` the actions that the processes of `state` offer. Returns false if some
+    /// process failed while it computed its actions, and an error with the job if they are not
+    /// cached.
+    pub(crate) fn append_action_choices(
         &self,
         state: &PackedState,
         moves: &mut Vec<Chosen>,
     ) -> Result<bool, Job> {
         let mut is_determined = true;
-        for (node, local) in state.nodes.entries().filter(|(_, node)| !node.boots()) {
+        for (node, local) in state.nodes.entries().filter(|(_, node)| !node.awaits_boot()) {
             let offers = self.offers.get(local.process()).and_then(Option::as_ref);
             let offers = offers.ok_or(Job::Actions(node, local.process()))?;
             moves.extend(offers.actions.iter().map(|action| (Kind::Act, *action)));
@@ -112,7 +116,7 @@ impl Choices<'_> {
         state: &PackedState,
         pending: MessageId,
     ) -> Result<bool, Job> {
-        if !self.keeps(pending) {
+        if !self.stays_in_flight(pending) {
             return Ok(false);
         }
         let process = state.nodes[self.routes[pending].to].process();
@@ -120,23 +124,24 @@ impl Choices<'_> {
         let step = step.ok_or(Job::Step(process, pending))?;
         let Outcome { process: after, effect } = &self.outcomes[step];
         let is_there = |sent: &MessageId| {
-            self.keeps(*sent) && state.flights.iter().any(|(flight, _)| flight == sent)
+            self.stays_in_flight(*sent) && state.flights.iter().any(|(flight, _)| flight == sent)
         };
         Ok(*after == process && effect.labels.is_empty() && effect.flights.iter().all(is_there))
     }
 
     /// Whether a message stays in flight after it is delivered.
-    fn keeps(&self, pending: MessageId) -> bool {
+    fn stays_in_flight(&self, pending: MessageId) -> bool {
         let Route { is_local, turn, .. } = self.routes[pending];
-        self.network.keeps_such(is_local, turn)
+        self.network.keeps_after_delivery(is_local, turn)
     }
 
-    /// Whether a message is the first on its link.
-    fn is_next(&self, state: &PackedState, at: usize) -> bool {
+    /// Returns whether the message at index `at` of `state` is first on its FIFO link, or is on no
+    /// link.
+    fn is_first_on_link(&self, state: &PackedState, at: usize) -> bool {
         let link = |at: usize| {
             let (flight, _) = state.flights[at];
             let route = self.routes[flight];
-            Some((route.to, route.link()?))
+            Some((route.to, route.link_sender()?))
         };
         let current = link(at);
         current.is_none() || at.checked_sub(1).and_then(link) != current

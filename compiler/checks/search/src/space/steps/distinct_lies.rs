@@ -1,5 +1,5 @@
-//! Steps in which liars send something: of the lies that a process cannot distinguish, a search
-//! tries one.
+//! Steps that handle Byzantine messages. Of the messages that a process cannot distinguish, a
+//! search tries only one.
 
 use std::collections::BTreeMap;
 
@@ -13,48 +13,49 @@ use crate::model::Network;
 use crate::observer::Observer;
 use crate::space::interned::Pending;
 
-/// All effects of a step: the process after it, the messages that it sends, the facts
-/// that liars learn, its labels and its fault.
+/// All effects of a step: the resulting process, the messages sent, the facts that Byzantine nodes
+/// learn, the labels and the run-time error.
 type Effects = (ProcessId, Vec<MessageId>, Vec<Fact>, Vec<LabelId>, Option<String>);
 
-/// A lie: its number, and its index among those of the system.
+/// A Byzantine message, as its interned ID and its index in the system's `Lies`.
 type Numbered = (MessageId, usize);
 
-/// The lies to each node.
+/// The Byzantine messages to each node.
 #[derive(Default)]
 pub(super) struct KnownLies {
     all: BTreeMap<NodeId, Vec<Numbered>>,
-    /// For each process at a node, the lies that make a difference to it.
+    /// For each process at a node, the Byzantine messages that have distinct effects on it.
     distinct: BTreeMap<(NodeId, ProcessId), Vec<Numbered>>,
 }
 
 impl<P: Process> TransitionCache<'_, P> {
-    /// Numbers the lies of the system.
+    /// Interns all Byzantine messages of the system.
     pub(super) fn intern_lies(&mut self) {
         for (index, (lie, _)) in self.system.lies.clone().all().iter().enumerate() {
-            let to = self.node(lie.to).expect("lies go to nodes");
+            let to = self.node_at(lie.to).expect("lies go to nodes");
             let number = self.intern_input(Pending::Lie(to, lie.clone()));
             self.lies.all.entry(to).or_default().push((number, index));
         }
     }
 
-    /// Whether there are liars.
+    /// Returns whether the system has any Byzantine messages.
     pub(crate) fn has_lies(&self) -> bool {
         !self.lies.all.is_empty()
     }
 
-    /// Whether states contain the number of lies, or the facts that liars know.
+    /// Returns whether states must record the number of Byzantine messages sent, or the facts that
+    /// Byzantine nodes know.
     pub(crate) fn remembers_lies(&self) -> bool {
         let is_counted = self.system.network.lies != Network::ANY;
         self.has_lies() && (is_counted || self.system.lies.need_facts())
     }
 
-    /// All lies to a node.
+    /// Returns all Byzantine messages to `node`.
     pub(crate) fn lies_to(&self, node: NodeId) -> impl Iterator<Item = MessageId> {
         self.lies.all.get(&node).into_iter().flatten().map(|(lie, _)| *lie)
     }
 
-    /// The lie with that number.
+    /// Returns the Byzantine message with the ID `pending`.
     pub(super) fn lie(&self, pending: MessageId) -> Lie<P::Msg> {
         match &**self.pending.get(pending) {
             Pending::Lie(_, lie) => lie.clone(),
@@ -64,8 +65,9 @@ impl<P: Process> TransitionCache<'_, P> {
         }
     }
 
-    /// The lies that make a difference to a process at its node, each with the facts that it needs.
-    /// Of several lies with the same effect, it returns those with minimal sets of facts.
+    /// Returns the Byzantine messages that have an effect on `process` at `node`, each with the
+    /// facts that it requires. Of several messages with the same effect, only those with minimal
+    /// sets of facts are returned.
     pub(crate) fn distinct_lies(
         &mut self,
         node: NodeId,
@@ -73,7 +75,7 @@ impl<P: Process> TransitionCache<'_, P> {
         observer: &mut dyn Observer<P>,
     ) -> Vec<(MessageId, Vec<Fact>)> {
         if !self.lies.distinct.contains_key(&(node, process)) {
-            let distinct = self.distinct(node, process, observer);
+            let distinct = self.compute_distinct_lies(node, process, observer);
             self.lies.distinct.insert((node, process), distinct);
         }
         let lies = self.system.lies.all();
@@ -81,7 +83,10 @@ impl<P: Process> TransitionCache<'_, P> {
         self.lies.distinct[&(node, process)].iter().map(needs).collect()
     }
 
-    fn distinct(
+    /// Steps `process` with every Byzantine message to `node`, and keeps the messages that have an
+    /// effect. Among messages with equal effects, it keeps those with minimal sets of required
+    /// facts.
+    fn compute_distinct_lies(
         &mut self,
         node: NodeId,
         process: ProcessId,
@@ -93,7 +98,7 @@ impl<P: Process> TransitionCache<'_, P> {
         self.compute_ahead(lies.iter().map(|(lie, _)| Job::Step(process, *lie)).collect());
         for (lie, index) in lies {
             let Some(step) = self.step_outcome(process, lie, observer) else { continue };
-            let effects = effects(self.outcome(step));
+            let effects = comparable_effects(self.outcome(step));
             if effects == (process, Vec::new(), Vec::new(), Vec::new(), None) {
                 continue;
             }
@@ -109,12 +114,12 @@ impl<P: Process> TransitionCache<'_, P> {
         distinct
     }
 
-    /// The facts that liars learn from the messages of a step, sorted.
-    pub(super) fn learned(&self, sends: &[Send<P::Msg>]) -> Vec<Fact> {
+    /// Returns the facts that Byzantine nodes learn from `sends`, sorted and without duplicates.
+    pub(super) fn facts_learned_from(&self, sends: &[Send<P::Msg>]) -> Vec<Fact> {
         let lies = &self.system.lies;
         let mut facts = Vec::new();
         if lies.need_facts() {
-            facts.extend(sends.iter().flat_map(|send| lies.learned(&send.msg)));
+            facts.extend(sends.iter().flat_map(|send| lies.facts_learned_from(&send.msg)));
             facts.sort_unstable();
             facts.dedup();
         }
@@ -122,7 +127,8 @@ impl<P: Process> TransitionCache<'_, P> {
     }
 }
 
-fn effects(Outcome { process, effect }: &Outcome) -> Effects {
+/// Collects all effects of an outcome into a value that can be compared.
+fn comparable_effects(Outcome { process, effect }: &Outcome) -> Effects {
     let fault = effect.fault.as_ref().map(ToString::to_string);
     let flights = effect.flights.clone();
     (*process, flights, effect.facts.clone(), effect.labels.clone(), fault)

@@ -1,9 +1,9 @@
 //! Finds idle messages without the local analysis.
 //!
 //! If a process ignores a message, the search assumes that all later states of the process ignore
-//! it too, and drops the message. Each step that the search computes hands the assumptions about
-//! its process on to the process after it, where they are tested. If a test fails, the message is
-//! needed in all earlier states. If it was dropped in one of these, the search has to begin again.
+//! it too, and drops the message. Each step that the search computes passes the assumptions about
+//! its process on to the resulting process, where they are tested. If a test fails, the message is
+//! needed in all earlier states. If it was dropped in one of these states, the search must restart.
 //!
 //! # Why no violation is lost
 //!
@@ -16,8 +16,9 @@
 //!
 //! # Why the observer sees only real steps
 //!
-//! A test may give a process a message that it gets in no run. So a test passes only if the process
-//! sends exactly what some real step has sent for that message, and the observer sees no test.
+//! A test may give a process a message that it receives in no run. So a test passes only if the
+//! process sends exactly what some real step has sent for that message, and the observer sees no
+//! test.
 
 use std::collections::BTreeSet;
 
@@ -25,17 +26,18 @@ use evc_runtime::Process;
 use foldhash::fast::FixedState;
 use hashbrown::HashMap;
 
-use super::ahead::{Found, Stepped, step};
+use super::ahead::{Found, Stepped, run_process_step};
 use super::{Effect, Outcome, TransitionCache};
 use crate::ids::{Id as _, LabelId, MessageId, NodeId, OutcomeId, ProcessId};
 use crate::observer::{Monitor, Observer};
 
-/// The knowledge about a message in one state of its receiver.
+/// What is known about whether one state of a process ignores a message.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Status {
     /// This state ignores the message, and so do all later states that are known.
     Assumed,
-    /// The same is assumed, and the present search has dropped the message in this state.
+    /// The message is assumed to be ignored here and later, and the current search has dropped it
+    /// in this state.
     Dropped,
     /// The message has an effect in this state or in a later one.
     Needed,
@@ -54,7 +56,8 @@ struct Vertex {
 struct Obligation {
     process: ProcessId,
     message: MessageId,
-    /// The predecessor whose assumption depends on this one, or else the process itself.
+    /// The predecessor whose assumption depends on this test, or the process itself if there is
+    /// none.
     origin: ProcessId,
 }
 
@@ -67,7 +70,7 @@ pub(crate) struct Drops {
     pub(crate) wrong: u64,
 }
 
-/// The assumptions about idle messages. They stay when a search begins again with its cache.
+/// The assumptions about idle messages. They persist when a search restarts with the same cache.
 #[derive(Default)]
 pub(super) struct IdleAssumptions {
     statuses: HashMap<(ProcessId, MessageId), Status, FixedState>,
@@ -81,6 +84,8 @@ pub(super) struct IdleAssumptions {
 }
 
 impl IdleAssumptions {
+    /// Returns whether `message` is known to have an effect on `process` or on one of its later
+    /// states.
     fn is_needed(&self, process: ProcessId, message: MessageId) -> bool {
         self.statuses.get(&(process, message)) == Some(&Status::Needed)
     }
@@ -101,7 +106,7 @@ impl IdleAssumptions {
     }
 
     /// Records that a process ignores a message. Its successors now have to ignore it too.
-    fn assume(&mut self, node: NodeId, process: ProcessId, message: MessageId) {
+    fn assume_idle(&mut self, node: NodeId, process: ProcessId, message: MessageId) {
         self.statuses.insert((process, message), Status::Assumed);
         let vertex = self.vertices.entry((node, process)).or_default();
         vertex.assumed.push(message);
@@ -110,8 +115,9 @@ impl IdleAssumptions {
         }
     }
 
-    /// Takes back the assumption about a process, and those of all earlier states that rest on it.
-    fn refute(&mut self, node: NodeId, process: ProcessId, message: MessageId) {
+    /// Marks `message` as needed by `process`, and by all earlier states whose assumption depended
+    /// on it.
+    fn refute_assumption(&mut self, node: NodeId, process: ProcessId, message: MessageId) {
         let mut refuted = vec![process];
         while let Some(process) = refuted.pop() {
             let Some(status) = self.statuses.get_mut(&(process, message)) else { continue };
@@ -137,11 +143,11 @@ impl IdleAssumptions {
 }
 
 impl<P: Process> TransitionCache<'_, P> {
-    /// Lets a search that begins now drop the messages that seem idle. Earlier drops no longer
-    /// count, but the messages that were needed stay so.
+    /// Lets the search that begins now drop the messages that seem idle. Earlier drops no longer
+    /// count, but messages that proved to be needed remain needed.
     pub(crate) fn begin_assuming_idle(&mut self) {
         // An action changes a process, so its step has to be an edge of the graph.
-        self.keep_actions();
+        self.enable_action_caching();
         let assumptions = self.idle_assumptions.get_or_insert_default();
         assumptions.drops = Drops::default();
         for status in assumptions.statuses.values_mut().filter(|it| **it == Status::Dropped) {
@@ -149,7 +155,8 @@ impl<P: Process> TransitionCache<'_, P> {
         }
     }
 
-    /// Lets a search that begins now keep all messages that the local analysis does not know.
+    /// Discards all assumptions, so that the next search drops only the messages that the local
+    /// analysis proves idle.
     pub(crate) fn stop_assuming_idle(&mut self) {
         self.idle_assumptions = None;
     }
@@ -159,8 +166,9 @@ impl<P: Process> TransitionCache<'_, P> {
         self.idle_assumptions.is_some()
     }
 
-    /// Decides whether the search drops a message, and records the assumption if it does. Some run
-    /// must have the message in flight to this process, because the observer sees its step.
+    /// Returns whether the search drops `message` because `process` seems to ignore it for ever,
+    /// and records that assumption if so. Some run must have the message in flight to this process,
+    /// because `observer` sees the step.
     pub(crate) fn drop_if_it_seems_idle(
         &mut self,
         process: ProcessId,
@@ -168,7 +176,7 @@ impl<P: Process> TransitionCache<'_, P> {
         observer: &mut dyn Observer<P>,
     ) -> bool {
         // Most requests wait for a later state, and saturation already leaves them in flight.
-        if !self.assumes_idle() || self.turn(message).is_request() {
+        if !self.assumes_idle() || self.delivery_constraint(message).is_request() {
             return false;
         }
         let Some(outcome) = self.step_outcome(process, message, observer) else { return false };
@@ -190,7 +198,8 @@ impl<P: Process> TransitionCache<'_, P> {
         is_dropped
     }
 
-    /// Tests the assumptions after all steps that are cached, and counts the drops.
+    /// Tests the assumptions about idle messages against all cached steps, and returns the numbers
+    /// of valid and wrong drops.
     pub(crate) fn test_idle_assumptions(&mut self, observer: &mut dyn Observer<P>) -> Drops {
         let Some(mut assumptions) = self.idle_assumptions.take() else { return Drops::default() };
         self.test_obligations(&mut assumptions, observer);
@@ -203,7 +212,8 @@ impl<P: Process> TransitionCache<'_, P> {
         self.idle_assumptions.insert(assumptions).drops
     }
 
-    /// Tests the open obligations, with all those that they or new steps lead to.
+    /// Tests all pending obligations in `assumptions`, including the obligations that arise from
+    /// newly cached steps or from the tests themselves.
     fn test_obligations(
         &mut self,
         assumptions: &mut IdleAssumptions,
@@ -212,7 +222,7 @@ impl<P: Process> TransitionCache<'_, P> {
         // A test caches only steps that keep their process, so it adds no edge.
         for number in assumptions.followed_steps..self.step_count() {
             let outcome = OutcomeId::new(number as u32);
-            let (before, message) = self.made(outcome);
+            let (before, message) = self.step_inputs(outcome);
             let after = self.outcome(outcome).process;
             if before != after {
                 assumptions.add_edge(self.destination(message), before, after);
@@ -226,13 +236,13 @@ impl<P: Process> TransitionCache<'_, P> {
             if !assumptions.statuses.contains_key(&(process, message)) {
                 if let Some(labels) = self.labels_if_ignored(process, message, observer) {
                     assumptions.labels.extend(labels);
-                    assumptions.assume(node, process, message);
+                    assumptions.assume_idle(node, process, message);
                 } else {
                     assumptions.statuses.insert((process, message), Status::Needed);
                 }
             }
             if assumptions.is_needed(process, message) {
-                assumptions.refute(node, origin, message);
+                assumptions.refute_assumption(node, origin, message);
             }
         }
         assumptions.followed_steps = self.step_count();
@@ -245,8 +255,8 @@ impl<P: Process> TransitionCache<'_, P> {
         message: MessageId,
         observer: &mut dyn Observer<P>,
     ) -> Option<&[LabelId]> {
-        if self.listens(process) && self.step_known(process, message).is_none() {
-            let stepped = step(&self.interned(), process, message).ok()?;
+        if self.listens(process) && self.cached_outcome(process, message).is_none() {
+            let stepped = run_process_step(&self.interned(), process, message).ok()?;
             let Stepped { process: Found::Known(after), effect: Found::Known(effect) } = stepped
             else {
                 return None;
@@ -265,7 +275,8 @@ impl<P: Process> TransitionCache<'_, P> {
 }
 
 impl Effect {
-    /// Whether neither another node nor the monitor notices a step with this effect.
+    /// Returns whether a step with this effect is invisible to other nodes and to the monitor
+    /// `rules`.
     fn is_silent(&self, rules: &Monitor) -> bool {
         self.flights.is_empty()
             && self.fault.is_none()

@@ -17,7 +17,7 @@ impl<P: Process> TransitionCache<'_, P> {
 
     /// Whether a node may crash while the budget lasts.
     pub(crate) fn may_crash(&self, node: NodeId) -> bool {
-        self.fresh(node).is_some() && self.system.may_crash(self.loc(node))
+        self.initial_node_state(node).is_some() && self.system.may_crash(self.loc(node))
     }
 
     /// Whether the network can lose a message.
@@ -25,9 +25,10 @@ impl<P: Process> TransitionCache<'_, P> {
         self.routes[pending].can_be_lost()
     }
 
-    /// The kind of the choice that loses a message.
-    pub(crate) fn loss(&self, pending: MessageId) -> Kind {
-        self.routes[pending].loss()
+    /// Returns the kind of choice that loses the message `pending`: `Cut` on a lossy link, and
+    /// otherwise `Lose`.
+    pub(crate) fn loss_kind(&self, pending: MessageId) -> Kind {
+        self.routes[pending].loss_kind()
     }
 
     /// Whether the network cannot lose or duplicate a message, because its node sent it to itself.
@@ -36,47 +37,54 @@ impl<P: Process> TransitionCache<'_, P> {
     }
 
     /// Whether a message stays in flight after it is delivered.
-    pub(crate) fn keeps(&self, pending: MessageId) -> bool {
+    pub(crate) fn stays_in_flight(&self, pending: MessageId) -> bool {
         let Route { is_local, turn, .. } = self.routes[pending];
-        self.system.network.keeps_such(is_local, turn)
+        self.system.network.keeps_after_delivery(is_local, turn)
     }
 
-    /// The maximum number of messages in flight that are equal to this one.
-    pub(crate) fn copies(&self, pending: MessageId) -> u32 {
+    /// Returns how many copies of the message `pending` can be in flight at once.
+    pub(crate) fn max_copies(&self, pending: MessageId) -> u32 {
         let Route { is_local, turn, .. } = self.routes[pending];
-        self.system.network.copies_of(is_local, turn)
+        self.system.network.max_copies(is_local, turn)
     }
 
-    /// When a message can be delivered.
-    pub(crate) fn turn(&self, pending: MessageId) -> DeliveryConstraint {
+    /// Returns the constraint on when the message `pending` can be delivered.
+    pub(crate) fn delivery_constraint(&self, pending: MessageId) -> DeliveryConstraint {
         self.routes[pending].turn
     }
 
-    /// The sender of a message on a FIFO link.
-    pub(crate) fn link(&self, pending: MessageId) -> Option<Loc> {
-        self.routes[pending].link()
+    /// Returns the sender of the message `pending`, if the message is on a FIFO link.
+    pub(crate) fn link_sender(&self, pending: MessageId) -> Option<Loc> {
+        self.routes[pending].link_sender()
     }
 
-    /// The number of the same message with another delivery constraint.
-    pub(crate) fn with_turn(&mut self, pending: MessageId, turn: DeliveryConstraint) -> MessageId {
-        if self.turn(pending) == turn {
+    /// Interns the message `pending` with the delivery constraint `turn` instead of its own, and
+    /// returns the ID.
+    pub(crate) fn intern_with_constraint(
+        &mut self,
+        pending: MessageId,
+        turn: DeliveryConstraint,
+    ) -> MessageId {
+        if self.delivery_constraint(pending) == turn {
             return pending;
         }
         let flight = Flight { turn, ..self.flight(pending).clone() };
         self.intern_input(Pending::Flight(self.destination(pending), flight))
     }
 
-    /// The number of a message after its delivery, if it stays in flight.
-    pub(crate) fn delivered(&mut self, pending: MessageId) -> Option<MessageId> {
-        let turn = self.system.network.turn_after_delivery(self.turn(pending));
-        self.keeps(pending).then(|| self.with_turn(pending, turn))
+    /// If the message `pending` stays in flight after delivery, interns the form that it then has,
+    /// and returns the ID.
+    pub(crate) fn intern_delivered_form(&mut self, pending: MessageId) -> Option<MessageId> {
+        let turn = self.system.network.turn_after_delivery(self.delivery_constraint(pending));
+        self.stays_in_flight(pending).then(|| self.intern_with_constraint(pending, turn))
     }
 
-    /// The number of the same message after its first delivery, if it stays in flight and has been
-    /// delivered in some state.
-    pub(crate) fn again(&self, pending: MessageId) -> Option<MessageId> {
-        let turn = self.system.network.turn_after_delivery(self.turn(pending));
-        if turn == self.turn(pending) || !self.keeps(pending) {
+    /// Returns the ID of the form that the message `pending` has after its first delivery. Returns
+    /// `None` if the message does not stay in flight, keeps its form, or has not been delivered in
+    /// any state.
+    pub(crate) fn find_delivered_form(&self, pending: MessageId) -> Option<MessageId> {
+        let turn = self.system.network.turn_after_delivery(self.delivery_constraint(pending));
+        if turn == self.delivery_constraint(pending) || !self.stays_in_flight(pending) {
             return None;
         }
         let flight = Flight { turn, ..self.flight(pending).clone() };

@@ -1,4 +1,4 @@
-//! Timings and ticks as numbers.
+//! Interns timings and ticks.
 
 use std::sync::Arc;
 
@@ -19,35 +19,40 @@ impl<P: Process> TransitionCache<'_, P> {
     }
 
     /// The deadlines and timers that a process offers, if the system has deadlines.
-    pub(crate) fn paced(&self, process: ProcessId) -> Option<Paced<P::Msg>> {
-        Some(self.system.deadlines.as_ref()?.paced(self.known_process(process)?))
+    pub(crate) fn timed_offers(&self, process: ProcessId) -> Option<Paced<P::Msg>> {
+        Some(self.system.deadlines.as_ref()?.timed_offers(self.known_process(process)?))
     }
 
-    /// The urgencies of the actions that a process offers; none if the system has no deadlines.
+    /// Returns the urgency of each of the `actions` that `process` offers, or an empty list if the
+    /// system has no deadlines.
     pub(super) fn urgencies(&self, process: ProcessId, actions: &[P::Msg]) -> Vec<Urgency> {
-        let Some((deadlines, offers)) = self.system.deadlines.as_ref().zip(self.paced(process))
+        let Some((deadlines, offers)) =
+            self.system.deadlines.as_ref().zip(self.timed_offers(process))
         else {
             return Vec::new();
         };
         actions.iter().map(|action| deadlines.urgency(action, &offers)).collect()
     }
 
-    /// The image of a timing, if each of its actions has one.
+    /// Maps each action in `timing` with `image`, and interns the result. Returns `None` if some
+    /// action has no image.
     pub(crate) fn timing_image(
         &mut self,
         timing: TimingId,
         image: impl Fn(MessageId) -> Option<MessageId>,
     ) -> Option<TimingId> {
-        let mapped = self.timings.get(timing).mapped(|(loc, action)| {
-            let image = image(self.pending.find(&Pending::Act(self.node(*loc)?, action.clone()))?)?;
+        let mapped = self.timings.get(timing).map_actions(|(loc, action)| {
+            let image =
+                image(self.pending.find(&Pending::Act(self.node_at(*loc)?, action.clone()))?)?;
             Some((self.loc(self.destination(image)), self.message(image)))
         })?;
-        Some(self.timings.number(mapped).0)
+        Some(self.timings.intern(mapped).0)
     }
 
-    /// The tick of a choice, if it concerns deadlines. The process of its node was `before`, and is
-    /// `after` unless its step has faulted.
-    pub(crate) fn tick(
+    /// Interns the tick of a choice, which describes its effect on deadlines and timers. Returns
+    /// `None` if the choice does not concern them. `before` and `after` are the node's process
+    /// before and after the step, and `after` is `None` if the step failed.
+    pub(crate) fn intern_tick(
         &mut self,
         kind: Kind,
         pending: MessageId,
@@ -58,23 +63,24 @@ impl<P: Process> TransitionCache<'_, P> {
             return None;
         }
         let after = after.and_then(|after| self.known_process(after));
-        let choice = self.chosen(kind, pending);
-        let tick = self.system.tick(&choice, self.known_process(before)?, after)?;
-        Some(self.ticks.number(tick).0)
+        let choice = self.choice_for(kind, pending);
+        let tick = self.system.tick_of_choice(&choice, self.known_process(before)?, after)?;
+        Some(self.ticks.intern(tick).0)
     }
 
-    /// The timing with a number; `None` stands for the initial one.
+    /// Returns the timing with the ID `number`, or the initial timing for `None`.
     pub(super) fn timing(&self, number: Option<TimingId>) -> &Arc<Timing<P::Msg>> {
         number.map_or(&self.system.initial().timing, |number| self.timings.get(number))
     }
 
-    /// The component of the environment after a tick.
-    pub(crate) fn ticked(&mut self, component: &[u32], tick: TickId) -> Vec<u32> {
+    /// Returns the environment's `component` after `tick`, or `REFUSED` if the deadlines forbid the
+    /// tick.
+    pub(crate) fn environment_after_tick(&mut self, component: &[u32], tick: TickId) -> Vec<u32> {
         let mut state = PackedState::default();
-        environment::unfold(component, &mut state);
+        environment::decode_environment(component, &mut state);
         let after = self.system.timing_after(self.timing(state.timing), self.ticks.get(tick));
         let Some(after) = after else { return environment::REFUSED.into() };
-        state.timing = (after != **self.timing(None)).then(|| self.timings.number(after).0);
-        environment::of(&state)
+        state.timing = (after != **self.timing(None)).then(|| self.timings.intern(after).0);
+        environment::encode_environment(&state)
     }
 }

@@ -1,4 +1,4 @@
-//! Numbers the [tracked](crate::Tracking) messages, and finds how each step changes them.
+//! Interns the [tracked](crate::Tracking) messages, and finds how each step changes them.
 
 use evc_runtime::{Loc, Process, Send};
 
@@ -10,16 +10,18 @@ use crate::space::interned::Pending;
 
 impl<P: Process> TransitionCache<'_, P> {
     /// Returns the tracked messages that are undelivered before any step, sorted.
-    pub(super) fn first_undelivered(&mut self) -> Vec<MessageId> {
+    pub(super) fn initially_undelivered(&mut self) -> Vec<MessageId> {
         let Some(tracking) = self.system.tracking.clone() else { return Vec::new() };
-        let first = tracking.first_undelivered();
-        let mut numbers: Vec<_> = first.filter_map(|(to, msg)| self.number_to(to, msg)).collect();
+        let first = tracking.initially_undelivered();
+        let mut numbers: Vec<_> =
+            first.filter_map(|(to, msg)| self.intern_message_to(to, msg)).collect();
         numbers.sort_unstable();
         numbers
     }
 
-    /// Returns the changes of the undelivered messages if the node at `loc` handles `msg`.
-    pub(super) fn traffic(
+    /// Returns how the tracked undelivered messages change when the node at `loc` handles `msg` and
+    /// sends `sends`.
+    pub(super) fn tracked_message_changes(
         &mut self,
         loc: Loc,
         msg: &P::Msg,
@@ -29,22 +31,26 @@ impl<P: Process> TransitionCache<'_, P> {
             return Vec::new();
         };
         let mut changes = Vec::new();
-        changes.extend(form(msg).and_then(|msg| self.number_to(loc, msg)).map(Addition::received));
+        changes.extend(
+            form(msg).and_then(|msg| self.intern_message_to(loc, msg)).map(Addition::received),
+        );
         for Send { to, msg, .. } in sends {
-            changes.extend(form(msg).and_then(|msg| self.number_to(*to, msg)).map(Addition::sent));
+            changes.extend(
+                form(msg).and_then(|msg| self.intern_message_to(*to, msg)).map(Addition::sent),
+            );
         }
         changes
     }
 
-    /// Returns the number of a message to a location, however it travels. Returns `None` if the
-    /// location is not a node.
-    fn number_to(&mut self, to: Loc, msg: P::Msg) -> Option<MessageId> {
+    /// Interns `msg` as a message to `to`, regardless of how it travels, and returns its ID.
+    /// Returns `None` if `to` is not a node.
+    fn intern_message_to(&mut self, to: Loc, msg: P::Msg) -> Option<MessageId> {
         let flight = Flight::new(to, msg, false, DeliveryConstraint::Free);
-        Some(self.intern_input(Pending::Flight(self.node(to)?, flight)))
+        Some(self.intern_input(Pending::Flight(self.node_at(to)?, flight)))
     }
 
     /// Returns the receiver and the content of a message.
-    pub(crate) fn addressed(&self, message: MessageId) -> (Loc, P::Msg) {
+    pub(crate) fn receiver_and_content(&self, message: MessageId) -> (Loc, P::Msg) {
         (self.loc(self.destination(message)), self.message(message))
     }
 }

@@ -1,19 +1,21 @@
 //! Postpones the boots of vacant nodes: those whose process exists only for the observer.
 //!
-//! Each boot can happen at any time, so it doubles the states. If it sends nothing, nobody sees it
-//! and no action follows, it only lets the node receive messages. In each run it can then wait
-//! until a message is in flight to the node, or be left out. No run gets longer by that.
+//! Each boot can happen at any time, so it doubles the number of states. If a boot sends nothing,
+//! is not observed and enables no action, it only lets the node receive messages. In every run it
+//! can then wait until a message is in flight to the node, or be left out. This makes no run
+//! longer.
 
 use evc_runtime::Process;
 
 use super::{Effect, Outcome, TransitionCache};
-use crate::ids::{MessageId, NodeId, NodeState, messages};
+use crate::ids::{MessageId, NodeId, NodeState, component_messages};
 use crate::model::Delays;
 use crate::observer::Observer;
 
 impl<P: Process> TransitionCache<'_, P> {
-    /// From now on, postpones these boots, unless something else waits for them: time, a lie, or
-    /// the end of a run.
+    /// Postpones the boots of vacant nodes, whose process exists only for the observer. Has no
+    /// effect if something else waits for these boots: time, a Byzantine message, or the end of a
+    /// run.
     pub(crate) fn postpone_vacant_boots(&mut self) {
         let network = self.system.network;
         self.postpones_vacant_boots = network.delays == Delays::Any
@@ -22,7 +24,9 @@ impl<P: Process> TransitionCache<'_, P> {
             && !self.has_lies();
     }
 
-    /// Whether a component that has still to boot gets no transition for that.
+    /// Returns whether the boot of `component`, which has yet to boot, is left out of its
+    /// transitions. That applies to a vacant node without messages, if its boot has no visible
+    /// effect.
     pub(crate) fn is_boot_postponed(
         &mut self,
         node: NodeId,
@@ -30,10 +34,10 @@ impl<P: Process> TransitionCache<'_, P> {
         observer: &mut dyn Observer<P>,
     ) -> bool {
         let is_vacant = self.postpones_vacant_boots && self.system.is_vacant(self.loc(node));
-        if !is_vacant || messages(component).next().is_some() {
+        if !is_vacant || component_messages(component).next().is_some() {
             return false;
         }
-        let before = NodeState::of(component).process();
+        let before = NodeState::from_component(component).process();
         let step = self.step_outcome(before, MessageId::boot(node), observer);
         let Outcome { process, effect } = self.outcome(step.expect("a node that boots listens"));
         let Effect { flights, facts, labels, fault, .. } = &**effect;
@@ -43,6 +47,6 @@ impl<P: Process> TransitionCache<'_, P> {
         is_silent
             && fault.is_none()
             && (*process == before || !may_crash)
-            && self.act_count(node, *process) == Ok(0)
+            && self.action_count(node, *process) == Ok(0)
     }
 }

@@ -14,16 +14,17 @@ use evc_spec::Configuration;
 /// None is negative, because the IR represents a `Nat` as an integer.
 const ATOMS: u64 = 5;
 
-/// The greatest number of elements of a collection.
+/// The maximum number of elements of a collection.
 const ELEMENTS_MAX: u64 = 3;
 
-/// The greatest depth of a value. Data types may be recursive.
+/// The maximum depth of a value. Data types may be recursive.
 const DEPTH_MAX: u32 = 6;
 
 /// The types that a configuration gives to type parameters.
 pub(super) struct Given {
     parameters: BTreeMap<String, Ty>,
-    /// The data types that they can name. A system declares only those that it uses itself.
+    /// The data types that the parameters can refer to. A system declares only the data types that
+    /// it uses itself.
     data: Vec<TypeDef>,
 }
 
@@ -58,13 +59,16 @@ pub(super) struct Values<'a> {
 }
 
 impl Values<'_> {
-    /// A value of a type; `None` if it would need a part that only a node can make.
-    pub(super) fn draw(self, ty: &Ty, rng: &mut Rng) -> Option<Value> {
-        self.within(ty, DEPTH_MAX, rng)
+    /// Generates a random value of type `ty`. Returns `None` if it would need a part that only a
+    /// node can create.
+    pub(super) fn random_value(self, ty: &Ty, rng: &mut Rng) -> Option<Value> {
+        self.random_value_to_depth(ty, DEPTH_MAX, rng)
     }
 
-    fn within(self, ty: &Ty, depth: u32, rng: &mut Rng) -> Option<Value> {
-        let inner = |ty: &Ty, rng: &mut Rng| self.within(ty, depth.checked_sub(1)?, rng);
+    /// Generates a random value of type `ty` that is nested at most `depth` levels deep.
+    fn random_value_to_depth(self, ty: &Ty, depth: u32, rng: &mut Rng) -> Option<Value> {
+        let inner =
+            |ty: &Ty, rng: &mut Rng| self.random_value_to_depth(ty, depth.checked_sub(1)?, rng);
         let elements = |ty: &Ty, rng: &mut Rng| -> Vec<Value> {
             (0..rng.within(0, ELEMENTS_MAX)).filter_map(|_| inner(ty, rng)).collect()
         };
@@ -75,10 +79,10 @@ impl Values<'_> {
             Ty::Real => Value::Real(format!("{}.5", rng.below(ATOMS)).into()),
             Ty::Str => Value::Str(format!("s{}", rng.below(ATOMS)).into()),
             Ty::Tok => Value::Tok(Tok::new(&format!("t{}", rng.below(ATOMS)))),
-            Ty::Loc => Value::Loc(*pick(self.locs, rng)?),
+            Ty::Loc => Value::Loc(*pick_random(self.locs, rng)?),
             Ty::Tuple(types) | Ty::Record(_, types) => {
                 let parts: Option<Vec<_>> = types.iter().map(|ty| inner(ty, rng)).collect();
-                Value::product(ty.fields().map(Fields::new).as_ref(), parts?)
+                Value::product(ty.field_names().map(Fields::new).as_ref(), parts?)
             }
             Ty::List(element) => Value::list(elements(element, rng)),
             Ty::Bag(element) => Value::bag(elements(element, rng)),
@@ -92,12 +96,12 @@ impl Values<'_> {
                 // A configuration may also name types that have no values here, such as `Digest`.
                 match &self.types.iter().find(|declared| declared.name == *name)?.kind {
                     TypeKind::Data(constructors) => {
-                        let (name, argument) = pick(constructors, rng)?;
+                        let (name, argument) = pick_random(constructors, rng)?;
                         Value::Data(Tok::new(name), inner(argument, rng)?.into())
                     }
                     TypeKind::Parameter => {
                         let given = self.given.parameters.get(name.as_str())?;
-                        Self { types: &self.given.data, ..self }.draw(given, rng)?
+                        Self { types: &self.given.data, ..self }.random_value(given, rng)?
                     }
                     TypeKind::Abstract(_) => return None,
                 }
@@ -107,7 +111,7 @@ impl Values<'_> {
     }
 }
 
-/// A random element; `None` if there is none.
-pub(super) fn pick<'a, T>(all: &'a [T], rng: &mut Rng) -> Option<&'a T> {
+/// Returns a random element of `all`, or `None` if it is empty.
+pub(super) fn pick_random<'a, T>(all: &'a [T], rng: &mut Rng) -> Option<&'a T> {
     (!all.is_empty()).then(|| &all[rng.below(all.len() as u64) as usize])
 }

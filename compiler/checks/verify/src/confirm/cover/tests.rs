@@ -59,7 +59,7 @@ fn a_cover_has_each_step_after_a_shortest_history_and_each_pair_of_steps() {
             }
         }
 
-        let cover = Cover::of(automaton, &0);
+        let cover = Cover::from_automaton(automaton, &0);
         let transitions = Vec::from_iter(cover.transitions.iter().map(|it| it.history.clone()));
         let mut second_steps = Vec::new();
         for merging in cover.transitions.iter().filter(|transition| transition.is_merging) {

@@ -1,6 +1,6 @@
 use evc_runtime::{Loc, Value};
 
-use super::distance;
+use super::value_distance;
 
 #[test]
 fn the_same_sender_counts_most_then_equal_fields_then_near_numbers() {
@@ -16,6 +16,6 @@ fn the_same_sender_counts_most_then_equal_fields_then_near_numbers() {
         answer("c", 2, 5),
         answer("b", 1, 6),
     ];
-    let distances = nearest_first.map(|other| distance(&wanted, &other));
+    let distances = nearest_first.map(|other| value_distance(&wanted, &other));
     assert!(distances.is_sorted_by(|near, far| near < far), "{distances:?}");
 }

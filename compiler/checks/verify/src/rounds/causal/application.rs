@@ -15,7 +15,7 @@ use evc_search::{Choice, Progress};
 use super::{Node, PROGRESS_STATES, Search};
 use crate::error::Outcome;
 use crate::monitor::Application;
-use crate::scope::supervisor::{Meter, limit};
+use crate::scope::supervisor::{Meter, check_search_limit};
 use crate::system::task::Task;
 
 /// The number of states that are visited for each instance of a claim before any gets more.
@@ -24,7 +24,7 @@ const FIRST_STATES: u64 = 2_000;
 /// The number of steps after which the search jumps to another state.
 const JUMP_STEPS: usize = 200;
 
-/// A state with choices that were not tried.
+/// A state that still has untried choices.
 struct BranchPoint {
     /// Its index among the states.
     node: usize,
@@ -32,10 +32,10 @@ struct BranchPoint {
     tried: usize,
 }
 
-/// Looks for a run to which one of the instances of a claim applies. Returns nothing if there is
-/// one. Otherwise returns each instance, with the reason if some runs were not searched
+/// Searches for a run to which one of the `instances` of a claim applies, and returns an empty list
+/// if there is one. Otherwise returns every instance, with a reason if some runs were not searched
 /// within `states_max` states.
-pub(crate) fn without_application(
+pub(crate) fn search_vacuous_instances(
     task: &Task<'_>,
     instances: &[Application],
     states_max: u64,
@@ -50,7 +50,7 @@ pub(crate) fn without_application(
             }
             let mut search = Search::new(task, observable.clone(), claim.clone())?;
             let found = search.find_application(states_max, meter);
-            observable.check()?;
+            observable.check_stepping_errors()?;
             if found == Ok(true) {
                 return Ok(Vec::new());
             }
@@ -62,7 +62,8 @@ pub(crate) fn without_application(
 }
 
 impl Search<'_> {
-    /// Whether some run leads to a residual that is true if nothing more happens.
+    /// Returns whether some run leads to a residual that is true if the run ends there, which shows
+    /// that the claim applies.
     fn find_application(
         &mut self,
         states_max: u64,
@@ -116,8 +117,9 @@ impl Search<'_> {
         Ok(false)
     }
 
-    /// The successors of the state `at` by its choice number `turn`; `None` if all its choices were
-    /// tried. The order of the choices is random, but failures and lies come last.
+    /// Returns the successors of state `at` under its choice with index `turn`, or `None` if all
+    /// its choices were tried. The choices are in random order, but failures and Byzantine messages
+    /// come last.
     fn successors_in_turn(&mut self, at: usize, turn: usize) -> Result<Option<Vec<Node>>, Refused> {
         let node = self.nodes[at].clone();
         let choices = self.choices(&node);
@@ -134,7 +136,7 @@ impl Search<'_> {
         Ok(Some(successors))
     }
 
-    /// Reports the progress after a number of steps. Fails at a limit.
+    /// Reports the progress after `steps` steps. Returns an error if a limit is hit.
     fn check_limits(
         &self,
         steps: usize,
@@ -144,10 +146,10 @@ impl Search<'_> {
         let states = self.nodes.len() as u64;
         let progress = Progress { states, transitions: steps as u64, ..Progress::default() };
         let is_due = steps.is_multiple_of(PROGRESS_STATES);
-        limit(&progress, states_max, is_due, meter).map_or(Ok(()), |limit| {
+        check_search_limit(&progress, states_max, is_due, meter).map_or(Ok(()), |limit| {
             Err(Refused::new(format!(
-                "no run violates it, but it may be vacuous: evc has found no run to which it \
-                 applies, and {limit}"
+                "no run violates it, but it may be vacuous: evc found no run to which it applies, \
+                 and stopped looking because {limit}"
             )))
         })
     }

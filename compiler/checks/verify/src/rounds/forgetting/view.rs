@@ -1,9 +1,9 @@
 //! Views: abstractions of states, by the functions of `[verify.forget]`.
 //!
-//! A function of the configuration splits a value into its *rounds* and a rest. The view keeps the
-//! rest, and each round's distance behind the latest round of the run. Rounds that are further
-//! behind than the *lag* are *old*, and count as equal. A message with only old rounds is not in
-//! the view.
+//! A function of the configuration splits a value into its *rounds* and a remainder. The view keeps
+//! the remainder, and how far each round lags behind the latest round of the run. Rounds that are
+//! further behind than the *lag* are *old*, and count as equal. A message with only old rounds is
+//! not part of the view.
 
 use std::collections::BTreeMap;
 
@@ -13,11 +13,11 @@ use evc_runtime::{Function, Header, Process, Schema, Value};
 use evc_search::{Choice, DeliveryConstraint, Flight, State};
 use evc_spec::Forgotten;
 
-use crate::error::{Outcome, input};
+use crate::error::{Outcome, other_error};
 use crate::system::process::DifferentialProcess;
 use crate::system::task::Task;
 
-/// The latest round of a run in which none has occurred.
+/// The value of the latest round before any round has occurred.
 pub(super) const NO_ROUND: i64 = i64::MIN;
 
 /// A state, with the data about its run that its view depends on.
@@ -58,7 +58,8 @@ pub(super) struct Views {
 }
 
 impl Views {
-    /// The functions of a deployment whose runs begin in a state.
+    /// Loads the functions of `[verify.forget]` for `task`, and checks that the state variables
+    /// they name exist in `initial`.
     pub(super) fn new(task: &Task<'_>, initial: &State<DifferentialProcess>) -> Outcome<Self> {
         let configuration = &task.deployment.configuration;
         let mut views = Self {
@@ -82,9 +83,9 @@ impl Views {
                     views.variables.insert(name.to_string(), function);
                 }
                 Forgotten::Class(name) => {
-                    return Err(input(format!(
+                    return Err(other_error(format!(
                         "`[verify.forget]` names `{name}`, which is not a state variable: {}",
-                        evc_base::alternatives(name, "variable", "variables", &variables)
+                        evc_base::unknown_name_hint(name, "variable", "variables", &variables)
                     )));
                 }
             }
@@ -92,8 +93,8 @@ impl Views {
         Ok(views)
     }
 
-    /// The snapshot at which a run is in a state. `before` is the previous snapshot, or `None` at
-    /// the start of the run.
+    /// Wraps `state` in a snapshot, computing its latest round and its epoch. `before` is the
+    /// previous snapshot, or `None` at the start of the run.
     pub(super) fn snapshot(
         &self,
         before: Option<&Snapshot>,
@@ -104,23 +105,26 @@ impl Views {
         let variables = variables.map(|(name, value)| (self.variables.get(&name), value));
         let bodies = state
             .in_flight()
-            .map(|(flight, _)| (self.function(&flight.msg), flight.msg.body.clone()));
+            .map(|(flight, _)| (self.forget_function(&flight.msg), flight.msg.body.clone()));
         for (function, value) in variables.chain(bodies) {
-            latest = split(function, value)?.0.into_iter().fold(latest, i64::max);
+            latest = split_off_rounds(function, value)?.0.into_iter().fold(latest, i64::max);
         }
         let epoch = before.is_some_and(|before| before.epoch != (latest > before.latest));
         Ok(Snapshot { state, latest, epoch })
     }
 
     /// The view of a snapshot.
-    pub(super) fn of(&self, Snapshot { state, latest, epoch }: &Snapshot) -> Result<View, Refused> {
+    pub(super) fn view_of_snapshot(
+        &self,
+        Snapshot { state, latest, epoch }: &Snapshot,
+    ) -> Result<View, Refused> {
         let mut processes = Vec::new();
         for (node, process) in state.processes() {
             let variables = process.state().into_iter();
             let viewed = variables
-                .map(|(name, value)| self.value(self.variables.get(&name), value, *latest));
+                .map(|(name, value)| self.view_of_value(self.variables.get(&name), value, *latest));
             processes.push(ProcessView {
-                boots: state.boots(node),
+                boots: state.awaits_boot(node),
                 boot_is_restart: process.boot_is_restart(),
                 is_idle: process.is_idle(),
                 variables: viewed.collect::<Result<_, _>>()?,
@@ -129,8 +133,10 @@ impl Views {
         let mut in_flight = Vec::new();
         for (flight, count) in state.in_flight() {
             if !self.is_old(flight, *latest)? {
-                in_flight
-                    .extend(std::iter::repeat_n(self.flight(flight, *latest)?, count as usize));
+                in_flight.extend(std::iter::repeat_n(
+                    self.view_of_flight(flight, *latest)?,
+                    count as usize,
+                ));
             }
         }
         // The messages on ordered links come last, and keep their order.
@@ -141,8 +147,9 @@ impl Views {
         Ok(View { processes, in_flight, spent, epoch: *epoch })
     }
 
-    /// The view of a choice; `None` if it concerns an old message.
-    pub(super) fn choice(
+    /// Returns the view of `choice` relative to the `latest` round, or `None` if it concerns an old
+    /// message.
+    pub(super) fn view_of_choice(
         &self,
         choice: &Choice<Message>,
         latest: i64,
@@ -153,59 +160,71 @@ impl Views {
             {
                 return Ok(None);
             }
-            Choice::Deliver(flight) => Choice::Deliver(self.flight(flight, latest)?),
-            Choice::Duplicate(flight) => Choice::Duplicate(self.flight(flight, latest)?),
-            Choice::Lose(flight) => Choice::Lose(self.flight(flight, latest)?),
-            Choice::Act(node, action) => Choice::Act(*node, self.message(action, latest)?),
+            Choice::Deliver(flight) => Choice::Deliver(self.view_of_flight(flight, latest)?),
+            Choice::Duplicate(flight) => Choice::Duplicate(self.view_of_flight(flight, latest)?),
+            Choice::Lose(flight) => Choice::Lose(self.view_of_flight(flight, latest)?),
+            Choice::Act(node, action) => Choice::Act(*node, self.view_of_message(action, latest)?),
             Choice::Boot(_) | Choice::Offer(_) | Choice::Crash(_) | Choice::Lie(_) => {
                 choice.clone()
             }
         }))
     }
 
-    /// Whether a choice concerns a message or an action of which a part is forgotten.
-    pub(super) fn concern(&self, choice: &Choice<Message>) -> bool {
+    /// Returns whether `choice` delivers a message, or takes an action, that is partly forgotten.
+    pub(super) fn is_partly_forgotten(&self, choice: &Choice<Message>) -> bool {
         match choice {
             Choice::Deliver(Flight { msg, .. }) | Choice::Act(_, msg) => {
-                self.function(msg).is_some()
+                self.forget_function(msg).is_some()
             }
             _ => false,
         }
     }
 
-    fn function(&self, message: &Message) -> Option<&Function<Value, Value>> {
+    fn forget_function(&self, message: &Message) -> Option<&Function<Value, Value>> {
         self.messages.get(self.schema.header(message))
     }
 
+    /// Returns whether `flight` has rounds and all of them are further behind `latest` than the
+    /// lag. A client request is never old.
     fn is_old(&self, flight: &Flight<Message>, latest: i64) -> Result<bool, Refused> {
-        let (rounds, _) = split(self.function(&flight.msg), flight.msg.body.clone())?;
-        let newest = rounds.into_iter().max().filter(|_| !flight.turn.is_request());
-        Ok(newest.is_some_and(|round| latest.saturating_sub(round) > self.lag))
+        let (rounds, _) =
+            split_off_rounds(self.forget_function(&flight.msg), flight.msg.body.clone())?;
+        let newest = rounds.into_iter().max();
+        let is_behind = newest.is_some_and(|round| latest.saturating_sub(round) > self.lag);
+        Ok(is_behind && !flight.turn.is_request())
     }
 
-    fn flight(&self, flight: &Flight<Message>, latest: i64) -> Result<Flight<Message>, Refused> {
-        Ok(Flight { msg: self.message(&flight.msg, latest)?, ..flight.clone() })
+    fn view_of_flight(
+        &self,
+        flight: &Flight<Message>,
+        latest: i64,
+    ) -> Result<Flight<Message>, Refused> {
+        Ok(Flight { msg: self.view_of_message(&flight.msg, latest)?, ..flight.clone() })
     }
 
-    fn message(&self, message: &Message, latest: i64) -> Result<Message, Refused> {
-        let body = self.value(self.function(message), message.body.clone(), latest)?;
+    fn view_of_message(&self, message: &Message, latest: i64) -> Result<Message, Refused> {
+        let body =
+            self.view_of_value(self.forget_function(message), message.body.clone(), latest)?;
         Ok(Message { body, ..message.clone() })
     }
 
-    fn value(
+    /// Returns the view of `value`: a list of the distance of each round behind `latest`, capped
+    /// just above the lag, followed by the remainder.
+    fn view_of_value(
         &self,
         function: Option<&Function<Value, Value>>,
         value: Value,
         latest: i64,
     ) -> Result<Value, Refused> {
-        let (rounds, rest) = split(function, value)?;
+        let (rounds, rest) = split_off_rounds(function, value)?;
         let behind = |round: i64| Value::Int(latest.saturating_sub(round).min(self.lag + 1));
         Ok(Value::list(rounds.into_iter().map(behind).chain([rest])))
     }
 }
 
-/// The rounds of a value and its rest. Without a function, it is all rest.
-fn split(
+/// Applies `function` to split `value` into its rounds and a remainder. Without a function, the
+/// whole value is the remainder.
+fn split_off_rounds(
     function: Option<&Function<Value, Value>>,
     value: Value,
 ) -> Result<(Vec<i64>, Value), Refused> {

@@ -37,17 +37,18 @@ struct State {
 }
 
 impl Distributed {
-    /// The refined specification with that index, with a process at each location, or why it
-    /// cannot run.
+    /// Installs the specification of refinement `index` with a process at each location, or returns
+    /// why it cannot run.
     pub(crate) fn new(task: &Task<'_>, index: usize) -> Outcome<Result<Self, Refused>> {
         let refinement = &task.deployment.analysis.hir.refinements[index];
         let config = &task.deployment.config;
         let text = |refinement: &Refinement| Hir::clone(&refinement.spec);
-        let mut nodes = task.refined(index, text, config.internal().chain(config.external()))?;
+        let mut nodes =
+            task.install_refined(index, text, config.internal().chain(config.external()))?;
         // The processes at external locations only matter if outputs are steps.
         let outside = nodes.as_ref().err().cloned();
         if outside.is_some() {
-            nodes = task.refined(index, text, config.internal())?;
+            nodes = task.install_refined(index, text, config.internal())?;
         }
         Ok(nodes.map(|nodes| Self {
             outside,
@@ -56,8 +57,9 @@ impl Distributed {
         }))
     }
 
-    /// The number of the state after some steps; `None` if they are not possible.
-    pub(crate) fn after(
+    /// Takes `steps` from the state with index `state`. Returns the index of the resulting state,
+    /// or `None` if a step is impossible.
+    pub(crate) fn state_after(
         &mut self,
         state: u32,
         steps: &[RefinedStep],
@@ -67,7 +69,7 @@ impl Distributed {
             if !state.nodes.contains_key(loc) {
                 return Err(self.outside.clone().expect("each location has an entry otherwise"));
             }
-            let possible = self.possible(&state, *loc, msg).map_err(Refused::new)?;
+            let possible = self.message_for_step(&state, *loc, msg).map_err(Refused::new)?;
             let Some(msg) = possible else { return Ok(None) };
             let process = state.nodes.get_mut(loc).expect("it has an entry");
             let Some(process) = process.as_mut().filter(|process| !process.halted()) else {
@@ -80,8 +82,14 @@ impl Distributed {
         Ok(Some(self.states.insert_full(state).0 as u32))
     }
 
-    /// The message with which a process takes a step, if it can.
-    fn possible(&self, state: &State, loc: Loc, step: &Message) -> Result<Option<Message>, Fault> {
+    /// Returns the message with which the process at `loc` can take `step`. An input is always
+    /// possible, an internal message must have been sent, and an action must be enabled.
+    fn message_for_step(
+        &self,
+        state: &State,
+        loc: Loc,
+        step: &Message,
+    ) -> Result<Option<Message>, Fault> {
         let index = step.index.expect("steps are declared messages");
         let is_possible = match self.directions[index as usize] {
             Direction::Input => true,

@@ -1,4 +1,4 @@
-//! The steps that a refined specification takes during a step of the refining one.
+//! The steps that a refined specification takes during a step of the refining specification.
 
 use evc_claims::{Refused, Seen};
 use evc_hir::ty::{Con, View};
@@ -15,12 +15,12 @@ pub(crate) struct RefinedStep {
     pub(crate) msg: Message,
 }
 
-/// The steps of the refinement with that index, in order: those at the receipt of a message, and
-/// then those at each output.
+/// Maps the observed step `seen` to the steps of refinement `index`, in order: first the steps at
+/// the receipt of the message, then the steps at each output.
 ///
 /// # Errors
 /// If the values of a class at an output are not known.
-pub(crate) fn taken(
+pub(crate) fn refined_steps_for(
     reference: &Reference,
     index: usize,
     seen: &Seen,
@@ -34,7 +34,9 @@ pub(crate) fn taken(
         });
     };
     for (step, values) in refinement.steps.iter().zip(&seen.values) {
-        values.iter().for_each(|value| take(seen.loc, step.action.0, value.clone()));
+        for value in values {
+            take(seen.loc, step.action.0, value.clone());
+        }
     }
     for output in &seen.outputs {
         for step in &refinement.steps {

@@ -12,7 +12,7 @@ fn words() -> Words {
 
 #[test]
 fn names_components_commands_messages_and_locations_complete() {
-    let completed = |text| words().complete(text);
+    let completed = |text| words().complete_last_word(text);
     assert_eq!(completed("1 + le"), (4, vec!["length".to_owned()]));
     assert_eq!(completed("add'b"), (0, vec!["add'base".to_owned()]));
     assert_eq!(completed(":un"), (0, vec![":undo".to_owned()]));

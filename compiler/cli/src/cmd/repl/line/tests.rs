@@ -1,18 +1,18 @@
-use super::{Command, command, commands, is_unfinished, place};
+use super::{Command, command_names, is_unfinished, parse_command, split_class_and_location};
 
 #[test]
 fn a_command_begins_with_a_colon_and_may_be_short() {
-    assert_eq!(command(" :undo 2"), Ok(Some((Command::Undo, 6..8))));
-    assert_eq!(command(":e add 3"), Ok(Some((Command::Event, 2..8))));
-    assert_eq!(command("undo"), Ok(None));
-    for name in commands() {
-        assert!(matches!(command(&name), Ok(Some(_))), "{name}");
+    assert_eq!(parse_command(" :undo 2"), Ok(Some((Command::Undo, 6..8))));
+    assert_eq!(parse_command(":e add 3"), Ok(Some((Command::Event, 2..8))));
+    assert_eq!(parse_command("undo"), Ok(None));
+    for name in command_names() {
+        assert!(matches!(parse_command(&name), Ok(Some(_))), "{name}");
     }
 }
 
 #[test]
 fn an_unknown_command_is_told_what_it_resembles() {
-    let wrong = |text| command(text).expect_err("there is no such command");
+    let wrong = |text| parse_command(text).expect_err("there is no such command");
     assert_eq!(wrong(":clas X"), "there is no command `:clas`: did you mean `:class`?");
     assert_eq!(wrong(":"), "there is no command `:`: `:help` lists them");
 }
@@ -20,7 +20,7 @@ fn an_unknown_command_is_told_what_it_resembles() {
 #[test]
 fn the_location_of_a_class_stands_behind_it() {
     let parts = |text| {
-        let (class, location) = place(text, 2..text.len());
+        let (class, location) = split_class_and_location(text, 2..text.len());
         (text.get(class).unwrap_or_default().trim(), location)
     };
     assert_eq!(parts(":c f o (X)"), ("f o (X)", None));

@@ -63,7 +63,7 @@ impl Session {
         output.read_to_string(&mut verdicts).expect("the simulator writes text");
         let status = child.wait().expect("a child can be waited for");
         assert!(matches!(status.code(), Some(0 | 1)), "{status}: {verdicts}");
-        assert!(verdicts.contains(" 0 faults"), "{verdicts}");
+        assert!(verdicts.contains(" 0 run-time errors"), "{verdicts}");
         verdicts
     }
 
@@ -120,12 +120,15 @@ impl Session {
         true
     }
 
-    /// Tells a lie, unless it needs a signature that no liar has received.
+    /// Tells a lie, unless it needs a signature that no Byzantine node has received.
     fn lie(&mut self, arguments: &str) -> bool {
         let (head, body) = arguments.split_once(": ").expect("a lie has a body");
         let answer = self.ask(&format!("lie {head}: {}{body}", self.definitions));
         let is_told = answer.starts_with("step ");
-        assert!(is_told || answer.starts_with("no liar has received"), "{arguments}: {answer}");
+        assert!(
+            is_told || answer.starts_with("no Byzantine node has received"),
+            "{arguments}: {answer}"
+        );
         is_told
     }
 

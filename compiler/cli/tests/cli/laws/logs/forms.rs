@@ -65,7 +65,9 @@ fn spoil(events: &mut Vec<Event>, rng: &mut Rng) {
                 Event { host: "b", name: "has state", values: vec![("sum", 0)], open: None },
             );
         }
-        _ if let Some(open) = open.as_mut().filter(|_| rng.below(2) == 0) => {
+        _ if let Some(open) = open.as_mut()
+            && rng.below(2) == 0 =>
+        {
             let changed = rng.below(open.len() as u64 + 1) as usize;
             match open.get_mut(changed) {
                 Some((_, amount)) => *amount += 1_000,

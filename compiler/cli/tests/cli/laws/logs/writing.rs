@@ -399,7 +399,7 @@ impl Writer<'_> {
 
     /// A line that ends within a string: before its last value, or after it.
     fn shortened(&mut self, text: &str, key: &str) -> String {
-        let before = |mark: String| text.find(&mark).filter(|_| !text.contains("State"));
+        let before = |mark: String| if text.contains("State") { None } else { text.find(&mark) };
         match (before(format!("\"{key}\":")), before(format!(" {key}="))) {
             _ if self.rng.below(2) == 0 => format!("{text} note=\"a long te"),
             (_, Some(at)) => format!("{} note=\"a long te", &text[..at]),

@@ -33,11 +33,21 @@ impl Case {
         let Input { protocol, old, part, old_part } = &self.input;
         write("f.evml", &protocol.specification);
         write("f.toml", &protocol.configuration);
-        protocol.refined.iter().for_each(|text| write("g.evml", text));
-        protocol.proofs.iter().for_each(|(name, text)| write(name, text));
-        old.iter().for_each(|text| write("old.evml", text));
-        part.iter().for_each(|text| write("part.evml", text));
-        old_part.iter().for_each(|text| write("old_part.evml", text));
+        for text in protocol.refined.iter() {
+            write("g.evml", text);
+        }
+        for (name, text) in protocol.proofs.iter() {
+            write(name, text);
+        }
+        for text in old.iter() {
+            write("old.evml", text);
+        }
+        for text in part.iter() {
+            write("part.evml", text);
+        }
+        for text in old_part.iter() {
+            write("old_part.evml", text);
+        }
         self
     }
 

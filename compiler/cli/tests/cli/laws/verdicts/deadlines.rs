@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use evc_deployment::machines;
+use evc_deployment::install_interpreted;
 use evc_interp::{Machine, Message};
 use evc_random::{Protocol, add_leases};
 use evc_runtime::rng::Rng;
@@ -43,7 +43,8 @@ pub fn simulations(case: &Case) -> Compared<Vec<String>> {
     let config = &deployment.config;
     let program = verification.program()?;
     let schema = program.schema();
-    let nodes = machines(&program, config.internal()).map_err(|error| told(error.into()))?;
+    let nodes =
+        install_interpreted(&program, config.internal()).map_err(|error| told(error.into()))?;
     let locs: Vec<Loc> = config.internal().collect();
     let go = |n| schema.message(&Header::new(["go"]), &Value::Int(n));
     let inputs = [0, 1].map(|n| go(n).expect("each protocol has this input"));
@@ -136,7 +137,7 @@ fn follow<'s>(
                 _ => continue,
             },
         };
-        state = choice.and_then(|choice| system.take(&state, &choice)).ok_or(step)?.state;
+        state = choice.and_then(|choice| system.take_choice(&state, &choice)).ok_or(step)?.state;
     }
     Ok(count)
 }

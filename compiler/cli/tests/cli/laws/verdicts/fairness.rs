@@ -210,7 +210,8 @@ impl Table {
                 && self.is_fair(states, &taken, stopped)
                 && states.iter().all(reaches_all)
         };
-        let mut stops = (0..self.nodes).filter(|_| self.may_stop).map(Some).chain([None]);
+        let stoppable = if self.may_stop { self.nodes } else { 0 };
+        let mut stops = (0..stoppable).map(Some).chain([None]);
         stops.any(|stopped| sets.iter().any(|states| is_home(states, stopped)))
     }
 

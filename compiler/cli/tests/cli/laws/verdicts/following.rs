@@ -160,8 +160,8 @@ fn follow_with_mixed_runs(
     options: &[&str],
 ) -> Compared<Report> {
     let arguments: Arguments = parse(["verify".to_owned()].into_iter().chain(case.words(options)));
-    let settings = &arguments.settings();
-    let selection = &arguments.selection();
+    let settings = &arguments.to_settings();
+    let selection = &arguments.claim_selection();
     verify::follow(deployment, settings, selection, &arguments.follow, &Plain, |_| Ok(()))
         .map_err(told)
 }

@@ -99,10 +99,10 @@ fn compare_with_queues(case: &Case) -> Compared<Vec<String>> {
 
     let claiming = calm.with_text(with_claims_on_queues(calm.text(), &queues));
     let reference = Verification::new(&case.variant(claiming, "queues"), &[])?.reference;
-    let first_messages = deployment.first_messages(&reference).expect("the runs have begun");
+    let first_messages = deployment.reference_messages(&reference).expect("the runs have begun");
     for (trace, queue) in &ends {
         let run = Run::of(trace).expect("it was simulated").among(deployment.config.internal());
-        let run = run.beginning_with(first_messages.clone()).ended(BTreeSet::new());
+        let run = run.with_initial_messages(first_messages.clone()).ended(BTreeSet::new());
         let own = queues.binary_search(&queue).expect("each queue is listed");
         // The claim about another queue shows that the comparison can fail.
         for index in [own, (own + 1) % queues.len()] {

@@ -60,7 +60,7 @@ fn truth(case: &Case, Stateful { nodes, forbidden, .. }: Stateful) -> Compared<&
         program_cache: None,
         upgrade: None,
     };
-    let (system, _) = setup.system(None).map_err(|error| error.to_string())?;
+    let (system, _) = setup.build_system(None).map_err(|error| error.to_string())?;
     let holds = move |state: &State<DifferentialProcess>| {
         let value = |node: &str| {
             let variables = state.process(Loc::new(node)).expect("it has a process").state();

@@ -72,7 +72,7 @@ pub fn twins(case: &Case) -> Compared<Vec<String>> {
     let analysis =
         evc_driver::analyse_with_proof(&Disk, &case.path("f.evml"), &case.path("f.proof"), proof);
     let analysis = analysis.expect("the files are there");
-    assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{:#?}", analysis.diagnostics);
     let Analysis { hir, sources, file, included, .. } = &analysis;
     let task = Task { hir, sources, file: *file, proof: included.last().copied(), selected };
     let solver = &mut Solver::start(Program::Z3).expect("the test has found it");

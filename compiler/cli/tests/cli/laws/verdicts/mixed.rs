@@ -20,7 +20,7 @@ pub fn monitors(case: &Case) -> Compared<Vec<String>> {
     verification.scope.bounds.mixing.runs = Some(1);
     verification.scope.bounds.mixing.calm_steps = CALM_STEPS;
     let reference = verification.reference.clone();
-    let first_messages = verification.scope.deployment.first_messages(&reference);
+    let first_messages = verification.scope.deployment.reference_messages(&reference);
     let first_messages = first_messages.map_err(|error| told(error.into()))?;
     let mut words = Vec::new();
     for claim in verification.claims.clone() {
@@ -45,7 +45,7 @@ pub fn monitors(case: &Case) -> Compared<Vec<String>> {
             let findings = search(Share::All)?;
             let nodes = verification.scope.deployment.config.internal();
             let run = Run::of(&trace).expect("it was simulated").among(nodes).with_cut(true);
-            let run = run.beginning_with(first_messages.clone());
+            let run = run.with_initial_messages(first_messages.clone());
             let is_violated = matches!(reference.judge(&run, &[claim])[..], [Verdict::Violated(_)]);
             let is_cut = verification.scope.bounds.seconds_max.is_some()
                 && findings.mixed.is_some_and(|counts| counts.runs == 0);

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use evc_api::{Error, Result};
-use evc_deployment::{Client, Deployment, machines};
+use evc_deployment::{Client, Deployment, install_interpreted};
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_reference::{Claim, Reference, Run, Vacuity, Verdict};
 use evc_runtime::rng::Rng;
@@ -67,7 +67,9 @@ impl<'a> Runs<'a> {
         let mut is_whole = deployment.liars.is_empty() && network.duplicate != Network::ANY;
         is_whole &= deployment.configuration.clients.iter().all(|client| client.times.is_some());
         let mut next = 0;
-        while let Some(run) = all.get(next).filter(|_| all.len() <= RUNS_MAX).cloned() {
+        while all.len() <= RUNS_MAX
+            && let Some(run) = all.get(next).cloned()
+        {
             for own in run.moves() {
                 let after = run.after(own)?;
                 is_whole &= after.is_some();
@@ -212,7 +214,7 @@ impl<'a> Player<'a> {
             Delays::Timed => Schedule::Timed,
         };
         let options = Options { schedule, ..Options::calm(config.boot) };
-        let nodes = machines(program, config.internal())?;
+        let nodes = install_interpreted(program, config.internal())?;
         let mut world = World::new(program.schema(), nodes, config.external().collect(), options);
         for ((to, msg), at) in
             deployment.messages(&program.schema())?.into_iter().zip(deployment.arrivals())
@@ -220,7 +222,9 @@ impl<'a> Player<'a> {
             world.post_after(*at.start(), to, msg);
         }
         let mut clients = deployment.clients(&program.schema())?;
-        clients.iter_mut().for_each(|client| client.times = client.times.or(Some(REPETITIONS)));
+        for client in clients.iter_mut() {
+            client.times = client.times.or(Some(REPETITIONS));
+        }
         network.duplicate = network.duplicate.min(REPETITIONS);
         network.lies = if deployment.liars.is_empty() { 0 } else { network.lies.min(REPETITIONS) };
         let stops = stops.clone();
@@ -263,11 +267,11 @@ impl<'a> Player<'a> {
 
     /// The run so far, as the definition represents it.
     fn run(&self, reference: &Reference) -> Run {
-        let first_messages = self.deployment.first_messages(reference);
+        let first_messages = self.deployment.reference_messages(reference);
         Run::of(&self.trace())
             .expect("it was simulated")
             .among(self.deployment.config.internal())
-            .beginning_with(first_messages.expect("the run has begun with them"))
+            .with_initial_messages(first_messages.expect("the run has begun with them"))
     }
 
     /// Whether some moment of the run is outside the bound.
@@ -281,8 +285,11 @@ impl<'a> Player<'a> {
     /// The nodes at which something has to happen in the end.
     fn waiting(&self) -> BTreeSet<Loc> {
         let is_fair = self.deployment.analysis.hir.messages.iter().any(|message| message.is_fair());
-        let acting = self.world.offered().into_iter().filter(|_| is_fair).map(|own| own.at);
-        self.deliverable().iter().map(|own| own.to).chain(acting).collect()
+        let mut waiting: BTreeSet<Loc> = self.deliverable().iter().map(|own| own.to).collect();
+        if is_fair {
+            waiting.extend(self.world.offered().into_iter().map(|own| own.at));
+        }
+        waiting
     }
 
     /// The possible next steps.
@@ -299,9 +306,10 @@ impl<'a> Player<'a> {
             let is_on = |link: &[Loc; 2]| {
                 own.from.is_some_and(|from| link.contains(&from) && link.contains(&own.to))
             };
-            match is_remote && self.deployment.environment.cuts.iter().any(is_on) {
-                true => moves.push(Move::Cut(own.message)),
-                false => moves.extend((drop > 0 && is_remote).then_some(Move::Lose(own.message))),
+            if is_remote && self.deployment.environment.cuts.iter().any(is_on) {
+                moves.push(Move::Cut(own.message))
+            } else {
+                moves.extend((drop > 0 && is_remote).then_some(Move::Lose(own.message)))
             }
             moves.extend(
                 (duplicate > 0 && is_remote && !is_linked).then_some(Move::Repeat(own.message)),

@@ -115,7 +115,9 @@ pub fn cover() -> Vec<Drawn> {
     missing.retain(|pair| !REFUSED.contains(pair));
     let mut cover = Vec::new();
     while !missing.is_empty() {
-        drawn.iter_mut().for_each(|(_, own)| own.retain(|pair| missing.contains(pair)));
+        for (_, own) in drawn.iter_mut() {
+            own.retain(|pair| missing.contains(pair));
+        }
         let (best, own) = drawn.iter().max_by_key(|(_, own)| own.len()).expect("some are drawn");
         assert!(!own.is_empty(), "no instance of a law has these pairs: {missing:?}");
         missing.retain(|pair| !own.contains(pair));

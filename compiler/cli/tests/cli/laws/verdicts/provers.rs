@@ -54,7 +54,7 @@ fn judgements(case: &Case, file: &str, text: &str) -> Compared<Vec<Judgement>> {
     let analysis =
         evc_driver::analyse_with_proof(&Disk, &case.path("f.evml"), &case.path(file), text);
     let analysis = analysis.expect("the files are there");
-    assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+    assert!(analysis.has_no_errors(), "{:#?}", analysis.diagnostics);
     let Analysis { hir, sources, file, included, .. } = &analysis;
     let task = Task { hir, sources, file: *file, proof: included.last().copied(), selected: &[] };
     let solver = &mut Solver::start(Program::Z3).expect("the test has found it");

@@ -112,7 +112,7 @@ impl Searches<'_> {
         }
         options.extend(claims.iter().map(|claim| format!(" --only {}", claim.name)));
         let asked: Vec<Claim> = claims.iter().map(|claim| self.claim(claim)).collect();
-        let fault = self.explored.fault.filter(|_| faults == Faults::Violations);
+        let fault = if faults == Faults::Violations { self.explored.fault } else { None };
         let findings = self.verification.search(&asked);
         let words = findings.and_then(|findings| self.check(claims, fault, &findings));
         words.map_err(|difference| {

@@ -66,11 +66,12 @@ fn report(case: &Case, is_scenario: bool) -> Compared<Report> {
     let arguments: Arguments = parse(["verify".to_owned()].into_iter().chain(case.words(&[])));
     let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
     let deployment = &specification.configure(case.path("f.toml")).map_err(told)?;
-    let settings = &arguments.settings();
-    let all = arguments.selection();
-    let selection: Selection = match is_scenario {
-        true => all.scenarios(deployment, settings).pop().expect("it has the claim"),
-        false => all,
+    let settings = &arguments.to_settings();
+    let all = arguments.claim_selection();
+    let selection: Selection = if is_scenario {
+        all.scenarios(deployment, settings).pop().expect("it has the claim")
+    } else {
+        all
     };
     verify_selected(deployment, settings, &selection, &Plain, |_| Ok(())).map_err(told)
 }

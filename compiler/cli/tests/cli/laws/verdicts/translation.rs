@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_claims::{Automaton, Formula, NEW_COLOUR, Observed, Refused, Samples, Seen, Truth};
-use evc_deployment::{Deployment, machines};
+use evc_deployment::{Deployment, install_interpreted};
 use evc_lower::observe::Observation;
 use evc_reference::{Claim, Output, Reference, Run, Verdict};
 use evc_runtime::trace::{Record, Summary, Trace};
@@ -117,24 +117,26 @@ fn observe(
     let program = deployment.program(&system).expect("it fits");
     let schema = program.schema();
     let declared = deployment.analysis.hir.messages.len();
-    let nodes = machines(&program, deployment.config.internal()).expect("they were simulated");
+    let nodes =
+        install_interpreted(&program, deployment.config.internal()).expect("they were simulated");
     let steps = |trace: &Trace| {
         let mut nodes: BTreeMap<_, _> = nodes.iter().cloned().collect();
         let step = |record: &Record| {
             let mut effects = Effects::new();
             if let Some(Some(machine)) = nodes.get_mut(&record.loc) {
-                let msg = match record.header == Header::boot() {
-                    true => schema.boot(),
-                    false => {
-                        schema.message(&record.header, &record.value).expect("it was received")
-                    }
+                let msg = if record.header == Header::boot() {
+                    schema.boot()
+                } else {
+                    schema.message(&record.header, &record.value).expect("it was received")
                 };
                 machine.step(msg, &mut effects).ok()?;
             }
             let mut values = vec![Vec::new(); observed.len()];
             for send in effects.drain() {
                 let class = send.msg.index.and_then(|own| (own as usize).checked_sub(declared));
-                class.into_iter().for_each(|class| values[class].push(send.msg.body.clone()));
+                if let Some(class) = class {
+                    values[class].push(send.msg.body.clone());
+                }
             }
             let outputs = record.sends.iter().filter(|send| send.external).map(|send| Output {
                 to: send.to,
@@ -159,7 +161,7 @@ fn decide<'t>(
 ) -> Result<Outcome, Refused> {
     let mut states: BTreeSet<State> = [(automaton.formula, BTreeMap::new())].into();
     for (record, seen) in steps {
-        let letter = automaton.letter(&seen)?;
+        let letter = automaton.letter_of_step(&seen)?;
         for (residual, before) in std::mem::take(&mut states) {
             let at = |place| before.get(&place).copied().unwrap_or(0);
             let sent = record.cause.map_or(0, |cause| at(Place::Sent(cause.event)));
@@ -171,13 +173,13 @@ fn decide<'t>(
             }
             let of_event = |loc| causes | at(Place::Location(loc));
             let residuals = match letter {
-                Some(letter) => automaton.after_coloured(residual, letter, of_event),
+                Some(letter) => automaton.coloured_successors(residual, letter, of_event),
                 None => [residual].into(),
             };
             let places: Vec<u64> = colours.values().copied().collect();
             for residual in residuals.iter() {
                 let (residual, renaming) =
-                    automaton.recoloured(*residual, &places).expect("runs are short");
+                    automaton.minimise_colours(*residual, &places).expect("runs are short");
                 let renamed = colours.iter().map(|(place, own)| (*place, renaming.apply(*own)));
                 states.insert((residual, renamed.collect()));
             }

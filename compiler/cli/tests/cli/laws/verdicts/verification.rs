@@ -41,7 +41,7 @@ impl Verification {
         let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
         let specification = arguments.overrides.apply(specification).map_err(told)?;
         let deployment = specification.configure(case.path("f.toml")).map_err(told)?;
-        let task = arguments.settings().resolve(&deployment, &host).map_err(told)?;
+        let task = arguments.to_settings().resolve(&deployment, &host).map_err(told)?;
         let mut scope = task.scope.cases().next().expect("there is a set of liars");
         // These searches end before they reach the usual threshold.
         scope.bounds.thresholds.saturation_states = case.seed % 2 * 10;

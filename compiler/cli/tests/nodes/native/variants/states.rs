@@ -34,8 +34,8 @@ async fn take_turns(site: &Site) {
         assert_eq!(node.end(), Some(0), "{}", node.log());
         assert!(!node.log().contains("takes over"), "{variant}: {}", node.log());
         let report = site.report();
-        let has_only_a_state =
-            report.contains("p1: the state after ") && report.contains(" 0 writes with events");
+        let has_only_a_state = report.contains("p1: the log is intact; it holds a snapshot after ")
+            && report.contains(" 0 batches of events");
         assert!(has_only_a_state, "{variant}: {report}");
     }
 }

@@ -62,23 +62,24 @@ impl Group {
         self.children.len() == self.stopped
     }
 
-    /// Adds a machine.
+    /// Adds `child` to the group and to its indexes.
     pub fn spawn(&mut self, child: Instance) {
-        self.file(&child, self.children.next());
+        self.add_to_indexes(&child, self.children.next());
         self.children.push(child);
     }
 
-    /// Adds a machine to the indexes.
-    fn file(&mut self, child: &Instance, place: usize) {
+    /// Adds `child`, which is in slot `place`, to the indexes.
+    fn add_to_indexes(&mut self, child: &Instance, place: usize) {
         for keyed in self.keyed.iter_mut().filter(|keyed| keyed.kind == child.kind) {
-            keyed.index.add(key(child, &keyed.args), place);
+            keyed.index.add(machine_key(child, &keyed.args), place);
         }
     }
 
-    /// Lets the machines handle an event, oldest first, except those that have already done so.
+    /// Passes `event` to the machines, oldest first, except the machines that have already handled
+    /// it.
     ///
     /// # Errors
-    /// The first fault. The machines after the one that faulted have not handled the event.
+    /// The first run-time error. The machines after the one that failed have not handled the event.
     pub fn step(
         &mut self,
         kind: &GroupKind,
@@ -91,12 +92,12 @@ impl Group {
         if self.children.is_empty() {
             return Ok(());
         }
-        let concerned = self.concerned(kind, loc, event, from, pool)?;
+        let concerned = self.affected_machines(kind, loc, event, from, pool)?;
         let Self { children, touched, first_new, stopped, .. } = self;
         let mut handle = |place: usize, child: &mut Instance| {
             let event = Event { first: place >= *first_new, ..event };
             touched.push(place);
-            if !child.handle(event, true, out.lend(), pool)? {
+            if !child.handle_event(event, true, out.reborrow(), pool)? {
                 touched.pop();
             }
             *stopped += usize::from(child.stopped);
@@ -110,8 +111,9 @@ impl Group {
         }
     }
 
-    /// The machines that an event concerns; `None` if their keys do not determine that.
-    fn concerned(
+    /// Returns the slots, starting at `from`, of the machines that `event` may affect. Returns
+    /// `None` if their keys do not determine that.
+    fn affected_machines(
         &self,
         kind: &GroupKind,
         loc: Loc,
@@ -121,12 +123,12 @@ impl Group {
     ) -> Result<Option<SmallVec<[usize; 2]>>, Fault> {
         let mut found = SmallVec::new();
         for member in &kind.kinds {
-            let action = event.compiled.kind(*member).on(event.message);
+            let action = event.compiled.kind(*member).action_for(event.message);
             let Some(action) = action.filter(|action| !action.only_begins) else { continue };
             let Some((args, values)) = &action.key else { return Ok(None) };
             let wanted = |keyed: &&Keyed| keyed.kind == *member && keyed.args.iter().eq(args);
             let Some(keyed) = self.keyed.iter().find(wanted) else { return Ok(None) };
-            let key = self::values(action, values, loc, event, pool)?;
+            let key = self::event_key(action, values, loc, event, pool)?;
             let places = keyed.index.of(&key).iter();
             places.filter(|place| **place >= from).for_each(|place| found.push(*place));
         }
@@ -139,66 +141,77 @@ impl Group {
         Ok(Some(found))
     }
 
-    /// Commits an event that has not faulted anywhere, and removes machines that have halted.
+    /// Commits the current event, and removes the machines that have halted. Call it only if no
+    /// machine has failed.
     #[inline]
-    pub fn keep(&mut self) {
+    pub fn commit(&mut self) {
         if !self.touched.is_empty() {
-            self.keep_touched();
+            self.commit_touched();
         }
-        self.end();
+        self.reset_event_counters();
     }
 
-    fn keep_touched(&mut self) {
+    /// Commits the event in each machine that handled it, and removes the halted machines. Rebuilds
+    /// the indexes if the slots were compacted.
+    fn commit_touched(&mut self) {
         while let Some(place) = self.touched.pop() {
             match self.children.get_mut(place) {
                 Some(child) if child.stopped => {
-                    forget(&mut self.keyed, child, place);
+                    remove_from_indexes(&mut self.keyed, child, place);
                     self.children.delete(place);
                 }
-                Some(child) => child.keep(),
+                Some(child) => child.commit(),
                 None => {}
             }
         }
         if self.children.close() {
             let children = std::mem::take(&mut self.children);
-            self.keyed.iter_mut().for_each(|keyed| keyed.index.clear());
-            children.iter().enumerate().for_each(|(place, child)| self.file(child, place));
+            for keyed in &mut self.keyed {
+                keyed.index.clear();
+            }
+            children
+                .iter()
+                .enumerate()
+                .for_each(|(place, child)| self.add_to_indexes(child, place));
             self.children = children;
         }
     }
 
-    /// Rolls an event back.
-    pub fn undo(&mut self) {
+    /// Rolls back the current event, and removes the machines that it spawned.
+    pub fn roll_back(&mut self) {
         for place in std::mem::take(&mut self.touched) {
             if let Some(child) = self.children.get_mut(place) {
-                child.undo();
+                child.roll_back();
             }
         }
         let first = self.first_new;
         let new: Vec<_> = self.children.truncate(first).collect();
-        (first..).zip(&new).for_each(|(place, child)| forget(&mut self.keyed, child, place));
-        self.end();
+        (first..)
+            .zip(&new)
+            .for_each(|(place, child)| remove_from_indexes(&mut self.keyed, child, place));
+        self.reset_event_counters();
     }
 
-    fn end(&mut self) {
+    fn reset_event_counters(&mut self) {
         (self.first_new, self.first_left, self.stopped) = (self.children.next(), 0, 0);
     }
 }
 
 /// Removes a machine from the indexes.
-fn forget(keyed: &mut [Keyed], child: &Instance, place: usize) {
+fn remove_from_indexes(keyed: &mut [Keyed], child: &Instance, place: usize) {
     for keyed in keyed.iter_mut().filter(|keyed| keyed.kind == child.kind) {
-        keyed.index.remove(&key(child, &keyed.args), place);
+        keyed.index.remove(&machine_key(child, &keyed.args), place);
     }
 }
 
-/// The values of some of a machine's arguments.
-fn key(child: &Instance, args: &[usize]) -> Key {
+/// Returns the index key of `child`: the values of its arguments at the positions `args`.
+fn machine_key(child: &Instance, args: &[usize]) -> Key {
     args.iter().filter_map(|arg| child.vars.get(*arg).cloned()).collect()
 }
 
-/// The values that a machine's arguments must have for an event to concern it.
-fn values(
+/// Evaluates the key expressions `values` of `action` on the event's message. The event affects
+/// only machines whose arguments equal the result.
+fn event_key(
     action: &Action,
     values: &[Code<Value>],
     loc: Loc,
@@ -206,14 +219,14 @@ fn values(
     pool: &mut Pool,
 ) -> Result<Key, Fault> {
     let scratch = pool.take(action.locals, 0);
-    let mut frame = Frame::closed(event, loc, &[], scratch, pool);
+    let mut frame = Frame::without_effects(event, loc, &[], scratch, pool);
     frame.bind(&action.pattern, &event.message.body);
     let mut key = Key::new();
     for value in values {
         key.push(value(&mut frame)?);
     }
     let scratch = frame.scratch;
-    pool.give(scratch);
+    pool.recycle(scratch);
     Ok(key)
 }
 

@@ -1,7 +1,8 @@
-//! Evaluates convergences: what holds from some time on.
+//! Evaluates convergence properties, which say what holds from some time on.
 //!
-//! A run that has ended stays as it is, so its last states decide. They are the values that the
-//! class would have if each location had one more event, which the class does not observe.
+//! A run that has ended no longer changes, so its last states decide the property. They are the
+//! values that the class would have if each location had one more event, which the class does not
+//! observe.
 
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Expr, LocalId};
@@ -19,36 +20,42 @@ use crate::stack;
 type Standing = (Loc, Bag);
 
 impl<'a> Judge<'a> {
-    /// `P` for the last values at each location, or `R` for those at each two locations.
-    pub(super) fn last_values(&mut self, applied: &Applied, tally: &mut Tally) -> Decided<()> {
+    /// Checks a convergence property on the final values: at each location, or at each pair of
+    /// locations if the property has two patterns.
+    pub(super) fn check_convergence(
+        &mut self,
+        applied: &Applied,
+        tally: &mut Tally,
+    ) -> Decided<()> {
         let states = match &self.states {
             Some(moment) => moment.values_of_only_class(),
-            None => self.at_the_end(&applied.class)?,
+            None => self.final_values(&applied.class)?,
         };
         for (at, first) in &states {
             if applied.property.second.is_none() {
-                self.relate(applied, &[(*at, first.clone())], tally)?;
+                self.check_combinations(applied, &[(*at, first.clone())], tally)?;
                 continue;
             }
             for second in states.iter().filter(|(other, _)| other != at) {
-                self.relate(applied, &[(*at, first.clone()), second.clone()], tally)?;
+                self.check_combinations(applied, &[(*at, first.clone()), second.clone()], tally)?;
             }
         }
         Ok(())
     }
 
-    /// Refuses a variable that ranges over events if only the states of a run are known.
+    /// Rejects a `variable` that ranges over events, if only the states of the run are known.
     pub(in crate::judge) fn check_events_known(&self, variable: LocalId) -> Decided<()> {
         let hir = &self.reference.program.hir;
         let is_event = |view: View<'_>| matches!(view, View::Con(Con::Event, _));
-        match self.states.is_some() && hir.types.any(hir[variable].scheme.ty, &is_event) {
-            true => Err(Trouble::Unknown),
-            false => Ok(()),
+        if self.states.is_some() && hir.types.any_part(hir[variable].scheme.ty, &is_event) {
+            Err(Trouble::Unknown)
+        } else {
+            Ok(())
         }
     }
 
-    /// Evaluates the body for the values at one or two locations.
-    fn relate(
+    /// Checks the property's body for every combination of the values at one or two locations.
+    fn check_combinations(
         &mut self,
         applied: &Applied,
         standings: &[Standing],
@@ -61,7 +68,7 @@ impl<'a> Judge<'a> {
             let mut longer = Vec::new();
             for (env, chosen) in &choices {
                 for value in bag.iter() {
-                    let env = self.reference.bind(pattern, value.clone(), env.clone())?;
+                    let env = self.reference.bind_pattern(pattern, value.clone(), env.clone())?;
                     longer.push((env, [&chosen[..], &[(*loc, value.clone())]].concat()));
                 }
             }
@@ -69,31 +76,33 @@ impl<'a> Judge<'a> {
         }
         for (env, chosen) in choices {
             if tally.violation.is_none() && self.is_violated(property, &env, tally)? {
-                self.blame_states(applied, &chosen, tally);
+                self.record_final_violation(applied, &chosen, tally);
                 tally.assignment = Assignment { env, quantified: self.counterexample.clone() };
             }
         }
         Ok(())
     }
 
-    /// The values of a class after the last event, at each location with a process.
-    fn at_the_end(&mut self, class: &Part) -> Decided<Vec<Standing>> {
+    /// Returns the values of `class` after the last event, at each location that runs a process.
+    fn final_values(&mut self, class: &Part) -> Decided<Vec<Standing>> {
         let running = self.running_at_the_end()?.into_iter();
-        running.map(|(loc, received)| Ok((loc, self.after(class, loc, received)?))).collect()
+        running
+            .map(|(loc, received)| Ok((loc, self.values_after_messages(class, loc, received)?)))
+            .collect()
     }
 
     /// Returns the locations at which a process runs after the last event, each with the messages
-    /// that it has received. Fails if the run has to go on.
+    /// that it has received. Fails if the run has not ended.
     pub(super) fn running_at_the_end(&self) -> Decided<Vec<(Loc, &'a [Msg])>> {
-        if self.run.pending() > 0 {
-            return Err(Trouble::Unfinished(self.run.pending()));
+        if self.run.pending_messages() > 0 {
+            return Err(Trouble::Unfinished(self.run.pending_messages()));
         }
         let mut running = Vec::new();
-        for (loc, received) in self.run.at_the_end() {
-            if Past::new(loc).install(self.reference)? {
+        for (loc, received) in self.run.nodes_running_at_end() {
+            if Past::new(loc).install_and_check_absent(self.reference)? {
                 continue;
             }
-            if !self.run.is_ended() && self.goes_on(loc, received)? {
+            if !self.run.is_ended() && self.offers_fair_action(loc, received)? {
                 return Err(Trouble::Unfinished(0));
             }
             running.push((loc, received));
@@ -101,65 +110,75 @@ impl<'a> Judge<'a> {
         Ok(running)
     }
 
-    /// Whether a process offers a fair action after these messages, so that the run cannot end.
-    fn goes_on(&self, loc: Loc, received: &[Msg]) -> Decided<bool> {
+    /// Returns whether the process at `loc` offers a fair action after the messages `received`, in
+    /// which case the run cannot end there.
+    fn offers_fair_action(&self, loc: Loc, received: &[Msg]) -> Decided<bool> {
         let reference = self.reference;
         if !reference.program.hir.messages.iter().any(|message| message.is_fair()) {
             return Ok(false);
         }
         let mut past = Past::new(loc);
         for msg in received {
-            stack::spend(WORK_OF_CLASS);
+            stack::spend_work(WORK_OF_CLASS);
             past.receive(reference, msg.clone())?;
         }
         let offers = if past.halted { Vec::new() } else { past.offers(reference)? };
         Ok(offers.iter().any(|offer| reference.program.hir[offer.message].is_fair()))
     }
 
-    /// The values that a class would have after these messages at an event that it does not
-    /// observe.
-    fn after(&self, class: &Part, loc: Loc, received: &[Msg]) -> Decided<Bag> {
+    /// Returns the values that `class` would have at `loc` after the messages `received`, at one
+    /// more event that it does not observe.
+    fn values_after_messages(&self, class: &Part, loc: Loc, received: &[Msg]) -> Decided<Bag> {
         // No class observes the message with which a node boots.
         let nothing = Msg { header: Header::boot(), body: Value::Unit, authentic: false };
-        let mut past = Past::of(loc, [received, &[nothing]].concat());
-        let order = past.order();
+        let mut past = Past::with_events(loc, [received, &[nothing]].concat());
+        let order = past.full_order();
         let count = past.len();
         let mut here = Here { reference: self.reference, past: &mut past };
         let mut last: Bag = [].into();
         for e in 0..count {
-            stack::spend(WORK_OF_CLASS);
-            last = here.class(class, &order, e)?;
+            stack::spend_work(WORK_OF_CLASS);
+            last = here.class_values(class, &order, e)?;
         }
         Ok(last)
     }
 
-    /// Stores a violation by values at some locations. Each value is shown at the last event of its
-    /// location; if the location has no events, the value is the initial one.
-    fn blame_states(&self, applied: &Applied, chosen: &[(Loc, Meaning)], tally: &mut Tally) {
+    /// Records in `tally` a violation by the `chosen` values. Each value is shown at the last event
+    /// of its location; if the location has no events, the value is the initial one.
+    fn record_final_violation(
+        &self,
+        applied: &Applied,
+        chosen: &[(Loc, Meaning)],
+        tally: &mut Tally,
+    ) {
         let Applied { property, env, .. } = applied;
         let bound = property.variables.iter();
-        let bound = bound.filter_map(|id| Some(self.variable(*id, &env.get(*id)?)));
+        let bound = bound.filter_map(|id| Some(self.show_variable(*id, &env.get(*id)?)));
         let mut violation = Violation { variables: bound.collect(), ..Violation::default() };
         let texts = [&property.text.first, &property.text.second];
         for (text, (loc, value)) in texts.into_iter().zip(chosen) {
-            match self.run.last_at(*loc) {
+            match self.run.last_event_at(*loc) {
                 Some(at) => {
-                    violation.sightings.push(self.sighting(at, text, value, &property.class));
+                    violation.sightings.push(self.make_sighting(at, text, value, &property.class));
                 }
                 None => {
-                    let shown = self.shown(value, element(self, &property.class), property.span);
+                    let shown = self.show_value(
+                        value,
+                        class_element_type(self, &property.class),
+                        property.span,
+                    );
                     violation.variables.push((format!("{text} at {loc}"), shown));
                 }
             }
         }
-        let others = self.counterexample.iter().map(|(id, value)| self.variable(*id, value));
+        let others = self.counterexample.iter().map(|(id, value)| self.show_variable(*id, value));
         violation.variables.extend(others);
         tally.violation = Some((0, violation));
     }
 }
 
 /// The type of the values of a class.
-pub(super) fn element(judge: &Judge<'_>, class: &Expr) -> TyId {
+pub(super) fn class_element_type(judge: &Judge<'_>, class: &Expr) -> TyId {
     match judge.reference.program.hir.types.view(class.ty) {
         View::Con(Con::Class, [element]) => *element,
         _ => class.ty,

@@ -1,27 +1,27 @@
-//! Evaluates global properties: what the values of several nodes, and the undelivered messages,
-//! satisfy at every moment, at some moment, or in the end.
+//! Evaluates global properties. They state what the values of several nodes and the undelivered
+//! messages satisfy at every moment, at some moment, or at the end.
 //!
-//! A moment is a *cut*: for each node, a number of changes in its [timeline](Timeline), such that
-//! no later change is known to precede one of these.
+//! A moment is a consistent *cut*: a prefix of each node's [timeline](Timeline), such that no
+//! change outside the cut is known to precede a change inside it.
 //!
 //! The cuts of a simulated run form one sequence. A log leaves the order of some events open, so
-//! its run may have taken several paths through the cuts. It violates an invariant if each path has
-//! a cut that does, and the verdict is unknown if only some do (R. Cooper, K. Marzullo, "Consistent
-//! detection of global predicates", 1991).
+//! its run may have taken several paths through the cuts. The run violates an invariant if every
+//! path has a violating cut, and the verdict is unknown if only some paths do (R. Cooper, K.
+//! Marzullo, "Consistent detection of global predicates", 1991).
 //!
-//! A composition may include a *foreign* state: one that a node does not run, although the node
-//! handles its messages. Such a state is computed from these messages. A reader may also expect it
-//! to keep its initial value, so a run gets a verdict only if both meanings give the same one.
+//! A composition may include a *foreign* state: a state that a node does not run, although the node
+//! handles its messages. Such a state is computed from these messages. A reader may instead expect
+//! it to keep its initial value, so a run gets a verdict only if both interpretations agree.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_hir::{BinderRef, Property, PropertyKind};
 use evc_runtime::{Loc, Value};
 
-use super::convergence::element;
+use super::convergence::class_element_type;
 use super::timeline::{Change, Time, Timeline, are_equal};
 use super::{Applied, Tally};
-use crate::boundary::enter;
+use crate::boundary::import_value;
 use crate::judge::false_part::Assignment;
 use crate::judge::proposition::Truth;
 use crate::judge::{Decided, Judge, Trouble, Violation};
@@ -37,56 +37,58 @@ const WORK_OF_CUT: u64 = 20;
 const UNKNOWN_MESSAGES: &str = "a log does not show which messages were undelivered at each moment: \
                                 check it with `evc sim` or `evc verify`";
 
-/// All that a property reads in a run.
+/// Everything that a global property reads in a run.
 struct History<'h> {
     timelines: Vec<Timeline>,
-    /// The undelivered messages, in the order of their steps. There are none without a binder.
+    /// The undelivered messages after each step that changes them. Empty if the property does not
+    /// bind them.
     undelivered: &'h [Undelivered],
 }
 
 impl History<'_> {
-    fn change(&self, (timeline, index): Position) -> (Loc, &Change) {
+    fn change_at(&self, (timeline, index): Position) -> (Loc, &Change) {
         let Timeline { node, changes } = self.timelines.get(timeline).expect("it is in a cut");
         (*node, changes.get(index).expect("it is in a cut"))
     }
 
-    /// Returns the messages that are undelivered after the latest of some changes.
+    /// Returns the messages that are undelivered after the latest change in `group`.
     fn undelivered_after(&self, group: &[Position]) -> &[Addressed] {
-        let times = group.iter().filter_map(|position| self.change(*position).1.time);
+        let times = group.iter().filter_map(|position| self.change_at(*position).1.time);
         let step = times.map(|time| time.step).max();
         let count = self.undelivered.partition_point(|undelivered| undelivered.since <= step);
         let latest = count.checked_sub(1).and_then(|index| self.undelivered.get(index));
         &latest.expect("a binder has the first messages").messages
     }
 
-    /// Returns the event since which a binder has had its values at a position. The later changes
-    /// up to there concern other binders, or messages.
-    fn event_of_values(&self, (timeline, mut index): Position, binder: usize) -> Option<usize> {
-        let values = |index| self.change((timeline, index)).1.values.get(binder);
+    /// Returns the event at which `binder` last changed its values, at or before the given
+    /// position. Any changes in between concern other binders, or messages.
+    fn last_changing_event(&self, (timeline, mut index): Position, binder: usize) -> Option<usize> {
+        let values = |index| self.change_at((timeline, index)).1.values.get(binder);
         while index > 0 && values(index - 1).zip(values(index)).is_some_and(are_equal) {
             index -= 1;
         }
-        self.change((timeline, index)).1.event
+        self.change_at((timeline, index)).1.event
     }
 }
 
-/// A change of a node: the index of its timeline, and its index there.
+/// Identifies a change of a node: the index of the timeline, and the index of the change in it.
 type Position = (usize, usize);
 
 /// For each timeline, the index of its current change.
 type Cut = Vec<usize>;
 
-/// A value of a node in a cut.
+/// A value that is chosen for one binder at one node in a cut.
 #[derive(Clone)]
 struct Chosen {
-    /// The index of its binder among those about states.
+    /// The index of the binder among the property's state binders.
     binder: usize,
     node: Loc,
     position: Position,
     value: Meaning,
 }
 
-/// Values that violate a property: its body is false for them, or true if it is a condition.
+/// Values that violate a property: they make its body false, or true if the property is a
+/// condition.
 struct Clash {
     chosen: Vec<Chosen>,
     /// The bag of each binder that is about undelivered messages.
@@ -94,22 +96,27 @@ struct Clash {
     assignment: Assignment,
 }
 
-/// The changes that were judged together, each group with its clash, if it has one.
+/// The groups of changes that have been checked, each with its violating values, if any.
 type Judged = BTreeMap<Vec<Position>, Option<Clash>>;
 
 impl Judge<'_> {
-    /// The body for the values of the nodes at each moment, or at the last one for a convergence.
-    pub(super) fn moments(&mut self, applied: &Applied, tally: &mut Tally) -> Decided<()> {
+    /// Checks a global property on the values of the nodes at each moment, or only at the last
+    /// moment for a convergence property.
+    pub(super) fn check_global_property(
+        &mut self,
+        applied: &Applied,
+        tally: &mut Tally,
+    ) -> Decided<()> {
         if let Some(moment) = self.states.clone() {
             let nodes = moment.nodes.into_iter();
             let timelines = nodes.map(|(node, values)| Timeline::constant(node, values)).collect();
             let undelivered = &[Undelivered { since: None, messages: moment.undelivered }];
             return self.judge_cuts(applied, &History { timelines, undelivered }, tally);
         }
-        let placed = self.place_binders(applied.property, &applied.env)?;
-        let undelivered = &self.undelivered(applied.property)?;
+        let placed = self.resolve_binders(applied.property, &applied.env)?;
+        let undelivered = &self.undelivered_history(applied.property)?;
         let steps: BTreeSet<u64> = undelivered.iter().filter_map(|it| it.since).collect();
-        let timelines = self.timelines(&placed, &steps)?;
+        let timelines = self.build_timelines(&placed, &steps)?;
         self.judge_history(applied, History { timelines, undelivered }, tally)?;
 
         let Some(foreign) = self.reference.foreign_states_of(&placed) else { return Ok(()) };
@@ -122,23 +129,27 @@ impl Judge<'_> {
         }
         tally.violation = None;
         outcome?;
-        Err(Trouble::Unplaced(foreign.refusal()))
+        Err(Trouble::Unplaced(foreign.rejection_reason()))
     }
 
-    /// Returns the undelivered messages that a property reads, after each of their changes.
-    fn undelivered(&self, property: &Property) -> Decided<Vec<Undelivered>> {
+    /// Returns the undelivered messages that `property` reads, after each step that changes them.
+    fn undelivered_history(&self, property: &Property) -> Decided<Vec<Undelivered>> {
         let headers = self.reference.undelivered_headers_of(property);
         if headers.is_empty() {
             return Ok(Vec::new());
         }
-        let changes = self.run.traffic().undelivered(&headers);
-        let Some(changes) = changes.filter(|_| !self.run.is_partially_ordered()) else {
+        let changes = if self.run.is_partially_ordered() {
+            None
+        } else {
+            self.run.traffic().undelivered_snapshots(&headers)
+        };
+        let Some(changes) = changes else {
             return Err(Trouble::Unplaced(UNKNOWN_MESSAGES.to_owned()));
         };
         let mut all = Vec::new();
         for undelivered in changes {
-            stack::spend(undelivered.messages.len() as u64);
-            if stack::is_spent() {
+            stack::spend_work(undelivered.messages.len() as u64);
+            if stack::is_out_of_work() {
                 return Err(Trouble::Spent);
             }
             all.push(undelivered);
@@ -146,7 +157,8 @@ impl Judge<'_> {
         Ok(all)
     }
 
-    /// Judges the moments of a run that a property is about.
+    /// Checks the property on every cut of `history`, or only on the last cut for a convergence
+    /// property.
     fn judge_history(
         &mut self,
         applied: &Applied,
@@ -157,7 +169,8 @@ impl Judge<'_> {
             return self.judge_cuts(applied, &history, tally);
         }
         self.running_at_the_end()?;
-        // A node that has stopped leaves the maps, but its events still count for the messages.
+        // A node that has stopped is left out of the maps, but its events still count for the
+        // undelivered messages.
         for Timeline { node, changes } in &mut history.timelines {
             if self.run.has_stopped(*node) {
                 changes.last_mut().expect("it has first values").values.fill([].into());
@@ -165,13 +178,14 @@ impl Judge<'_> {
         }
         let last_changes = history.timelines.iter().map(|timeline| timeline.changes.len() - 1);
         let end: Vec<Position> = last_changes.enumerate().collect();
-        if let Some(clash) = self.clash(applied, &history, &end, tally)? {
-            self.blame_values(applied, &history, clash, tally);
+        if let Some(clash) = self.find_clash(applied, &history, &end, tally)? {
+            self.record_clash(applied, &history, clash, tally);
         }
         Ok(())
     }
 
-    /// Judges the body for the values of the nodes in each cut.
+    /// Checks the property on the cuts of `history`, breadth first. Records a violation if every
+    /// path through the cuts violates it, and fails as undecided if only some paths do.
     fn judge_cuts(
         &mut self,
         applied: &Applied,
@@ -180,7 +194,7 @@ impl Judge<'_> {
     ) -> Decided<()> {
         let timelines = &history.timelines;
         let mut judged = Judged::new();
-        // Each cut comes with the only timeline in which it differs from one without a clash.
+        // Each cut is stored with the one timeline in which it differs from a non-violating cut.
         let mut cuts = BTreeMap::from([(vec![0; timelines.len()], None)]);
         let mut is_possible = false;
         while !cuts.is_empty() {
@@ -188,23 +202,23 @@ impl Judge<'_> {
             let mut violating = None;
             let mut has_path = false;
             for (cut, changed) in &cuts {
-                stack::spend(WORK_OF_CUT * cut.len() as u64);
-                if stack::is_spent() {
+                stack::spend_work(WORK_OF_CUT * cut.len() as u64);
+                if stack::is_out_of_work() {
                     return Err(Trouble::Spent);
                 }
-                let groups = groups(applied.property, cut, *changed);
-                match self.violating(applied, history, groups, &mut judged, tally)? {
+                let groups = groups_to_check(applied.property, cut, *changed);
+                match self.first_violating_group(applied, history, groups, &mut judged, tally)? {
                     Some(group) => violating = violating.or(Some(group)),
                     None => {
                         has_path = true;
-                        next.extend(self.successors(timelines, cut));
+                        next.extend(self.successor_cuts(timelines, cut));
                     }
                 }
             }
             if let Some(group) = violating {
                 if !has_path {
                     let clash = judged.remove(&group).flatten().expect("the group has a clash");
-                    self.blame_values(applied, history, clash, tally);
+                    self.record_clash(applied, history, clash, tally);
                     return Ok(());
                 }
                 is_possible = true;
@@ -214,15 +228,18 @@ impl Judge<'_> {
         if is_possible { Err(Gap::Time.into()) } else { Ok(()) }
     }
 
-    /// The cuts with one more change, each with the timeline of that change.
-    fn successors(&self, timelines: &[Timeline], cut: &Cut) -> Vec<(Cut, Option<usize>)> {
+    /// Returns the cuts that follow `cut` by one more change, each with the timeline of that
+    /// change.
+    fn successor_cuts(&self, timelines: &[Timeline], cut: &Cut) -> Vec<(Cut, Option<usize>)> {
         let time = |(node, (timeline, index)): (usize, (&Timeline, &usize))| {
             Some((node, timeline.changes.get(index + 1)?.time?))
         };
         let mut coming: Vec<_> = timelines.iter().zip(cut).enumerate().filter_map(time).collect();
         coming.sort_by_key(|(_, time)| time.step);
         let is_next = |(node, time): &&(usize, Time)| {
-            !coming.iter().any(|(other, then)| other != node && self.precedes(*then, *time))
+            !coming
+                .iter()
+                .any(|(other, then)| other != node && self.certainly_precedes(*then, *time))
         };
         let advanced = |node: usize| {
             let indexes = cut.iter().enumerate();
@@ -231,16 +248,18 @@ impl Judge<'_> {
         coming.iter().filter(is_next).map(|(node, _)| (advanced(*node), Some(*node))).collect()
     }
 
-    /// Whether a change is certainly earlier than one of another node.
-    fn precedes(&self, one: Time, other: Time) -> bool {
+    /// Returns whether the change at time `one` is certainly earlier than another node's change at
+    /// time `other`.
+    fn certainly_precedes(&self, one: Time, other: Time) -> bool {
         if !self.run.is_partially_ordered() {
             return one.step < other.step;
         }
         one.until.zip(other.from).is_some_and(|(until, from)| self.run.is_earlier(until, from))
     }
 
-    /// The first group of changes whose values make the body false.
-    fn violating(
+    /// Returns the first of `groups` whose values violate the property. Results are cached in
+    /// `judged`.
+    fn first_violating_group(
         &mut self,
         applied: &Applied,
         history: &History<'_>,
@@ -250,7 +269,7 @@ impl Judge<'_> {
     ) -> Decided<Option<Vec<Position>>> {
         for group in groups {
             if !judged.contains_key(&group) {
-                let clash = self.clash(applied, history, &group, tally)?;
+                let clash = self.find_clash(applied, history, &group, tally)?;
                 judged.insert(group.clone(), clash);
             }
             if judged.get(&group).is_some_and(Option::is_some) {
@@ -260,9 +279,10 @@ impl Judge<'_> {
         Ok(None)
     }
 
-    /// Returns values of a group of changes that violate the property. If a class has several
-    /// values at a node, the body has to hold for each choice, also to reach a condition.
-    fn clash(
+    /// Returns values of the changes in `group` that violate the property, if there are any. If a
+    /// class has several values at a node, the body must hold for every choice, both to satisfy a
+    /// claim and to reach a condition.
+    fn find_clash(
         &mut self,
         applied: &Applied,
         history: &History<'_>,
@@ -272,7 +292,7 @@ impl Judge<'_> {
         let property = applied.property;
         let bags = self.undelivered_bags(property, history, group)?;
         let mut reached = None;
-        for chosen in choices(property, history, group)? {
+        for chosen in value_combinations(property, history, group)? {
             let env = self.bind_choice(applied, &chosen, &bags)?;
             let is_clash = if property.is_claim() {
                 self.is_violated(property, &env, tally)?
@@ -300,7 +320,7 @@ impl Judge<'_> {
         tally: &mut Tally,
     ) -> Decided<bool> {
         tally.applies = true;
-        let truth = self.final_truth(true, &property.body, env);
+        let truth = self.final_truth_value(true, &property.body, env);
         self.counterexample.clear();
         match truth {
             Ok(Truth { holds: true, certain: true }) => return Ok(true),
@@ -310,7 +330,7 @@ impl Judge<'_> {
                 tally.truth.certain &= truth.certain;
             }
             Err(Trouble::Spent) => return Err(Trouble::Spent),
-            Err(trouble) => tally.add(trouble),
+            Err(trouble) => tally.record_trouble(trouble),
         }
         Ok(false)
     }
@@ -328,8 +348,8 @@ impl Judge<'_> {
             let ty = self.reference.hir()[message].ty;
             let mut elements = Vec::new();
             for it in history.undelivered_after(group).iter().filter(|it| it.header == *header) {
-                stack::spend(1);
-                let body = enter(self.reference, &it.body, ty).ok_or(Trouble::Unknown)?;
+                stack::spend_work(1);
+                let body = import_value(self.reference, &it.body, ty).ok_or(Trouble::Unknown)?;
                 elements.push(Meaning::tuple(vec![Meaning::Atom(Value::Loc(it.to)), body]));
             }
             bags.push(Meaning::Bag(elements.into()));
@@ -337,13 +357,14 @@ impl Judge<'_> {
         Ok(bags)
     }
 
-    /// Binds the patterns of a property to some chosen values, and to the `bags` of messages.
+    /// Binds the patterns of a property to the `chosen` values, and to the `bags` of undelivered
+    /// messages.
     fn bind_choice(&self, applied: &Applied, chosen: &[Chosen], bags: &[Meaning]) -> Decided<Env> {
         let property = applied.property;
         let mut env = applied.env.clone();
         if !property.kind.is_on_all() {
             for (pattern, it) in [&property.first].into_iter().chain(&property.second).zip(chosen) {
-                env = self.reference.bind(pattern, it.value.clone(), env)?;
+                env = self.reference.bind_pattern(pattern, it.value.clone(), env)?;
             }
             return Ok(env);
         }
@@ -352,17 +373,17 @@ impl Judge<'_> {
         };
         for (index, binder) in property.state_binders().enumerate() {
             let map = chosen.iter().filter(|it| it.binder == index).map(entry).collect();
-            env = self.reference.bind(binder.pattern, Meaning::Map(map), env)?;
+            env = self.reference.bind_pattern(binder.pattern, Meaning::Map(map), env)?;
         }
         for (binder, bag) in message_binders(property).zip(bags) {
-            env = self.reference.bind(binder.pattern, bag.clone(), env)?;
+            env = self.reference.bind_pattern(binder.pattern, bag.clone(), env)?;
         }
         Ok(env)
     }
 
-    /// Stores a violation by the values of some nodes. Each value is shown at the event that has
-    /// led to it, unless it is the node's first one.
-    fn blame_values(
+    /// Records the values of `clash` as the violation in `tally`. Each value is shown at the event
+    /// that produced it, unless it is the node's initial value.
+    fn record_clash(
         &self,
         applied: &Applied,
         history: &History<'_>,
@@ -371,12 +392,12 @@ impl Judge<'_> {
     ) {
         let Applied { property, env, .. } = applied;
         let bound = property.variables.iter();
-        let bound = bound.filter_map(|id| Some(self.variable(*id, &env.get(*id)?)));
+        let bound = bound.filter_map(|id| Some(self.show_variable(*id, &env.get(*id)?)));
         let mut violation = Violation { variables: bound.collect(), ..Violation::default() };
         let is_map = property.kind.is_on_all();
         let mut last_event = None;
         for (index, Chosen { binder, node, position, value }) in clash.chosen.iter().enumerate() {
-            let event = history.event_of_values(*position, *binder);
+            let event = history.last_changing_event(*position, *binder);
             let binder = property.state_binders().nth(*binder).expect("it has chosen a value");
             let name =
                 if index == 0 || is_map { binder.pattern_text } else { &property.text.second };
@@ -384,21 +405,25 @@ impl Judge<'_> {
             match event {
                 Some(at) => {
                     let name = if is_map { &placed } else { name };
-                    violation.sightings.push(self.sighting(at, name, value, binder.class));
+                    violation.sightings.push(self.make_sighting(at, name, value, binder.class));
                 }
                 None => {
-                    let shown = self.shown(value, element(self, binder.class), property.span);
+                    let shown = self.show_value(
+                        value,
+                        class_element_type(self, binder.class),
+                        property.span,
+                    );
                     violation.variables.push((placed, shown));
                 }
             }
             last_event = last_event.max(event);
         }
         for (binder, bag) in message_binders(property).zip(&clash.bags) {
-            let shown = self.shown(bag, binder.pattern.ty, property.span);
+            let shown = self.show_value(bag, binder.pattern.ty, property.span);
             violation.variables.push((binder.pattern_text.to_owned(), shown));
         }
         let quantified = clash.assignment.quantified.iter();
-        violation.variables.extend(quantified.map(|(id, value)| self.variable(*id, value)));
+        violation.variables.extend(quantified.map(|(id, value)| self.show_variable(*id, value)));
         tally.violation = Some((last_event.unwrap_or(0), violation));
         tally.assignment = clash.assignment;
     }
@@ -409,9 +434,9 @@ fn message_binders(property: &Property) -> impl Iterator<Item = BinderRef<'_>> {
     property.binders().filter(|binder| binder.undelivered.is_some())
 }
 
-/// Returns each choice of one value for each binder at each change of a group. A map leaves out the
-/// nodes without a value.
-fn choices(
+/// Returns every way to choose one value for each binder at each change in `group`. In a property
+/// `on all`, nodes without a value are left out.
+fn value_combinations(
     property: &Property,
     history: &History<'_>,
     group: &[Position],
@@ -419,13 +444,13 @@ fn choices(
     let mut choices: Vec<Vec<Chosen>> = vec![Vec::new()];
     for binder in 0..property.state_binders().count() {
         for &position in group {
-            let (node, change) = history.change(position);
+            let (node, change) = history.change_at(position);
             let values = change.values.get(binder).expect("a change has values for each binder");
             if property.kind.is_on_all() && values.is_empty() {
                 continue;
             }
-            stack::spend((choices.len() * values.len()) as u64);
-            if stack::is_spent() {
+            stack::spend_work((choices.len() * values.len()) as u64);
+            if stack::is_out_of_work() {
                 return Err(Trouble::Spent);
             }
             let chosen = |value: &Meaning| Chosen { binder, node, position, value: value.clone() };
@@ -438,9 +463,10 @@ fn choices(
     Ok(choices)
 }
 
-/// The groups of changes in a cut that the body is about: all together, or each pair. If only one
-/// timeline has `changed`, only its pairs are new.
-fn groups(property: &Property, cut: &Cut, changed: Option<usize>) -> Vec<Vec<Position>> {
+/// Returns the groups of changes in `cut` on which the body is evaluated: all changes together for
+/// a property `on all`, and otherwise each ordered pair. If only the timeline `changed` is new,
+/// only its pairs are returned.
+fn groups_to_check(property: &Property, cut: &Cut, changed: Option<usize>) -> Vec<Vec<Position>> {
     let positions = || cut.iter().copied().enumerate();
     if property.kind.is_on_all() {
         return vec![positions().collect()];

@@ -1,21 +1,22 @@
-//! Judges a claim about states in one moment of a system, of which a search knows nothing else.
+//! Checks a claim about states on a single global state, for a search that knows nothing else about
+//! the run.
 
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Value};
 
-use super::convergence::element;
-use crate::boundary::enter;
+use super::convergence::class_element_type;
+use crate::boundary::import_value;
 use crate::judge::{Claim, Judge, Obstacle, Verdict, WORK_MAX};
 use crate::meaning::Bag;
 use crate::run::Run;
 use crate::traffic::Addressed;
 use crate::{Reference, stack};
 
-/// The values at one node, for each binder of a claim that is about states. A binder that is about
-/// other nodes has none.
+/// The values at one node, for each state binder of a claim. A binder that does not cover this node
+/// has no values.
 pub type NodeValues = Vec<Vec<Value>>;
 
-/// The values that a claim reads in one moment.
+/// The values that a claim reads in one global state.
 #[derive(Clone)]
 pub(in crate::judge) struct Moment {
     /// The nodes, each with its values for each binder that is about states.
@@ -35,9 +36,9 @@ impl Moment {
 }
 
 impl Reference {
-    /// Checks a convergence or a global invariant for the values that its class has at some nodes,
-    /// as if they stayed so for ever. Quantifiers over infinite types try the values that occur in
-    /// `states` or in `messages`.
+    /// Checks a convergence property or a global invariant on `states`, the values of its class at
+    /// some nodes, as if they never changed again. Quantifiers over infinite types try the values
+    /// that occur in `states` or in `messages`.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///
@@ -53,8 +54,9 @@ impl Reference {
         self.judge_moment(claim, &nodes.collect::<Vec<_>>(), &[], messages)
     }
 
-    /// Like [`Self::judge_states`], for a head with any binders. `undelivered` has at least the
-    /// messages that the head names, sorted.
+    /// Checks `claim` on one global state, like [`Self::judge_states`], but allows any binders in
+    /// the claim's head. `undelivered` must be sorted, and contain at least the messages that the
+    /// head names.
     ///
     /// # Panics
     /// If the claim is about events, or a node lacks the values of a binder.
@@ -69,7 +71,7 @@ impl Reference {
         assert!(is_about_states, "other claims are about events");
         let Claim::Property(id) = claim else { unreachable!("it is a property") };
         let property = &self.program.hir[id];
-        stack::allow(WORK_MAX);
+        stack::set_work_limit(WORK_MAX);
         let as_message = |Addressed { header, body, .. }: &Addressed| Msg {
             header: header.clone(),
             body: body.clone(),
@@ -79,12 +81,13 @@ impl Reference {
             messages.iter().cloned().chain(undelivered.iter().map(as_message)).collect();
         let run = Run::excerpt(nodes.iter().map(|(node, _)| (*node, None)), &occurring);
         let mut judge = Judge::new(self, &run);
-        let types: Vec<_> = property.state_binders().map(|it| element(&judge, it.class)).collect();
+        let types: Vec<_> =
+            property.state_binders().map(|it| class_element_type(&judge, it.class)).collect();
         let mut moment = Moment { nodes: Vec::new(), undelivered: undelivered.to_vec() };
         for (node, values) in nodes {
             assert_eq!(values.len(), types.len(), "a node has values for each binder");
             let bag = |(values, ty): (&Vec<Value>, &_)| -> Option<Bag> {
-                values.iter().map(|value| enter(self, value, *ty)).collect()
+                values.iter().map(|value| import_value(self, value, *ty)).collect()
             };
             let Some(bags) = values.iter().zip(&types).map(bag).collect() else {
                 return Verdict::NotEvaluated(Obstacle::Unknown);
@@ -93,6 +96,6 @@ impl Reference {
         }
         judge.states = Some(moment);
         judge.is_excerpt = true;
-        judge.claim(claim)
+        judge.judge_claim(claim)
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the nodes that the binders of a global property are about, and their first values.
+//! Finds the nodes that each binder of a global property covers, and their initial values.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use evc_base::Span;
 use evc_hir::{BinderRef, Property};
 use evc_runtime::{Loc, Value};
 
-use super::convergence::element;
+use super::convergence::class_element_type;
 use crate::judge::{Claim, Decided, Judge, Obstacle, Trouble, WORK_MAX};
 use crate::meaning::{Bag, Env, Part};
 use crate::past::{Here, Past};
@@ -17,7 +17,7 @@ use crate::{Reference, stack};
 /// The nodes of a binder, each with the placement of its class.
 type Nodes = BTreeMap<Loc, Placement>;
 
-/// A binder that is about states, with its class and its nodes.
+/// A state binder, with its class and the nodes that it covers.
 pub(super) struct Placed<'p> {
     pub(super) binder: BinderRef<'p>,
     pub(super) class: Part,
@@ -25,31 +25,34 @@ pub(super) struct Placed<'p> {
 }
 
 impl Judge<'_> {
-    /// Places each binder of a property that is about states. `env` has the arguments of its class.
-    pub(super) fn place_binders<'p>(
+    /// Returns the class and the nodes of each state binder of `property`. `env` binds the
+    /// arguments of the classes.
+    pub(super) fn resolve_binders<'p>(
         &mut self,
         property: &'p Property,
         env: &Env,
     ) -> Decided<Vec<Placed<'p>>> {
         let mut placed = Vec::new();
         for binder in property.state_binders() {
-            let class = self.class(binder.class, env)?;
-            placed.push(Placed { binder, nodes: self.nodes_of(binder, &class)?, class });
+            let class = self.cached_class(binder.class, env)?;
+            placed.push(Placed { binder, nodes: self.binder_nodes(binder, &class)?, class });
         }
         Ok(placed)
     }
 
-    /// The values of a class while each of its states is `i loc`.
-    pub(super) fn first_values(&self, class: &Part, node: Loc) -> Decided<Bag> {
+    /// Returns the values of `class` at `node` before any event, when each of its states is
+    /// initial.
+    pub(super) fn initial_values(&self, class: &Part, node: Loc) -> Decided<Bag> {
         let past = &mut Past::new(node);
-        let order = past.order();
-        Ok(Here { reference: self.reference, past }.class(class, &order, 0)?)
+        let order = past.full_order();
+        Ok(Here { reference: self.reference, past }.class_values(class, &order, 0)?)
     }
 
-    /// The nodes of a binder: the honest ones after its `@`, or else all that have its class.
-    fn nodes_of(&self, binder: BinderRef<'_>, class: &Part) -> Decided<Nodes> {
-        let name = self.reference.spelled(binder.class_text, binder.class);
-        let mut placement = self.reference.placement(class, self.run.nodes())?;
+    /// Returns the nodes that `binder` covers: the honest nodes listed after its `@`, or else all
+    /// nodes that run `class`. Fails if one of them is not known to run the class throughout.
+    fn binder_nodes(&self, binder: BinderRef<'_>, class: &Part) -> Decided<Nodes> {
+        let name = self.reference.formatted_or_source(binder.class_text, binder.class);
+        let mut placement = self.reference.placement_by_node(class, self.run.nodes())?;
         placement.retain(|_, placed| placed.presence != Presence::Absent);
         let nodes: BTreeSet<Loc> = match binder.nodes {
             Some(listed) => {
@@ -67,16 +70,17 @@ impl Judge<'_> {
             return Err(Trouble::Unplaced(match placement.get(node).map(|it| it.presence) {
                 Some(Presence::Present) => continue,
                 Some(Presence::Absent) | None => format!(
-                    "`{node}` does not run `{name}`: leave it out after `@`, or state the claim \
-                     about the messages that it receives"
+                    "`{node}` does not run `{name}`: remove that node from the list after `@`, or \
+                     state the claim about the messages that the node receives"
                 ),
                 Some(Presence::External) => format!(
-                    "`{name}` records outputs, and their clients have no state: state the claim \
-                     about events, with `observes`"
+                    "`{name}` records outputs, which go to clients, and clients have no state: \
+                     write the claim about events, with `observes`"
                 ),
                 Some(Presence::Doubtful) => format!(
-                    "evc cannot tell whether `{node}` runs `{name}` with these arguments: name \
-                     each function or class among them, and use these names in `main`, too"
+                    "evc cannot tell whether `{node}` runs `{name}` with these arguments: define \
+                     each function or class argument with `let`, and use that name both here and \
+                     in `main`"
                 ),
                 Some(Presence::Transient) => format!(
                     "`{node}` does not run `{name}` from its first event to its last: keep the \
@@ -90,14 +94,15 @@ impl Judge<'_> {
 }
 
 impl Reference {
-    /// The nodes of a global invariant, each with the values that its class has before any event.
-    /// `nodes` are the honest nodes of the system. Must run inside [`Reference::at_ease`].
+    /// Returns the nodes that a global invariant covers, each with the values of its class before
+    /// any event. `nodes` are the honest nodes of the system. Must run inside
+    /// [`Reference::at_ease`].
     ///
     /// # Errors
     /// If these values cannot be computed.
     ///
     /// # Panics
-    /// If the claim is no global invariant about one class, or has variables.
+    /// If the claim is not a global invariant about one class, or has variables.
     pub fn first_values(
         &self,
         claim: Claim,
@@ -109,7 +114,8 @@ impl Reference {
         Ok(only.into_iter().collect())
     }
 
-    /// Like [`Self::first_values`], for each binder of a global property that is about states.
+    /// Returns the initial values at each node, like [`Self::first_values`], but for every state
+    /// binder of a global property.
     ///
     /// # Errors
     /// If these values cannot be computed.
@@ -123,16 +129,17 @@ impl Reference {
         liars: &[Loc],
     ) -> Result<Vec<BTreeMap<Loc, Vec<Value>>>, Obstacle> {
         let property = self.global_property(claim);
-        stack::allow(WORK_MAX);
+        stack::set_work_limit(WORK_MAX);
         let run = Run::without_events(liars).among(nodes);
         let mut judge = Judge::new(self, &run);
         let mut all = Vec::new();
-        for Placed { binder, class, nodes } in judge.place_binders(property, &Env::default())? {
-            let ty = element(&judge, binder.class);
+        for Placed { binder, class, nodes } in judge.resolve_binders(property, &Env::default())? {
+            let ty = class_element_type(&judge, binder.class);
             let mut first = BTreeMap::new();
             for node in nodes.into_keys() {
-                let values = judge.first_values(&class, node)?;
-                let values = values.iter().map(|value| self.leave(value, ty, binder.class.span));
+                let values = judge.initial_values(&class, node)?;
+                let values =
+                    values.iter().map(|value| self.export_value(value, ty, binder.class.span));
                 first.insert(node, values.collect::<Option<_>>().ok_or(Obstacle::Functions)?);
             }
             all.push(first);
@@ -155,10 +162,10 @@ impl Reference {
         liars: &[Loc],
     ) -> Result<Option<ForeignStates>, Obstacle> {
         let property = self.global_property(claim);
-        stack::ample(|| {
-            stack::allow(WORK_MAX);
+        stack::with_large_stack(|| {
+            stack::set_work_limit(WORK_MAX);
             let run = Run::without_events(liars).among(nodes.iter().copied());
-            let placed = Judge::new(self, &run).place_binders(property, &Env::default())?;
+            let placed = Judge::new(self, &run).resolve_binders(property, &Env::default())?;
             Ok(self.foreign_states_of(&placed))
         })
     }
@@ -169,14 +176,17 @@ impl Reference {
         &self.program.hir[id]
     }
 
-    /// Collects the foreign states of all binders, under the name of the first class that has one.
+    /// Returns the states that the binders read at nodes that do not run them, if there are any.
+    /// The result is named after the first class that has such a state.
     pub(super) fn foreign_states_of(&self, placed: &[Placed<'_>]) -> Option<ForeignStates> {
         let mut class = None;
         let mut places: BTreeMap<Span, BTreeSet<Loc>> = BTreeMap::new();
         for Placed { binder, nodes, .. } in placed {
             for (node, placement) in nodes {
                 for place in placement.foreign_states.values() {
-                    class.get_or_insert_with(|| self.spelled(binder.class_text, binder.class));
+                    class.get_or_insert_with(|| {
+                        self.formatted_or_source(binder.class_text, binder.class)
+                    });
                     places.entry(*place).or_default().insert(*node);
                 }
             }

@@ -1,8 +1,7 @@
-//! Computes the values that each node has for the binders of a global property, one after the
-//! other.
+//! Computes the sequence of values that each node has for the binders of a global property.
 //!
-//! A node has the values of its current states: the first ones, and then those after its last
-//! event. A node that is down keeps them until it restarts.
+//! A node has the values of its current states: at first the initial values, and then the values
+//! after its latest event. A node that is down keeps them until it restarts.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +14,7 @@ use crate::meaning::{Bag, Form};
 use crate::past::{Here, Past};
 use crate::stack;
 
-/// The values that a node has, one after the other.
+/// The sequence of values that a node has during a run.
 pub(super) struct Timeline {
     pub(super) node: Loc,
     pub(super) changes: Vec<Change>,
@@ -30,29 +29,30 @@ impl Timeline {
 
 /// The values of a node from some time on.
 pub(super) struct Change {
-    /// The event that has led to them; `None` for the values after a start.
+    /// The event that produced the values, or `None` for the values after a start or restart.
     pub(super) event: Option<usize>,
-    /// The time; `None` for the first values.
+    /// The time of the change, or `None` for the initial values.
     pub(super) time: Option<Time>,
     /// The values for each binder that is about states.
     pub(super) values: Vec<Bag>,
 }
 
-/// The time of a change. A log orders only events, and a restart need not be one.
+/// The time of a change. A log orders only events, and a restart need not be an event.
 #[derive(Clone, Copy)]
 pub(super) struct Time {
     /// The step in the trace.
     pub(super) step: u64,
-    /// The last event of the node that is not later, and the first one that is not earlier.
+    /// `from` is the node's last event at or before the change, and `until` its first event at or
+    /// after it.
     pub(super) from: Option<usize>,
     pub(super) until: Option<usize>,
 }
 
 impl Judge<'_> {
-    /// Returns the timeline of each node that a binder is about. An event is a change if it changes
-    /// a value, or if it is at one of the `steps` at which undelivered messages change. Any node
-    /// can take such a step.
-    pub(super) fn timelines(
+    /// Returns the timeline of each node that a binder covers. An event counts as a change if it
+    /// changes a value, or if it is at one of the `steps` at which undelivered messages change. Any
+    /// node can take such a step.
+    pub(super) fn build_timelines(
         &mut self,
         placed: &[Placed<'_>],
         steps: &BTreeSet<u64>,
@@ -62,10 +62,11 @@ impl Judge<'_> {
         if !steps.is_empty() {
             nodes.extend(self.run.nodes());
         }
-        nodes.into_iter().map(|node| self.timeline(placed, node, steps)).collect()
+        nodes.into_iter().map(|node| self.build_timeline(placed, node, steps)).collect()
     }
 
-    /// Like [`Self::timelines`], if foreign states keep their initial values.
+    /// Returns the timelines like [`Self::build_timelines`], but with foreign states frozen at
+    /// their initial values.
     pub(super) fn timelines_without_foreign_states(
         &mut self,
         placed: &[Placed<'_>],
@@ -78,19 +79,21 @@ impl Judge<'_> {
         };
         let frozen = self.pasts.iter().map(freeze).collect();
         let pasts = std::mem::replace(&mut self.pasts, frozen);
-        let timelines = self.timelines(placed, steps);
+        let timelines = self.build_timelines(placed, steps);
         self.pasts = pasts;
         timelines
     }
 
-    fn timeline(
+    /// Returns the timeline of `node`: its initial values, then its values after each event or
+    /// restart that counts as a change.
+    fn build_timeline(
         &mut self,
         placed: &[Placed<'_>],
         node: Loc,
         steps: &BTreeSet<u64>,
     ) -> Decided<Timeline> {
         let run = self.run;
-        let first = self.values_at(placed, node, None)?;
+        let first = self.binder_values_at(placed, node, None)?;
         let start = |time| Change { event: None, time, values: first.clone() };
         let mut changes = vec![start(None)];
         let mut fresh_starts = run.fresh_starts(node).peekable();
@@ -100,12 +103,13 @@ impl Judge<'_> {
             while let Some(step) = fresh_starts.next_if(|step| *step < event.step) {
                 // In a log, one line stands for a restart and its boot.
                 let past = self.pasts.get_mut(event.life).expect("each event has a life");
-                let order = past.order();
-                let boots = past.info(&order, 0).is_some_and(|msg| msg.header == Header::boot());
+                let order = past.full_order();
+                let boots =
+                    past.message_at(&order, 0).is_some_and(|msg| msg.header == Header::boot());
                 let from = if boots { Some(at) } else { last };
                 changes.push(start(Some(Time { step, from, until: Some(at) })));
             }
-            let values = self.values_at(placed, node, Some(at))?;
+            let values = self.binder_values_at(placed, node, Some(at))?;
             last = Some(at);
             let time = Time { step: event.step, from: last, until: last };
             changes.push(Change { event: last, time: Some(time), values });
@@ -119,8 +123,9 @@ impl Judge<'_> {
         Ok(Timeline { node, changes })
     }
 
-    /// Returns the values of a node for each binder: after an `event`, or else before any.
-    fn values_at(
+    /// Returns the values of `node` for each binder after `event`, or its initial values if `event`
+    /// is `None`.
+    fn binder_values_at(
         &mut self,
         placed: &[Placed<'_>],
         node: Loc,
@@ -130,16 +135,18 @@ impl Judge<'_> {
         for Placed { class, nodes, .. } in placed {
             values.push(match event {
                 _ if !nodes.contains_key(&node) => [].into(),
-                None => self.first_values(class, node)?,
+                None => self.initial_values(class, node)?,
                 Some(at) => {
-                    stack::spend(WORK_OF_CLASS);
+                    stack::spend_work(WORK_OF_CLASS);
                     let event = self.run.event(at);
                     let past = self.pasts.get_mut(event.life).expect("each event has a life");
-                    let order = past.order();
+                    let order = past.full_order();
                     let mut here = Here { reference: self.reference, past };
                     match &class.form {
-                        Form::State(_, state) => here.after(state, class, &order, event.place)?,
-                        _ => here.class(class, &order, event.place)?,
+                        Form::State(_, state) => {
+                            here.states_after(state, class, &order, event.place)?
+                        }
+                        _ => here.class_values(class, &order, event.place)?,
                     }
                 }
             });

@@ -1,20 +1,20 @@
 //! The lexer of `.emlc` files (`configuration.md` of the manual).
 //!
-//! It distinguishes only what the structure of the file needs: the texts of values are cut out and
-//! parsed as evml.
+//! It distinguishes only what is needed for the structure of the file. The source text of each
+//! value is extracted and parsed as evml.
 
 use std::ops::Range;
 
-/// The kind of a word.
+/// The kind of a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Sort {
-    /// `%locations` and the like, or a misspelt section.
+    /// A section heading such as `%locations`, which may be misspelt.
     Section,
     /// A name.
     Name,
     /// Digits.
     Number,
-    /// ``` ``a b`` ```, closed or not.
+    /// A token list such as ``` ``a b`` ```, whose closing quotes may be missing.
     Tokens,
     /// A string or a token, which occur only in values.
     Quoted,
@@ -24,7 +24,7 @@ pub(super) enum Sort {
     End,
 }
 
-/// A word and where it stands.
+/// A token with its byte offset in the file.
 #[derive(Clone, Debug)]
 pub(super) struct Token<'t> {
     pub(super) sort: Sort,
@@ -33,31 +33,31 @@ pub(super) struct Token<'t> {
 }
 
 impl Token<'_> {
-    /// Its byte range.
+    /// Returns the byte range of the token in the file.
     pub(super) fn range(&self) -> Range<usize> {
         self.start..self.start + self.text.len()
     }
 
-    /// Whether it is the given symbol, section or name.
+    /// Returns whether this token is the symbol, section heading or name `text`.
     pub(super) fn is(&self, text: &str) -> bool {
         self.text == text && matches!(self.sort, Sort::Symbol | Sort::Section | Sort::Name)
     }
 }
 
-/// A text as words and comments.
+/// The tokens and comments of a file.
 #[derive(Debug)]
 pub(super) struct Words<'t> {
-    /// The words; the last one is the end of the text.
+    /// The tokens. The last one marks the end of the file.
     pub(super) tokens: Vec<Token<'t>>,
-    /// The comments, without their line ends.
+    /// The byte ranges of the comments, without their line ends.
     pub(super) comments: Vec<Range<usize>>,
 }
 
 /// Sections that end the configuration: everything after them is ignored.
 const ENDS: [&str; 2] = ["%databases", "%tobroadcast"];
 
-/// Splits a text into words.
-pub(super) fn words(text: &str) -> Words<'_> {
+/// Splits `text` into tokens and comments, up to its end or to a section in `ENDS`.
+pub(super) fn tokenise(text: &str) -> Words<'_> {
     let mut words = Words { tokens: Vec::new(), comments: Vec::new() };
     let mut at = 0;
     loop {
@@ -70,7 +70,7 @@ pub(super) fn words(text: &str) -> Words<'_> {
             words.comments.push(start..at);
             continue;
         }
-        let (sort, length) = word(rest);
+        let (sort, length) = scan_token(rest);
         let word = rest.get(..length).unwrap_or("");
         let ends = sort == Sort::End || sort == Sort::Section && ENDS.contains(&word);
         if ends {
@@ -82,40 +82,42 @@ pub(super) fn words(text: &str) -> Words<'_> {
     }
 }
 
-/// The kind and the length of the first word of a text.
-fn word(rest: &str) -> (Sort, usize) {
+/// Returns the kind and the length in bytes of the token at the start of `rest`.
+fn scan_token(rest: &str) -> (Sort, usize) {
     let Some(first) = rest.chars().next() else { return (Sort::End, 0) };
     match first {
-        'a'..='z' | 'A'..='Z' => (Sort::Name, name(rest)),
-        '0'..='9' => (Sort::Number, prefix(rest, |c| c.is_ascii_digit())),
-        '%' => match rest.get(1..).map(name) {
+        'a'..='z' | 'A'..='Z' => (Sort::Name, name_length(rest)),
+        '0'..='9' => (Sort::Number, prefix_length(rest, |c| c.is_ascii_digit())),
+        '%' => match rest.get(1..).map(name_length) {
             None | Some(0) => (Sort::Symbol, 1),
             Some(length) => (Sort::Section, 1 + length),
         },
-        '`' if rest.starts_with("``") => (Sort::Tokens, quoted(rest, "``")),
-        '`' => (Sort::Quoted, quoted(rest, "`")),
-        '"' => (Sort::Quoted, quoted(rest, "\"")),
+        '`' if rest.starts_with("``") => (Sort::Tokens, quoted_length(rest, "``")),
+        '`' => (Sort::Quoted, quoted_length(rest, "`")),
+        '"' => (Sort::Quoted, quoted_length(rest, "\"")),
         '-' if rest.starts_with("->") => (Sort::Symbol, 2),
         ':' if rest.starts_with("::") => (Sort::Symbol, 2),
         other => (Sort::Symbol, other.len_utf8()),
     }
 }
 
-/// The length of the longest prefix of characters that satisfy `wanted`.
-fn prefix(rest: &str, wanted: impl Fn(char) -> bool) -> usize {
+/// Returns the length of the longest prefix of `rest` whose characters satisfy `wanted`.
+fn prefix_length(rest: &str, wanted: impl Fn(char) -> bool) -> usize {
     rest.find(|c| !wanted(c)).unwrap_or(rest.len())
 }
 
-/// The length of the name at the start of a text. A `-` before `>` belongs to an arrow.
-fn name(rest: &str) -> usize {
-    let length = prefix(rest, |c| c.is_ascii_alphanumeric() || "_'-".contains(c));
+/// Returns the length of the name at the start of `rest`. A `-` before `>` belongs to an arrow and
+/// not to the name.
+fn name_length(rest: &str) -> usize {
+    let length = prefix_length(rest, |c| c.is_ascii_alphanumeric() || "_'-".contains(c));
     let arrow = rest.get(..length).is_some_and(|name| name.ends_with('-'))
         && rest.get(length..).is_some_and(|rest| rest.starts_with('>'));
     if arrow { length - 1 } else { length }
 }
 
-/// The length of a quoted word, which ends at the end of its line at the latest.
-fn quoted(rest: &str, quote: &str) -> usize {
+/// Returns the length of the token at the start of `rest` that is enclosed in `quote`. An unclosed
+/// token ends at the end of its line.
+fn quoted_length(rest: &str, quote: &str) -> usize {
     let mut at = quote.len();
     while let Some(c) = rest.get(at..).and_then(|rest| rest.chars().next()) {
         if rest.get(at..).is_some_and(|rest| rest.starts_with(quote)) {
@@ -125,7 +127,7 @@ fn quoted(rest: &str, quote: &str) -> usize {
             return at;
         }
         at += c.len_utf8();
-        // An escaped character does not end the word.
+        // An escaped character does not end the token.
         if c == '\\' {
             let next = rest.get(at..).and_then(|rest| rest.chars().next());
             at += next.filter(|c| *c != '\n').map_or(0, char::len_utf8);

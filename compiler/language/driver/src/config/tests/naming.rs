@@ -158,7 +158,7 @@ fn the_runtime_knows_the_reserved_words() {
     let words: Vec<&str> = words.filter(|word| !word.contains('*')).collect();
     assert_eq!(words, evc_runtime::text::RESERVED);
     for word in words {
-        let (tokens, _) = evc_syntax::tokens(file, word);
+        let (tokens, _) = evc_syntax::classify_tokens(file, word);
         assert_eq!(tokens.iter().map(|(_, sort)| *sort).collect::<Vec<_>>(), ["word"], "{word}");
     }
 }

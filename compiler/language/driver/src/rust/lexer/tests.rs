@@ -13,7 +13,7 @@ use crate::rust::{Kind, Token, string};
 fn describe(token: &Token, next: Option<&Token>) -> String {
     // Unlike rustc, proc-macro2 joins a sign with a quote after it.
     let is_before_quote = next.is_some_and(|it| it.text.starts_with('\'') && token.touches(it));
-    match (token.kind, string::value(token)) {
+    match (token.kind, string::decode_literal(token)) {
         (_, Some(value)) => format!("{value:?}"),
         (Kind::Sign { is_joint }, _) if is_joint || is_before_quote => format!("{}_", token.text),
         _ => token.text.clone(),
@@ -56,7 +56,7 @@ fn assert_lexes_like_the_library(text: &str) {
     let mut sources = SourceMap::new();
     let file = sources.add("", text);
     for token in tokens {
-        let written = &text[sources.source(file).bytes_at(&token.place)];
+        let written = &text[sources.source(file).byte_range_of(&token.place)];
         assert!(written == token.text || super::begins_comment(written), "{token:?} in {text}");
     }
 }

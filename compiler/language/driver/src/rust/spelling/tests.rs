@@ -1,13 +1,13 @@
 //! Tests.
 
-use super::{to_evml, to_rust};
+use super::{evml_name, message_to_rust_syntax};
 
 #[test]
 fn names_of_the_library_have_underscores() {
-    assert_eq!(to_evml("bag_map"), "bag-map");
-    assert_eq!(to_evml("l_before"), "l-before");
-    assert_eq!(to_evml("list_accum"), "list_accum");
-    assert_eq!(to_evml("my_name"), "my_name");
+    assert_eq!(evml_name("bag_map"), "bag-map");
+    assert_eq!(evml_name("l_before"), "l-before");
+    assert_eq!(evml_name("list_accum"), "list_accum");
+    assert_eq!(evml_name("my_name"), "my_name");
 }
 
 #[test]
@@ -26,6 +26,6 @@ fn hints_can_be_written_in_rust() {
         ),
     ];
     for (evml, rust) in translated {
-        assert_eq!(to_rust(evml), rust);
+        assert_eq!(message_to_rust_syntax(evml), rust);
     }
 }

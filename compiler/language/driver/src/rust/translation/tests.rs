@@ -8,7 +8,7 @@ use crate::rust::lexer::lex;
 
 fn read(rust: &str) -> Result<String, Vec<String>> {
     let mut embedding = Embedding::new(String::new(), None, Position { line: 1, column: 1 });
-    let text = super::of_tokens(&lex(rust).unwrap(), BTreeSet::new(), &mut embedding);
+    let text = super::translate_tokens(&lex(rust).unwrap(), BTreeSet::new(), &mut embedding);
     text.map_err(|all| all.into_iter().map(|it| format!("{}: {}", it.message, it.help)).collect())
 }
 

@@ -1,8 +1,9 @@
-//! The terms of loops, which are the same for a fold and for statements that keep its state in a
+//! Evaluates loops symbolically. A fold yields the same term as statements that keep its state in a
 //! place.
 //!
-//! The term has only those parts of the state that a turn changes. They are found optimistically:
-//! if a turn that begins with the first value of a part ends with it, all turns do.
+//! The term contains only the parts of the state that an iteration changes. They are found
+//! optimistically: if an iteration that begins with the initial value of a part also ends with it,
+//! all iterations do.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,10 +13,10 @@ use crate::system::Stmt;
 use crate::ty::Ty;
 use crate::verify::terms::{Op, Term};
 
-/// The result of a turn or of a whole loop.
+/// The result of one iteration or of a whole loop.
 struct Outcome {
     state: Term,
-    /// The sequence that it adds to the output.
+    /// The sequence that is appended to the output.
     output: Term,
 }
 
@@ -24,18 +25,20 @@ struct Outcome {
 struct Head<'e> {
     pat: &'e Pat,
     list: &'e Expr,
-    /// The first state, and its type.
+    /// The initial state. `ty` is its type.
     start: Term,
     ty: &'e Ty,
     /// The type of its output.
     output: &'e Ty,
 }
 
-/// Some parts of a value, each with the positions that lead to it, and its type.
+/// A set of parts of a value. It maps the path of positions that leads to each part to the part's
+/// type.
 type Parts = BTreeMap<Vec<u32>, Ty>;
 
 impl Evaluator<'_> {
-    /// Extends some parts, so that two values at a position differ only in them.
+    /// Adds to `parts` the smallest parts in which the two `values` differ. The values have the
+    /// type `ty`, and are located at `position`.
     fn add_differences(&self, values: [Term; 2], ty: &Ty, position: Vec<u32>, parts: &mut Parts) {
         let [one, other] = values;
         if one == other || parts.contains_key(&position) {
@@ -47,28 +50,30 @@ impl Evaluator<'_> {
             return;
         };
         for (selector, at) in layout {
-            let values = values.map(|value| self.terms.get(value, &[at]));
-            let ty = self.system.part(ty, selector).expect("a term has the parts of its type");
+            let values = values.map(|value| self.terms.subterm_at(value, &[at]));
+            let ty =
+                self.system.type_of_part(ty, selector).expect("a term has the parts of its type");
             self.add_differences(values, ty, [&position[..], &[at]].concat(), parts);
         }
     }
 
-    /// Evaluates a loop; `None`, without an effect on the faults, if a turn gives `None`.
-    fn repeat(
+    /// Evaluates the loop with `head`, where `turn` evaluates one iteration. If `turn` returns
+    /// `None`, so does this function, and no run-time errors are recorded.
+    fn eval_loop(
         &mut self,
         head: Head<'_>,
         turn: &dyn Fn(&mut Self, Term) -> Option<Outcome>,
     ) -> Option<Outcome> {
         let Head { pat, start, .. } = head;
-        let list = self.expr(head.list);
-        let element = head.list.ty.element().expect("a loop goes over elements");
-        let element = self.terms.unknown(Op::Bound(pat.clone()), [], element);
-        self.bind(pat, element);
-        let carried = self.terms.make(Op::Carried(pat.clone()), []);
+        let list = self.eval_expr(head.list);
+        let element = head.list.ty.element_type().expect("a loop goes over elements");
+        let element = self.terms.opaque_value(Op::Bound(pat.clone()), [], element);
+        self.bind_pattern(pat, element);
+        let carried = self.terms.intern(Op::Carried(pat.clone()), []);
         let acted = self.state.acted;
         let mut varying = BTreeMap::new();
         let (end, faults) = loop {
-            let state = self.with_parts(start, &varying, carried);
+            let state = self.with_unknown_parts(start, &varying, carried);
             let outer = std::mem::take(&mut self.state.faults);
             self.state.acted = acted;
             let end = turn(self, state);
@@ -77,42 +82,47 @@ impl Evaluator<'_> {
             let known = varying.clone();
             self.add_differences([start, end.state], head.ty, Vec::new(), &mut varying);
             if varying == known {
-                break (end, self.terms.essential(&faults));
+                break (end, self.terms.without_redundant_faults(&faults));
             }
         };
-        let states =
-            varying.keys().flat_map(|at| [start, end.state].map(|it| self.terms.get(it, at)));
+        let states = varying
+            .keys()
+            .flat_map(|at| [start, end.state].map(|it| self.terms.subterm_at(it, at)));
         let args: Vec<_> = states.chain([list]).collect();
-        let whole = self.terms.make(Op::Loop(pat.clone()), args);
+        let whole = self.terms.intern(Op::Loop(pat.clone()), args);
         self.state
             .faults
-            .extend(faults.into_iter().map(|it| self.terms.make(Op::Turns, [whole, it])));
+            .extend(faults.into_iter().map(|it| self.terms.intern(Op::Turns, [whole, it])));
         if self.state.acted != acted {
-            self.state.acted = self.terms.make(Op::Turns, [whole, self.state.acted]);
+            self.state.acted = self.terms.intern(Op::Turns, [whole, self.state.acted]);
         }
         let output = match end.output {
             output if output == self.terms.nil() => output,
-            output if output == self.sequence(&[element]) => list,
-            output => self.terms.unknown(Op::Turns, [whole, output], head.output),
+            output if output == self.instruction_sequence(&[element]) => list,
+            output => self.terms.opaque_value(Op::Turns, [whole, output], head.output),
         };
-        Some(Outcome { state: self.with_parts(start, &varying, whole), output })
+        Some(Outcome { state: self.with_unknown_parts(start, &varying, whole), output })
     }
 
-    /// A state whose varying parts are those of an unknown value.
-    fn with_parts(&mut self, state: Term, varying: &Parts, of: Term) -> Term {
+    /// Returns `state` with each of its `varying` parts replaced by a part of the unknown value
+    /// `of`.
+    fn with_unknown_parts(&mut self, state: Term, varying: &Parts, of: Term) -> Term {
         varying.iter().enumerate().fold(state, |state, (number, (fields, ty))| {
-            let part = self.terms.unknown(Op::Part(number), [of], ty);
-            self.terms.with(state, fields, part)
+            let part = self.terms.opaque_value(Op::Part(number), [of], ty);
+            self.terms.with_subterm_at(state, fields, part)
         })
     }
 
-    pub(super) fn each(&mut self, pat: &Pat, list: &Expr, body: &Expr) -> Term {
+    /// Returns the term for the flat map of `body` over `list`.
+    pub(super) fn eval_flat_map(&mut self, pat: &Pat, list: &Expr, body: &Expr) -> Term {
         let head = Head { pat, list, start: self.terms.nil(), ty: &Ty::Unit, output: &body.ty };
-        let turn = |this: &mut Self, state| Some(Outcome { state, output: this.expr(body) });
-        self.repeat(head, &turn).expect("each turn has a result").output
+        let turn = |this: &mut Self, state| Some(Outcome { state, output: this.eval_expr(body) });
+        self.eval_loop(head, &turn).expect("each turn has a result").output
     }
 
-    pub(super) fn for_each(&mut self, pat: &Pat, list: &Expr, body: &[Stmt]) {
+    /// Evaluates the statement `for pat in list { body }`, and applies its writes and sends to the
+    /// state.
+    pub(super) fn eval_for_loop(&mut self, pat: &Pat, list: &Expr, body: &[Stmt]) {
         let ty = &Ty::Tuple(self.mutable.iter().map(|(_, ty)| ty.clone()).collect());
         let output = &Ty::Bag(Ty::instruction().into());
         let head = Head { pat, list, start: self.state.store, ty, output };
@@ -120,19 +130,19 @@ impl Evaluator<'_> {
         let turn = |this: &mut Self, store| {
             this.state.store = store;
             this.state.sent = this.terms.nil();
-            // A value that a turn gives to a declared local does not outlast that turn.
+            // A value that an iteration gives to a declared local does not outlast that iteration.
             let initialised = this.state.initialised.clone();
-            this.block(body);
+            this.eval_block(body);
             this.state.initialised = initialised;
             Some(Outcome { state: this.state.store, output: this.state.sent })
         };
-        let end = self.repeat(head, &turn).expect("each turn has a result");
+        let end = self.eval_loop(head, &turn).expect("each turn has a result");
         self.state.store = end.state;
         self.state.sent = self.terms.append(sent, end.output);
     }
 
-    pub(super) fn fold(&mut self, fold: &Fold) -> Term {
-        let start = self.expr(&fold.start);
+    pub(super) fn eval_forward_fold(&mut self, fold: &Fold) -> Term {
+        let start = self.eval_expr(&fold.start);
         let head = Head {
             pat: &fold.element,
             list: &fold.list,
@@ -141,32 +151,34 @@ impl Evaluator<'_> {
             output: &Ty::Unit,
         };
         let turn = |this: &mut Self, state| {
-            this.bind(&fold.state, state);
-            Some(Outcome { state: this.expr(&fold.step), output: this.terms.nil() })
+            this.bind_pattern(&fold.state, state);
+            Some(Outcome { state: this.eval_expr(&fold.step), output: this.terms.nil() })
         };
-        self.fold_of_steps(head, fold)
-            .unwrap_or_else(|| self.repeat(head, &turn).expect("each turn has a result").state)
+        self.eval_fold_of_steps(head, fold)
+            .unwrap_or_else(|| self.eval_loop(head, &turn).expect("each turn has a result").state)
     }
 
-    /// A fold whose state is a step, if each turn only adds to its instructions.
-    fn fold_of_steps(&mut self, head: Head<'_>, fold: &Fold) -> Option<Term> {
+    /// Evaluates a `fold` whose state is a pair of a record and instructions, if each iteration
+    /// only appends to the instructions. Returns `None` otherwise.
+    fn eval_fold_of_steps(&mut self, head: Head<'_>, fold: &Fold) -> Option<Term> {
         let ty = head.ty.state_of_step()?;
         let output = &Ty::Bag(Ty::instruction().into());
-        let [start, sent] = [0, 1].map(|at| self.terms.get(head.start, &[at]));
-        let marker = self.terms.make(Op::SentSoFar(head.pat.clone()), []);
+        let [start, sent] = [0, 1].map(|at| self.terms.subterm_at(head.start, &[at]));
+        let marker = self.terms.intern(Op::SentSoFar(head.pat.clone()), []);
         let nil = self.terms.nil();
-        let so_far = self.terms.make(Op::Extend, [nil, marker]);
+        let so_far = self.terms.intern(Op::Extend, [nil, marker]);
         let turn = |this: &mut Self, state| {
-            let step = this.terms.make(Op::Tuple, [state, so_far]);
-            this.bind(&fold.state, step);
-            let next = this.expr(&fold.step);
-            let [state, sent] = [0, 1].map(|at| this.terms.get(next, &[at]));
-            let output = this.terms.rebase(sent, so_far, nil)?;
+            let step = this.terms.intern(Op::Tuple, [state, so_far]);
+            this.bind_pattern(&fold.state, step);
+            let next = this.eval_expr(&fold.step);
+            let [state, sent] = [0, 1].map(|at| this.terms.subterm_at(next, &[at]));
+            let output = this.terms.replace_prefix(sent, so_far, nil)?;
             let results = this.state.faults.iter().copied().chain([state, output]);
-            (!this.terms.occurs(marker, results.collect())).then_some(Outcome { state, output })
+            (!this.terms.occurs_in_any(marker, results.collect()))
+                .then_some(Outcome { state, output })
         };
-        let end = self.repeat(Head { start, ty, output, ..head }, &turn)?;
+        let end = self.eval_loop(Head { start, ty, output, ..head }, &turn)?;
         let sent = self.terms.append(sent, end.output);
-        Some(self.terms.make(Op::Tuple, [end.state, sent]))
+        Some(self.terms.intern(Op::Tuple, [end.state, sent]))
     }
 }

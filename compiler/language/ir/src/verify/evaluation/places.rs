@@ -1,7 +1,8 @@
-//! The terms of places, and of the statements that change them.
+//! Evaluates places, and the statements that change them, symbolically.
 //!
 //! A partial place exists if the term of its container is built with that constructor, or by an
-//! insertion of that key. Any other access counts as a fault, which the text does not have.
+//! insertion of that key. Any other access counts as a run-time error, which the original code does
+//! not have, so the comparison fails.
 
 use super::Evaluator;
 use crate::expr::{Binary, Expr, ExprKind, Primitive, Unary};
@@ -11,110 +12,121 @@ use crate::ty::Ty;
 use crate::verify::terms::{Op, Term};
 
 impl Evaluator<'_> {
-    /// The position in the store of the variable that an expression is, if that is mutable.
-    pub(super) fn variable(&self, expr: &Expr) -> Option<u32> {
-        let place = expr.is_atomic().then(|| Place::of(expr))??;
+    /// If `expr` is a variable that changes in place, returns its index in the store.
+    pub(super) fn mutable_variable_index(&self, expr: &Expr) -> Option<u32> {
+        let place = expr.is_atomic().then(|| Place::from_expr(expr))??;
         self.mutable.iter().position(|(root, _)| *root == place.root).map(|at| at as u32)
     }
 
-    fn require(&mut self, exists: bool) {
+    /// Records an `Op::Absent` error unless `exists` is true, which makes the comparison with the
+    /// original code fail.
+    fn fault_unless(&mut self, exists: bool) {
         if !exists {
-            self.state.faults.insert(self.terms.make(Op::Absent, []));
+            self.state.faults.insert(self.terms.intern(Op::Absent, []));
         }
     }
 
-    /// The whole of a projection, and the position of the part in that term.
-    fn locate(&mut self, projection: &Projection<'_>) -> Option<(Term, u32)> {
-        let whole = self.expr(projection.whole);
-        let key = projection.key.map(|key| self.expr(key));
-        let at = self.terms.position(whole, projection.selector, key);
-        self.require(at.is_some());
+    /// Evaluates the value that `projection` selects from, and returns its term with the position
+    /// of the selected part. If the part may not exist, records an error and returns `None`.
+    fn locate_part(&mut self, projection: &Projection<'_>) -> Option<(Term, u32)> {
+        let whole = self.eval_expr(projection.whole);
+        let key = projection.key.map(|key| self.eval_expr(key));
+        let at = self.terms.position_of_part(whole, projection.selector, key);
+        self.fault_unless(at.is_some());
         Some((whole, at?))
     }
 
-    pub(super) fn load(&mut self, projection: &Projection<'_>, ty: &Ty) -> Term {
-        match self.locate(projection) {
-            Some((whole, at)) => self.terms.get(whole, &[at]),
-            None => self.terms.unknown(Op::Absent, [], ty),
+    /// Returns the term for the part that `projection` reads, which has the type `ty`.
+    pub(super) fn load_part(&mut self, projection: &Projection<'_>, ty: &Ty) -> Term {
+        match self.locate_part(projection) {
+            Some((whole, at)) => self.terms.subterm_at(whole, &[at]),
+            None => self.terms.opaque_value(Op::Absent, [], ty),
         }
     }
 
-    pub(super) fn store(&mut self, place: &Expr, value: Term) {
-        let Some(projection) = Projection::of(place) else {
-            let at = self.variable(place).expect("verified IR writes only mutable places");
-            self.state.store = self.terms.with(self.state.store, &[at], value);
+    /// Writes `value` to `place` in the symbolic store.
+    pub(super) fn store_at_place(&mut self, place: &Expr, value: Term) {
+        let Some(projection) = Projection::from_expr(place) else {
+            let at =
+                self.mutable_variable_index(place).expect("verified IR writes only mutable places");
+            self.state.store = self.terms.with_subterm_at(self.state.store, &[at], value);
             return;
         };
-        if let Some((whole, at)) = self.locate(&projection) {
-            let whole = self.terms.with(whole, &[at], value);
-            self.store(projection.whole, whole);
+        if let Some((whole, at)) = self.locate_part(&projection) {
+            let whole = self.terms.with_subterm_at(whole, &[at], value);
+            self.store_at_place(projection.whole, whole);
         }
     }
 
-    /// Makes a payload or an entry exist, with a value.
-    pub fn create(&mut self, place: &Expr, value: Term) {
-        let Projection { whole, selector, key } = Projection::of(place).expect("it is partial");
-        let old = self.expr(whole);
-        let key = key.map(|key| self.expr(key));
-        let new = self.terms.containing(old, selector, key, value);
-        self.store(whole, new);
+    /// Makes the payload or map entry `place` exist, with `value` as its content.
+    pub fn create_partial_place(&mut self, place: &Expr, value: Term) {
+        let Projection { whole, selector, key } =
+            Projection::from_expr(place).expect("it is partial");
+        let old = self.eval_expr(whole);
+        let key = key.map(|key| self.eval_expr(key));
+        let new = self.terms.with_payload_or_entry(old, selector, key, value);
+        self.store_at_place(whole, new);
     }
 
-    /// Stores and sends the result of a function, as its procedure does.
-    pub fn deliver(&mut self, place: Option<&Expr>, result: Term, ty: &Ty) {
+    /// Stores the state in a function's `result` at `place`, and sends its instructions, as the
+    /// function's procedure does.
+    pub fn deliver_result(&mut self, place: Option<&Expr>, result: Term, ty: &Ty) {
         let sent = match place {
             None => result,
-            Some(place) if ty.state_of_step().is_none() => return self.store(place, result),
+            Some(place) if ty.state_of_step().is_none() => {
+                return self.store_at_place(place, result);
+            }
             Some(place) => {
-                self.store(place, self.terms.get(result, &[0]));
-                self.terms.get(result, &[1])
+                self.store_at_place(place, self.terms.subterm_at(result, &[0]));
+                self.terms.subterm_at(result, &[1])
             }
         };
         self.state.sent = self.terms.append(self.state.sent, sent);
     }
 
-    pub(super) fn in_place(&mut self, change: &InPlace) {
+    pub(super) fn eval_in_place_stmt(&mut self, change: &InPlace) {
         match change {
             InPlace::Run(id, args) => {
                 let procedure = &self.system[*id];
-                let args = self.all(args);
+                let args = self.eval_all(args);
                 if let Some(target) = &procedure.target {
-                    let expected = self.with_resident(target, &args);
-                    self.require(args.get(target.param.index()) == Some(&expected));
+                    let expected = self.target_with_resident(target, &args);
+                    self.fault_unless(args.get(target.param.index()) == Some(&expected));
                 }
-                let result = self.invoke(procedure.function, args);
+                let result = self.eval_call(procedure.function, args);
                 let ty = &self.system[procedure.function].body.ty;
-                self.deliver(change.changed(&self.system.procedures), result, ty);
+                self.deliver_result(change.changed_expr(&self.system.procedures), result, ty);
             }
             InPlace::Write { place, edit, operands, .. } => {
-                let operands = self.all(operands);
-                let old = self.expr(place);
-                let new = self.edit(*edit, operands, old, &place.ty);
-                self.store(place, new);
+                let operands = self.eval_all(operands);
+                let old = self.eval_expr(place);
+                let new = self.apply_edit(*edit, operands, old, &place.ty);
+                self.store_at_place(place, new);
             }
             InPlace::Narrow(place) => {
                 let ExprKind::Unary(Unary::Payload(number), matched) = &place.kind else {
-                    return self.require(false);
+                    return self.fault_unless(false);
                 };
-                let matched = self.expr(matched);
-                self.require(self.shapes.contains(&(matched, *number as usize)));
+                let matched = self.eval_expr(matched);
+                self.fault_unless(self.shapes.contains(&(matched, *number as usize)));
                 let payload = self.terms.payload(matched, *number, &place.ty);
-                self.create(place, payload);
+                self.create_partial_place(place, payload);
             }
             InPlace::Declare(_) => {}
             InPlace::Initialise { value, .. } => {
-                let value = self.expr(value);
+                let value = self.eval_expr(value);
                 let local = change.initialised_local().expect("the statement has a local");
                 let is_first_value = self.state.initialised.insert(local, value).is_none();
-                self.require(is_first_value);
+                self.fault_unless(is_first_value);
             }
         }
     }
 
-    fn edit(&mut self, edit: Edit, mut operands: Vec<Term>, old: Term, ty: &Ty) -> Term {
+    /// Returns the term for the value `old` of type `ty` after `edit` with `operands`.
+    fn apply_edit(&mut self, edit: Edit, mut operands: Vec<Term>, old: Term, ty: &Ty) -> Term {
         let op = match edit {
             Edit::Assign => return operands.swap_remove(0),
-            // The narrowing before it has the term for the insertion.
+            // The preceding narrowing has already produced the term for the insertion.
             Edit::ReplaceKey => return old,
             Edit::Insert => Op::Primitive(Primitive::MapPut),
             Edit::Remove => Op::Primitive(Primitive::MapRemove),
@@ -124,41 +136,52 @@ impl Evaluator<'_> {
             Edit::Drop => Op::Primitive(Primitive::Drop),
         };
         operands.insert(if edit == Edit::Append { 0 } else { operands.len() }, old);
-        self.apply(op, &operands, ty)
+        self.apply_op(op, &operands, ty)
     }
 
-    /// The argument for a target, with that for the resident parameter in its place.
-    pub(super) fn with_resident(&mut self, target: &Target, args: &[Term]) -> Term {
+    /// Returns the argument in `args` for a procedure's `target`, with the argument for the
+    /// resident parameter stored in its place.
+    pub(super) fn target_with_resident(&mut self, target: &Target, args: &[Term]) -> Term {
         let arg = |param: LocalId| *args.get(param.index()).expect("a call has all its arguments");
         let record = arg(target.param);
         let Some(resident) = &target.resident else { return record };
         let Projection { whole, selector, key } =
-            Projection::of(&resident.place).expect("it is partial");
-        let key = key.and_then(|key| Place::of(key)?.local()).map(arg);
-        let fields = fields(&Place::of(whole).expect("it is a part of the target").path);
-        let old = self.terms.get(record, &fields);
-        let new = self.terms.containing(old, selector, key, arg(resident.param));
-        self.terms.with(record, &fields, new)
+            Projection::from_expr(&resident.place).expect("it is partial");
+        let key = key.and_then(|key| Place::from_expr(key)?.root_local()).map(arg);
+        let fields = leading_field_indices(
+            &Place::from_expr(whole).expect("it is a part of the target").path,
+        );
+        let old = self.terms.subterm_at(record, &fields);
+        let new = self.terms.with_payload_or_entry(old, selector, key, arg(resident.param));
+        self.terms.with_subterm_at(record, &fields, new)
     }
 
-    /// The frame rule: the value `new` equals `old` outside the part that `written` selects.
-    pub(super) fn framed(&mut self, old: Term, new: Term, written: &[Selector], ty: &Ty) -> Term {
+    /// Returns `old` with the part at the path `written` taken from `new`. This is the frame rule:
+    /// a procedure changes nothing outside the parts that it writes.
+    pub(super) fn apply_frame_rule(
+        &mut self,
+        old: Term,
+        new: Term,
+        written: &[Selector],
+        ty: &Ty,
+    ) -> Term {
         let Some((selector, inner)) = written.split_first() else { return new };
-        let Some(at) = self.terms.position(old, *selector, None) else {
+        let Some(at) = self.terms.position_of_part(old, *selector, None) else {
             let has_other_constructor = matches!(self.terms.node(old).0, Op::Constructor(_));
             return if has_other_constructor { old } else { new };
         };
-        let ty = self.system.part(ty, *selector).expect("verified IR writes parts that exist");
+        let ty =
+            self.system.type_of_part(ty, *selector).expect("verified IR writes parts that exist");
         let new = match selector {
             Selector::Payload(number) => self.terms.payload(new, *number, ty),
-            _ => self.terms.get(new, &[at]),
+            _ => self.terms.subterm_at(new, &[at]),
         };
-        let part = self.framed(self.terms.get(old, &[at]), new, inner, ty);
-        self.terms.with(old, &[at], part)
+        let part = self.apply_frame_rule(self.terms.subterm_at(old, &[at]), new, inner, ty);
+        self.terms.with_subterm_at(old, &[at], part)
     }
 }
 
-/// The numbers of the fields with which a path begins.
-pub(super) fn fields(path: &[Selector]) -> Vec<u32> {
-    path.iter().map_while(Selector::field).collect()
+/// Returns the indices of the field selectors at the start of `path`.
+pub(super) fn leading_field_indices(path: &[Selector]) -> Vec<u32> {
+    path.iter().map_while(Selector::field_index).collect()
 }

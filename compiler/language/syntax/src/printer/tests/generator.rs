@@ -255,10 +255,8 @@ impl<'c> Generator<'c> {
     /// A comprehension or a bounded quantifier.
     fn comprehension(&mut self, depth: usize) -> ExprKind {
         let generator = |g: &mut Self| Clause::Generator(g.pattern(1, false), g.expr(depth));
-        let clause = |g: &mut Self| match g.maybe() {
-            true => generator(g),
-            false => Clause::Condition(g.expr(depth)),
-        };
+        let clause =
+            |g: &mut Self| if g.maybe() { generator(g) } else { Clause::Condition(g.expr(depth)) };
         let mut clauses = vec![generator(self)];
         clauses.extend(self.some(0, clause));
         let collected = match self.pick(6) {

@@ -35,7 +35,7 @@ fn read(text: &str) -> Program {
 
 /// The comments of a text, each without its line breaks and indentation.
 fn comments(text: &str) -> Vec<String> {
-    let (_, remarks) = source::read(text);
+    let (_, remarks) = source::read_tokens_and_comments(text);
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     remarks.iter().map(|remark| words(remark.text)).collect()
 }

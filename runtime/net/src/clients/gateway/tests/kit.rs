@@ -59,7 +59,9 @@ impl Process for Adder {
             }
             Msg::Burst(count, length) => {
                 let text = "x".repeat(length as usize);
-                (1..=count).for_each(|number| fx.send(client, Msg::Part(number, text.clone())));
+                for number in 1..=count {
+                    fx.send(client, Msg::Part(number, text.clone()));
+                }
             }
             _ => {}
         }

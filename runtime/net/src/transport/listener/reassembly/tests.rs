@@ -9,8 +9,8 @@ use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep};
 
 use super::{BUDGET_BYTES, Budget, PIECE_BYTES, Reassembly};
-use crate::transport::frame::{PAYLOAD_BYTES_MAX, frame};
-use crate::transport::socket::PEER_TIMEOUT;
+use crate::frame::{PAYLOAD_BYTES_MAX, frame};
+use crate::socket::PEER_TIMEOUT;
 
 const NAMES: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 
@@ -37,7 +37,7 @@ impl Peer {
         let read = tokio::spawn(async move {
             let reassembly = Reassembly { budget: &budget, from, is_local: false };
             let mut payload = Vec::new();
-            let read = reassembly.read(&mut BufReader::new(input), &mut payload).await;
+            let read = reassembly.read_frame(&mut BufReader::new(input), &mut payload).await;
             read.map(|_| payload.len()).map_err(|error| error.to_string())
         });
         Self { stream, read }

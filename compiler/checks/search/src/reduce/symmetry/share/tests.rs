@@ -18,7 +18,11 @@ fn each_group_leads_to_the_same_choice() {
     {
         for order in [1, 2, 6, 24, 120] {
             let mut share = SHARE;
-            assert_eq!(share.choose(measured(order, parts, plain), &ORDERS), expected, "{order}");
+            assert_eq!(
+                share.choose_group_order(measured(order, parts, plain), &ORDERS),
+                expected,
+                "{order}"
+            );
         }
     }
 }
@@ -26,15 +30,15 @@ fn each_group_leads_to_the_same_choice() {
 #[test]
 fn small_orbits_make_a_group_worth_less() {
     let whole = measured(120, 10_000, 120_000);
-    assert_eq!({ SHARE }.choose(whole, &ORDERS), 6);
-    assert_eq!({ SHARE }.choose(Measured { orbit: 20, ..whole }, &ORDERS), 2);
+    assert_eq!({ SHARE }.choose_group_order(whole, &ORDERS), 6);
+    assert_eq!({ SHARE }.choose_group_order(Measured { orbit: 20, ..whole }, &ORDERS), 2);
 }
 
 #[test]
 fn a_large_search_begins_again_only_for_a_large_gain() {
     let mut share = SymmetryShare { small_size: 1_000, ..SHARE };
-    assert_eq!(share.choose(measured(6, 761_259, 683_348), &ORDERS), 6);
-    assert_eq!(share.choose(measured(120, 761_259, 683_348), &ORDERS), 2);
-    assert_eq!(share.choose(measured(1, 10_235, 1 << 27), &ORDERS), 120);
+    assert_eq!(share.choose_group_order(measured(6, 761_259, 683_348), &ORDERS), 6);
+    assert_eq!(share.choose_group_order(measured(120, 761_259, 683_348), &ORDERS), 2);
+    assert_eq!(share.choose_group_order(measured(1, 10_235, 1 << 27), &ORDERS), 120);
     assert!(!share.is_due(0, (5 << 27) - 1) && share.is_due(1, (5 << 27) - 1));
 }

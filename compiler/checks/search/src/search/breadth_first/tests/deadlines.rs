@@ -14,11 +14,11 @@ use crate::model::{Model, Network};
 use crate::observer::{Monitor, Observer, Visibility};
 use crate::property::{Faults, Invariant};
 use crate::reduce::bisimulation::Bisimulation;
-use crate::reduce::late::{LateBudget, LateReductions, LateRules};
 use crate::reduce::reachability::LocalReachability;
 use crate::reduce::symmetry::Symmetry;
 use crate::report::{Limit, Progress};
 use crate::search::breadth_first::{End, Options, Orders, Search};
+use crate::search::late::{LateBudget, LateReductions, LateRules};
 use crate::state::State;
 use crate::system::System;
 use crate::tests::fixtures::{freely, overflow};
@@ -99,7 +99,7 @@ impl Process for Twin {
 struct Historian(Monitor);
 
 impl Observer<Twin> for Historian {
-    fn see(&mut self, _: Loc, _: &u64, sends: &mut Vec<Send<u64>>) -> Vec<LabelId> {
+    fn label_step(&mut self, _: Loc, _: &u64, sends: &mut Vec<Send<u64>>) -> Vec<LabelId> {
         let told = sends.iter().filter(|send| send.to == Loc::new("observer"));
         told.map(|send| LabelId::new(send.msg as u32)).collect()
     }
@@ -148,13 +148,14 @@ fn search(system: &System<Twin>, set: usize) -> (BTreeSet<Vec<u64>>, u64) {
         })];
         let go_on = &mut |_: &Progress| ControlFlow::Continue(());
         let mut search = Search::new(system, quotient, &collect, &options, observer, go_on);
-        search.reduce(late.as_mut().map_or(Orders::All, Orders::Late), symmetry.as_mut());
-        if let ControlFlow::Break(end) = search.run() {
+        search
+            .enable_reductions(late.as_mut().map_or(Orders::All, Orders::Late), symmetry.as_mut());
+        if let ControlFlow::Break(end) = search.run_with_restarts() {
             assert!(matches!(end, End::Limit(Limit::Misled)));
             continue;
         }
         let mut found = found.take();
-        if search.symmetry.as_ref().is_some_and(|it| !it.locations().is_empty()) {
+        if search.symmetry.as_ref().is_some_and(|it| !it.interchangeable_locations().is_empty()) {
             found.extend(found.clone().iter().map(|pair| vec![pair[1], pair[0]]));
         }
         return (found, search.visited.len());

@@ -1,0 +1,715 @@
+//! The handshake: two nodes check whether they are compatible.
+//!
+//! Numbers are big-endian. The connecting side starts with its *hello*:
+//!
+//! ```text
+//! offset  bytes  what
+//!      0      4  magic: the characters `evml`
+//!      4      2  protocol version: 6 with an open directory, 5 from a node with a data folder to a
+//!                node, otherwise 4
+//!      6     16  fingerprint of the specification's messages (`Schema::fingerprint`)
+//!     22      8  run of the dialling side, a random number that it keeps until it ends
+//!     30      8  sequence number of the first message on this connection, within that run
+//!     38      1  length n of the next name
+//!     39      n  name of the location that dials, UTF-8
+//!   39+n      1  length m of the next name
+//!   40+n      m  name of the location it wants to reach, UTF-8
+//! 40+n+m      1  purpose: 0 for messages; 1 to 3 for a [switch](crate::switch); 4 for an inquiry;
+//!                5 for a [bulk connection](crate::bulk); 6 for the outputs of a guest
+//! 41+n+m     33  version info
+//! 74+n+m      8  in version 6: the number of its cluster (`cluster`), or 0
+//! 82+n+m    2+k  in version 6: the length k of its address, and the address
+//! ```
+//!
+//! The *version info* has three parts: one byte for the node's stage in a switch, the digest of its
+//! specification's version, and the digest of the version before. 0 is an unknown version.
+//!
+//! Messages are counted from 0 without gaps, so the run and the number identify every message.
+//! Traces use this, and a node skips the messages of another node that it has already received. If
+//! the configuration forbids restarts, the run also reveals a restarted peer.
+//!
+//! The part after the version may differ in other versions. The accepting side answers:
+//!
+//! ```text
+//! offset  bytes  what
+//!      0      4  magic: the characters `evml`
+//!      4      2  protocol version
+//!      6      1  0: accepted, and version info follows; 1: refused; 2: the fingerprints differ
+//!      7      2  if refused: length n of the reason
+//!      9      n  the reason, text for people, UTF-8, at most 1024 bytes
+//! ```
+//!
+//! If the fingerprints differ, the accepting side sends its [table](Table) of messages, and the
+//! connecting side sends its own. Each table is preceded by its length in 4 bytes. Then the
+//! accepting side answers again. Frames have the numbers and the fingerprint of the accepting side.
+//!
+//! From version 5 on, a challenge follows (`challenge`), which an old copy of a data folder fails.
+//! An inquiry ends with it; in version 6 with the byte [`TAKEN`], once the accepting side has
+//! stored the peer's run. Lost messages then keep their numbers: [gaps](crate::frame) stand for
+//! them. A node tries version 4 if a peer refuses version 5.
+//!
+//! A guest gets its outputs on a connection of its own. There the accepting side sends [`TAKEN`]
+//! when its node knows the connection, and then frames.
+//!
+//! The *legacy* handshake of the versions 2 and 3 has no purpose, version info or tables. Nodes
+//! accept a legacy handshake with their own fingerprint or with that of their
+//! [predecessor](crate::Predecessor), and try both fingerprints if a peer refuses version 4.
+//!
+//! A connection that does not start with the magic is closed without an answer. After an
+//! acceptance, the connecting side sends [frames](crate::frame), and the accepting side sends
+//! nothing until the connecting side ends its half of the connection. When the node has accepted
+//! every frame, the accepting side answers with the byte [`TAKEN`] and closes. A connection that
+//! ends without this byte may have lost messages. Both sides limit the handshake to five seconds.
+//!
+//! The fingerprint distinguishes honest nodes with different specifications. It is no protection:
+//! anyone who can connect can impersonate any location, unless the configuration has a table
+//! `[tls]`. Then all this is sent inside TLS 1.3, both sides show a certificate, and the name in a
+//! hello must be in the certificate. A node with TLS answers an unencrypted hello with a refusal;
+//! one without TLS answers a TLS handshake with the alert `handshake_failure`.
+
+mod challenge;
+mod cluster;
+mod error;
+mod restart_guard;
+#[cfg(test)]
+mod tests;
+#[cfg(feature = "tls")]
+mod tls_error;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use evc_runtime::Loc;
+use evc_runtime::upgrade::{Conflict, Table};
+use evc_runtime::wire::Reader;
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
+use tokio::time::timeout;
+
+use crate::directory::{Directory, machine_name};
+use crate::frame::push_name;
+use crate::starts::Starts;
+use crate::versions::lineage::Stage;
+use crate::versions::{Purpose, VersionInfo, Versions};
+use error::escape_peer_text;
+
+pub(crate) use challenge::challenge_peer;
+pub(crate) use error::RETIRED;
+pub use error::{HANDSHAKE_TIME_MAX, HandshakeError};
+pub(crate) use restart_guard::Peers;
+pub use restart_guard::{MessageId, RestartGuard};
+
+/// The first bytes of a connection.
+pub const MAGIC: [u8; 4] = *b"evml";
+
+/// The version of the protocol that nodes speak.
+pub const VERSION: u16 = 4;
+
+/// The protocol version with a challenge, which nodes with a data folder use towards other nodes.
+pub(crate) const CHALLENGED: u16 = 5;
+
+/// The protocol version of nodes with an open directory.
+pub(crate) const OPEN: u16 = 6;
+
+/// Returns the protocol version of the legacy handshake, which depends on whether messages can
+/// contain signed values. In version 2, each signed value had its own signature.
+#[must_use]
+pub const fn version(has_signed_values: bool) -> u16 {
+    if has_signed_values { 3 } else { 2 }
+}
+
+/// The byte with which the accepting side confirms all frames.
+pub const TAKEN: u8 = 1;
+
+/// How long a rejected connection may remain open. `LINGER_BYTES_MAX` limits how much is read from
+/// it in that time.
+const LINGER_TIME_MAX: Duration = Duration::from_secs(1);
+const LINGER_BYTES_MAX: u64 = 1 << 16;
+
+/// The maximum length of a refusal's reason in bytes.
+const REASON_BYTES_MAX: usize = 1024;
+
+/// The start of a TLS connection: a handshake record of any version 3.
+const TLS_START: [u8; 2] = [0x16, 3];
+
+/// The fatal alert `handshake_failure` of TLS.
+const TLS_REFUSAL: [u8; 7] = [0x15, 3, 3, 0, 2, 2, 40];
+
+const ACCEPTED: u8 = 0;
+const REFUSED: u8 = 1;
+const COMPARE: u8 = 2;
+
+/// The maximum length of an encoded message table in bytes. `TABLE_MESSAGES_MAX` limits the number
+/// of its messages.
+const TABLE_BYTES_MAX: u32 = 1 << 20;
+const TABLE_MESSAGES_MAX: usize = 1 << 12;
+
+/// The first message of a handshake, which the connecting side sends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Hello {
+    /// The [version] of the legacy handshake.
+    pub version: u16,
+    /// The fingerprint of the sender's message types.
+    pub fingerprint: u128,
+    /// The location that dials.
+    pub from: Loc,
+    /// The location it wants to reach.
+    pub to: Loc,
+    /// The ID of the first message on this connection.
+    pub first: MessageId,
+}
+
+/// The requirements that the accepting side places on a connecting peer.
+#[derive(Clone, Debug)]
+pub struct AcceptPolicy {
+    /// The [version] of the legacy handshake.
+    pub version: u16,
+    /// The fingerprint of this side's message types.
+    pub fingerprint: u128,
+    /// The location of this side.
+    pub at: Loc,
+    /// The locations that may connect, which are all those in the configuration.
+    pub known: Vec<Loc>,
+    /// The guard that detects peers that have restarted and lost their state.
+    pub restart_guard: RestartGuard,
+}
+
+impl AcceptPolicy {
+    /// Returns a hello from this side, whose next message is `first`. The caller still has to set
+    /// the destination, `to`.
+    pub(crate) fn outgoing_hello(&self, first: MessageId) -> Hello {
+        let Self { version, fingerprint, at, .. } = *self;
+        Hello { version, fingerprint, from: at, to: at, first }
+    }
+}
+
+/// The peer's authenticated identity.
+pub enum Proof {
+    /// No authentication is required, so the peer may name any location.
+    NotAsked,
+    /// A certificate is required, but the peer has sent none.
+    Missing,
+    /// The peer's certificate is valid for the locations that pass this test.
+    Of(Box<dyn Fn(Loc) -> bool + Send + Sync>),
+}
+
+impl std::fmt::Debug for Proof {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(match self {
+            Self::NotAsked => "NotAsked",
+            Self::Missing => "Missing",
+            Self::Of(_) => "Of(..)",
+        })
+    }
+}
+
+/// The result of a handshake.
+#[derive(Clone, Debug)]
+pub(crate) struct Negotiated {
+    pub version_info: VersionInfo,
+    /// The table by which the frames of the connection are encoded.
+    pub table: Arc<Table>,
+    /// Whether the handshake was the legacy one of an older evc.
+    pub is_legacy: bool,
+    /// Whether the connection began with a check for a stale data folder, and may carry gap frames.
+    pub is_challenged: bool,
+    pub purpose: Purpose,
+}
+
+impl Negotiated {
+    /// Returns the result of a legacy handshake that agreed on `table`.
+    pub fn legacy(table: Arc<Table>) -> Self {
+        let version_info = VersionInfo::default();
+        Self {
+            version_info,
+            table,
+            is_legacy: true,
+            is_challenged: false,
+            purpose: Purpose::Messages,
+        }
+    }
+}
+
+/// Performs the connecting side of the legacy handshake.
+///
+/// # Errors
+/// If the peer refuses, is not a node, fails, or takes too long.
+pub async fn dial(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    hello: Hello,
+) -> Result<(), HandshakeError> {
+    with_handshake_timeout(async {
+        write_and_flush(stream, &encode_hello(hello)).await?;
+        match read_answer(stream, hello).await? {
+            ACCEPTED => Ok(()),
+            _ => Err(HandshakeError::Answer),
+        }
+    })
+    .await
+}
+
+/// Performs the connecting side of the handshake. If `starts` is given, also answers the peer's
+/// challenge, which tests for a stale data folder.
+pub(crate) async fn initiate(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    hello: Hello,
+    versions: &Versions,
+    purpose: Purpose,
+    starts: Option<&Starts>,
+) -> Result<Negotiated, HandshakeError> {
+    let is_challenged = starts.is_some();
+    let open = versions.directory.as_ref().filter(|directory| directory.is_open());
+    let version = match open {
+        Some(_) => OPEN,
+        None if is_challenged => CHALLENGED,
+        None => VERSION,
+    };
+    let hello = Hello { version, ..hello };
+    let needs_record = purpose == Purpose::Inquiry && open.is_some_and(Directory::is_founding);
+    with_handshake_timeout(async {
+        let mut bytes = encode_hello(hello);
+        bytes.push(purpose as u8);
+        push_version_info(&mut bytes, versions.version_info());
+        if let Some(directory) = open {
+            bytes.extend(cluster::id_for_hello(directory, purpose).await?.to_be_bytes());
+            // A node that has retired itself has no address.
+            push_text(&mut bytes, &directory.address(hello.from).unwrap_or_default());
+        }
+        write_and_flush(stream, &bytes).await?;
+        let mut table = Arc::clone(&versions.table);
+        let mut answer = read_answer(stream, hello).await?;
+        if answer == COMPARE {
+            table = Arc::new(read_table(stream).await?);
+            write_and_flush(stream, &encode_table(versions.table_to_answer_with(&table))).await?;
+            answer = read_answer(stream, hello).await?;
+        }
+        if answer != ACCEPTED {
+            return Err(HandshakeError::Answer);
+        }
+        let version_info = read_version_info(stream).await?;
+        versions
+            .check_peer_version(hello.to, version_info)
+            .map_err(HandshakeError::Incompatible)?;
+        if let Some(starts) = starts {
+            answer_challenge(stream, hello, starts).await?;
+        }
+        if needs_record && stream.read_u8().await? != TAKEN {
+            return Err(HandshakeError::Answer);
+        }
+        Ok(Negotiated { version_info, table, is_legacy: false, is_challenged, purpose })
+    })
+    .await
+}
+
+/// Reads what the peer has seen of this node, and answers whether `starts` contains all of it.
+/// Fails if the data folder is stale.
+async fn answer_challenge(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    hello: Hello,
+    starts: &Starts,
+) -> Result<(), HandshakeError> {
+    let witnessed = challenge::read_challenge(stream).await?;
+    if starts.covers_witnessed(hello.to, witnessed, hello.first.number) {
+        return Ok(
+            write_and_flush(stream, &challenge::encode_start_id(Some(starts.current()))).await?
+        );
+    }
+    // The folder is stale, whether or not this answer reaches the peer.
+    drop(write_and_flush(stream, &challenge::encode_start_id(None)).await);
+    Err(HandshakeError::StaleFolder(hello.from))
+}
+
+/// Ends an inquiry by telling the peer that its run ID is now on disk here.
+pub(crate) async fn confirm_run_recorded(stream: &mut (impl AsyncWrite + Unpin)) {
+    // Ignore errors. Only a founder waits for this byte, and asks again without it; other peers
+    // have closed the connection already.
+    drop(write_and_flush(stream, &[TAKEN]).await);
+}
+
+async fn with_handshake_timeout<T>(
+    attempt: impl Future<Output = Result<T, HandshakeError>>,
+) -> Result<T, HandshakeError> {
+    timeout(HANDSHAKE_TIME_MAX, attempt).await.unwrap_or(Err(HandshakeError::TimedOut))
+}
+
+async fn write_and_flush(
+    stream: &mut (impl AsyncWrite + Unpin),
+    bytes: &[u8],
+) -> std::io::Result<()> {
+    stream.write_all(bytes).await?;
+    stream.flush().await
+}
+
+/// Reads the start of the peer's answer to `hello`, and returns its status byte. A refusal is
+/// returned as an error.
+async fn read_answer(
+    stream: &mut (impl AsyncRead + Unpin),
+    hello: Hello,
+) -> Result<u8, HandshakeError> {
+    let theirs = read_magic_and_version(stream).await?;
+    let ours = hello.version;
+    match stream.read_u8().await? {
+        REFUSED => {
+            let fingerprint = hello.fingerprint;
+            let reason = escape_peer_text(&read_reason(stream).await?);
+            Err(HandshakeError::Refused { theirs, ours, fingerprint, reason })
+        }
+        ACCEPTED if theirs != ours => Err(HandshakeError::Version { theirs, ours }),
+        answer => Ok(answer),
+    }
+}
+
+/// Performs the accepting side of the handshake, for an endpoint that knows only its own message
+/// types. Returns the peer's hello if `proof` confirms its location. A peer that speaks the
+/// protocol but is rejected is told the reason.
+///
+/// # Errors
+/// If the peer cannot be accepted, is not a node, fails, or takes too long.
+pub async fn accept(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    policy: &AcceptPolicy,
+    proof: &Proof,
+) -> Result<Hello, HandshakeError> {
+    let table = Table::unlisted(policy.fingerprint);
+    let directory = Directory::from_names(&policy.known);
+    let versions = Versions::for_client(table, None);
+    let (hello, _) = respond(stream, policy, &directory, &versions, proof).await?;
+    Ok(hello)
+}
+
+/// Performs the accepting side of the handshake like [`accept`], but with the node's `directory`
+/// and `versions`. Also returns what was negotiated.
+pub(crate) async fn respond(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    policy: &AcceptPolicy,
+    directory: &Directory,
+    versions: &Versions,
+    proof: &Proof,
+) -> Result<(Hello, Negotiated), HandshakeError> {
+    let checked = with_handshake_timeout(async {
+        let their_version = read_magic_and_version(stream).await;
+        // A refusal in an older version would make the peer try that version.
+        let refusing = match their_version {
+            Ok(their_version @ (CHALLENGED | OPEN)) => their_version,
+            _ => VERSION,
+        };
+        let checked = match their_version {
+            Ok(their_version) => {
+                check_hello(stream, their_version, policy, directory, versions, proof).await
+            }
+            Err(error) => Err(error),
+        };
+        let mut answer =
+            encode_magic_and_version(checked.as_ref().map_or(refusing, |(hello, _)| hello.version));
+        match &checked {
+            Ok((_, negotiated)) if negotiated.is_legacy => answer.push(ACCEPTED),
+            Ok(_) => {
+                answer.push(ACCEPTED);
+                push_version_info(&mut answer, versions.version_info());
+            }
+            Err(HandshakeError::UnwantedTls) => answer = TLS_REFUSAL.to_vec(),
+            Err(error) if error.is_refusal() => push_refusal(&mut answer, &error.reason_for_peer()),
+            Err(_) => return checked,
+        }
+        write_and_flush(stream, &answer).await?;
+        checked
+    })
+    .await;
+    if checked.as_ref().is_err_and(HandshakeError::is_refusal) {
+        linger_after_refusal(stream).await;
+    }
+    checked
+}
+
+/// Waits briefly until a rejected peer has read the reason. Closing the connection with unread
+/// bytes would reset it, and the peer would see the reset instead of the reason.
+pub(crate) async fn linger_after_refusal(stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) {
+    let end = async {
+        stream.shutdown().await?;
+        let mut rest = (&mut *stream).take(LINGER_BYTES_MAX);
+        tokio::io::copy(&mut rest, &mut tokio::io::sink()).await
+    };
+    // The connection is closed next in any case.
+    drop(timeout(LINGER_TIME_MAX, end).await);
+}
+
+/// Reads and checks the rest of a hello in the version `their_version`.
+async fn check_hello(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    their_version: u16,
+    policy: &AcceptPolicy,
+    directory: &Directory,
+    versions: &Versions,
+    proof: &Proof,
+) -> Result<(Hello, Negotiated), HandshakeError> {
+    // Check this before anything else is read from an unauthenticated peer.
+    if matches!(proof, Proof::Missing) {
+        return Err(HandshakeError::WithoutTls);
+    }
+    let (understood, ours) = if directory.is_open() {
+        (&[OPEN][..], OPEN)
+    } else {
+        (&[version(false), version(true), VERSION, CHALLENGED][..], VERSION)
+    };
+    if !understood.contains(&their_version) {
+        return Err(HandshakeError::Version { theirs: their_version, ours });
+    }
+    let fingerprint = stream.read_u128().await?;
+    let first = MessageId { run: stream.read_u64().await?, number: stream.read_u64().await? };
+    let from = read_name(stream).await?;
+    let wanted = read_name(stream).await?;
+    let negotiated = match their_version {
+        VERSION | CHALLENGED | OPEN => {
+            let is_supported = |purpose: &Purpose| match purpose {
+                Purpose::Inquiry => their_version >= CHALLENGED,
+                Purpose::Bulk => their_version == OPEN,
+                _ => true,
+            };
+            let purpose = Purpose::from_number(stream.read_u8().await?).filter(is_supported);
+            let purpose = purpose.ok_or(HandshakeError::Magic)?;
+            let is_challenged = their_version >= CHALLENGED && purpose != Purpose::Bulk;
+            let version_info = read_version_info(stream).await?;
+            let table = Arc::clone(&versions.table);
+            Negotiated { version_info, table, is_legacy: false, is_challenged, purpose }
+        }
+        _ => Negotiated::legacy(legacy_table(policy, versions, their_version, fingerprint)?),
+    };
+    let mut opening = None;
+    if their_version == OPEN {
+        opening = Some((stream.read_u64().await?, read_reason(stream).await?));
+    }
+    // Inquiries are not recorded, because their cluster ID may be provisional.
+    if let Some((theirs, _)) = opening
+        && negotiated.purpose != Purpose::Inquiry
+        && machine_name(&wanted) == policy.at.name()
+        && let Ok(from) = authenticate_peer(&from, directory, proof)
+    {
+        directory.record_stranger(from, theirs, negotiated.purpose == Purpose::Messages);
+    }
+    let is_bulk = negotiated.purpose == Purpose::Bulk;
+    if wanted != policy.at.name()
+        && !(is_bulk && wanted == directory.certificate_owner(policy.at).name())
+    {
+        return Err(HandshakeError::WrongPlace {
+            wanted: escape_peer_text(&wanted),
+            here: policy.at,
+        });
+    }
+    let from = authenticate_peer(&from, directory, proof)?;
+    // The cluster is checked first. A peer that is told that it is retired excludes itself, and
+    // would then be lost to its own cluster.
+    if let Some((theirs, _)) = &opening {
+        cluster::check_peer_id(directory, from, negotiated.purpose, *theirs).await?;
+    }
+    if directory.is_retired(from) {
+        return Err(HandshakeError::Retired(from));
+    }
+    if negotiated.purpose != Purpose::Messages
+        && directory.is_guest(from) != (negotiated.purpose == Purpose::Outputs)
+    {
+        let why = if directory.is_guest(from) {
+            format!("`{from}` is a guest, so it can only send inputs and receive its outputs")
+        } else {
+            format!("`{from}` connects as a guest, but is not in `guests`")
+        };
+        return Err(HandshakeError::Incompatible(why));
+    }
+    if fingerprint != negotiated.table.fingerprint {
+        if versions.table.messages.is_empty() {
+            return Err(HandshakeError::Fingerprint {
+                theirs: fingerprint,
+                ours: policy.fingerprint,
+            });
+        }
+        write_and_flush(
+            stream,
+            &[encode_magic_and_version(VERSION), vec![COMPARE], encode_table(&versions.table)]
+                .concat(),
+        )
+        .await?;
+        check_tables_compatible(&versions.table, &read_table(stream).await?)?;
+    }
+    if opening
+        .is_some_and(|(_, address)| !directory.learn_from_hello(from, &escape_peer_text(&address)))
+    {
+        return Err(HandshakeError::UnknownPeer(escape_peer_text(from.name())));
+    }
+    versions
+        .check_peer_version(from, negotiated.version_info)
+        .map_err(HandshakeError::Incompatible)?;
+    let hello = Hello { version: their_version, fingerprint, from, to: policy.at, first };
+    if is_bulk {
+        return Ok((hello, negotiated));
+    }
+    if versions.directory.is_some() && directory.is_node(from) {
+        policy.restart_guard.track(from);
+    }
+    if negotiated.purpose != Purpose::Inquiry {
+        policy.restart_guard.wait_until_admitted().await;
+    }
+    if negotiated.is_challenged {
+        policy.restart_guard.check_run(from, first.run)?;
+    } else {
+        policy.restart_guard.admit_unchallenged(from, first)?;
+    }
+    let served =
+        versions.apply_switch_request(negotiated.purpose, from, negotiated.version_info).await;
+    served.map_err(HandshakeError::Incompatible)?;
+    Ok((hello, negotiated))
+}
+
+/// Returns the location `name` that a peer claims to be, if `directory` admits it and `proof`
+/// certifies it.
+fn authenticate_peer(
+    name: &str,
+    directory: &Directory,
+    proof: &Proof,
+) -> Result<Loc, HandshakeError> {
+    let is_known = |loc: &Loc| directory.peer(*loc).is_some() || directory.is_retired(*loc);
+    let from = if directory.is_open() || directory.admits_guest(name) {
+        Some(name).filter(|name| *name == escape_peer_text(name)).and_then(Loc::admit)
+    } else {
+        Loc::lookup(name).filter(is_known)
+    };
+    let from = from.ok_or_else(|| HandshakeError::UnknownPeer(escape_peer_text(name)))?;
+    match proof {
+        Proof::NotAsked => Ok(from),
+        Proof::Of(certifies) if certifies(directory.certificate_owner(from)) => Ok(from),
+        Proof::Of(_) | Proof::Missing => Err(HandshakeError::NotCertified(from)),
+    }
+}
+
+/// Returns the message table that a legacy hello with this `fingerprint` refers to: this version's
+/// or its predecessor's.
+fn legacy_table(
+    policy: &AcceptPolicy,
+    versions: &Versions,
+    their_version: u16,
+    fingerprint: u128,
+) -> Result<Arc<Table>, HandshakeError> {
+    let (table, expected) = match &versions.old {
+        _ if fingerprint == policy.fingerprint => (&versions.table, policy.version),
+        Some(old) if fingerprint == old.fingerprint => (old, version(old.has_signed_values())),
+        _ => {
+            return Err(HandshakeError::Fingerprint {
+                theirs: fingerprint,
+                ours: policy.fingerprint,
+            });
+        }
+    };
+    if their_version != expected {
+        return Err(HandshakeError::Version { theirs: their_version, ours: expected });
+    }
+    check_tables_compatible(&versions.table, table).map(|()| Arc::clone(table))
+}
+
+/// Checks that nodes with the message tables `ours` and `theirs` can work together.
+pub(crate) fn check_tables_compatible(ours: &Table, theirs: &Table) -> Result<(), HandshakeError> {
+    match ours.compare(theirs).conflicts.first() {
+        None => Ok(()),
+        Some(Conflict::Unrelated) => {
+            Err(HandshakeError::Fingerprint { theirs: theirs.fingerprint, ours: ours.fingerprint })
+        }
+        Some(conflict) => {
+            Err(HandshakeError::Incompatible(escape_peer_text(&conflict.to_string())))
+        }
+    }
+}
+
+async fn read_table(stream: &mut (impl AsyncRead + Unpin)) -> Result<Table, HandshakeError> {
+    let too_long = || HandshakeError::Incompatible("a table of messages is too long".to_owned());
+    let length = Some(stream.read_u32().await?).filter(|length| *length <= TABLE_BYTES_MAX);
+    let mut bytes = Vec::new();
+    stream.take(length.ok_or_else(too_long)?.into()).read_to_end(&mut bytes).await?;
+    let table = Table::decode(&mut Reader::new(&bytes)).map_err(|_| HandshakeError::Magic)?;
+    if table.messages.len() > TABLE_MESSAGES_MAX { Err(too_long()) } else { Ok(table) }
+}
+
+/// Encodes `table`, preceded by its length in 4 bytes.
+fn encode_table(table: &Table) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    table.encode(&mut bytes);
+    [&u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes(), &bytes[..]].concat()
+}
+
+async fn read_version_info(
+    stream: &mut (impl AsyncRead + Unpin),
+) -> Result<VersionInfo, HandshakeError> {
+    Ok(VersionInfo {
+        stage: Stage::from_number(stream.read_u8().await?).ok_or(HandshakeError::Magic)?,
+        version: stream.read_u128().await?,
+        predecessor: stream.read_u128().await?,
+    })
+}
+
+fn push_version_info(bytes: &mut Vec<u8>, version_info: VersionInfo) {
+    bytes.push(version_info.stage as u8);
+    bytes.extend(version_info.version.to_be_bytes());
+    bytes.extend(version_info.predecessor.to_be_bytes());
+}
+
+/// Reads and checks the magic bytes, and returns the protocol version. Both come first in every
+/// version.
+async fn read_magic_and_version(
+    stream: &mut (impl AsyncRead + Unpin),
+) -> Result<u16, HandshakeError> {
+    let mut magic = [0; MAGIC.len()];
+    stream.read_exact(&mut magic).await?;
+    if magic.starts_with(&TLS_START) {
+        return Err(HandshakeError::UnwantedTls);
+    }
+    if magic != MAGIC {
+        return Err(HandshakeError::Magic);
+    }
+    Ok(stream.read_u16().await?)
+}
+
+async fn read_name(stream: &mut (impl AsyncRead + Unpin)) -> Result<String, HandshakeError> {
+    let length = stream.read_u8().await?;
+    read_text(stream, usize::from(length)).await
+}
+
+async fn read_reason(stream: &mut (impl AsyncRead + Unpin)) -> Result<String, HandshakeError> {
+    let length = usize::from(stream.read_u16().await?);
+    if length > REASON_BYTES_MAX {
+        return Err(HandshakeError::Answer);
+    }
+    read_text(stream, length).await
+}
+
+async fn read_text(
+    stream: &mut (impl AsyncRead + Unpin),
+    length: usize,
+) -> Result<String, HandshakeError> {
+    let mut bytes = vec![0; length];
+    stream.read_exact(&mut bytes).await?;
+    Ok(String::from_utf8_lossy(&bytes).into_owned())
+}
+
+fn encode_magic_and_version(version: u16) -> Vec<u8> {
+    let mut bytes = MAGIC.to_vec();
+    bytes.extend(version.to_be_bytes());
+    bytes
+}
+
+fn encode_hello(hello: Hello) -> Vec<u8> {
+    let mut bytes = encode_magic_and_version(hello.version);
+    bytes.extend(hello.fingerprint.to_be_bytes());
+    bytes.extend(hello.first.run.to_be_bytes());
+    bytes.extend(hello.first.number.to_be_bytes());
+    push_name(&mut bytes, hello.from);
+    push_name(&mut bytes, hello.to);
+    bytes
+}
+
+fn push_refusal(bytes: &mut Vec<u8>, reason: &str) {
+    bytes.push(REFUSED);
+    push_text(bytes, reason);
+}
+
+/// Appends `text`, a reason or an address, with its length. Reasons are short but may contain long
+/// names, so a longer text is truncated at a character boundary.
+fn push_text(bytes: &mut Vec<u8>, text: &str) {
+    let text = text.get(..text.floor_char_boundary(REASON_BYTES_MAX)).unwrap_or_default();
+    bytes.extend(u16::try_from(text.len()).unwrap_or_default().to_be_bytes());
+    bytes.extend(text.as_bytes());
+}
