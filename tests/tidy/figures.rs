@@ -1,4 +1,4 @@
-//! The figures that the README and the manual quote are those of the page of measurements.
+//! The page of measurements has all its rows, and the README quotes its figures.
 
 use evc_tests::{read, root};
 
@@ -38,7 +38,8 @@ fn the_readme_has_the_measured_figures() {
     let paxos = speed("Paxos", "interpreter") / speed("Paxos", "stateright");
     let packed = speed("ring", "interpreter") / speed("ring", "packed");
 
-    let keystroke = measured("keystroke to findings", "", "median");
+    let kv_time = measured("50 clients: processor time", "", "ratio");
+    let kv_wait = measured("50 clients: wait", "", "ratio");
 
     let expected = [
         format!(
@@ -51,7 +52,7 @@ fn the_readme_has_the_measured_figures() {
             ring.min(paxos),
             ring.max(paxos)
         ),
-        format!("{keystroke:.0} ms"),
+        format!("{kv_time:.1} of the processor time for a write, and {kv_wait:.1} of the wait"),
     ];
     let readme = read(&root().join("README.md"));
     let table = readme.split("\n\n").find(|block| block.starts_with("| [measured]"));
@@ -69,4 +70,25 @@ fn the_installation_takes_the_measured_time() {
         format!("{} to {} minutes on two cores", rounded(minutes / 2.0), rounded(minutes));
     let text = read(&root().join("README.md")).replace('\n', " ");
     assert!(text.contains(&expected), "README.md does not say `{expected}`");
+}
+
+/// The first cells of the rows in the table below `<!-- table: NAME -->`, without their backticks.
+fn row_names(table_name: &str) -> Vec<String> {
+    let page = read(&root().join(MEASUREMENTS));
+    let marker = format!("<!-- table: {table_name} -->\n\n");
+    let (_, below_marker) = page.split_once(&marker).expect("the page has this table");
+    let rows = below_marker.lines().take_while(|line| line.starts_with('|')).skip(2);
+    let first_cells = rows.filter_map(|row| cells(row).first().copied());
+    first_cells.map(|cell| cell.trim_matches('`').to_owned()).collect()
+}
+
+/// A table without the mistakes that evc misses would promise too much.
+#[test]
+fn each_planted_mistake_has_a_row() {
+    for name in ["mistakes", "unaided"] {
+        let list = read(&root().join(format!("tests/bench/specs/{name}/mistakes.txt")));
+        let planted = list.lines().filter_map(|line| line.split_once(" ¦ "));
+        let planted: Vec<&str> = planted.map(|(mistake, _)| mistake).collect();
+        assert_eq!(row_names(name), planted, "run `.ci/measure`");
+    }
 }
