@@ -72,23 +72,49 @@ fn the_installation_takes_the_measured_time() {
     assert!(text.contains(&expected), "README.md does not say `{expected}`");
 }
 
-/// The first cells of the rows in the table below `<!-- table: NAME -->`, without their backticks.
-fn row_names(table_name: &str) -> Vec<String> {
-    let page = read(&root().join(MEASUREMENTS));
+/// The rows of the table below `<!-- table: NAME -->`, each as its cells without backticks.
+fn rows_of_table<'a>(page: &'a str, table_name: &str) -> Vec<Vec<&'a str>> {
     let marker = format!("<!-- table: {table_name} -->\n\n");
     let (_, below_marker) = page.split_once(&marker).expect("the page has this table");
     let rows = below_marker.lines().take_while(|line| line.starts_with('|')).skip(2);
-    let first_cells = rows.filter_map(|row| cells(row).first().copied());
-    first_cells.map(|cell| cell.trim_matches('`').to_owned()).collect()
+    rows.map(|row| cells(row).into_iter().map(|cell| cell.trim_matches('`')).collect()).collect()
 }
 
 /// A table without the mistakes that evc misses would promise too much.
 #[test]
 fn each_planted_mistake_has_a_row() {
+    let page = read(&root().join(MEASUREMENTS));
     for name in ["mistakes", "unaided"] {
         let list = read(&root().join(format!("tests/bench/specs/{name}/mistakes.txt")));
         let planted = list.lines().filter_map(|line| line.split_once(" ¦ "));
         let planted: Vec<&str> = planted.map(|(mistake, _)| mistake).collect();
-        assert_eq!(row_names(name), planted, "run `.ci/measure`");
+        let rows = rows_of_table(&page, name);
+        let measured: Vec<&str> = rows.iter().filter_map(|row| row.first().copied()).collect();
+        assert_eq!(measured, planted, "run `.ci/measure`");
+    }
+}
+
+/// `.ci/measure` writes only the tables, so the sentences below one could keep an earlier result.
+#[test]
+fn the_sums_of_found_mistakes_are_those_of_the_table() {
+    let page = read(&root().join(MEASUREMENTS));
+    let rows = rows_of_table(&page, "mistakes");
+    let count_rows_with = |cell| rows.iter().filter(|row| row.contains(&cell)).count();
+
+    let (_, list) = page.split_once("The untuned mistakes are ").expect("the page names them");
+    let (list, _) = list.split_once('.').expect("the sentence ends");
+    let untuned: Vec<&str> = list.split('`').skip(1).step_by(2).collect();
+    let is_found = |name| rows.iter().any(|row| row.contains(name) && !row.contains(&"0 of 3"));
+    let found_untuned = untuned.iter().filter(|name| is_found(*name)).count();
+
+    let sum_of_all = format!(
+        "Of these {} mistakes, evc finds {} with every seed, and {} with none.",
+        rows.len(),
+        count_rows_with("3 of 3"),
+        count_rows_with("0 of 3")
+    );
+    let sum_of_untuned = format!("evc finds {found_untuned} of these {}", untuned.len());
+    for sentence in [sum_of_all, sum_of_untuned] {
+        assert!(page.contains(&sentence), "{MEASUREMENTS} does not say `{sentence}`");
     }
 }

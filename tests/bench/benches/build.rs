@@ -1,4 +1,5 @@
-//! How long evc takes: to check a specification, and to write it as Rust.
+//! How long evc takes: to check a specification, and to write it as Rust. Each ratio is relative
+//! to `evc check`.
 
 use std::fs;
 use std::hint::black_box;

@@ -1,5 +1,8 @@
 //! The front end on large texts: how many bytes it reads in a second, whether ten times the text
 //! takes ten times as long, and how much memory a byte of text needs.
+//!
+//! In a row that begins with "time for", a ratio of 1 means that the time grows linearly with the
+//! text. In the other rows, the ratio is the speed relative to the first row.
 
 use std::fmt::Write as _;
 use std::hint::black_box;
