@@ -306,8 +306,10 @@ fn simulate(config: &Path, options: &[&str]) -> String {
     let arguments = [&["sim", "simulated.evml", "--config", config][..], options].concat();
     let mut command = evc(&arguments);
     // All dependencies were downloaded when the example was built.
-    let ended =
-        end_of(command.current_dir(workplace()).env("CARGO_NET_OFFLINE", "true"), b"run 9\nstates");
+    command.current_dir(workplace()).env("CARGO_NET_OFFLINE", "true");
+    // `--interactive` reads these commands. After only a few steps, the claims of 2/3-consensus
+    // would have no values for their variables, and the status would be 3.
+    let ended = end_of(&mut command, b"run 20\nstates");
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     ended.out
 }
