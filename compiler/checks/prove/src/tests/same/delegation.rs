@@ -310,23 +310,25 @@ fn mistakes_in_the_sub_processes_of_two_thirds_are_rejected() {
     .assert_eq(&table);
 }
 
+/// No mistake is proved equal, but none is a certain difference either: `Scout` and `Commander`
+/// capture functions of a `let`, and no hint records which functions lowering has chosen.
 #[test]
 #[ignore = "long"]
 fn mistakes_in_the_sub_processes_of_paxos_are_rejected() {
     let Some(mut solver) = solver() else { return };
     let table = reject_all_mistakes("examples/paxos/paxos.evml", &mut solver);
     expect![[r#"
-        a spawn is dropped: {"differs": 16, "noticed in runs": 1, "undecided": 3}
-        a spawn is doubled: {"differs": 16, "noticed in runs": 1, "undecided": 3}
+        a spawn is dropped: {"noticed in runs": 1, "undecided": 19}
+        a spawn is doubled: {"noticed in runs": 1, "undecided": 19}
         arguments are exchanged: {"noticed in runs": 1, "undecided": 1}
-        a step is dropped: {"differs": 19, "noticed in runs": 2, "undecided": 2}
-        a step comes before a spawn: {"differs": 16, "noticed in runs": 1, "undecided": 2}
-        two steps are exchanged: {"differs": 4, "noticed in runs": 0, "undecided": 1}
-        a stop is dropped: {"differs": 6, "noticed in runs": 0}
-        a stop is added: {"differs": 8, "noticed in runs": 3}
-        `first` is false: {"differs": 5, "noticed in runs": 1}
+        a step is dropped: {"noticed in runs": 2, "undecided": 21}
+        a step comes before a spawn: {"noticed in runs": 1, "undecided": 18}
+        two steps are exchanged: {"noticed in runs": 0, "undecided": 5}
+        a stop is dropped: {"noticed in runs": 0, "undecided": 6}
+        a stop is added: {"noticed in runs": 3, "undecided": 8}
+        `first` is false: {"noticed in runs": 1, "undecided": 5}
         a key has the wrong argument: {}
-        a key is invented: {"differs": 2, "noticed in runs": 2}
+        a key is invented: {"noticed in runs": 2, "undecided": 2}
     "#]]
     .assert_eq(&table);
 }
