@@ -90,6 +90,6 @@ fn become_program(
 ) -> crate::failure::Failure {
     match command.status() {
         Ok(status) => std::process::exit(status.code().unwrap_or(2)),
-        Err(error) => environment(format!("cannot run `{}`: {error}", binary.display())),
+        Err(error) => environment_error(format!("cannot run `{}`: {error}", binary.display())),
     }
 }
