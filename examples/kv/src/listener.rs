@@ -4,7 +4,7 @@ use std::io::Write;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use evc_net::bind_tcp;
+use evc_net::{bind_tcp, check_tcp_address};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep};
@@ -30,8 +30,11 @@ const TOO_MANY: &[u8] = b"-ERR max number of clients reached\r\n";
 /// # Errors
 /// If the address is malformed, or not free.
 pub async fn bind_client_socket(address: &str, number: usize) -> Result<TcpListener, Trouble> {
-    let (host, socket) = bind(address, number).await?;
-    let port = socket.local_addr().map_err(|source| cannot_listen(address, source))?.port();
+    let failed = |source| cannot_listen(address, source);
+    let (host, port) = host_and_port(address, number).map_err(failed)?;
+    let socket = bind_tcp(&join_host_and_port(host, port)).await.map_err(failed)?;
+    // For the port 0, the system has chosen one.
+    let port = socket.local_addr().map_err(failed)?.port();
     // Standard output may be closed.
     drop(writeln!(std::io::stdout(), "redis-cli -h {host} -p {port}"));
     Ok(socket)
@@ -39,27 +42,18 @@ pub async fn bind_client_socket(address: &str, number: usize) -> Result<TcpListe
 
 /// Checks that `count` replicas can [`bind_client_socket`]. Each start adds a file to the data
 /// folder, and a service manager repeats a failed start every second, so this comes before the
-/// folder is opened. The ports do not stay open, because clients would then hang while the data are
+/// folder is opened. The ports do not open yet, because clients would then hang while the data are
 /// read.
 ///
 /// # Errors
 /// As for [`bind_client_socket`].
 pub async fn check_ports(address: &str, count: usize) -> Result<(), Trouble> {
+    let failed = |source| cannot_listen(address, source);
     for number in 0..count {
-        bind(address, number).await?;
+        let (host, port) = host_and_port(address, number).map_err(failed)?;
+        check_tcp_address(&join_host_and_port(host, port)).await.map_err(failed)?;
     }
     Ok(())
-}
-
-/// Binds the port at `number` after that of `address`, and returns the host with the socket.
-async fn bind(address: &str, number: usize) -> Result<(&str, TcpListener), Trouble> {
-    let Some((host, port)) = host_and_port(address, number) else {
-        let expected = "expected HOST:PORT, such as 127.0.0.1:7381 or [::1]:7381";
-        return Err(cannot_listen(address, std::io::Error::other(expected)));
-    };
-    let is_ipv6 = host.contains(':');
-    let own = if is_ipv6 { format!("[{host}]:{port}") } else { format!("{host}:{port}") };
-    Ok((host, bind_tcp(&own).await.map_err(|source| cannot_listen(address, source))?))
 }
 
 fn cannot_listen(address: &str, source: std::io::Error) -> Trouble {
@@ -68,10 +62,22 @@ fn cannot_listen(address: &str, source: std::io::Error) -> Trouble {
 
 /// Splits `address` into its host, without IPv6 brackets, and its port plus `number`. For example,
 /// `[::1]:7381` and 2 give `::1` and 7383.
-fn host_and_port(address: &str, number: usize) -> Option<(&str, u16)> {
-    let (host, port) = address.rsplit_once(':')?;
+fn host_and_port(address: &str, number: usize) -> std::io::Result<(&str, u16)> {
+    let malformed =
+        || std::io::Error::other("expected HOST:PORT, such as 127.0.0.1:7381 or [::1]:7381");
+    let (host, first_port) = address.rsplit_once(':').ok_or_else(malformed)?;
     let host = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
-    Some((host, port.parse::<u16>().ok()?.checked_add(u16::try_from(number).ok()?)?))
+    let port = first_port
+        .parse::<u16>()
+        .ok()
+        .and_then(|first_port| first_port.checked_add(u16::try_from(number).ok()?));
+    Ok((host, port.ok_or_else(malformed)?))
+}
+
+/// Writes `::1` and 7383 as `[::1]:7383`.
+fn join_host_and_port(host: &str, port: u16) -> String {
+    let is_ipv6 = host.contains(':');
+    if is_ipv6 { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 
 /// Answers clients until the replica is gone, or until all connections have closed after a request
@@ -152,10 +158,10 @@ mod tests {
 
     #[test]
     fn addresses_have_a_host_and_a_port() {
-        assert_eq!(host_and_port("localhost:7381", 2), Some(("localhost", 7383)));
-        assert_eq!(host_and_port("[::1]:7381", 0), Some(("::1", 7381)));
+        assert_eq!(host_and_port("localhost:7381", 2).unwrap(), ("localhost", 7383));
+        assert_eq!(host_and_port("[::1]:7381", 0).unwrap(), ("::1", 7381));
         for wrong in ["7381", "[::1]", "localhost:", "localhost:65535"] {
-            assert_eq!(host_and_port(wrong, 1), None, "{wrong}");
+            assert!(host_and_port(wrong, 1).is_err(), "{wrong}");
         }
     }
 }

@@ -159,7 +159,7 @@ pub use program::{
 };
 pub use report::printable::{printable, printable_lines};
 pub use report::readiness::{Readiness, Unready};
-pub use socket::bind_tcp;
+pub use socket::{bind_tcp, check_tcp_address};
 pub use stop::Stopper;
 pub use tracing::level_filters::LevelFilter;
 pub use transport::certificates::Certificates;

@@ -23,7 +23,7 @@ use crate::connection::Connection;
 use crate::host;
 
 pub use tcp::PEER_TIMEOUT;
-pub use tcp::bind as bind_tcp;
+pub use tcp::{bind as bind_tcp, check_address as check_tcp_address};
 
 /// Opens a socket from the location `from` to `address`, which is written as in a configuration.
 pub(crate) async fn connect(from: Loc, address: &str) -> io::Result<Connection> {

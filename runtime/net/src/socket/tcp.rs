@@ -10,7 +10,7 @@
 mod tests;
 
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr, SocketAddrV6};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::time::Duration;
 
 use socket2::{SockRef, TcpKeepalive};
@@ -40,17 +40,48 @@ const BACKLOG: u32 = 1024;
 /// # Errors
 /// If the address is malformed, belongs to another machine, or is in use.
 pub async fn bind(address: &str) -> io::Result<TcpListener> {
-    let any = address.parse::<SocketAddrV6>().ok().filter(|any| any.ip().is_unspecified());
-    let Some(any) = any else { return TcpListener::bind(address).await };
-    let Ok(socket) = TcpSocket::new_v6() else {
-        return TcpListener::bind((Ipv4Addr::UNSPECIFIED, any.port())).await;
+    bind_without_listening(address).await?.listen(BACKLOG)
+}
+
+/// Checks that a program could listen at `host:port` now. The check accepts no connection, so a
+/// client that waits for the port cannot take the check for a program that is ready.
+///
+/// # Errors
+/// If the address is malformed, belongs to another machine, or is in use.
+pub async fn check_address(address: &str) -> io::Result<()> {
+    bind_without_listening(address).await.map(drop)
+}
+
+/// Binds a socket to the first address of `host:port` that is free.
+async fn bind_without_listening(address: &str) -> io::Result<TcpSocket> {
+    let mut failures = Vec::new();
+    for address in lookup_host(address).await? {
+        match bind_to_address(address) {
+            Ok(socket) => return Ok(socket),
+            Err(error) => failures.push((address, error)),
+        }
+    }
+    Err(combine_errors(failures))
+}
+
+/// Binds a socket to `address`. On a machine without IPv6, `[::]` stands for `0.0.0.0`.
+fn bind_to_address(address: SocketAddr) -> io::Result<TcpSocket> {
+    let socket = match address {
+        SocketAddr::V4(_) => TcpSocket::new_v4()?,
+        SocketAddr::V6(_) if address.ip().is_unspecified() => {
+            let Ok(socket) = TcpSocket::new_v6() else {
+                return bind_to_address((Ipv4Addr::UNSPECIFIED, address.port()).into());
+            };
+            SockRef::from(&socket).set_only_v6(false)?;
+            socket
+        }
+        SocketAddr::V6(_) => TcpSocket::new_v6()?,
     };
-    SockRef::from(&socket).set_only_v6(false)?;
     // On Windows, this option would let other programs take the port.
     #[cfg(unix)]
     socket.set_reuseaddr(true)?;
-    socket.bind(any.into())?;
-    socket.listen(BACKLOG)
+    socket.bind(address)?;
+    Ok(socket)
 }
 
 /// Connects to the first address of `host:port` that answers.

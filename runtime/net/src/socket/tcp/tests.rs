@@ -9,8 +9,8 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep};
 
 use super::{
-    ATTEMPT_DELAY, CONNECT_TIME_MAX, PEER_TIMEOUT, bind, connect, connect_to_first,
-    set_socket_options,
+    ATTEMPT_DELAY, CONNECT_TIME_MAX, PEER_TIMEOUT, bind, bind_without_listening, check_address,
+    connect, connect_to_first, set_socket_options,
 };
 
 /// An address whose port determines how it answers: after this number of milliseconds, and with a
@@ -70,4 +70,23 @@ async fn the_unspecified_address_of_ipv6_includes_ipv4() {
     let port = listener.local_addr().unwrap().port();
     let stream = connect(&format!("127.0.0.1:{port}")).await.unwrap();
     assert_eq!(listener.accept().await.unwrap().1.port(), stream.local_addr().unwrap().port());
+}
+
+#[tokio::test]
+async fn the_socket_that_checks_an_address_refuses_connections() {
+    for address in ["127.0.0.1:0", "0.0.0.0:0", "[::]:0"] {
+        let socket = bind_without_listening(address).await.unwrap();
+        let port = socket.local_addr().unwrap().port();
+        let error = connect(&format!("127.0.0.1:{port}")).await.unwrap_err();
+        assert_eq!(error.kind(), ErrorKind::ConnectionRefused, "{address}");
+    }
+}
+
+#[tokio::test]
+async fn the_check_of_an_address_notices_another_listener() {
+    for host in ["127.0.0.1", "0.0.0.0", "[::]"] {
+        let listener = bind(&format!("{host}:0")).await.unwrap();
+        let address = format!("{host}:{}", listener.local_addr().unwrap().port());
+        assert_eq!(check_address(&address).await.unwrap_err().kind(), ErrorKind::AddrInUse);
+    }
 }
