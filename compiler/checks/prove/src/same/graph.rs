@@ -91,8 +91,8 @@ pub(super) struct SubProcess {
     pub(super) span: Span,
     /// The captured variables that hints refer to, keyed by the access paths that end in them.
     pub(super) variables: BTreeMap<Vec<Access>, Pure>,
-    /// Whether one of its free variables holds a function or a class.
-    pub(super) captures_code: bool,
+    /// Whether it captures a function or a class whose code can depend on a starting value.
+    pub(super) captures_chosen_code: bool,
     pub(super) graph: Graph,
 }
 

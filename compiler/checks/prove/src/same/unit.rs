@@ -152,7 +152,7 @@ impl<'a> Pairing<'a> {
         // Lowering knows the code of a function that a class produces or that a `let` chooses, but
         // no hint records that code.
         let mut starting_values = sub_process.graph.starting_values.iter();
-        let mut is_exact = !sub_process.captures_code
+        let mut is_exact = !sub_process.captures_chosen_code
             && starting_values.all(|identity| self.result_type(*identity).is_data());
         for captured in &hint.captures {
             let (expected, ty) = match &captured.value {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use evc_base::Span;
 use evc_hir::ty::{Con, View};
-use evc_hir::{ClassForm, Expr, ExprKind, LocalId, scope};
+use evc_hir::{ClassForm, Expr, ExprKind, LocalId, class_combinator, scope};
 use evc_ir::hints::{Access, SpawnHint};
 
 use super::{Builder, Graph, Pure, SubProcess, new_local_variable};
@@ -53,15 +53,13 @@ impl<'s> Builder<'s> {
     /// `conditions` are the conditions that led to `class`.
     fn add_sub_processes(
         &mut self,
-        mut class: Application,
+        class: Application,
         conditions: &[(Pure, bool)],
         hints: &[&SpawnHint],
         found: &mut Vec<SubProcess>,
     ) -> Translated<()> {
         let outer_name = self.name.clone();
-        while let Some(reduced) = self.reduce_one_step(&class) {
-            class = reduced;
-        }
+        let class = self.reduce_fully(class);
         if let ExprKind::If(condition, yes, no) = &class.expr.kind {
             let condition = self.add_constant_function(condition, &class.env);
             for (holds, branch) in [(true, yes), (false, no)] {
@@ -75,20 +73,44 @@ impl<'s> Builder<'s> {
             let span = class.expr.span;
             let own_hints = hints.iter().filter(|hint| hint.class == span);
             let variables = self.hinted_variables(&class, own_hints.copied());
-            let captures_code = self.captures_code(&class);
+            let captures_chosen_code = self.captures_chosen_code(&class);
             let conditions = conditions.to_vec();
-            found.push(SubProcess { conditions, span, variables, captures_code, graph });
+            found.push(SubProcess { conditions, span, variables, captures_chosen_code, graph });
         }
         self.name = outer_name;
         Ok(())
     }
 
-    /// Whether a free variable of a class holds a function or a class.
-    fn captures_code(&self, class: &Application) -> bool {
+    /// Returns whether `value` captures a function or a class whose code can depend on a starting
+    /// value, directly or through the functions and classes that it captures. That holds for `f` in
+    /// `let f = if up then add n else sub n`, but not in `let f y = y + n`.
+    fn captures_chosen_code(&mut self, value: &Application) -> bool {
+        for variable in self.captured_code_variables(&value.expr) {
+            let unreduced =
+                Application { expr: variable, env: value.env.clone(), args: Vec::new() };
+            let captured = self.reduce_fully(unreduced);
+            let is_written_out =
+                matches!(captured.expr.kind, ExprKind::Lambda(..) | class_combinator!());
+            if !is_written_out || self.captures_chosen_code(&captured) {
+                return true;
+            }
+        }
+        false
+    }
+
+    /// Returns a use of each free variable of `expr` whose type contains a function or a class.
+    fn captured_code_variables(&self, expr: &Expr) -> Vec<Expr> {
         let is_code = |view: View<'_>| matches!(view, View::Con(Con::Arrow | Con::Class, _));
-        let variables = class.expr.free_variables();
-        let mut uses = variables.into_iter().filter_map(|id| first_use(&class.expr, id));
-        uses.any(|variable| self.hir.types.any_part(variable.ty, &is_code))
+        let uses = expr.free_variables().into_iter().filter_map(|id| first_use(expr, id));
+        uses.filter(|variable| self.hir.types.any_part(variable.ty, &is_code)).collect()
+    }
+
+    /// Reduces `application` until no step applies.
+    fn reduce_fully(&mut self, mut application: Application) -> Application {
+        while let Some(reduced) = self.reduce_one_step(&application) {
+            application = reduced;
+        }
+        application
     }
 
     /// Performs one reduction step of `application` towards its outermost combinator or function.

@@ -68,10 +68,41 @@ fn a_function_that_a_known_starting_value_chooses_is_no_difference() {
         r"((\l.\x. {inl x}) o a'base) >>= (\e.
             let f = case e of inl n => (\y. y + 1) of inr u => (\y. y + u + 2)
             in (\l.\y. {f y}) o b'base)",
+        // In these classes, another function, a class, an argument or a pattern hides the choice.
+        r"((\l.\x. {(x, true)}) o a'base) >>= (\(n, up).
+            let f = if up then (\y. y + n) else (\y. y - n) in
+            let g y = f (f y) in (\l.\y. {g y}) o b'base)",
+        r"((\l.\x. {(x, true)}) o a'base) >>= (\(n, up).
+            let f = if up then (\y. y + n) else (\y. y - n) in
+            class Inner = (\l.\y. {f y}) o b'base in Once (Inner))",
+        r"((\l.\x. {(x, true)}) o a'base) >>= (\(n, up).
+            let twice h = \y. h (h y) in
+            let g = twice (if up then (\y. y + n) else (\y. y - n)) in (\l.\y. {g y}) o b'base)",
+        r"((\l.\x. {(x, true)}) o a'base) >>= (\(n, up).
+            let (f, k) = if up then ((\y. y + n), 1) else ((\y. y - n), 1)
+            in (\l.\y. {f y + k}) o b'base)",
+        r"((\l.\x. {(x, true)}) o a'base) >>= (\(n, up).
+            class Inner = if up then b'base else Many in (\l.\y. {n + y}) o Inner)",
     ] {
         let analysis = from_class(class);
         let result = compare(&analysis, &lowered(&analysis), &mut solver);
         assert!(!matches!(result, Sameness::Differs(_)), "{class}: {}", text(&result));
+    }
+}
+
+/// Each text is compared with the system of a text that has `-` in place of `+`. The texts have the
+/// same places, so the hints fit both.
+#[test]
+fn a_mistake_in_a_local_function_that_nothing_chooses_is_a_difference() {
+    let Some(mut solver) = solver() else { return };
+    for class in [
+        r"a'base >>= (\n. let f y = y + n in (\l.\y. {f y}) o b'base)",
+        r"a'base >>= (\n. let f y = y + n in let g y = f (f y) in (\l.\y. {g y}) o b'base)",
+        r"a'base >>= (\n. let f y = y + n in class Inner = (\l.\y. {f y}) o b'base in Once (Inner))",
+    ] {
+        let wrong = lowered(&from_class(&class.replace('+', "-")));
+        let result = compare(&from_class(class), &wrong, &mut solver);
+        assert!(matches!(result, Sameness::Differs(_)), "{class}: {}", text(&result));
     }
 }
 
@@ -81,10 +112,9 @@ fn mistakes_in_delegations_are_seen_or_change_nothing() {
     let counts = judge_mistakes(&DELEGATIONS.map(from_class), 140, &mut solver);
     expect![[r#"
         differs, runs agree: 1
-        differs, runs differ: 96
+        differs, runs differ: 106
         equal, runs agree: 32
         undecided, runs agree: 1
-        undecided, runs differ: 10
     "#]]
     .assert_eq(&counts);
 }
@@ -310,25 +340,23 @@ fn mistakes_in_the_sub_processes_of_two_thirds_are_rejected() {
     .assert_eq(&table);
 }
 
-/// No mistake is proved equal, but none is a certain difference either: `Scout` and `Commander`
-/// capture functions of a `let`, and no hint records which functions lowering has chosen.
 #[test]
 #[ignore = "long"]
 fn mistakes_in_the_sub_processes_of_paxos_are_rejected() {
     let Some(mut solver) = solver() else { return };
     let table = reject_all_mistakes("examples/paxos/paxos.evml", &mut solver);
     expect![[r#"
-        a spawn is dropped: {"noticed in runs": 1, "undecided": 19}
-        a spawn is doubled: {"noticed in runs": 1, "undecided": 19}
+        a spawn is dropped: {"differs": 16, "noticed in runs": 1, "undecided": 3}
+        a spawn is doubled: {"differs": 16, "noticed in runs": 1, "undecided": 3}
         arguments are exchanged: {"noticed in runs": 1, "undecided": 1}
-        a step is dropped: {"noticed in runs": 2, "undecided": 21}
-        a step comes before a spawn: {"noticed in runs": 1, "undecided": 18}
-        two steps are exchanged: {"noticed in runs": 0, "undecided": 5}
-        a stop is dropped: {"noticed in runs": 0, "undecided": 6}
-        a stop is added: {"noticed in runs": 3, "undecided": 8}
-        `first` is false: {"noticed in runs": 1, "undecided": 5}
+        a step is dropped: {"differs": 19, "noticed in runs": 2, "undecided": 2}
+        a step comes before a spawn: {"differs": 16, "noticed in runs": 1, "undecided": 2}
+        two steps are exchanged: {"differs": 4, "noticed in runs": 0, "undecided": 1}
+        a stop is dropped: {"differs": 6, "noticed in runs": 0}
+        a stop is added: {"differs": 8, "noticed in runs": 3}
+        `first` is false: {"differs": 5, "noticed in runs": 1}
         a key has the wrong argument: {}
-        a key is invented: {"noticed in runs": 2, "undecided": 2}
+        a key is invented: {"differs": 2, "noticed in runs": 2}
     "#]]
     .assert_eq(&table);
 }
