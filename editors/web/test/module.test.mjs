@@ -30,9 +30,7 @@ for (const { id, kind, folder, specification, configurations } of catalog().entr
   test(`the example ${id}`, () => {
     const files = `${specification} --config ${configurations[0]}`;
     assert.match(same(`sim ${files} --seed 3 --steps 40`, root + folder).stdout, /events?/);
-    // `--max-states` does not limit the search for transactions, which takes many minutes with the ten nodes of Raft.
-    const limits = `--max-states 300 --local 500${id === "raft" ? " --without order" : ""}`;
-    assert.match(same(`verify ${files} --search breadth ${limits}`, root + folder).stdout, /^links: /m);
+    assert.match(same(`verify ${files} --search breadth --max-states 300 --local 500`, root + folder).stdout, /^links: /m);
   });
 }
 

@@ -78,8 +78,8 @@ pub enum Limit {
     Stopped,
     /// The observer asked to stop.
     Observer,
-    /// A reduction has proved unsound for this system, or another reduction has become worthwhile.
-    /// The reductions are adjusted, and the caller must search again.
+    /// A reduction has proved unsound or too costly for this system, or another reduction has
+    /// become worthwhile. The reductions are adjusted, and the caller must search again.
     Misled,
     /// The search has left out orders of steps that it needs for its result. The caller has to
     /// search again with all orders.

@@ -40,6 +40,11 @@ mod balance;
 /// infinitely many internal steps, and each step can leave one more message in its component.
 const INTERNAL_MAX: u64 = 1 << 14;
 
+/// With saturation, following the internal steps from one component may double the cached steps and
+/// components, and add this many more. [`INTERNAL_MAX`] alone would come late for a leader that
+/// appends to its log in internal steps, because it has an action for each entry and each follower.
+const NEW_ENTRIES_MIN: u64 = 1 << 13;
+
 /// A callback that decides whether the search for transactions continues, given the bytes that it
 /// has allocated so far.
 pub(crate) type GoesOn<'a> = dyn FnMut(u64) -> ControlFlow<Limit> + 'a;
@@ -109,6 +114,11 @@ impl Transactions {
     /// Returns the work spent on finding transactions, as an equivalent number of states.
     pub(crate) fn work_done(&self) -> u64 {
         self.balance.work_done()
+    }
+
+    /// Returns the smallest state limit that allows the work spent on finding transactions.
+    pub(crate) fn states_needed(&self) -> u64 {
+        self.balance.states_needed()
     }
 
     /// Returns whether transactions are worth their cost in a search that has explored `states`
@@ -266,10 +276,15 @@ impl<P: Process> InternalSteps<'_, '_, P> {
         self.intermediate.push(Intermediate { component, needs: Vec::new(), from: Vec::new() });
         let mut numbers = BTreeMap::from([(component, vec![0])]);
         let work_max = self.collapsed.work_done() + INTERNAL_MAX;
+        let entries_max = 2 * self.cached_entries() + NEW_ENTRIES_MIN;
         let first_bytes = self.collapsed.bytes() + self.cache.bytes();
         let mut at = 0;
         while at < self.intermediate.len() {
             if self.collapsed.work_done() + self.intermediate.len() as u64 > work_max {
+                return ControlFlow::Break(Limit::Reduced);
+            }
+            // With Byzantine nodes, a search in single steps has already proved too large.
+            if self.saturates && self.cached_entries() > entries_max {
                 return ControlFlow::Break(Limit::Reduced);
             }
             goes_on((self.collapsed.bytes() + self.cache.bytes()).saturating_sub(first_bytes))?;
@@ -310,6 +325,11 @@ impl<P: Process> InternalSteps<'_, '_, P> {
             at += 1;
         }
         ControlFlow::Continue(())
+    }
+
+    /// Returns the number of steps and components that the whole search has computed.
+    fn cached_entries(&self) -> u64 {
+        self.cache.step_count() as u64 + self.collapsed.components_and_uncached_steps()
     }
 
     /// Returns the local transitions of `component`, and computes them first if necessary.

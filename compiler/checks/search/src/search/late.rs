@@ -85,8 +85,8 @@ pub struct LateReductions {
     has_saturated: bool,
     /// How often transactions were corrected.
     corrections: u32,
-    /// The maximum number of states that a search had visited when it restarted.
-    discarded_states_max: u64,
+    /// The smallest state limit that allows the discarded searches and the work inside transactions.
+    states_needed: u64,
 }
 
 impl LateReductions {
@@ -104,7 +104,7 @@ impl LateReductions {
             budget,
             has_saturated: false,
             corrections: 0,
-            discarded_states_max: 0,
+            states_needed: 0,
         })
     }
 
@@ -119,9 +119,9 @@ impl LateReductions {
     }
 
     /// Returns the smallest state limit with which all discarded searches would have got as far as
-    /// they did.
+    /// they did, and with which no search would have given up its transactions.
     pub fn states_needed(&self) -> u64 {
-        self.discarded_states_max
+        self.states_needed
     }
 
     /// Records that a search begins, and returns its rules.
@@ -145,9 +145,9 @@ impl LateReductions {
         std::mem::take(&mut self.budget.states_min) > 0
     }
 
-    /// Records that a search was discarded after it had visited `states` states.
-    pub(crate) fn record_discarded(&mut self, states: u64) {
-        self.discarded_states_max = self.discarded_states_max.max(states);
+    /// Records that a search would not have got as far with a state limit below `states`.
+    pub(crate) fn raise_states_needed(&mut self, states: u64) {
+        self.states_needed = self.states_needed.max(states);
     }
 
     /// Stops dropping idle messages if wrong drops invalidate too much work. `present` is the work

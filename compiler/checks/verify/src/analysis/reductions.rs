@@ -322,8 +322,8 @@ impl Reductions {
         if late.transactions {
             obstacles.remove(&ReductionKind::Order);
         }
-        let discarded_states = self.late.as_ref().map_or(0, LateReductions::states_needed);
-        let states_needed = self.states_needed.max(discarded_states);
+        let needed_by_late = self.late.as_ref().map_or(0, LateReductions::states_needed);
+        let states_needed = self.states_needed.max(needed_by_late);
         Reduced { remarks, obstacles, is_unanalysed: self.is_unanalysed, states_needed }
     }
 }

@@ -20,6 +20,13 @@ const STEPS_MIN: u64 = 1 << 19;
 /// The factor by which transactions may seem to cost more than they save, since both are estimates.
 const TOLERANCE: f64 = 3.0;
 
+/// The number of local transitions that the searches for transactions may examine for each state of
+/// the state limit. A search of Raft with reads examines about 200 for each state that it visits.
+const STEPS_FOR_ALLOWED_STATE: u64 = 512;
+
+/// The number of local transitions that any state limit allows.
+const STEPS_ALWAYS_ALLOWED: u64 = 1 << 15;
+
 /// The components of one node that the searches for transactions have met.
 #[derive(Default)]
 struct NodeComponents {
@@ -62,6 +69,11 @@ impl Balance {
     /// Returns the work spent on finding transactions, as an equivalent number of states.
     pub(super) fn work_done(&self) -> u64 {
         self.examined_steps / STEPS_FOR_STATE
+    }
+
+    /// Returns the smallest state limit that allows the steps examined so far.
+    pub(super) fn states_needed(&self) -> u64 {
+        self.examined_steps.saturating_sub(STEPS_ALWAYS_ALLOWED).div_ceil(STEPS_FOR_ALLOWED_STATE)
     }
 
     /// Returns whether a search in single steps would probably cost more than the current search,

@@ -226,9 +226,12 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
                 &mut goes_on,
             );
         found.map_break(|limit| match limit {
-            Limit::Reduced => self.give_up_transactions(),
+            // With Byzantine nodes, the caches mostly hold lies, which single steps need too.
+            Limit::Reduced if self.cache.has_lies() => self.give_up_transactions(),
+            Limit::Reduced => self.give_up_transactions_and_caches(),
             limit => End::Limit(limit),
-        })
+        })?;
+        self.check_work_in_transactions()
     }
 
     /// Returns how many bytes of the memory limit the visited states and the symmetry images leave

@@ -57,7 +57,7 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
                 end => return end,
             }
             if let Some(late) = &mut self.late {
-                late.record_discarded(self.visited.len());
+                late.raise_states_needed(self.visited.len());
             }
             self.restart();
             self.extend_symmetry_images()?;
@@ -176,6 +176,23 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
         ControlFlow::Break(End::Corrected)
     }
 
+    /// Gives up transactions if finding them has taken more work than the state limit allows. The
+    /// states inside a transaction are not stored, so the limit would otherwise not bound the time.
+    pub(super) fn check_work_in_transactions(&mut self) -> ControlFlow<End> {
+        // With Byzantine nodes, a search in single steps has already proved too large.
+        if !self.late_rules().saturation {
+            return ControlFlow::Continue(());
+        }
+        let transactions = self.transactions.as_ref().expect("the search has just found some");
+        let states_needed = transactions.states_needed();
+        if states_needed > self.states_max() {
+            return ControlFlow::Break(self.give_up_transactions_and_caches());
+        }
+        let late = self.late.as_mut().expect("transactions are a late reduction");
+        late.raise_states_needed(states_needed);
+        ControlFlow::Continue(())
+    }
+
     /// Tests the assumptions about idle messages against all computed steps and their images.
     /// Returns how many drops were valid and how many were wrong.
     fn count_drops(&mut self) -> ControlFlow<End, Drops> {
@@ -204,5 +221,15 @@ impl<P: Process<Msg: Sync> + Sync> Search<'_, P> {
     pub(super) fn give_up_transactions(&mut self) -> End {
         self.late.as_mut().expect("transactions are a late reduction").give_up_transactions();
         End::Corrected
+    }
+
+    /// Disables transactions, because following internal steps has taken too much work. Returns the
+    /// `End` that asks the caller for a new search. Most cached steps lie deep inside transactions,
+    /// and a restart that kept them would compute all their symmetric images.
+    pub(super) fn give_up_transactions_and_caches(&mut self) -> End {
+        let late = self.late.as_mut().expect("transactions are a late reduction");
+        late.raise_states_needed(self.visited.len());
+        late.give_up_transactions();
+        End::Limit(Limit::Misled)
     }
 }

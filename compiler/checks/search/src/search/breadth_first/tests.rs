@@ -18,6 +18,7 @@ use crate::tests::fixtures::{
 
 mod deadlines;
 mod rounds;
+mod transactions;
 
 fn run<P: Process<Msg: Sync> + Sync>(
     model: &Model<P>,
