@@ -30,9 +30,10 @@ const TOO_MANY: &[u8] = b"-ERR max number of clients reached\r\n";
 /// # Errors
 /// If the address is malformed, or not free.
 pub async fn bind_client_socket(address: &str, number: usize) -> Result<TcpListener, Trouble> {
-    let failed = |source| cannot_listen(address, source);
-    let (host, port) = host_and_port(address, number).map_err(failed)?;
-    let socket = bind_tcp(&join_host_and_port(host, port)).await.map_err(failed)?;
+    let (host, port) = host_and_port(address, number)?;
+    let own_address = join_host_and_port(host, port);
+    let failed = |source| cannot_listen(&own_address, source);
+    let socket = bind_tcp(&own_address).await.map_err(failed)?;
     // For the port 0, the system has chosen one.
     let port = socket.local_addr().map_err(failed)?.port();
     // Standard output may be closed.
@@ -48,10 +49,11 @@ pub async fn bind_client_socket(address: &str, number: usize) -> Result<TcpListe
 /// # Errors
 /// As for [`bind_client_socket`].
 pub async fn check_ports(address: &str, count: usize) -> Result<(), Trouble> {
-    let failed = |source| cannot_listen(address, source);
     for number in 0..count {
-        let (host, port) = host_and_port(address, number).map_err(failed)?;
-        check_tcp_address(&join_host_and_port(host, port)).await.map_err(failed)?;
+        let (host, port) = host_and_port(address, number)?;
+        let own_address = join_host_and_port(host, port);
+        let failed = |source| cannot_listen(&own_address, source);
+        check_tcp_address(&own_address).await.map_err(failed)?;
     }
     Ok(())
 }
@@ -61,17 +63,20 @@ fn cannot_listen(address: &str, source: std::io::Error) -> Trouble {
 }
 
 /// Splits `address` into its host, without IPv6 brackets, and its port plus `number`. For example,
-/// `[::1]:7381` and 2 give `::1` and 7383.
-fn host_and_port(address: &str, number: usize) -> std::io::Result<(&str, u16)> {
-    let malformed =
-        || std::io::Error::other("expected HOST:PORT, such as 127.0.0.1:7381 or [::1]:7381");
+/// `[::1]:7381` and 2 give `::1` and 7383. The port 0, with which the system chooses, stays 0.
+fn host_and_port(address: &str, number: usize) -> Result<(&str, u16), Trouble> {
+    let refuse = |reason: &str| cannot_listen(address, std::io::Error::other(reason));
+    let malformed = || refuse("expected HOST:PORT, such as 127.0.0.1:7381 or [::1]:7381");
     let (host, first_port) = address.rsplit_once(':').ok_or_else(malformed)?;
     let host = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')).unwrap_or(host);
-    let port = first_port
-        .parse::<u16>()
-        .ok()
-        .and_then(|first_port| first_port.checked_add(u16::try_from(number).ok()?));
-    Ok((host, port.ok_or_else(malformed)?))
+    let first_port = first_port.parse::<u16>().ok().ok_or_else(malformed)?;
+    if first_port == 0 {
+        return Ok((host, 0));
+    }
+    let Ok(port) = u16::try_from(usize::from(first_port) + number) else {
+        return Err(refuse("further replicas would need ports above 65535: choose a lower port"));
+    };
+    Ok((host, port))
 }
 
 /// Writes `::1` and 7383 as `[::1]:7383`.
@@ -160,6 +165,7 @@ mod tests {
     fn addresses_have_a_host_and_a_port() {
         assert_eq!(host_and_port("localhost:7381", 2).unwrap(), ("localhost", 7383));
         assert_eq!(host_and_port("[::1]:7381", 0).unwrap(), ("::1", 7381));
+        assert_eq!(host_and_port("localhost:0", 2).unwrap(), ("localhost", 0));
         for wrong in ["7381", "[::1]", "localhost:", "localhost:65535"] {
             assert!(host_and_port(wrong, 1).is_err(), "{wrong}");
         }
