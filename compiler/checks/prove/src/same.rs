@@ -172,7 +172,7 @@ fn compare_definition(
         let reason = format!("the compiled program is malformed: {}", violations[0]);
         return Err(Refusal { span, reason }.into());
     }
-    let Definition { process, functions, hir } = definition;
+    let Definition { process, functions, shared_spans, hir } = definition;
     let lowered = lower_functions(hir, file, functions, method);
     let (mut lowered, functions) = lowered
         .map_err(|all| Refusal { span: all[0].primary.span, reason: all[0].message.clone() })?;
@@ -183,7 +183,8 @@ fn compare_definition(
         lowered.messages[offer.action.index()].is_deadline |= offer.is_deadline;
     }
     let declarations = &merge_declarations(&lowered, system, process.observed.len(), span)?;
-    let pairing = Pairing { defined: &lowered, functions: &functions, compiled: system };
+    let pairing =
+        Pairing { defined: &lowered, functions: &functions, compiled: system, shared_spans };
     let defined = &Code::new(&lowered);
     let compiled = &Code::new(system);
     let mut comparison = Comparison { pairing, defined, compiled, declarations, span, solver };
@@ -264,7 +265,7 @@ impl<'a> Comparison<'_, 'a> {
     /// Compares the classes of `unit` with its machine, using the first state mapping that works,
     /// and then compares the units of its sub-processes.
     fn compare_unit(&mut self, unit: &Unit<'a>, certainty: Certainty) -> Result<Sameness, Stop> {
-        let Pairing { defined, functions, compiled } = self.pairing;
+        let Pairing { defined, functions, compiled, .. } = self.pairing;
         let mappings =
             mapping::plausible_mappings(unit.graph, defined, functions, &compiled[unit.machine]);
         let certainty = if mappings.len() == 1 { certainty } else { Certainty::Guessed };

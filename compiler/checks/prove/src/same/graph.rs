@@ -9,7 +9,7 @@
 
 mod sub_processes;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Span;
 use evc_hir::ty::{Con, Scheme, TyId, View};
@@ -91,9 +91,18 @@ pub(super) struct SubProcess {
     pub(super) span: Span,
     /// The captured variables that hints refer to, keyed by the access paths that end in them.
     pub(super) variables: BTreeMap<Vec<Access>, Pure>,
-    /// Whether it captures a function or a class whose code can depend on a starting value.
-    pub(super) captures_chosen_code: bool,
+    pub(super) captured_code: CapturedCode,
     pub(super) graph: Graph,
+}
+
+/// Says whether a sub-process captures functions or classes. No hint records their code.
+#[derive(Clone, Copy)]
+pub(super) enum CapturedCode {
+    None,
+    /// Their code is the same for all starting values.
+    Fixed,
+    /// The code of one of them can depend on a starting value.
+    Chosen,
 }
 
 /// The kind of state that a class keeps between events.
@@ -151,6 +160,9 @@ pub(super) struct Graph {
 pub(super) struct Definition {
     pub(super) process: Graph,
     pub(super) functions: Vec<Function>,
+    /// The source locations that several sub-processes share, such as the body of `Map` in
+    /// `if up then Map inc else Map dec`. A hint does not say to which of them it belongs.
+    pub(super) shared_spans: BTreeSet<Span>,
     /// The specification in which the functions are lowered. Its main class is `Null`, so lowering
     /// encounters no other class.
     pub(super) hir: Hir,
@@ -178,6 +190,7 @@ impl Definition {
             functions: Vec::new(),
             shared: BTreeMap::new(),
             starting_values: Vec::new(),
+            sub_process_counts: BTreeMap::new(),
             name: "main".into(),
         };
         let outermost = Environment::default();
@@ -200,9 +213,11 @@ impl Definition {
                 is_before: observation.before,
             });
         }
-        let Builder { hir, nodes, functions, .. } = builder;
+        let Builder { hir, nodes, functions, sub_process_counts, .. } = builder;
+        let shared = sub_process_counts.into_iter().filter(|(_, count)| *count > 1);
+        let shared_spans = shared.map(|(span, _)| span).collect();
         let process = Graph { nodes, main, offers, observed, starting_values: Vec::new() };
-        Ok(Self { process, functions, hir })
+        Ok(Self { process, functions, shared_spans, hir })
     }
 }
 
@@ -228,6 +243,8 @@ struct Builder<'s> {
     /// sub-process, and the identity function on such values. A closed expression may contain these
     /// variables too.
     starting_values: Vec<(LocalId, Pure)>,
+    /// The number of sub-processes that have been read for each source location.
+    sub_process_counts: BTreeMap<Span, usize>,
     /// The innermost definition of the specification that is being unfolded.
     name: SmolStr,
 }

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 
+use evc_base::Span;
 use evc_ir::hints::{Access, Captured, CapturedValue, SpawnHint};
 use evc_ir::simplify::index::inherited_argument;
 use evc_ir::{
@@ -13,7 +14,7 @@ use evc_ir::{
     Ty, VarId, visit,
 };
 
-use crate::same::graph::{Delegation, Graph, Pure, SubProcess};
+use crate::same::graph::{CapturedCode, Delegation, Graph, Pure, SubProcess};
 
 /// A class, paired with the machine that has to behave like it.
 pub(super) struct Unit<'a> {
@@ -71,6 +72,8 @@ pub(super) struct Pairing<'a> {
     pub(super) defined: &'a System,
     pub(super) functions: &'a [FunctionId],
     pub(super) compiled: &'a System,
+    /// The source locations that several sub-processes share.
+    pub(super) shared_spans: &'a BTreeSet<Span>,
 }
 
 impl<'a> Pairing<'a> {
@@ -149,11 +152,7 @@ impl<'a> Pairing<'a> {
         let machine = &self.compiled[hint.machine];
         let mut arguments: Vec<Option<Part>> = vec![None; machine.argument_count()];
         let mut constraints = Vec::new();
-        // Lowering knows the code of a function that a class produces or that a `let` chooses, but
-        // no hint records that code.
-        let mut starting_values = sub_process.graph.starting_values.iter();
-        let mut is_exact = !sub_process.captures_chosen_code
-            && starting_values.all(|identity| self.result_type(*identity).is_data());
+        let mut is_exact = self.knows_captured_code(sub_process);
         for captured in &hint.captures {
             let (expected, ty) = match &captured.value {
                 CapturedValue::Argument(id) => (Expected::Argument(id.index()), &machine[*id].ty),
@@ -183,6 +182,22 @@ impl<'a> Pairing<'a> {
             withheld_messages: BTreeSet::new(),
             is_exact,
         })
+    }
+
+    /// Returns whether each machine that a hint names for `sub_process` was lowered with the
+    /// functions and classes that `sub_process` has. Lowering knows their code, but no hint records
+    /// that code.
+    fn knows_captured_code(self, sub_process: &SubProcess) -> bool {
+        let mut starting_values = sub_process.graph.starting_values.iter();
+        let starts_with_data = starting_values.all(|it| self.result_type(*it).is_data());
+        match sub_process.captured_code {
+            CapturedCode::None => starts_with_data,
+            // The hint may belong to another sub-process, which has captured other code.
+            CapturedCode::Fixed => {
+                starts_with_data && !self.shared_spans.contains(&sub_process.span)
+            }
+            CapturedCode::Chosen => false,
+        }
     }
 
     /// Resolves the captured value `captured` of a hint to a part of a variable of `sub_process`,

@@ -1,5 +1,6 @@
 //! The comparison of systems with the classes that they were compiled from.
 
+mod captured_code;
 mod delegation;
 mod mistakes;
 mod runs;
@@ -213,12 +214,12 @@ fn the_specifications_of_the_repository() {
         tests/specs/kv_control.evml: equal
         tests/specs/lamport_clock.evml: equal
         tests/specs/lease.evml: equal
-        tests/specs/paxos_synod.evml: not checked: a class is recursive
+        tests/specs/paxos_synod.evml: not checked: this check does not support recursive classes
         tests/specs/ping_pong.evml: equal
         tests/specs/primary_backup.evml: equal
         tests/specs/process_calculus.evml: equal
         tests/specs/raft_election.evml: equal
-        tests/specs/replicated_service.evml: not checked: it simulates a location
+        tests/specs/replicated_service.evml: not checked: this check does not support a class that simulates a location
         tests/specs/ricart_agrawala.evml: equal
         tests/specs/signed_broadcast.evml: equal
         tests/specs/snapshot.evml: equal
@@ -316,7 +317,7 @@ fn a_difference_names_its_message_and_its_class() {
         }
     };
     let result = with_statements(r"Memory (\l. 0, add, b'base)", &mut subtract, &mut solver);
-    assert_eq!(result, "differs: the state of `X` at `b`");
+    assert_eq!(result, "differs: the state of `X` on `b`");
 }
 
 #[test]
@@ -327,8 +328,8 @@ fn a_difference_in_a_long_loop_is_undecided() {
     let mut result = |defined, compiled| {
         text(&compare(&class(defined), &lowered(&class(compiled)), &mut solver))
     };
-    assert_eq!(result(0, 1), "differs: the messages at `many`");
-    assert_eq!(result(5, 6), "undecided: the messages at `many`");
+    assert_eq!(result(0, 1), "differs: the messages sent on `many`");
+    assert_eq!(result(5, 6), "undecided: the messages sent on `many`");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use evc_hir::ty::{Con, View};
 use evc_hir::{ClassForm, Expr, ExprKind, LocalId, class_combinator, scope};
 use evc_ir::hints::{Access, SpawnHint};
 
-use super::{Builder, Graph, Pure, SubProcess, new_local_variable};
+use super::{Builder, CapturedCode, Graph, Pure, SubProcess, new_local_variable};
 use crate::claim::Translated;
 use crate::same::substitution::Environment;
 
@@ -73,12 +73,23 @@ impl<'s> Builder<'s> {
             let span = class.expr.span;
             let own_hints = hints.iter().filter(|hint| hint.class == span);
             let variables = self.hinted_variables(&class, own_hints.copied());
-            let captures_chosen_code = self.captures_chosen_code(&class);
+            let captured_code = self.classify_captured_code(&class);
+            *self.sub_process_counts.entry(span).or_default() += 1;
             let conditions = conditions.to_vec();
-            found.push(SubProcess { conditions, span, variables, captures_chosen_code, graph });
+            found.push(SubProcess { conditions, span, variables, captured_code, graph });
         }
         self.name = outer_name;
         Ok(())
+    }
+
+    fn classify_captured_code(&mut self, class: &Application) -> CapturedCode {
+        if self.captured_code_variables(&class.expr).is_empty() {
+            CapturedCode::None
+        } else if self.captures_chosen_code(class) {
+            CapturedCode::Chosen
+        } else {
+            CapturedCode::Fixed
+        }
     }
 
     /// Returns whether `value` captures a function or a class whose code can depend on a starting

@@ -90,6 +90,26 @@ fn a_function_that_a_known_starting_value_chooses_is_no_difference() {
     }
 }
 
+/// Both sub-processes of each class are the body of `Map`, so the hints of one also fit the other.
+#[test]
+fn one_class_with_two_captured_functions_is_no_difference() {
+    let Some(mut solver) = solver() else { return };
+    for delegation in [
+        r"a'base >>= (\n. if n > 0 then Map (\y. y + n) else Map (\y. y - 1))",
+        r"a'base >>= (\n. if false then Map (\y. y + n) else Map (\y. y - 1))",
+        r"(a'base >>= (\n. Map (\y. y + 1))) || (a'base >>= (\n. Map (\y. y - 1)))",
+        r"let each f = a'base >>= (\n. Map f) in each (\y. y + 1) || each (\y. y - 1)",
+        r"a'base >>= (\n. if n > 0 then Many >>= (\m. Map (\y. y + 1))
+            else Many >>= (\m. Map (\y. y - 1)))",
+    ] {
+        let class =
+            format!(r"class Map (f : Int -> Int) = (\l.\y. {{f y}}) o b'base in {delegation}");
+        let analysis = from_class(&class);
+        let result = compare(&analysis, &lowered(&analysis), &mut solver);
+        assert!(!matches!(result, Sameness::Differs(_)), "{class}: {}", text(&result));
+    }
+}
+
 /// Each text is compared with the system of a text that has `-` in place of `+`. The texts have the
 /// same places, so the hints fit both.
 #[test]
